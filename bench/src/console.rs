@@ -1,20 +1,26 @@
-//! The console's pages beside full stores: how soon each comes, against empty ones.
+//! The console's pages beside full stores: how soon each comes, against empty ones. And what its index costs writers.
 
 use crate::{
     Fallible,
-    places::Place,
+    places::{Ping, Place, Pong, TABLE, by_writers, log, start},
     rounds::{self, Row},
+    writing::{TRANSACTIONS, WRITERS, write_with_event},
 };
 use axum::{body::Body, http::Request};
-use malote::{postgres::Postgres, sqlite::Sqlite, topology::Flow};
+use malote::{Event, Runtime, postgres::Postgres, sqlite::Sqlite, topology::Flow};
 use malote_console::{
     access::Access,
     facts::Service,
-    index::Index,
+    index::{Index, follow},
     pages::{Console, router},
 };
 use sqlx::sqlite::SqliteConnectOptions;
-use std::{path::Path, sync::Arc, time::Instant};
+use std::{
+    path::Path,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::task::JoinSet;
 use tower::ServiceExt as _;
 
 /// A million events, 100,000 sagas and 10,000 dead letters.
@@ -74,12 +80,41 @@ pub async fn measure<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row
             Ok(taken)
         });
         rows.push(Row::of(
-            format!("{}: the console's {page}, full store against empty one", S::NAME),
+            format!("{}: the console's {page} with a million events, against none", S::NAME),
             GOAL,
             &taken.await?,
         ));
     }
+    // all of them have been printed; the table has the one that is worst off
+    let mut rows = Vec::from_iter(rows.into_iter().min_by(|a, b| a.median().total_cmp(&b.median())));
+    let taken = rounds::of(async |console| write::<S>(home, console).await).await?;
+    rows.push(Row::of(
+        format!("{}: writing events while the console indexes them, against no console", S::NAME),
+        0.95,
+        &taken,
+    ));
     Ok(rows)
+}
+
+/// How long writers take beside their relay, with or without a console in the same process.
+async fn write<S: Fill>(home: &S::Home, console: bool) -> Fallible<Duration> {
+    let (folder, store) = (tempfile::tempdir()?, S::fresh(home, "asker").await?);
+    store.once(&TABLE.replace("NAME", "here")).await?;
+    let (log, index) = (log(folder.path()).await?, Index::open(&folder.path().join("index.db"))?);
+    let service = malote::Service::new("asker", store, log.clone()).emits::<Ping>().terminal::<Pong>();
+    let (outbox, mut following) = (service.outbox(), JoinSet::new());
+    if console {
+        following.spawn(follow(index, log, vec![Ping::TYPE.into()], Duration::from_hours(1), Default::default()));
+    }
+    let (running, began) = (start(Runtime::new().with(service)), Instant::now());
+    let write = move |n| {
+        let outbox = outbox.clone();
+        async move { write_with_event(&outbox, n).await }
+    };
+    by_writers(WRITERS, TRANSACTIONS, write).await?;
+    let took = began.elapsed();
+    running.stop().await?;
+    Ok(took)
 }
 
 async fn pages<S: Fill>(home: &S::Home, folder: &Path, is_full: bool) -> Fallible<axum::Router> {

@@ -3,11 +3,11 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, fill, log, ping, start},
+    places::{Ping, Place, Pong, by_writers, fill, log, ping, start},
     rounds::{self, Row},
 };
 use malote::{
-    Outcome, Runtime, Service, Transport,
+    Outbox, Outcome, Runtime, Service, Transport,
     postgres::{Postgres, Tx},
     sqlite::Sqlite,
 };
@@ -56,6 +56,8 @@ enum By {
     Handler,
     BatchHandler,
     Hand,
+    /// The handler's statement with no inbox and no event: what no consumer can beat.
+    Statement,
 }
 
 async fn run(server: &servers::Postgres, files: &Path, by: By) -> Fallible<Duration> {
@@ -67,6 +69,7 @@ async fn run(server: &servers::Postgres, files: &Path, by: By) -> Fallible<Durat
         By::Handler => by_service(&store, files, |log| bank(log).on(credit)).await,
         By::BatchHandler => by_service(&store, files, |log| bank(log).on_batch(credit_all)).await,
         By::Hand => by_hand(store).await,
+        By::Statement => by_statement(store).await,
     }
 }
 
@@ -99,6 +102,25 @@ async fn by_hand(store: Postgres) -> Fallible<Duration> {
     Ok(began.elapsed())
 }
 
+/// In as many transactions at once as a consumer has, each with accounts of its own.
+async fn by_statement(store: Postgres) -> Fallible<Duration> {
+    const AT_ONCE: i64 = 4;
+    const SHARE: i64 = EACH / AT_ONCE;
+    let (outbox, began) = (Outbox::new("bank", store), Instant::now());
+    let transaction = move |nth: i64| {
+        let outbox = outbox.clone();
+        async move {
+            let mut tx = outbox.begin().await?;
+            for n in nth * SHARE..(nth + 1) * SHARE {
+                credit(ping(n % ACCOUNTS, n), &mut tx).await.map_err(|failure| failure.to_string())?;
+            }
+            Ok(tx.commit().await?)
+        }
+    };
+    by_writers(AT_ONCE, EVENTS / SHARE, transaction).await?;
+    Ok(began.elapsed())
+}
+
 pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
     for (by, what, goal) in [(By::Handler, "a handler", 0.5), (By::BatchHandler, "a handler of batches", 0.8)] {
@@ -107,5 +129,7 @@ pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<R
             format!("PostgreSQL: {what} that changes an account and causes an event, against set-based SQL by hand");
         rows.push(Row::of(what, goal, &taken));
     }
+    let alone = run(server, files, By::Statement).await?;
+    eprintln!("the handler's statement alone, with no inbox and no event: {alone:.2?}");
     Ok(rows)
 }

@@ -20,6 +20,7 @@ mod console;
 mod consuming;
 mod embedded;
 mod end_to_end;
+mod large;
 mod latency;
 mod page;
 mod peers;
@@ -38,7 +39,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, what it measures, and the goals of its ratios; [`measure`] says how.
-const GROUPS: [(&str, &str, &str); 13] = [
+const GROUPS: [(&str, &str, &str); 14] = [
     ("writing", "a row and its event in one transaction, against the row alone", "0.85"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row", "0.7, 5, 200"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms", "3.3, 3.3, 1.4"),
@@ -51,7 +52,8 @@ const GROUPS: [(&str, &str, &str); 13] = [
     ("bad-keys", "good keys beside failing ones, against none that fail", "0.9"),
     ("catch-up", "everything, where each key has failed once, against none that has", "0.5"),
     ("snapshot", "writing and publishing while somebody holds a snapshot, against none held", "0.95"),
-    ("console", "the console's pages with a million events, against empty stores", "0.1"),
+    ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting", "0.9, 0.83"),
+    ("console", "the slowest page with a million events, against none; writing with it, against without", "0.1, 0.95"),
 ];
 
 async fn measure(group: &str) -> Fallible<Vec<Row>> {
@@ -78,6 +80,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "bad-keys" => both(bad_keys::measure::<Sqlite>(files).await?, bad_keys::measure::<Postgres>(postgres).await?),
         "catch-up" => both(bad_keys::catch_up::<Sqlite>(files).await?, bad_keys::catch_up::<Postgres>(postgres).await?),
         "snapshot" => snapshot::measure(&server).await?,
+        "large" => large::measure(&server).await?,
         "console" => {
             both(console::measure::<Sqlite>(files, files).await?, console::measure::<Postgres>(postgres, files).await?)
         }

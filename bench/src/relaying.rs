@@ -94,7 +94,11 @@ impl Publisher for ObservedPublisher {
 }
 
 pub async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Duration> {
-    let store = Postgres::fresh(server.at(), "asker").await?;
+    drain(Postgres::fresh(server.at(), "asker").await?, kafka).await
+}
+
+/// Writes [`ROWS`] events, and times a relay from its first batch to its last acknowledgement.
+pub async fn drain(store: Postgres, kafka: &Kafka) -> Fallible<Duration> {
     for first in (0..ROWS).step_by(EACH as usize) {
         write(&store, (first..first + EACH).map(|n| ping(n % 1_000, n))).await?;
     }

@@ -13,23 +13,35 @@ pub struct Row {
     what: String,
     goal: f64,
     /// What each round took: the way in question, and the other.
-    seconds: Vec<(f64, f64)>,
+    amounts: Vec<(f64, f64)>,
 }
 
 impl Row {
     /// Of times that were taken in turn: (the way in question, the other). Says them, too, so that one sees how much the
     /// machine itself varies.
     pub fn of(what: impl Into<String>, goal: f64, taken: &[(Duration, Duration)]) -> Self {
+        Self::of_amounts(
+            what,
+            goal,
+            taken.iter().map(|(this, other)| (this.as_secs_f64(), other.as_secs_f64())).collect(),
+        )
+    }
+
+    /// The same of anything of which less is better.
+    pub fn of_amounts(what: impl Into<String>, goal: f64, amounts: Vec<(f64, f64)>) -> Self {
         let what = what.into();
-        let seconds: Vec<_> = taken.iter().map(|(this, other)| (this.as_secs_f64(), other.as_secs_f64())).collect();
-        let said: Vec<String> = seconds.iter().map(|(this, other)| format!("{this:.2}/{other:.2}")).collect();
-        eprintln!("{what}: seconds, in turn: {}", said.join(" "));
-        Self { what, goal, seconds }
+        let said: Vec<String> = amounts.iter().map(|(this, other)| format!("{this:.4}/{other:.4}")).collect();
+        eprintln!("{what}, in turn: {}", said.join(" "));
+        Self { what, goal, amounts }
+    }
+
+    pub fn median(&self) -> f64 {
+        self.ratios().get(self.amounts.len() / 2).copied().unwrap_or(f64::NAN)
     }
 
     /// From the lowest to the highest.
     fn ratios(&self) -> Vec<f64> {
-        let mut ratios: Vec<f64> = self.seconds.iter().map(|(this, other)| other / this).collect();
+        let mut ratios: Vec<f64> = self.amounts.iter().map(|(this, other)| other / this).collect();
         ratios.sort_by(f64::total_cmp);
         ratios
     }
@@ -41,7 +53,7 @@ pub fn table(rows: &[Row]) -> String {
     for row in rows {
         let ratios = row.ratios();
         let (Some(lowest), Some(highest)) = (ratios.first(), ratios.last()) else { continue };
-        let median = ratios[ratios.len() / 2];
+        let median = row.median();
         let missed = if median < row.goal { ", not reached" } else { "" };
         let (median, goal) = (short(median), short(row.goal));
         let range = format!("{}–{}", short(*lowest), short(*highest));

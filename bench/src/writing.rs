@@ -10,8 +10,8 @@ use sqlx::postgres::{PgPool, PgPoolOptions};
 use std::time::{Duration, Instant};
 
 /// Transactions, and how many connections write them.
-const TRANSACTIONS: i64 = 8_000;
-const WRITERS: i64 = 8;
+pub const TRANSACTIONS: i64 = 8_000;
+pub const WRITERS: i64 = 8;
 
 /// What writes a row by itself.
 pub trait Alone: Place {
@@ -47,7 +47,7 @@ impl Alone for Postgres {
     }
 }
 
-async fn write_with_event<S: Place>(outbox: &Outbox<S>, n: i64) -> Fallible<()> {
+pub async fn write_with_event<S: Place>(outbox: &Outbox<S>, n: i64) -> Fallible<()> {
     let mut tx = outbox.begin().await?;
     tx.insert("here", n).await?;
     let sealed = tx.sealer().seal(Message::of(&ping(n % 1_000, n))?)?;

@@ -10,8 +10,7 @@ use crate::{
 use draw::{Line, Panel, Scale};
 use malote::postgres::Postgres;
 use malote_testkit::servers;
-use point::Point;
-pub use point::measure as point;
+pub use point::{Point, measure as point};
 use serde::{Deserialize, Serialize};
 
 /// Events a second; ends where they are no longer kept up with.
