@@ -20,8 +20,9 @@ use std::{
     time::Duration,
 };
 
-/// How often the thread looks at the clock and at whether it should end.
-const TICK: Duration = Duration::from_millis(50);
+/// How often the thread looks at the clock and at whether it should end. The client sleeps for the whole milliseconds
+/// that are left when it is called and spins for the rest: with 50 ms even, an idle publisher would take 2 % of a core.
+const TICK: Duration = Duration::from_micros(50_030);
 /// How long the last reports may take after everything was given up.
 const LAST_REPORTS: Duration = Duration::from_secs(5);
 
