@@ -1,2 +1,4 @@
--- Takes back an envelope that has not been sent.
-DELETE FROM malote.scheduled WHERE id = $1
+-- Takes back envelopes that have not been sent. LIMIT: as in load_saga.sql.
+DELETE FROM malote.scheduled s
+ USING (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS cancelled
+ WHERE s.id = cancelled.id

@@ -1,7 +1,11 @@
 -- Writes a new instance; no row where one of this id is there, or its tombstone is. Whoever writes the same id at the
--- same time is waited for. $1 id, $2 revision, $3 status, $4 heading, $5 on_request, $6 reason, $7 state, $8 legs,
--- $9 entries, $10 steps, $11 whether it has ended already (up to here as in save_saga.sql), $12 definition, $13 version.
+-- same time is waited for. $1 to $11 as in save_saga.sql, $12 definition, $13 version.
 INSERT INTO malote.saga (id, revision, status, heading, on_request, reason, state, legs, entries, steps, definition,
                          version, started_at, changed_at, ended_at)
-SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $12, $13, now, now, CASE WHEN $11 THEN now END FROM malote.clock() AS now
+SELECT id, revision, status, heading, on_request, reason, state, legs, entries, steps, $12, $13, now, now,
+       CASE WHEN ended THEN now END
+  FROM unnest($1::uuid[], $2::int8[], $3::text[], $4::text[], $5::bool[], $6::text[], $7::text[], $8::text[], $9::int8[],
+              $10::text[], $11::bool[])
+       AS c (id, revision, status, heading, on_request, reason, state, legs, entries, steps, ended),
+       malote.clock() AS now
 ON CONFLICT (id) DO NOTHING

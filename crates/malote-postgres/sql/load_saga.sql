@@ -1,3 +1,7 @@
--- An instance, or its tombstone, in order to change it: whoever else wants to do so waits.
+-- Locks and reads instances, or their tombstones; in one order for all, so that nobody waits in a circle.
+-- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan.
+-- Otherwise it would plan anew for each short array, and scan the table for long ones.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed
-  FROM malote.saga WHERE id = $1 FOR NO KEY UPDATE
+  FROM (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS wanted
+  JOIN malote.saga s USING (id)
+ ORDER BY id FOR NO KEY UPDATE OF s

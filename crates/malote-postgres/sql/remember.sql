@@ -1,5 +1,4 @@
--- Writes down the answer to an operation; what is known already stays. $1 consumer, $2 operation, $3 type, $4 topic,
--- $5 key, $6 content type, $7 payload.
+-- Writes down the answers of consumer $1 to operations; what is known already stays.
 INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload)
-VALUES ($1, $2, $3, $4, $5, $6, $7)
+SELECT $1, * FROM unnest($2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[])
 ON CONFLICT (consumer, id) DO NOTHING

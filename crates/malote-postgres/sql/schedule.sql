@@ -1,5 +1,6 @@
--- Writes an envelope that is due at $2, or $3 microseconds from now by the database's clock. WHERE: as in append.sql.
+-- Writes envelopes, each due at a time or after some microseconds by the database's clock. WHERE: as in append.sql.
 INSERT INTO malote.scheduled (id, due_at, type, topic, key, headers, payload)
-SELECT $1::uuid, coalesce($2::timestamptz, malote.clock() + $3 * interval '1 microsecond'),
-       $4::text, $5::text, $6::text, $7::json, $8::bytea
+SELECT id, coalesce(at, malote.clock() + after * interval '1 microsecond'), type, topic, key, headers::json, payload
+  FROM unnest($1::uuid[], $2::timestamptz[], $3::float8[], $4::text[], $5::text[], $6::text[], $7::text[], $8::bytea[])
+       AS e (id, at, after, type, topic, key, headers, payload)
  WHERE current_setting('transaction_deferrable')::bool

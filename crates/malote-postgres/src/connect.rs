@@ -265,9 +265,15 @@ fn places(connections: u32) -> usize {
 
 /// For the relay's connections the planner is told what it cannot know: a partition that is empty now will be large when the
 /// same plan is used again. A scan that cannot be avoided then seems to cost more than anything, for which the server would
-/// compile the statement anew each time; that takes a second.
+/// compile the statement anew each time; that takes a second. Plans are kept: planning a read of a few rows costs more than
+/// running it.
 pub(crate) fn for_relay(options: &PgConnectOptions) -> PgConnectOptions {
-    options.clone().options([("enable_seqscan", "off"), ("enable_bitmapscan", "off"), ("jit", "off")])
+    options.clone().options([
+        ("enable_seqscan", "off"),
+        ("enable_bitmapscan", "off"),
+        ("jit", "off"),
+        ("plan_cache_mode", "force_generic_plan"),
+    ])
 }
 
 /// Sees to it that the server notices when this machine is gone.

@@ -28,6 +28,11 @@ pub(crate) fn key(key: &str) -> Cow<'_, str> {
     Cow::Owned(format!("{}… {hash}", &key[..key.floor_char_boundary(LONGEST / 2)]))
 }
 
+/// One column of rows, as the array that `unnest` takes.
+pub(crate) fn column<'r, R, T>(rows: &'r [R], of: impl Fn(&'r R) -> T) -> Vec<T> {
+    rows.iter().map(of).collect()
+}
+
 /// A row for the core to read.
 pub(crate) struct Columns<'r>(pub(crate) &'r PgRow);
 

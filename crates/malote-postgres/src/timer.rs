@@ -2,6 +2,7 @@
 
 use crate::{
     Postgres, Problem,
+    record::column,
     store::{Inner, micros},
     tx::still_open,
 };
@@ -29,26 +30,33 @@ impl Inner {
     pub(crate) async fn schedule(
         &self,
         connection: &mut PgConnection,
-        when: When,
-        envelope: &Envelope,
+        all: &[(When, &Envelope)],
     ) -> Result<(), StoreError> {
-        let doing = || format!("scheduling {}", envelope.kind);
-        let headers = serde_json::to_string(&Attributes::untimed(envelope));
+        let Some((_, first)) = all.first() else { return Ok(()) };
+        let doing = || format!("scheduling {}", first.kind);
+        let headers: Result<Vec<_>, _> =
+            all.iter().map(|(_, e)| serde_json::to_string(&Attributes::untimed(e))).collect();
         let headers = headers.map_err(|e| Problem::Database(sqlx::Error::Encode(e.into())).while_doing(doing()))?;
-        let (at, after) = match when {
+        let due = all.iter().map(|(when, _)| match *when {
             When::At(at) => (Some(at), 0.0),
             When::After(after) => (None, micros(after)),
-        };
-        let query = self.sql.schedule.query().bind(envelope.id).bind(at).bind(after).bind(&envelope.kind);
-        let query = query.bind(&envelope.topic).bind(&envelope.key).bind(headers).bind(envelope.payload.as_ref());
+        });
+        let (at, after): (Vec<_>, Vec<_>) = due.unzip();
+        let query = self.sql.schedule.query().bind(column(all, |(_, e)| e.id)).bind(at).bind(after);
+        let query = query.bind(column(all, |(_, e)| &*e.kind)).bind(column(all, |(_, e)| &*e.topic));
+        let query = query.bind(column(all, |(_, e)| &*e.key)).bind(headers).bind(column(all, |(_, e)| &*e.payload));
         let written = query.execute(connection).await.map_err(|error| self.failed(doing(), error))?;
         still_open(&written).map_err(|ended| ended.while_doing(doing()))
     }
 
-    pub(crate) async fn cancel(&self, connection: &mut PgConnection, id: Uuid) -> Result<bool, StoreError> {
-        let gone = self.sql.cancel.query().bind(id).execute(connection).await;
+    /// Returns how many were still there.
+    pub(crate) async fn cancel(&self, connection: &mut PgConnection, ids: &[Uuid]) -> Result<u64, StoreError> {
+        if ids.is_empty() {
+            return Ok(0);
+        }
+        let gone = self.sql.cancel.query().bind(ids).execute(connection).await;
         let gone = gone.map_err(|error| self.failed("taking back what was scheduled", error))?;
-        Ok(gone.rows_affected() == 1)
+        Ok(gone.rows_affected())
     }
 
     async fn fired(self: &Arc<Self>, until: Option<DateTime<Utc>>, most: u32) -> Result<Fired, StoreError> {

@@ -233,13 +233,13 @@ impl Transaction for Tx {
     async fn schedule(&mut self, when: When, envelope: Envelope) -> Result<(), StoreError> {
         self.check()?;
         let inner = self.inner.clone();
-        inner.schedule(self, when, &envelope).await
+        inner.schedule(self, &[(when, &envelope)]).await
     }
 
     async fn cancel(&mut self, id: Uuid) -> Result<bool, StoreError> {
         self.check()?;
         let inner = self.inner.clone();
-        inner.cancel(self, id).await
+        Ok(inner.cancel(self, &[id]).await? == 1)
     }
 
     async fn set_savepoint(&mut self) -> Result<(), StoreError> {

@@ -1,7 +1,10 @@
 //! Handlers and effects with their types erased: each reads its event from the envelope, calls the service's function, and
 //! seals what that returns.
 
-use crate::telemetry;
+use crate::{
+    saga::{Prefetch, UnitOfWork},
+    telemetry,
+};
 use malote_core::{
     BatchHandler, BoxFuture, Cause, Effect, Envelope, Event, Events, Failure, Handler, IdempotencyKey, InvalidEvent,
     Message, Outcome, Record, Store, Transaction,
@@ -18,7 +21,15 @@ pub(crate) enum AnyHandler<S: Store> {
 /// Opens an envelope and handles it in a transaction.
 pub(crate) trait Handle<S: Store>: Send + Sync {
     /// Returns what it causes.
-    fn handle<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>>;
+    fn handle<'t>(
+        &'t self,
+        envelope: &Envelope,
+        tx: &'t mut S::Tx,
+        unit: &'t mut UnitOfWork<'_, S>,
+    ) -> BoxFuture<'t, Outcome<Vec<Envelope>>>;
+
+    /// Names the rows that `handle` is going to ask the unit of work for.
+    fn prefetch(&self, _envelope: &Envelope, _rows: &mut Prefetch) {}
 }
 
 /// Opens envelopes and handles them together in a transaction.
@@ -63,7 +74,12 @@ where
 }
 
 impl<S: Store, M: 'static, H: Handler<S, M>> Handle<S> for Typed<M, H> {
-    fn handle<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
+    fn handle<'t>(
+        &'t self,
+        envelope: &Envelope,
+        tx: &'t mut S::Tx,
+        _: &'t mut UnitOfWork<'_, S>,
+    ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
         match opened::<H::Consumes>(envelope) {
             Ok(event) => Box::pin(async move {
                 let events = self.0.handle(event, tx).await?;

@@ -354,7 +354,7 @@ impl<S: ServiceStore> Service<S> {
     {
         let policy = handler.policy();
         let handler: Box<dyn HandleCommand<S>> = Box::new(CommandFn(handler, std::marker::PhantomData::<fn(M)>));
-        let handler = CommandHandler::new(&self.name, &self.store, handler);
+        let handler = CommandHandler(handler);
         self.on_command::<H::Consumes>(Reaction::Handler, AnyHandler::Handler(Box::new(handler)), policy)
     }
 

@@ -5,7 +5,12 @@
 mod common;
 
 use common::*;
-use malote::{Outbox, Outcome, Runtime, Service, postgres, sqlite::Sqlite, with};
+use malote::{
+    Outbox, Outcome, Runtime, Service, postgres,
+    saga::{Answer, Command, Never, Saga, Sagas, step},
+    sqlite::Sqlite,
+    with,
+};
 use malote_core::{ProcessId, Store};
 use malote_testkit::servers;
 use std::{
@@ -35,6 +40,8 @@ const PUBLISHED: f64 = 4.0;
 const HANDLED: f64 = 11.0;
 /// Of each of two thousand such messages that came together.
 const HANDLED_TOGETHER: f64 = 1.15;
+/// On PostgreSQL, the most that a transaction runs for all its saga messages: three for commands, four for answers.
+const SAGAS: f64 = 7.0;
 /// How far a count may be off: small tasks of both services look around meanwhile, and more on a slow machine.
 const TOLERANCE: RangeInclusive<f64> = 0.75..=1.5;
 
@@ -171,4 +178,46 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     as_expected("to publish an event", published, PUBLISHED);
     as_expected("to handle a message", alone, HANDLED);
     as_expected("to handle each of many messages", together, HANDLED_TOGETHER);
+}
+
+impl Command for Ping {
+    type Done = Pong;
+    type Refused = Never;
+}
+
+async fn obey(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>) -> Outcome<Answer<Ping>> {
+    handled.add(());
+    Ok(Ok(Pong { key, n }))
+}
+
+#[tokio::test]
+async fn steps_of_many_sagas_share_their_statements() {
+    let _alone = COUNTING.lock().await;
+    let Some(server) = Served::start() else { return };
+    let store = postgres::Postgres::connect(&server.0.create_database("shop").unwrap()).await.unwrap();
+    store.migrate().await.unwrap();
+    let ask = |name| step(name, |n: &i64| ping(&format!("k{n}"), *n)).within(LONG * 60).nothing_to_undo();
+    let sagas = Sagas::new("shop", store.clone()).define(Saga::named("two", 1).step(ask("one")).step(ask("two")));
+    let mut tx = Outbox::new("shop", store.clone()).begin().await.unwrap();
+    for n in 0..1_000_i64 {
+        sagas.start(&mut tx, "two", Uuid::now_v7(), &n).await.unwrap();
+    }
+    tx.commit().await.unwrap();
+    server.taken();
+    let handled = Log::default();
+    let shop = Service::new("shop", store.clone(), log().await).sagas(sagas).command(with(handled.clone(), obey));
+    let running = start(Runtime::new().with(shop)).await;
+    handled.until(|all| all.len() >= 2_000).await;
+    store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'completed'", 1_000).await;
+    running.stop().await;
+    // how many messages share a transaction depends on the machine; how many statements it has does not
+    let calls = |of: &str| {
+        let calls = format!("SELECT sum(calls) FROM pg_stat_statements WHERE query ~ '{of}'");
+        server.0.psql("postgres", &calls).unwrap().trim().parse::<f64>().unwrap()
+    };
+    let of_sagas = calls(
+        r"NO KEY UPDATE OF s|INTO .malote.\.(saga_log|operation|scheduled)|AS (wanted|cancelled)|xact_lock.*unnest",
+    );
+    let each = of_sagas / calls(r"INTO .malote.\.inbox");
+    assert!((2.0..=SAGAS).contains(&each), "{each:.1} statements about sagas in each transaction");
 }

@@ -48,8 +48,8 @@ pub use operation::{Direction, LegId, NoOperation, OperationId};
 pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
 pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
 pub use store::{
-    ActionOutcome, Loaded, LogRow, OpenAction, Recalled, RequestedAction, SagaCount, SagaFilter, SagaRow, SagaStore,
-    SagaVersion,
+    ActionOutcome, Loaded, LogRow, OpenAction, Recalled, RequestedAction, SagaChange, SagaCount, SagaFilter, SagaRow,
+    SagaStore, SagaVersion,
 };
 
 // their former names; see `former_names.rs`

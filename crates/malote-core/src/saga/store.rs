@@ -51,7 +51,7 @@
 //! nor fire twice.
 
 use super::{Entry, LegId, OperationId, Outline, SagaAction, Status, Stored};
-use crate::{Message, Store, StoreError, inspect::Act};
+use crate::{Envelope, Message, Store, StoreError, TraceContext, Transaction, inspect::Act};
 use chrono::{DateTime, Utc};
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt, future::Future, time::Duration};
@@ -134,6 +134,107 @@ pub trait SagaStore: Store {
         consumer: &str,
         operation: &OperationId,
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
+
+    /// [`load_saga`](Self::load_saga) for distinct ids, with a result for each. A store that pays a round trip per
+    /// statement overrides this and the next three methods.
+    fn load_sagas(
+        &self,
+        tx: &mut Self::Tx,
+        ids: &[Uuid],
+    ) -> impl Future<Output = Result<Vec<Loaded>, StoreError>> + Send {
+        async move {
+            let mut loaded = Vec::with_capacity(ids.len());
+            for id in ids {
+                loaded.push(self.load_saga(tx, *id).await?);
+            }
+            Ok(loaded)
+        }
+    }
+
+    /// [`save_saga`](Self::save_saga) for distinct instances, with their timers. False if any of them has another
+    /// revision; the transaction must not commit then.
+    fn save_sagas(
+        &self,
+        tx: &mut Self::Tx,
+        changes: &[SagaChange],
+    ) -> impl Future<Output = Result<bool, StoreError>> + Send {
+        async move {
+            for change in changes {
+                let trace = std::mem::replace(&mut tx.sealer().cause.trace, change.trace.clone());
+                let saved = self.save_saga(tx, &change.instance, &change.log).await;
+                tx.sealer().cause.trace = trace;
+                if !saved? {
+                    return Ok(false);
+                }
+                for timer in &change.cancelled {
+                    tx.cancel(*timer).await?;
+                }
+                for (after, timer) in &change.scheduled {
+                    tx.schedule((*after).into(), timer.clone()).await?;
+                }
+            }
+            Ok(true)
+        }
+    }
+
+    /// [`recall`](Self::recall) for distinct operations, with a result for each.
+    fn recall_all(
+        &self,
+        tx: &mut Self::Tx,
+        consumer: &str,
+        operations: &[OperationId],
+    ) -> impl Future<Output = Result<Vec<Recalled>, StoreError>> + Send {
+        async move {
+            let mut recalled = Vec::with_capacity(operations.len());
+            for operation in operations {
+                recalled.push(self.recall(tx, consumer, operation).await?);
+            }
+            Ok(recalled)
+        }
+    }
+
+    /// [`remember`](Self::remember) for several answers.
+    fn remember_all(
+        &self,
+        tx: &mut Self::Tx,
+        consumer: &str,
+        answers: &[(OperationId, Message)],
+    ) -> impl Future<Output = Result<(), StoreError>> + Send {
+        async move {
+            for (operation, answer) in answers {
+                self.remember(tx, consumer, operation, answer).await?;
+            }
+            Ok(())
+        }
+    }
+}
+
+/// What one input has changed of a saga.
+#[derive(Clone, Debug)]
+pub struct SagaChange {
+    /// The changed instance, still with the revision that was read.
+    pub instance: Box<Stored>,
+    /// New entries of its history.
+    pub log: Vec<Entry>,
+    /// The trace that those entries belong to.
+    pub trace: Option<TraceContext>,
+    /// Timers to cancel, before the new ones are set.
+    pub cancelled: Vec<Uuid>,
+    /// Timers to set, each with its delay.
+    pub scheduled: Vec<(Duration, Envelope)>,
+}
+
+impl SagaChange {
+    /// No change so far.
+    pub fn of(instance: Box<Stored>, trace: Option<TraceContext>) -> Self {
+        Self { instance, trace, log: Vec::new(), cancelled: Vec::new(), scheduled: Vec::new() }
+    }
+
+    /// Cancels a timer, whether it is stored or was set by this change.
+    pub fn cancel(&mut self, timer: Uuid) {
+        self.scheduled.retain(|(_, scheduled)| scheduled.id != timer);
+        self.cancelled.push(timer);
+    }
 }
 
 /// What a store has of an instance.

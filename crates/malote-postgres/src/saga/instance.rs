@@ -2,49 +2,48 @@
 
 use crate::{
     Tx,
-    record::{self, text},
+    record::{self, column, text},
     sql::Statement,
     store::Inner,
 };
 use malote_core::{
-    cut_reason,
+    TraceContext, cut_reason,
     saga::{Entry, Loaded, Outline, Stored},
 };
 use serde::Serialize;
 use serde_json::{Value, json};
+use sqlx::Row as _;
+use std::collections::HashMap;
 use uuid::Uuid;
 
+/// An instance to write, the new entries of its history, and their trace.
+pub(super) type Write<'w> = (&'w Stored, &'w [Entry], Option<&'w TraceContext>);
+
 impl Inner {
-    pub(super) async fn insert_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, sqlx::Error> {
-        let made = written(&self.sql.insert_saga, instance)?;
+    pub(super) async fn insert_saga(
+        &self,
+        tx: &mut Tx,
+        new @ (instance, log, _): Write<'_>,
+    ) -> Result<bool, sqlx::Error> {
+        let made = with_instances(&self.sql.insert_saga, &[new])?;
         let made = made.bind(&instance.definition).bind(i64::from(instance.version));
-        if made.execute(&mut **tx).await?.rows_affected() == 0 {
-            return Ok(false);
+        let is_new = made.execute(&mut **tx).await?.rows_affected() == 1;
+        if is_new && !log.is_empty() {
+            with_entries(self.sql.tell_saga.query(), &[new])?.execute(&mut **tx).await?;
         }
-        self.tell_saga(tx, instance.id, log).await.map(|()| true)
+        Ok(is_new)
     }
 
-    pub(super) async fn load_saga(&self, tx: &mut Tx, id: Uuid) -> Result<Loaded, sqlx::Error> {
-        let row = self.sql.load_saga.query().bind(id).fetch_optional(&mut **tx).await?;
-        row.map_or(Ok(Loaded::Absent), |row| record::read(&row))
+    pub(super) async fn load_sagas(&self, tx: &mut Tx, ids: &[Uuid]) -> Result<Vec<Loaded>, sqlx::Error> {
+        let rows = self.sql.load_saga.query().bind(ids).fetch_all(&mut **tx).await?;
+        let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
+        let mut found = found.collect::<Result<HashMap<Uuid, Loaded>, sqlx::Error>>()?;
+        Ok(ids.iter().map(|id| found.remove(id).unwrap_or(Loaded::Absent)).collect())
     }
 
-    pub(super) async fn save_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, sqlx::Error> {
-        let saved = written(&self.sql.save_saga, instance)?;
-        if saved.execute(&mut **tx).await?.rows_affected() == 0 {
-            return Ok(false);
-        }
-        self.tell_saga(tx, instance.id, log).await.map(|()| true)
-    }
-
-    /// Adds to the history.
-    async fn tell_saga(&self, tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), sqlx::Error> {
-        if log.is_empty() {
-            return Ok(());
-        }
-        let trace = tx.sealer().cause.trace.as_ref().map(|trace| text(&trace.parent));
-        let told = told(&self.sql.tell_saga, id, trace, log)?;
-        told.execute(&mut **tx).await.map(drop)
+    pub(super) async fn save_sagas(&self, tx: &mut Tx, all: &[Write<'_>]) -> Result<bool, sqlx::Error> {
+        let saved = with_entries(with_instances(&self.sql.save_saga, all)?, all)?;
+        Ok(saved.execute(&mut **tx).await?.rows_affected() == all.len() as u64)
     }
 
     pub(super) async fn define_sagas(&self, outlines: &[Outline]) -> Result<(), sqlx::Error> {
@@ -60,42 +59,41 @@ impl Inner {
 
 type Query<'q> = sqlx::query::Query<'q, sqlx::Postgres, sqlx::postgres::PgArguments>;
 
-/// What is written of an instance, new or changed.
-fn written<'q>(statement: &'q Statement, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
+/// Binds the columns of instances, new or changed.
+fn with_instances<'q>(statement: &'q Statement, all: &[Write<'_>]) -> Result<Query<'q>, sqlx::Error> {
+    let all = &column(all, |(instance, ..)| *instance);
+    let legs: Result<Vec<_>, _> = all.iter().map(|it| serde_json::to_string(&it.legs)).collect();
     Ok(statement
         .query()
-        .bind(instance.id)
-        .bind(instance.revision.cast_signed())
-        .bind(instance.status.as_str())
-        .bind(instance.heading.as_str())
-        .bind(instance.on_request)
-        .bind(instance.reason.as_deref().map(cut_reason))
-        .bind(&instance.state)
-        .bind(serde_json::to_string(&instance.legs).map_err(unwritable)?)
-        .bind(instance.entries.cast_signed())
-        .bind(steps(instance))
-        .bind(instance.status.is_final()))
+        .bind(column(all, |it| it.id))
+        .bind(column(all, |it| it.revision.cast_signed()))
+        .bind(column(all, |it| it.status.as_str()))
+        .bind(column(all, |it| it.heading.as_str()))
+        .bind(column(all, |it| it.on_request))
+        .bind(column(all, |it| it.reason.as_deref().map(cut_reason)))
+        .bind(column(all, |it| &*it.state))
+        .bind(legs.map_err(unwritable)?)
+        .bind(column(all, |it| it.entries.cast_signed()))
+        .bind(column(all, |it| steps(it)))
+        .bind(column(all, |it| it.status.is_final())))
 }
 
-fn told<'q>(
-    statement: &'q Statement,
-    id: Uuid,
-    trace: Option<String>,
-    log: &[Entry],
-) -> Result<Query<'q>, sqlx::Error> {
-    let words = |word: fn(&Entry) -> Option<String>| log.iter().map(word).collect::<Vec<_>>();
-    Ok(statement
-        .query()
-        .bind(id)
-        .bind(trace)
-        .bind(log.iter().map(|entry| entry.n.cast_signed()).collect::<Vec<_>>())
+/// Binds the columns of their new history entries.
+fn with_entries<'q>(query: Query<'q>, all: &[Write<'_>]) -> Result<Query<'q>, sqlx::Error> {
+    let entries =
+        all.iter().flat_map(|(instance, log, trace)| log.iter().map(move |entry| (instance.id, trace, entry)));
+    let (sagas, traces, log): (Vec<Uuid>, Vec<&Option<&TraceContext>>, Vec<&Entry>) = entries.collect();
+    Ok(query
+        .bind(sagas)
+        .bind(column(&traces, |trace| trace.map(|trace| text(&trace.parent))))
+        .bind(column(&log, |entry| entry.n.cast_signed()))
         .bind(log.iter().map(|entry| name(&entry.what)).collect::<Result<Vec<_>, _>>()?)
-        .bind(words(|entry| entry.leg.as_ref().map(|leg| text(&leg.to_string()))))
-        .bind(words(|entry| entry.direction.map(|direction| direction.as_str().to_owned())))
-        .bind(log.iter().map(|entry| entry.attempt.map(i64::from)).collect::<Vec<_>>())
-        .bind(log.iter().map(|entry| entry.envelope).collect::<Vec<_>>())
-        .bind(words(|entry| entry.reason.as_deref().map(cut_reason)))
-        .bind(words(|entry| entry.actor.as_deref().map(cut_reason))))
+        .bind(column(&log, |entry| entry.leg.as_ref().map(|leg| text(&leg.to_string()))))
+        .bind(column(&log, |entry| entry.direction.map(|direction| direction.as_str())))
+        .bind(column(&log, |entry| entry.attempt.map(i64::from)))
+        .bind(column(&log, |entry| entry.envelope))
+        .bind(column(&log, |entry| entry.reason.as_deref().map(cut_reason)))
+        .bind(column(&log, |entry| entry.actor.as_deref().map(cut_reason))))
 }
 
 /// The names of the steps that wait, as JSON that a statement can look into.

@@ -6,25 +6,48 @@ mod operation;
 
 pub(crate) use instance::unwritable;
 
-use crate::{Postgres, Tx};
+use crate::{Postgres, Tx, record::column};
 use malote_core::{
-    Message, StoreError,
-    saga::{ActionOutcome, Entry, Loaded, OperationId, Outline, Recalled, RequestedAction, SagaStore, Stored},
+    Message, StoreError, Transaction,
+    saga::{
+        ActionOutcome, Entry, Loaded, OperationId, Outline, Recalled, RequestedAction, SagaChange, SagaStore, Stored,
+    },
 };
+use std::{fmt::Display, slice};
 use uuid::Uuid;
 
 impl SagaStore for Postgres {
     async fn insert_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
-        let made = self.inner.insert_saga(tx, instance, log).await;
+        let trace = tx.sealer().cause.trace.clone();
+        let made = self.inner.insert_saga(tx, (instance, log, trace.as_ref())).await;
         made.map_err(|error| self.inner.failed(format!("writing the new saga {}", instance.id), error))
     }
     async fn load_saga(&self, tx: &mut Tx, id: Uuid) -> Result<Loaded, StoreError> {
-        let loaded = self.inner.load_saga(tx, id).await;
-        loaded.map_err(|error| self.inner.failed(format!("reading saga {id}"), error))
+        Ok(self.load_sagas(tx, &[id]).await?.pop().unwrap_or(Loaded::Absent))
+    }
+    async fn load_sagas(&self, tx: &mut Tx, ids: &[Uuid]) -> Result<Vec<Loaded>, StoreError> {
+        let loaded = self.inner.load_sagas(tx, ids).await;
+        loaded.map_err(|error| self.inner.failed(named("reading saga", ids), error))
     }
     async fn save_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
-        let saved = self.inner.save_saga(tx, instance, log).await;
+        let trace = tx.sealer().cause.trace.clone();
+        let saved = self.inner.save_sagas(tx, &[(instance, log, trace.as_ref())]).await;
         saved.map_err(|error| self.inner.failed(format!("writing saga {}", instance.id), error))
+    }
+    async fn save_sagas(&self, tx: &mut Tx, changes: &[SagaChange]) -> Result<bool, StoreError> {
+        tx.check()?;
+        let writes = column(changes, |change| (&*change.instance, &*change.log, change.trace.as_ref()));
+        let failed = |error| self.inner.failed(named("writing saga", &column(changes, |it| it.instance.id)), error);
+        if !self.inner.save_sagas(tx, &writes).await.map_err(failed)? {
+            return Ok(false);
+        }
+        let (mut cancelled, mut scheduled) = (Vec::new(), Vec::new());
+        for change in changes {
+            cancelled.extend(&change.cancelled);
+            scheduled.extend(change.scheduled.iter().map(|(after, timer)| ((*after).into(), timer)));
+        }
+        self.inner.cancel(tx, &cancelled).await?;
+        self.inner.schedule(tx, &scheduled).await.map(|()| true)
     }
     async fn define_sagas(&self, outlines: &[Outline]) -> Result<(), StoreError> {
         let defined = self.inner.define_sagas(outlines).await;
@@ -52,8 +75,16 @@ impl SagaStore for Postgres {
         answered.map_err(|error| self.inner.failed(format!("answering act {} on a saga", asked.id), error))
     }
     async fn recall(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<Recalled, StoreError> {
-        let recalled = self.inner.recall(tx, consumer, operation).await;
-        recalled.map_err(|error| self.inner.failed(format!("recalling operation {operation}"), error))
+        Ok(self.recall_all(tx, consumer, slice::from_ref(operation)).await?.pop().unwrap_or(Recalled::Unknown))
+    }
+    async fn recall_all(
+        &self,
+        tx: &mut Tx,
+        consumer: &str,
+        operations: &[OperationId],
+    ) -> Result<Vec<Recalled>, StoreError> {
+        let recalled = self.inner.recall(tx, consumer, operations).await;
+        recalled.map_err(|error| self.inner.failed(named("recalling operation", operations), error))
     }
     async fn remember(
         &self,
@@ -62,11 +93,28 @@ impl SagaStore for Postgres {
         operation: &OperationId,
         answer: &Message,
     ) -> Result<(), StoreError> {
-        let kept = self.inner.remember(tx, consumer, operation, answer).await;
-        kept.map_err(|error| self.inner.failed(format!("remembering the answer to operation {operation}"), error))
+        self.remember_all(tx, consumer, &[(operation.clone(), answer.clone())]).await
+    }
+    async fn remember_all(
+        &self,
+        tx: &mut Tx,
+        consumer: &str,
+        answers: &[(OperationId, Message)],
+    ) -> Result<(), StoreError> {
+        let doing = || named("remembering the answer to operation", &column(answers, |(operation, _)| operation));
+        self.inner.remember(tx, consumer, answers).await.map_err(|error| self.inner.failed(doing(), error))
     }
     async fn call_off(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<(), StoreError> {
         let called = self.inner.call_off(tx, consumer, operation).await;
         called.map_err(|error| self.inner.failed(format!("calling off operation {operation}"), error))
+    }
+}
+
+/// What was being done to these, for an error: the first is named, the others are counted.
+fn named(doing: &str, all: &[impl Display]) -> String {
+    match all {
+        [] => doing.to_owned(),
+        [only] => format!("{doing} {only}"),
+        [first, others @ ..] => format!("{doing} {first} and {} more", others.len()),
     }
 }

@@ -2,13 +2,15 @@
 
 use crate::{
     Tx,
-    record::{self, text},
+    record::{self, column, text},
     store::Inner,
 };
 use malote_core::{
     Message,
     saga::{OperationId, Recalled},
 };
+use sqlx::Row as _;
+use std::collections::HashMap;
 
 /// An operation as the index takes it, whatever its part is called.
 fn id(operation: &OperationId) -> String {
@@ -20,17 +22,20 @@ impl Inner {
         &self,
         tx: &mut Tx,
         consumer: &str,
-        operation: &OperationId,
-    ) -> Result<Recalled, sqlx::Error> {
-        self.recall_lock(tx, consumer, operation).await?;
-        let query = self.sql.recall.query().bind(consumer).bind(id(operation));
-        query.fetch_optional(&mut **tx).await?.map_or(Ok(Recalled::Unknown), |row| record::read(&row))
+        operations: &[OperationId],
+    ) -> Result<Vec<Recalled>, sqlx::Error> {
+        let ids = column(operations, id);
+        self.recall_lock(tx, consumer, &ids).await?;
+        let rows = self.sql.recall.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
+        let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
+        let found = found.collect::<Result<HashMap<&str, Recalled>, sqlx::Error>>()?;
+        Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(Recalled::Unknown)))
     }
 
     /// Waits for whoever is about the same operation. Not for the answer only: who calls off what somebody is
     /// just doing has to find the answer.
-    async fn recall_lock(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<(), sqlx::Error> {
-        let query = self.sql.recall_lock.query().bind(consumer).bind(id(operation));
+    async fn recall_lock(&self, tx: &mut Tx, consumer: &str, ids: &[String]) -> Result<(), sqlx::Error> {
+        let query = self.sql.recall_lock.query().bind(consumer).bind(ids);
         query.execute(&mut **tx).await.map(drop)
     }
 
@@ -38,12 +43,13 @@ impl Inner {
         &self,
         tx: &mut Tx,
         consumer: &str,
-        operation: &OperationId,
-        answer: &Message,
+        answers: &[(OperationId, Message)],
     ) -> Result<(), sqlx::Error> {
-        let query = self.sql.remember.query().bind(consumer).bind(id(operation)).bind(text(&answer.kind));
-        let query = query.bind(text(&answer.topic)).bind(text(&answer.key)).bind(text(&answer.content_type));
-        query.bind(answer.payload.as_ref()).execute(&mut **tx).await.map(drop)
+        let texts = |of: fn(&Message) -> &str| column(answers, |(_, answer)| text(of(answer)));
+        let query = self.sql.remember.query().bind(consumer).bind(column(answers, |(operation, _)| id(operation)));
+        let query = query.bind(texts(|it| &it.kind)).bind(texts(|it| &it.topic)).bind(texts(|it| &it.key));
+        let query = query.bind(texts(|it| &it.content_type)).bind(column(answers, |(_, answer)| &*answer.payload));
+        query.execute(&mut **tx).await.map(drop)
     }
 
     pub(super) async fn call_off(
@@ -52,7 +58,7 @@ impl Inner {
         consumer: &str,
         operation: &OperationId,
     ) -> Result<(), sqlx::Error> {
-        self.recall_lock(tx, consumer, operation).await?;
+        self.recall_lock(tx, consumer, &[id(operation)]).await?;
         let query = self.sql.call_off.query().bind(consumer).bind(id(operation));
         query.execute(&mut **tx).await.map(drop)
     }

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     any_handler::{HandleBatch, cause_of},
+    saga::UnitOfWork,
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
 };
@@ -17,16 +18,18 @@ use tracing::Instrument;
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs the handler of a message in this transaction, or of several that it takes together, or writes down what the
-    /// call of an effect came to. Returns the events that are to be written because of each.
+    /// call of an effect came to. Returns the events that are to be written because of each. Without a `shared` unit
+    /// of work, the message has one of its own.
     pub(super) async fn invoke(
         &self,
         tx: &mut S::Tx,
         members: &[Member<'_, S>],
+        shared: Option<&mut UnitOfWork<'_, S>>,
     ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
         let Some(Member { message, .. }) = members.first() else { return Ok(Vec::new()) };
         let events = match &message.target {
             Target::Batch(_, handler) => self.invoke_batch(tx, *handler, members).await,
-            _ => self.invoke_one(tx, message).await.map(|events| vec![events]),
+            _ => self.invoke_one(tx, message, shared).await.map(|events| vec![events]),
         };
         // many slow handlers in one transaction are no standstill
         self.heartbeat.advanced();
@@ -51,14 +54,24 @@ impl<S: ServiceStore> Consumer<S> {
         self.observe(first, others, handled).await
     }
 
-    async fn invoke_one(&self, tx: &mut S::Tx, message: &RoutedMessage<'_, S>) -> Result<Vec<Envelope>, HandlerError> {
+    async fn invoke_one(
+        &self,
+        tx: &mut S::Tx,
+        message: &RoutedMessage<'_, S>,
+        shared: Option<&mut UnitOfWork<'_, S>>,
+    ) -> Result<Vec<Envelope>, HandlerError> {
         match &message.target {
             Target::Handler(envelope, handler) => {
                 let handled = async {
                     tx.sealer().cause = cause_of(envelope);
-                    let events = handler.handle(envelope, tx).await?;
+                    let mut own = UnitOfWork::new(&self.service.store, &self.service.name);
+                    let events = match shared {
+                        Some(unit) => handler.handle(envelope, tx, unit).await?,
+                        None => handler.handle(envelope, tx, &mut own).await?,
+                    };
                     // a transaction that its handler has ended would take along what the next one does
                     tx.check().map_err(Failure::from)?;
+                    own.flush(tx).await?;
                     Ok(events)
                 };
                 self.observe(envelope, &[], handled).await

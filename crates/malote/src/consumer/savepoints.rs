@@ -13,8 +13,9 @@ use super::{
     Consumer,
     batches::{self, Suspects},
     failure::{ExecutionError, FailureAction, HandlerError},
-    route::RoutedMessage,
+    route::{RoutedMessage, Target},
 };
+use crate::saga::{Prefetch, UnitOfWork};
 use malote_core::{Admitted, Envelope, Lane, LaneState, ServiceStore, Store, Transaction};
 use std::{collections::HashMap, time::Instant};
 
@@ -79,6 +80,7 @@ impl<S: ServiceStore> Consumer<S> {
         // where the savepoint is, where the next one is due, and how far it is from there to the one after
         let (mut savepoint, mut due, mut length) = (0, 0, SHORTEST);
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
+        let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
         while let Some(member @ Member { message, .. }) = members.get(outcomes.len()) {
             let n = outcomes.len();
             let known = failed.take_if(|(at, _)| *at == n).map(|(_, error)| error);
@@ -108,7 +110,7 @@ impl<S: ServiceStore> Consumer<S> {
                 (savepoint, due) = (n, n + if is_apart { together } else { length });
                 length = (length * 2).min(LONGEST);
             }
-            match self.invoke(tx, &members[n..n + together]).await {
+            match self.invoke(tx, &members[n..n + together], unit.as_mut()).await {
                 Ok(events) => outcomes.extend(events.into_iter().map(MessageOutcome::Handled)),
                 Err(error) if !isolate || error.is_conflict() => return Err(ExecutionError::Handler(error)),
                 Err(error) => {
@@ -121,7 +123,33 @@ impl<S: ServiceStore> Consumer<S> {
                 }
             }
         }
+        if let Some(unit) = &mut unit {
+            unit.flush(tx).await.map_err(|error| ExecutionError::Handler(error.into()))?;
+        }
         Ok(outcomes)
+    }
+
+    /// One unit of work for all messages, unless one of them may be rolled back by itself.
+    async fn shared_unit(
+        &self,
+        tx: &mut S::Tx,
+        sequence: &Sequence<'_, S>,
+    ) -> Result<Option<UnitOfWork<'_, S>>, HandlerError> {
+        if sequence.isolate || sequence.members.len() < 2 {
+            return Ok(None);
+        }
+        let mut rows = Prefetch::default();
+        for Member { message, .. } in &sequence.members {
+            // the retrier may have locked the saga of a parked key
+            if let Target::Handler(envelope, handler) = &message.target
+                && sequence.lanes.get(&message.lane) != Some(&LaneState::Busy)
+            {
+                handler.prefetch(envelope, &mut rows);
+            }
+        }
+        let mut unit = UnitOfWork::new(&self.service.store, &self.service.name);
+        Box::pin(unit.prefetch(tx, rows)).await?;
+        Ok(Some(unit))
     }
 
     /// What comes of a message that is not run: its lane waits, or how it fails is known.

@@ -3,7 +3,10 @@
 //! Whoever asks (the command line, an admin API) need not have the definitions: the act is written down,
 //! and a process that has them deals with it, in one transaction with the instance and the audit.
 
-use super::{coordinator::Coordinator, local::Locals};
+use super::{
+    coordinator::{Coordinator, TurnOutput},
+    local::Locals,
+};
 use crate::{State, supervise::Heartbeat, telemetry, timeout::with_timeout};
 use malote_core::{
     Cause, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
@@ -67,14 +70,14 @@ impl<S: ServiceStore> Coordinator<S> {
             Loaded::Tombstone(status) => {
                 denied(&format!("the saga has ended and was removed: it was {}", status.as_str()))
             }
-            Loaded::Present(mut instance) => {
+            Loaded::Present(instance) => {
                 let Some(machine) = self.code_for(&instance) else {
                     tx.rollback().await?;
                     return Ok(None);
                 };
                 let input = Input::Act(asked.act.clone(), asked.deed.clone());
                 tx.set_savepoint().await?;
-                let act = self.carry_out(&mut tx, machine, &mut instance, input, Locals::Apart);
+                let act = self.carry_out(&mut tx, machine, instance, input, Locals::Apart);
                 // one that panics or takes too long is denied like one that fails, and the next ones have their turn
                 let done = with_timeout(limit, act).await;
                 if done.as_ref().is_err_and(|failure| self.class(failure) == Class::Conflict) {
@@ -87,11 +90,11 @@ impl<S: ServiceStore> Coordinator<S> {
                 match done {
                     // whoever asked hears of it, and the next act has its turn
                     Err(failure) => denied(&format!("it could not be done: {failure}")),
-                    Ok((Verdict::Denied(why), _)) => denied(&why),
-                    Ok((_, turn)) => {
-                        self.save(&mut tx, &instance, &turn.log).await?;
-                        tx.append(turn.out).await?;
-                        ActionOutcome { denied: false, says: stands(&instance) }
+                    Ok(TurnOutput { verdict: Verdict::Denied(why), .. }) => denied(&why),
+                    Ok(turn) => {
+                        let says = stands(&turn.change.instance);
+                        self.write(&mut tx, turn).await?;
+                        ActionOutcome { denied: false, says }
                     }
                 }
             }

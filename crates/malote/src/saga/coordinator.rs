@@ -10,16 +10,20 @@
 //! ```
 
 use super::{
-    HandleCommand,
-    incoming::{To, read},
+    HandleCommand, Prefetch, UnitOfWork,
+    incoming::{To, read, saga_of},
     local::Locals,
     notice, seal,
+    unit_of_work::save_sagas,
     versions::UnknownVersions,
 };
 use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
-    saga::{Decision, Entry, Input, Loaded, Machine, Outline, Reception, Send, Stored, Timer, Verdict, What, timer_id},
+    saga::{
+        Decision, Entry, Input, Loaded, Machine, Outline, Reception, SagaChange, Send, Stored, Timer, Verdict, What,
+        timer_id,
+    },
     topology::{Contracts, Reaction, Route},
 };
 use std::{
@@ -40,11 +44,11 @@ pub(crate) struct Coordinator<S: Store> {
     pub(super) unknown_versions: UnknownVersions,
 }
 
-/// What a turn comes to, beside the changed instance.
-#[derive(Default)]
+/// What an input has led to. Only what local steps did is written so far.
 pub(super) struct TurnOutput {
-    pub out: Vec<Envelope>,
-    pub log: Vec<Entry>,
+    pub verdict: Verdict,
+    pub change: SagaChange,
+    pub commands: Vec<Envelope>,
 }
 
 impl<S: ServiceStore> Coordinator<S> {
@@ -169,22 +173,27 @@ impl<S: ServiceStore> Coordinator<S> {
         let Some(machine) = machine else {
             return Err(Failure::reject(format!("{} has no definition of a saga {saga:?}", self.service)));
         };
-        let mut instance = machine.begin_stored(id, state)?;
+        let instance = Box::new(machine.begin_stored(id, state)?);
         // first the row: of two who begin it at once, one waits here for the other
         if !self.store().insert_saga(tx, &instance, &[]).await? {
             return Ok(false);
         }
-        let (_, turn) = self.carry_out(tx, machine, &mut instance, Input::Started, Locals::Plain).await?;
-        self.save(tx, &instance, &turn.log).await?;
-        tx.append(turn.out).await?;
+        let turn = self.carry_out(tx, machine, instance, Input::Started, Locals::Plain).await?;
+        self.write(tx, turn).await?;
         Ok(true)
     }
 
     /// An answer, a timer or a notice has come for an instance.
-    async fn receive(&self, tx: &mut S::Tx, to: To, input: Input) -> Outcome<Vec<Envelope>> {
+    async fn receive(
+        &self,
+        tx: &mut S::Tx,
+        unit: &mut UnitOfWork<'_, S>,
+        to: To,
+        input: Input,
+    ) -> Outcome<Vec<Envelope>> {
         let versions = self.versions(&to.definition);
-        let loaded = self.store().load_saga(tx, to.saga).await.map_err(|error| to.unread(error))?;
-        let mut instance = match (to.reception(&versions, &loaded), loaded) {
+        let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unread(error))?;
+        let instance = match (to.reception(&versions, &loaded), loaded) {
             (Reception::NotMine, _) => return Ok(Vec::new()),
             (Reception::Ended, _) => {
                 tracing::debug!(service = %self.service, saga = %to.saga, "too late: the saga has ended and was removed");
@@ -209,67 +218,61 @@ impl<S: ServiceStore> Coordinator<S> {
             self.answers_first(tx, machine, &instance, (&to, &**timer)).await?;
         }
         let locals = to.given_up.as_deref().map_or(Locals::Apart, Locals::GivenUp);
-        let (_, turn) = self.carry_out(tx, machine, &mut instance, input, locals).await?;
-        self.save(tx, &instance, &turn.log).await?;
-        Ok(turn.out)
+        let turn = self.carry_out(tx, machine, instance, input, locals).await?;
+        unit.save(turn.change);
+        Ok(turn.commands)
     }
 
-    /// Has the saga decide, and does what it says, until nothing local is left to do. The instance is
-    /// changed, and not saved. Where the input is denied, nothing has been done.
+    /// Advances the saga and runs its local steps, until it waits or ends. A denied input changes nothing.
     pub(super) async fn carry_out(
         &self,
         tx: &mut S::Tx,
         machine: &dyn Machine,
-        instance: &mut Stored,
+        instance: Box<Stored>,
         input: Input,
         locals: Locals<'_>,
-    ) -> Outcome<(Verdict, TurnOutput)> {
-        let (mut turn, mut inputs, mut verdict) = (TurnOutput::default(), VecDeque::from([input]), None);
+    ) -> Outcome<TurnOutput> {
+        let mut change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
+        let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
         while let Some(input) = inputs.pop_front() {
-            let decision = machine.advance_stored(instance, input)?;
+            let decision = machine.advance_stored(&mut change.instance, input)?;
             let Decision { sends, timers, mut log, verdict: this, ended } = decision;
             for timer in timers {
-                self.set(tx, instance, timer).await?;
+                self.set(tx, &mut change, timer)?;
             }
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.do_here(tx, send, locals).await?),
-                    false => turn.out.push(asked(tx, send, &mut log)?),
+                    false => commands.push(asked(tx, send, &mut log)?),
                 }
             }
-            turn.log.extend(log);
+            change.log.extend(log);
             if let Some(status) = ended {
-                tracing::debug!(service = %self.service, saga = %instance.id, "{}", status.as_str());
+                tracing::debug!(service = %self.service, saga = %change.instance.id, "{}", status.as_str());
             }
             verdict.get_or_insert(this);
         }
-        Ok((verdict.unwrap_or(Verdict::Acted), turn))
+        Ok(TurnOutput { verdict: verdict.unwrap_or(Verdict::Acted), change, commands })
     }
 
-    async fn set(&self, tx: &mut S::Tx, instance: &Stored, timer: Timer) -> Outcome {
+    fn set(&self, tx: &mut S::Tx, change: &mut SagaChange, timer: Timer) -> Outcome {
+        let instance = &change.instance;
         match timer {
-            Timer::Cancel { name } => {
-                tx.cancel(timer_id(instance.id, &name)).await?;
-            }
+            Timer::Cancel { name } => change.cancel(timer_id(instance.id, &name)),
             Timer::Set { name, after } => {
                 let version = (&*instance.definition, instance.version);
                 let (message, attributes) = notice::timer(&self.timers, version, instance.id, &name);
-                let sealed = seal(&mut *tx, message, attributes)?;
-                tx.schedule(after.into(), Envelope { id: timer_id(instance.id, &name), ..sealed }).await?;
+                let sealed = seal(tx, message, attributes)?;
+                change.scheduled.push((after, Envelope { id: timer_id(instance.id, &name), ..sealed }));
             }
         }
         Ok(())
     }
 
-    pub(super) async fn save(&self, tx: &mut S::Tx, instance: &Stored, log: &[Entry]) -> Result<(), StoreError> {
-        if self.store().save_saga(tx, instance, log).await? {
-            return Ok(());
-        }
-        Err(StoreError {
-            doing: format!("saving saga {}", instance.id),
-            class: Class::Conflict,
-            source: "somebody else changed it in the meantime".into(),
-        })
+    /// Writes a turn that no message has caused, and that therefore has no unit of work.
+    pub(super) async fn write(&self, tx: &mut S::Tx, turn: TurnOutput) -> Result<(), StoreError> {
+        save_sagas(self.store(), tx, &[turn.change]).await?;
+        tx.append(turn.commands).await
     }
 }
 
@@ -292,11 +295,20 @@ fn asked<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<E
 pub(crate) struct CoordinatorHandler<S: Store>(pub(crate) Arc<Coordinator<S>>);
 
 impl<S: ServiceStore> Handle<S> for CoordinatorHandler<S> {
-    fn handle<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
+    fn prefetch(&self, envelope: &Envelope, rows: &mut Prefetch) {
+        rows.sagas.extend(saga_of(envelope));
+    }
+
+    fn handle<'t>(
+        &'t self,
+        envelope: &Envelope,
+        tx: &'t mut S::Tx,
+        unit: &'t mut UnitOfWork<'_, S>,
+    ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
         let read = read(&self.0.timers, envelope);
         Box::pin(async move {
             match read? {
-                Some((to, input)) => self.0.receive(tx, to, input).await,
+                Some((to, input)) => self.0.receive(tx, unit, to, input).await,
                 // an event of this type that no saga asked for
                 None => Ok(Vec::new()),
             }

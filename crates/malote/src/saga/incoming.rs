@@ -101,6 +101,11 @@ pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(T
     Ok(Some((To { definition, version, saga, address: Some(address), sent, given_up }, input)))
 }
 
+/// The instance that an answer, a timer or a notice names.
+pub(super) fn saga_of(envelope: &Envelope) -> Option<Uuid> {
+    find(envelope, INSTANCE)?.parse().ok()
+}
+
 fn timer_of(envelope: &Envelope) -> Outcome<To> {
     let need = |name: &str| {
         find(envelope, name).ok_or_else(|| Failure::reject(format!("a timer without the attribute {name}")))

@@ -20,12 +20,14 @@ mod local;
 mod notice;
 mod parked;
 mod participant;
+mod unit_of_work;
 mod versions;
 
 pub(crate) use acts::ActionWorker;
 pub(crate) use coordinator::CoordinatorHandler;
 pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
+pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use coordinator::Coordinator;
 pub use malote_core::saga::{

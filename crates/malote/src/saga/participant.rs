@@ -7,7 +7,7 @@
 //!              neither          ──▶ (an undoing calls off what it undoes) ─▶ handler ─▶ answer, remembered
 //! ```
 
-use super::seal;
+use super::{Prefetch, UnitOfWork, seal};
 use crate::{
     Outbox,
     any_handler::{Call, Handle, Note},
@@ -52,16 +52,10 @@ fn answer<C: Command>(answer: &Answer<C>) -> Outcome<Message> {
     message.map_err(|unfit| Failure::reject(unfit.to_string()))
 }
 
-/// What a participant has in its own store.
-struct OperationLog<S> {
-    service: Arc<str>,
-    store: S,
-}
-
-impl<S: ServiceStore> OperationLog<S> {
+impl<S: ServiceStore> UnitOfWork<'_, S> {
     /// Whether an operation is to be done; if so, what it undoes is called off. Otherwise what to say instead.
-    async fn begin(&self, tx: &mut S::Tx, address: &Address) -> Outcome<Result<(), Vec<Envelope>>> {
-        match self.store.recall(tx, &self.service, &address.operation).await? {
+    async fn begin_operation(&mut self, tx: &mut S::Tx, address: &Address) -> Outcome<Result<(), Vec<Envelope>>> {
+        match self.recall(tx, &address.operation).await? {
             Recalled::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
             Recalled::CalledOff => {
                 tracing::info!(service = %self.service, operation = %address.operation, "not done: it was undone before it came");
@@ -69,7 +63,7 @@ impl<S: ServiceStore> OperationLog<S> {
             }
             Recalled::Unknown => {
                 if let Some(undone) = &address.undoes {
-                    self.store.call_off(tx, &self.service, undone).await?;
+                    self.call_off(tx, undone).await?;
                 }
                 Ok(Ok(()))
             }
@@ -77,8 +71,8 @@ impl<S: ServiceStore> OperationLog<S> {
     }
 
     /// Remembers an answer and seals it.
-    async fn end(&self, tx: &mut S::Tx, address: &Address, answer: Message) -> Outcome<Vec<Envelope>> {
-        self.store.remember(tx, &self.service, &address.operation, &answer).await?;
+    fn end_operation(&mut self, tx: &mut S::Tx, address: &Address, answer: Message) -> Outcome<Vec<Envelope>> {
+        self.remember(address.operation.clone(), answer.clone());
         Ok(vec![seal(tx, answer, address.headers())?])
     }
 }
@@ -88,31 +82,31 @@ fn address_of(envelope: &Envelope) -> Outcome<Option<Address>> {
 }
 
 /// A command's handler at work.
-pub(crate) struct CommandHandler<S: Store> {
-    operations: OperationLog<S>,
-    handler: Box<dyn HandleCommand<S>>,
-}
-
-impl<S: ServiceStore> CommandHandler<S> {
-    pub(crate) fn new(service: &Arc<str>, store: &S, handler: Box<dyn HandleCommand<S>>) -> Self {
-        Self { operations: OperationLog { service: service.clone(), store: store.clone() }, handler }
-    }
-}
+pub(crate) struct CommandHandler<S: Store>(pub(crate) Box<dyn HandleCommand<S>>);
 
 impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
-    fn handle<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
+    fn prefetch(&self, envelope: &Envelope, rows: &mut Prefetch) {
+        rows.operations.extend(Address::of(envelope).ok().flatten().map(|address| address.operation));
+    }
+
+    fn handle<'t>(
+        &'t self,
+        envelope: &Envelope,
+        tx: &'t mut S::Tx,
+        unit: &'t mut UnitOfWork<'_, S>,
+    ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
             let Some(address) = address_of(&envelope)? else {
                 // nobody's saga: a command like any event
-                let answer = self.handler.handle_command(&envelope, tx).await?;
+                let answer = self.0.handle_command(&envelope, tx).await?;
                 return Ok(vec![seal(tx, answer, Vec::new())?]);
             };
-            match self.operations.begin(tx, &address).await? {
+            match unit.begin_operation(tx, &address).await? {
                 Err(instead) => Ok(instead),
                 Ok(()) => {
-                    let answer = self.handler.handle_command(&envelope, tx).await?;
-                    self.operations.end(tx, &address, answer).await
+                    let answer = self.0.handle_command(&envelope, tx).await?;
+                    unit.end_operation(tx, &address, answer)
                 }
             }
         })
@@ -121,7 +115,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
 
 /// A command that is obeyed by a call to the outside, at work.
 pub(crate) struct ExternalCommand<S: Store, M, E, R> {
-    operations: Arc<OperationLog<S>>,
+    service: Arc<str>,
     outbox: Outbox<S>,
     effect: E,
     record: Arc<R>,
@@ -130,17 +124,16 @@ pub(crate) struct ExternalCommand<S: Store, M, E, R> {
 
 impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
     pub(crate) fn new(service: &Arc<str>, store: &S, effect: E, record: R) -> Self {
-        let operations = Arc::new(OperationLog { service: service.clone(), store: store.clone() });
         let outbox = Outbox::new(service, store.clone());
-        Self { operations, outbox, effect, record: Arc::new(record), types: PhantomData }
+        Self { service: service.clone(), outbox, effect, record: Arc::new(record), types: PhantomData }
     }
 
     /// Looks, before the call, whether it is to be made; what it undoes is called off for good before.
     async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), Note<S>>> {
         // the call as a whole has a deadline
-        let mut tx =
-            self.operations.store.begin_bounded(self.outbox.sealer(Cause::of(envelope)), Duration::MAX).await?;
-        let begun = self.operations.begin(&mut tx, address).await?;
+        let store = self.outbox.store();
+        let mut tx = store.begin_bounded(self.outbox.sealer(Cause::of(envelope)), Duration::MAX).await?;
+        let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, address).await?;
         tx.commit().await?;
         Ok(begun.map_err(|instead| -> Note<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
     }
@@ -167,21 +160,20 @@ where
                 key = address.operation.idempotency_key();
             }
             let yielded = self.effect.call(command, key).await?;
-            let (operations, record) = (self.operations.clone(), self.record.clone());
+            let (store, service, record) = (self.outbox.store().clone(), self.service.clone(), self.record.clone());
             let note: Note<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     if let Some(address) = &address
-                        && let Recalled::Answered(known) =
-                            operations.store.recall(tx, &operations.service, &address.operation).await?
+                        && let Recalled::Answered(known) = store.recall(tx, &service, &address.operation).await?
                     {
                         // somebody else made the same call, under the same key, and was faster
                         return Ok(vec![seal(tx, known, address.headers())?]);
                     }
                     let answer = answer::<E::Consumes>(&record.record(yielded, tx).await?)?;
-                    match &address {
-                        Some(address) => operations.end(tx, address, answer).await,
-                        None => Ok(vec![seal(tx, answer, Vec::new())?]),
+                    if let Some(address) = &address {
+                        store.remember(tx, &service, &address.operation, &answer).await?;
                     }
+                    Ok(vec![seal(tx, answer, address.as_ref().map(Address::headers).unwrap_or_default())?])
                 })
             });
             Ok(note)

@@ -1,6 +1,7 @@
 //! Sagas over real services: carried out once, undone where they must be, shown, and mended by people.
 
 mod acts;
+mod backlog;
 mod failures;
 mod operations;
 pub mod shop;

@@ -37,12 +37,12 @@ async fn what_is_asked_again_is_answered_again_and_done_once<S: TestStore>() {
     running.stop().await;
 }
 
-fn operation(saga: Uuid, step: &str, direction: Direction) -> OperationId {
+pub fn operation(saga: Uuid, step: &str, direction: Direction) -> OperationId {
     OperationId { saga, leg: LegId::of(step), direction, attempt: 1 }
 }
 
 /// A command as a coordinator would send it.
-fn command<C: Command, T: Transaction>(
+pub fn command<C: Command, T: Transaction>(
     tx: &mut T,
     command: &C,
     operation: OperationId,

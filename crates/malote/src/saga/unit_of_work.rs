@@ -1,0 +1,120 @@
+//! The sagas' own reads and writes in one transaction, gathered so that many messages share each statement.
+//!
+//! ```text
+//!   prefetch ─▶ message, message, … ─▶ flush
+//!   lock, read    in memory            instances, histories, timers, answers
+//! ```
+//!
+//! A prefetched row serves one message. A second message about the same saga or operation flushes and reads it again, so
+//! none sees a stale row.
+
+use malote_core::{
+    Class, Message, ServiceStore, StoreError,
+    saga::{Loaded, OperationId, Recalled, SagaChange},
+};
+use std::collections::{BTreeSet, HashMap};
+use uuid::Uuid;
+
+/// The rows that the messages of a transaction are going to read.
+#[derive(Default)]
+pub(crate) struct Prefetch {
+    pub(super) sagas: BTreeSet<Uuid>,
+    pub(super) operations: BTreeSet<OperationId>,
+}
+
+/// Rows that are read and locked, and changes that are not written yet. It must not outlive a rollback to a savepoint.
+pub(crate) struct UnitOfWork<'s, S> {
+    store: &'s S,
+    pub(super) service: &'s str,
+    sagas: HashMap<Uuid, Loaded>,
+    operations: HashMap<OperationId, Recalled>,
+    changes: Vec<SagaChange>,
+    answers: Vec<(OperationId, Message)>,
+}
+
+impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
+    pub(crate) fn new(store: &'s S, service: &'s str) -> Self {
+        let (sagas, operations, changes, answers) = Default::default();
+        Self { store, service, sagas, operations, changes, answers }
+    }
+
+    pub(crate) async fn prefetch(&mut self, tx: &mut S::Tx, rows: Prefetch) -> Result<(), StoreError> {
+        let (ids, operations) = (Vec::from_iter(rows.sagas), Vec::from_iter(rows.operations));
+        if !ids.is_empty() {
+            let loaded = self.store.load_sagas(tx, &ids).await?;
+            // nothing locks an absent one: it may be there when its message runs
+            self.sagas.extend(ids.into_iter().zip(loaded).filter(|(_, loaded)| *loaded != Loaded::Absent));
+        }
+        if !operations.is_empty() {
+            let recalled = self.store.recall_all(tx, self.service, &operations).await?;
+            self.operations.extend(operations.into_iter().zip(recalled));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn load(&mut self, tx: &mut S::Tx, id: Uuid) -> Result<Loaded, StoreError> {
+        if let Some(loaded) = self.sagas.remove(&id) {
+            return Ok(loaded);
+        }
+        if self.changes.iter().any(|change| change.instance.id == id) {
+            self.flush(tx).await?;
+        }
+        self.store.load_saga(tx, id).await
+    }
+
+    pub(super) fn save(&mut self, change: SagaChange) {
+        self.changes.push(change);
+    }
+
+    pub(super) async fn recall(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Recalled, StoreError> {
+        match self.take(tx, operation).await? {
+            Some(recalled) => Ok(recalled),
+            None => self.store.recall(tx, self.service, operation).await,
+        }
+    }
+
+    pub(super) async fn call_off(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<(), StoreError> {
+        self.take(tx, operation).await?;
+        self.store.call_off(tx, self.service, operation).await
+    }
+
+    pub(super) fn remember(&mut self, operation: OperationId, answer: Message) {
+        self.answers.push((operation, answer));
+    }
+
+    /// What was prefetched of an operation. Afterwards the store alone knows of it.
+    async fn take(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Option<Recalled>, StoreError> {
+        let prefetched = self.operations.remove(operation);
+        if prefetched.is_none() && self.answers.iter().any(|(answered, _)| answered == operation) {
+            self.flush(tx).await?;
+        }
+        Ok(prefetched)
+    }
+
+    pub(crate) async fn flush(&mut self, tx: &mut S::Tx) -> Result<(), StoreError> {
+        let (changes, answers) = (std::mem::take(&mut self.changes), std::mem::take(&mut self.answers));
+        if !changes.is_empty() {
+            Box::pin(save_sagas(self.store, tx, &changes)).await?;
+        }
+        if !answers.is_empty() {
+            Box::pin(self.store.remember_all(tx, self.service, &answers)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Writes changes now. An instance with another revision is a conflict.
+pub(super) async fn save_sagas<S: ServiceStore>(
+    store: &S,
+    tx: &mut S::Tx,
+    changes: &[SagaChange],
+) -> Result<(), StoreError> {
+    if store.save_sagas(tx, changes).await? {
+        return Ok(());
+    }
+    let doing = match changes {
+        [change] => format!("saving saga {}", change.instance.id),
+        _ => format!("saving one of {} sagas", changes.len()),
+    };
+    Err(StoreError { doing, class: Class::Conflict, source: "another transaction has changed it".into() })
+}

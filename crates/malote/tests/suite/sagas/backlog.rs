@@ -1,0 +1,121 @@
+//! Commands and answers that share a transaction end as if each had its own.
+use super::{
+    operations::{command, operation},
+    shop::*,
+};
+use crate::common::*;
+use malote::{
+    Envelope, Event, Failure, Message, Outbox, Outcome, Runtime, Service, Transaction,
+    saga::{
+        Address, Answer,
+        Direction::{Do, Undo},
+        Status,
+    },
+};
+use malote_core::{TraceContext, saga::Recalled};
+use uuid::Uuid;
+
+on_each_store!(
+    commands_and_compensations_in_any_order_take_effect_once,
+    repeated_answers_advance_each_saga_once_under_their_own_trace,
+    a_failing_command_takes_no_other_answer_along,
+);
+
+/// Puts envelopes on the log at once, so that a consumer finds them together.
+async fn backlog<S: TestStore>(place: &Place<S>, make: impl FnOnce(&mut S::Tx) -> Vec<Envelope>) {
+    let envelopes = make(&mut Outbox::new("test", place.card.clone()).begin().await.unwrap());
+    place.log.ensure(&[envelopes[0].topic.clone()]).await.unwrap();
+    place.log.publisher().await.unwrap().send(envelopes).await.unwrap().await;
+}
+
+async fn recall<S: TestStore>(place: &Place<S>, saga: Uuid) -> Recalled {
+    let mut tx = Outbox::new("stock", place.stock.clone()).begin().await.unwrap();
+    place.stock.recall(&mut tx, "stock", &operation(saga, "reserve", Do)).await.unwrap()
+}
+
+async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>() {
+    let Some(place) = Place::<S>::fresh().await else { return };
+    let order = |bits: usize| [0, 1, 2, 3].map(|at| [Do, Undo][bits >> at & 1]);
+    let sagas: Vec<_> = (0..16).map(|bits| (Uuid::now_v7(), order(bits))).collect();
+    backlog(&place, |tx| {
+        let all = sagas.iter().flat_map(|(id, order)| order.map(|direction| (*id, direction)));
+        let commands = all.map(|(id, direction)| match (direction, operation(id, "reserve", Do)) {
+            (Do, doing) => command(tx, &Reserve::from(id), doing, None),
+            (Undo, doing) => command(tx, &Release::from(id), operation(id, "reserve", Undo), Some(doing)),
+        });
+        commands.collect()
+    })
+    .await;
+    let running = start(place.participants()).await;
+    place.stock.until_count("select count(*) from malote.inbox", 64).await;
+    for (id, order) in sagas {
+        let ran = (place.shop.times(Reserve::TYPE, id), place.shop.times(Release::TYPE, id));
+        assert_eq!(ran, (usize::from(order[0] == Do), usize::from(order.contains(&Undo))), "{order:?}");
+        match recall(&place, id).await {
+            Recalled::Answered(answer) => assert_eq!((order[0], answer.key), (Do, id.to_string())),
+            other => assert_eq!((order[0], other), (Undo, Recalled::CalledOff), "{order:?}"),
+        }
+    }
+    running.stop().await;
+}
+
+async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestStore>() {
+    let Some(place) = Place::<S>::fresh().await else { return };
+    let (sagas, mut ids) = (place.sagas([purchase(1, Patience::default())]), Vec::new());
+    for _ in 0..30 {
+        ids.push(place.buy(&sagas).await);
+    }
+    let answer = |tx: &mut S::Tx, id: Uuid| {
+        let operation = operation(id, "reserve stock", Do);
+        let headers = Address { definition: "purchase".into(), version: 1, operation, undoes: None }.headers();
+        let trace = Some(TraceContext { parent: format!("00-{}-00f067aa0ba902b7-01", id.simple()), state: None });
+        Envelope { headers, trace, ..tx.sealer().seal(Message::of(&Reserved::from(id)).unwrap()).unwrap() }
+    };
+    // once, twice or three times
+    let repeated = ids.iter().enumerate().flat_map(|(n, id)| vec![*id; 1 + n % 3]);
+    backlog(&place, |tx| repeated.map(|id| answer(tx, id)).collect()).await;
+    let running = start(Runtime::new().with(place.coordinator(&sagas))).await;
+    place.order.until_count("select count(*) from malote.inbox where state = 'done'", 60).await;
+    let count = async |rows: &str| place.order.count(&format!("select count(*) from malote.{rows}")).await;
+    assert_eq!(count("outbox where type = 'card.charge.v1'").await, 30);
+    assert_eq!(count("scheduled").await, 30, "the charge's deadline has replaced the reservation's");
+    for id in &ids {
+        let traced = format!("saga_log where saga = '{id}' and trace like '00-{}-%'", id.simple());
+        assert!(count(&traced).await >= 2, "the answer and the next command");
+    }
+    let participants = start(place.participants()).await;
+    for id in ids {
+        ended(&sagas, id, Status::Completed).await;
+    }
+    participants.stop().await;
+    running.stop().await;
+}
+
+/// Leaves a row in its transaction.
+async fn reserve<T: Transaction>(command: Reserve, tx: &mut T) -> Outcome<Answer<Reserve>> {
+    tx.append(vec![sealed(&ping("reserved", 0))]).await?;
+    Ok(Ok(command.order.into()))
+}
+
+async fn refuse<T: Transaction>(_: Release, _: &mut T) -> Outcome<Answer<Release>> {
+    Err(Failure::reject("never"))
+}
+
+async fn a_failing_command_takes_no_other_answer_along<S: TestStore>() {
+    let Some(place) = Place::<S>::fresh().await else { return };
+    let ids: Vec<_> = (0..10).map(|_| Uuid::now_v7()).collect();
+    let both = |tx: &mut S::Tx, id| {
+        let [doing, undoing] = [Do, Undo].map(|direction| operation(id, "reserve", direction));
+        [command(tx, &Reserve::from(id), doing, None), command(tx, &Release::from(id), undoing, None)]
+    };
+    backlog(&place, |tx| ids.iter().flat_map(|id| both(tx, *id)).collect()).await;
+    let stock = Service::new("stock", place.stock.clone(), place.log.clone());
+    let running = start(Runtime::new().with(stock.command(reserve::<S::Tx>).command(refuse::<S::Tx>))).await;
+    place.stock.until_count("select count(*) from malote.dead", 10).await;
+    assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 10);
+    for id in ids {
+        assert!(matches!(recall(&place, id).await, Recalled::Answered(_)));
+    }
+    assert_eq!(place.stock.count("select count(*) from malote.operation").await, 10);
+    running.stop().await;
+}
