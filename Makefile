@@ -11,7 +11,7 @@ help: ## List the targets
 demo: ## Payments and orders in one process: SQLite and an embedded log, nothing to install
 	@scripts/demo
 
-test: ## The linter, and every test, against real PostgreSQL, Redis, Kafka and Prometheus
+test: ## Format, lints, documentation, licences, and every test against real PostgreSQL, Redis, Kafka and Prometheus
 	@scripts/test
 
 test-quick: ## The tests that need no server
@@ -20,7 +20,7 @@ test-quick: ## The tests that need no server
 browser: ## The console in a real browser, with pictures of its pages in target/browser
 	@scripts/browser
 
-check: ## Format, lints, dependencies, features, the API of the first release, licences, documentation
+check: ## The same lints, each feature alone, the API of the first release, the packages
 	@scripts/check
 
 mutants: ## Take out each protection in turn: its test must fail
