@@ -3,7 +3,7 @@
 use crate::{Envelope, InvalidEvent, Message, topology::Contracts};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// A fact with a public contract.
+/// A fact with a public contract. [`event!`](crate::event!) implements it in a line.
 pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// The type's name with its version, such as `payment.settled.v1`.
     const TYPE: &'static str;

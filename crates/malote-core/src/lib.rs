@@ -35,6 +35,7 @@ mod handler;
 pub mod inbox;
 pub mod inspect;
 pub mod isolation;
+mod macros;
 pub mod parallel;
 pub mod partition;
 pub mod planted;
@@ -69,3 +70,7 @@ pub use transport::{
     BoxFuture, Delivery, PartitionLag, Place, Publisher, RawRecord, Report, Reports, Subscription, TopicRetention,
     Transport, TransportError, Waiting,
 };
+
+// for `event!`, whose users need not depend on serde_json
+#[doc(hidden)]
+pub use serde_json::Value as __Json;

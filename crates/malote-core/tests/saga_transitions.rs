@@ -3,11 +3,10 @@
 //! `MALOTE_WRITE=1 cargo test -p malote-core --test saga_transitions` writes it anew.
 #![allow(missing_docs)]
 
-use malote_core::Event;
 use malote_core::inspect::Act;
 use malote_core::retry::Policy;
 use malote_core::saga::{
-    Command, Decision, Direction, Input, Instance, LegId, OperationId, Reply, Saga, SagaAction, Status, Timer, Verdict,
+    Decision, Direction, Input, Instance, LegId, OperationId, Reply, Saga, SagaAction, Status, Timer, Verdict,
     compensation, step,
 };
 use serde::{Deserialize, Serialize};
@@ -18,10 +17,7 @@ macro_rules! messages {
     ($($name:ident = $type:literal),* $(,)?) => { $(
         #[derive(Serialize, Deserialize)]
         struct $name {}
-        impl Event for $name {
-            const TYPE: &'static str = $type;
-            fn key(&self) -> String { "k".into() }
-        }
+        malote_core::event!($name = $type; key = |_| "k");
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str("no") }
         }
@@ -49,13 +45,7 @@ messages!(
     NotReturned = "not returned",
 );
 
-macro_rules! commands {
-    ($($command:ident => $done:ident | $refused:ident),*) => { $(
-        impl Command for $command { type Done = $done; type Refused = $refused; }
-    )* };
-}
-
-commands!(
+malote_core::command!(
     Reserve => Reserved | NotReserved, Release => Released | NotReleased,
     Pay => Paid | NotPaid, Refund => Refunded | NotRefunded,
     Ship => Shipped | NotShipped, Return => Returned | NotReturned

@@ -3,11 +3,11 @@
 
 mod purchase;
 
+use malote_core::EventType;
 use malote_core::saga::{
     Address, Command, CommandType, Mistake, OperationId, Outline, Saga, Status, compensation, each, step,
 };
 use malote_core::topology::{Flow, Reaction, Route, ServiceFlow};
-use malote_core::{Event, EventType};
 use malote_testkit::saga::given;
 use purchase::*;
 use serde::{Deserialize, Serialize};
@@ -27,27 +27,14 @@ struct Ask;
 #[derive(Serialize, Deserialize)]
 struct Answered;
 
-impl Event for Ask {
-    const TYPE: &'static str = "ask.v1";
-    fn key(&self) -> String {
-        String::new()
-    }
-}
-impl Event for Answered {
-    const TYPE: &'static str = "answer.v1";
-    fn key(&self) -> String {
-        String::new()
-    }
-}
+malote_core::event!(Ask = "ask.v1"; key = |_| "");
+malote_core::event!(Answered = "answer.v1"; key = |_| "");
 impl std::fmt::Display for Answered {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("no")
     }
 }
-impl Command for Ask {
-    type Done = Answered;
-    type Refused = Answered;
-}
+malote_core::command!(Ask => Answered | Answered);
 
 fn mistakes(saga: Saga<Purchase>) -> Vec<Mistake> {
     saga.check().map_or_else(|bad| bad.mistakes, |()| vec![])

@@ -68,8 +68,8 @@ pub use malote_core::planted;
 pub use malote_core::{
     BatchHandler, Budget, Cause, Class, Clock, DeadLetter, Effect, Envelope, Event, EventType, Events, Failure,
     Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message, Outcome, Received, Record, ServiceStore, Store,
-    StoreError, Transaction, Transport, TransportError, When, chain, events, inspect, partition, retry, retrying,
-    store_url, topology, with,
+    StoreError, Transaction, Transport, TransportError, When, chain, command, event, events, inspect, partition, retry,
+    retrying, store_url, topology, with,
 };
 #[allow(deprecated, reason = "their former names")]
 #[doc(hidden)]

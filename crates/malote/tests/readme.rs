@@ -5,30 +5,32 @@
 mod pages;
 
 use malote::{
-    Event,
     prelude::*,
     sqlite::{Embedded, Sqlite, Tx},
 };
 use serde::{Deserialize, Serialize};
 use std::{fs, path::Path, sync::Arc};
 
-macro_rules! event {
-    ($name:ident = $type:literal { $($field:ident: $of:ty),* }) => {
-        #[derive(Serialize, Deserialize)]
-        pub struct $name {
-            $($field: $of),*
-        }
-        impl Event for $name {
-            const TYPE: &'static str = $type;
-            fn key(&self) -> String {
-                self.id.clone()
-            }
-        }
-    };
+#[derive(Serialize, Deserialize)]
+pub struct PaymentApproved {
+    id: String,
+    amount: i64,
+    from: String,
+    to: String,
 }
-event!(PaymentApproved = "payment.approved.v1" { id: String, amount: i64, from: String, to: String });
-event!(PaymentSettled = "payment.settled.v1" { id: String });
-event!(PaymentFailed = "payment.failed.v1" { id: String, reason: String });
+#[derive(Serialize, Deserialize)]
+pub struct PaymentSettled {
+    id: String,
+}
+#[derive(Serialize, Deserialize)]
+pub struct PaymentFailed {
+    id: String,
+    reason: String,
+}
+malote::event! {
+    PaymentApproved = "payment.approved.v1", PaymentSettled = "payment.settled.v1", PaymentFailed = "payment.failed.v1";
+    key = |event| event.id
+}
 
 #[rustfmt::skip]
 #[allow(dead_code)] // it runs until Ctrl-C: being compiled is the test

@@ -14,7 +14,7 @@ use std::env;
 #[rustfmt::skip]
 mod shown {
 // <<< SAGA
-use malote::{prelude::*, saga::{Answer, Command, Never, Saga, Sagas, step}};
+use malote::{command, event, prelude::*, saga::{Answer, Never, Saga, Sagas, step}};
 use malote::sqlite::{Embedded, Sqlite, Tx};
 use serde::{Deserialize, Serialize};
 use std::{fmt, sync::Arc, time::Duration};
@@ -24,31 +24,31 @@ use uuid::Uuid;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Order { pub id: Uuid, pub cents: i64 }
 
-macro_rules! messages { ($($name:ident = $type:literal on $topic:literal,)*) => { $(
-    #[derive(Debug, Serialize, Deserialize)]
-    pub struct $name(pub Order);
-    impl Event for $name {
-        const TYPE: &'static str = $type;
-        fn topic() -> &'static str { $topic }
-        fn key(&self) -> String { self.0.id.to_string() }
-    }
-)* } }
-messages! {
+#[derive(Serialize, Deserialize)] pub struct ReserveStock(pub Order);
+#[derive(Serialize, Deserialize)] pub struct StockReserved(pub Order);
+#[derive(Serialize, Deserialize)] pub struct OutOfStock(pub Order);
+#[derive(Serialize, Deserialize)] pub struct ReleaseStock(pub Order);
+#[derive(Serialize, Deserialize)] pub struct StockReleased(pub Order);
+#[derive(Serialize, Deserialize)] pub struct ChargeCard(pub Order);
+#[derive(Serialize, Deserialize)] pub struct CardCharged(pub Order);
+#[derive(Serialize, Deserialize)] pub struct CardDeclined(pub Order);
+#[derive(Serialize, Deserialize)] pub struct SendParcel(pub Order);
+#[derive(Serialize, Deserialize)] pub struct ParcelSent(pub Order);
+event! {
     ReserveStock = "stock.reserve.v1" on "stock.commands", ReleaseStock = "stock.release.v1" on "stock.commands",
     StockReserved = "stock.reserved.v1" on "shop.replies", StockReleased = "stock.released.v1" on "shop.replies",
     OutOfStock = "stock.none-left.v1" on "shop.replies",
     ChargeCard = "card.charge.v1" on "card.commands", CardCharged = "card.charged.v1" on "shop.replies",
     CardDeclined = "card.declined.v1" on "shop.replies",
-    SendParcel = "parcel.send.v1" on "parcel.commands", ParcelSent = "parcel.sent.v1" on "shop.replies",
+    SendParcel = "parcel.send.v1" on "parcel.commands", ParcelSent = "parcel.sent.v1" on "shop.replies";
+    key = |message| message.0.id
 }
 /// A refusal says why: people read it in the saga's history.
 impl fmt::Display for OutOfStock { fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str("none is left") } }
 impl fmt::Display for CardDeclined { fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str("declined") } }
 
-impl Command for ReserveStock { type Done = StockReserved; type Refused = OutOfStock; }
-impl Command for ReleaseStock { type Done = StockReleased; type Refused = Never; }
-impl Command for ChargeCard { type Done = CardCharged; type Refused = CardDeclined; }
-impl Command for SendParcel { type Done = ParcelSent; type Refused = Never; }
+command!(ReserveStock => StockReserved | OutOfStock, ReleaseStock => StockReleased | Never);
+command!(ChargeCard => CardCharged | CardDeclined, SendParcel => ParcelSent | Never);
 
 pub fn buy() -> Saga<Order> {
     Saga::named("buy", 1)

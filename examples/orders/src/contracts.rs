@@ -4,10 +4,7 @@
 //! overtakes what it undoes; answers go to the order service's topic. The type's name with its version
 //! stays in the envelope. Amounts are whole minor units (cents).
 
-use malote::{
-    Event,
-    saga::{Command, Never},
-};
+use malote::saga::Never;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use uuid::Uuid;
@@ -43,18 +40,7 @@ macro_rules! messages {
             $($(#[$field_meta])* pub $field: $of,)*
         }
 
-        impl Event for $name {
-            const TYPE: &'static str = $type;
-            fn topic() -> &'static str {
-                $topic
-            }
-            fn key(&self) -> String {
-                self.order.to_string()
-            }
-            fn keyed_by() -> Option<&'static str> {
-                Some("order")
-            }
-        }
+        malote::event!($name = $type on $topic; key = |event| event.order, keyed_by = "order");
     )+ };
 }
 
@@ -70,16 +56,6 @@ macro_rules! refusals {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(&self.why)
             }
-        }
-    )+ };
-}
-
-/// Says which answers a command has.
-macro_rules! answered {
-    ($($command:ident => $done:ident | $refused:ident),+ $(,)?) => { $(
-        impl Command for $command {
-            type Done = $done;
-            type Refused = $refused;
         }
     )+ };
 }
@@ -239,7 +215,7 @@ refusals! {
     ReturnRefused = "shipment.return-refused.v1"
 }
 
-answered! {
+malote::command! {
     CreateOrder => OrderCreated | Never,
     CancelOrder => OrderCancelled | Never,
     ConfirmOrder => OrderConfirmed | Never,

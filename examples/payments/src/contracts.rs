@@ -4,10 +4,9 @@
 //! about one payment arrives in order. Its JSON has the payment's members and its own side by side.
 
 use chrono::{DateTime, Utc};
-use malote::Event;
+use malote::event;
 use schemars::{JsonSchema, schema_for};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use uuid::Uuid;
 
 /// What every event says of its payment.
@@ -67,29 +66,11 @@ pub struct PaymentFailed {
 #[derive(Serialize, Deserialize, JsonSchema)]
 pub struct PaymentOverdue(pub Payment);
 
-/// Makes events of types, each with its name and the member that is its payment.
-macro_rules! events_of_a_payment {
-    ($($event:ident = $type:literal, $payment:tt;)+) => { $(
-        impl Event for $event {
-            const TYPE: &'static str = $type;
-            fn key(&self) -> String {
-                self.$payment.id.to_string()
-            }
-            fn keyed_by() -> Option<&'static str> {
-                Some("payment")
-            }
-            fn payload_schema() -> Option<Value> {
-                Some(schema_for!(Self).into())
-            }
-        }
-    )+ };
+event! {
+    PaymentReceived = "payment.received.v1", PaymentRejected = "payment.rejected.v1", PaymentFailed = "payment.failed.v1";
+    key = |event| event.payment.id, keyed_by = "payment", schema = schema_for!(Self)
 }
-
-events_of_a_payment! {
-    PaymentReceived = "payment.received.v1", payment;
-    PaymentApproved = "payment.approved.v1", 0;
-    PaymentRejected = "payment.rejected.v1", payment;
-    PaymentSettled = "payment.settled.v1", 0;
-    PaymentFailed = "payment.failed.v1", payment;
-    PaymentOverdue = "payment.overdue.v1", 0;
+event! {
+    PaymentApproved = "payment.approved.v1", PaymentSettled = "payment.settled.v1", PaymentOverdue = "payment.overdue.v1";
+    key = |event| event.0.id, keyed_by = "payment", schema = schema_for!(Self)
 }

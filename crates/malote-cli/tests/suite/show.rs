@@ -1,7 +1,7 @@
 //! `malote show`: somebody who knows only an id finds what is wrong and what helps, on both stores.
 
 use crate::common::*;
-use malote::{Event, Failure, Message, Outbox, Runtime, Transaction as _};
+use malote::{Failure, Message, Outbox, Runtime, Transaction as _};
 use malote_core::{Answer, IdempotencyStore, RequestKey};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -58,12 +58,7 @@ struct Refused {
     reason: String,
 }
 
-impl Event for Refused {
-    const TYPE: &'static str = "refused.v1";
-    fn key(&self) -> String {
-        self.payment.clone()
-    }
-}
+malote::event!(Refused = "refused.v1"; key = |event| event.payment);
 
 /// Who asked for it may know no more than that.
 async fn a_request_is_found_by_its_key_with_the_reason_of_the_refusal<S: TestStore + IdempotencyStore>() {

@@ -4,7 +4,7 @@ use crate::browser::{Browser, Page, service};
 use axum::http::header;
 use futures::FutureExt as _;
 use malote::{
-    Event, Failure, Outbox, Outcome, Runtime, Service,
+    Failure, Outbox, Outcome, Runtime, Service,
     inspect::{Filter, Inspect as _},
     retry::Policy,
     topology::Flow,
@@ -31,12 +31,7 @@ struct Paid {
     order: String,
 }
 
-impl Event for Paid {
-    const TYPE: &'static str = "paid.v1";
-    fn key(&self) -> String {
-        self.order.clone()
-    }
-}
+malote::event!(Paid = "paid.v1"; key = |event| event.order);
 
 /// What the bank says; none while it works.
 type Bank = Arc<Mutex<Option<fn() -> Failure>>>;

@@ -297,17 +297,7 @@ struct Ping;
 struct Beat {
     note: Option<String>,
 }
-macro_rules! event {
-    ($($type:ty)*) => {$(
-        impl Event for $type {
-            const TYPE: &'static str = "order.placed.v1";
-            fn key(&self) -> String {
-                "k".into()
-            }
-        }
-    )*};
-}
-event!(OrderPlaced Ping Beat);
+malote_core::event!(OrderPlaced = "order.placed.v1", Ping = "order.placed.v1", Beat = "order.placed.v1"; key = |_| "k");
 
 #[test]
 fn a_handler_reads_data_behind_a_byte_order_mark() {

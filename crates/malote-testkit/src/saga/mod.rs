@@ -6,21 +6,19 @@
 //! stories that nobody would write. A saga has both.
 //!
 //! ```
-//! use malote_core::{Event, saga::{Command, SagaAction, Saga, Status, step}};
+//! use malote_core::saga::{SagaAction, Saga, Status, step};
 //! use malote_testkit::saga::{Answers, given, laws};
 //! # use serde::{Deserialize, Serialize};
 //! use std::time::Duration;
 //! # macro_rules! message { ($($name:ident = $type:literal),+) => { $(
 //! #     #[derive(Serialize, Deserialize)] struct $name { order: String }
-//! #     impl Event for $name { const TYPE: &'static str = $type; fn key(&self) -> String { self.order.clone() } }
+//! #     malote_core::event!($name = $type; key = |message| message.order);
 //! #     impl std::fmt::Display for $name { fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result { f.write_str($type) } }
 //! # )+ } }
 //! # message!(Reserve = "stock.reserve.v1", Reserved = "stock.reserved.v1", NoStock = "stock.refused.v1",
 //! #     Release = "stock.release.v1", Released = "stock.released.v1", NotReleased = "stock.not-released.v1",
 //! #     Charge = "card.charge.v1", Charged = "card.charged.v1", Declined = "card.declined.v1");
-//! # impl Command for Reserve { type Done = Reserved; type Refused = NoStock; }
-//! # impl Command for Release { type Done = Released; type Refused = NotReleased; }
-//! # impl Command for Charge { type Done = Charged; type Refused = Declined; }
+//! # malote_core::command!(Reserve => Reserved | NoStock, Release => Released | NotReleased, Charge => Charged | Declined);
 //! #[derive(Clone, Serialize, Deserialize)]
 //! struct Order { id: String }
 //!

@@ -2,7 +2,7 @@
 #![allow(dead_code)]
 
 use malote_core::retry::Policy;
-use malote_core::saga::{Command, Never, Saga, compensation, each, step};
+use malote_core::saga::{Never, Saga, compensation, each, step};
 use malote_core::{Event, Message};
 use malote_testkit::saga::Answers;
 use serde::{Deserialize, Serialize};
@@ -13,11 +13,7 @@ macro_rules! messages {
     ($($topic:literal { $($name:ident = $type:literal { $($field:ident: $of:ty),* }),* $(,)? })*) => { $($(
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         pub struct $name { pub order: String, $(pub $field: $of),* }
-        impl Event for $name {
-            const TYPE: &'static str = $type;
-            fn topic() -> &'static str { $topic }
-            fn key(&self) -> String { self.order.clone() }
-        }
+        malote_core::event!($name = $type on $topic; key = |event| event.order);
     )*)* };
 }
 
@@ -27,12 +23,6 @@ macro_rules! refusals {
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str(&self.why) }
         }
-    )* };
-}
-
-macro_rules! commands {
-    ($($command:ident => $done:ident | $refused:ident),* $(,)?) => { $(
-        impl Command for $command { type Done = $done; type Refused = $refused; }
     )* };
 }
 
@@ -100,7 +90,7 @@ refusals!(
     ReturnRefused
 );
 
-commands! {
+malote_core::command! {
     CreateOrder => OrderCreated | Never,
     CancelOrder => OrderCancelled | Never,
     ConfirmOrder => OrderConfirmed | Never,

@@ -34,24 +34,14 @@ pub struct Ping {
     pub key: String,
     pub n: i64,
 }
-impl Event for Ping {
-    const TYPE: &'static str = "ping.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Ping = "ping.v1"; key = |event| event.key);
 
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
 pub struct Pong {
     pub key: String,
     pub n: i64,
 }
-impl Event for Pong {
-    const TYPE: &'static str = "pong.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Pong = "pong.v1"; key = |event| event.key);
 
 pub fn ping(key: &str, n: i64) -> Ping {
     Ping { key: key.into(), n }

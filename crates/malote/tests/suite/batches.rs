@@ -1,9 +1,7 @@
 //! A handler of batches: work for many events at once, with the promises of one for each.
 
 use crate::common::*;
-use malote::{
-    Event, Failure, Outcome, Received, Runtime, Service, Transaction, Transport, retry::Policy, retrying, with,
-};
+use malote::{Failure, Outcome, Received, Runtime, Service, Transaction, Transport, retry::Policy, retrying, with};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::HashMap,
@@ -136,12 +134,7 @@ async fn what_failed_for_a_while_is_handled_in_its_order<S: TestStore<Tx: Notes>
 struct Odd {
     key: String,
 }
-impl Event for Odd {
-    const TYPE: &'static str = "odd.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Odd = "odd.v1"; key = |event| event.key);
 
 async fn one_more<T: Transaction>(odd: &[Odd], _: &mut T) -> Outcome<Vec<Pong>> {
     Ok((0..=odd.len()).map(|n| Pong { key: "k".into(), n: n as i64 }).collect())

@@ -111,12 +111,7 @@ async fn soak_an_outage_of_the_broker_ends_in_no_storm() {
 
 #[derive(Serialize, Deserialize)]
 struct Counted(i64);
-impl Event for Counted {
-    const TYPE: &'static str = "deleted-topic.v1";
-    fn key(&self) -> String {
-        "k".into()
-    }
-}
+malote::event!(Counted = "deleted-topic.v1"; key = |_| "k");
 
 /// Nobody has to start the service again for it.
 #[tokio::test(flavor = "multi_thread")]

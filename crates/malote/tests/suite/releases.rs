@@ -37,15 +37,7 @@ macro_rules! thing {
             key: String,
             n: i64,
         }
-        impl Event for $name {
-            const TYPE: &'static str = $kind;
-            fn topic() -> &'static str {
-                "things"
-            }
-            fn key(&self) -> String {
-                self.key.clone()
-            }
-        }
+        malote::event!($name = $kind on "things"; key = |event| event.key);
         impl From<$name> for (String, i64) {
             fn from(thing: $name) -> Self {
                 (thing.key, thing.n)

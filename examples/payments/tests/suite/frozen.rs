@@ -3,7 +3,7 @@
 //! Two processes of the payment service; the embedded log is kept locked while the leader hands rows over, so that
 //! they are in its producer's queue when it is frozen.
 
-use malote::{Event, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, inspect::Inspect, postgres, sqlite};
+use malote::{Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, inspect::Inspect, postgres, sqlite};
 use malote_testkit::{fleet::Fleet, servers};
 use serde::{Deserialize, Serialize};
 use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
@@ -24,12 +24,7 @@ struct Step {
     key: String,
     n: i64,
 }
-impl Event for Step {
-    const TYPE: &'static str = "step.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Step = "step.v1"; key = |event| event.key);
 
 fn payment(store: &str, folder: &Path) -> impl Fn(&str) -> Command + use<> {
     let (store, folder) = (store.to_owned(), folder.to_owned());

@@ -4,7 +4,7 @@
 pub mod saga;
 
 use malote::{
-    Event, Failure, Message, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
+    Failure, Message, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
     postgres::Postgres,
     retry::Policy,
     sqlite::{Embedded, Sqlite},
@@ -129,12 +129,7 @@ pub struct Moved {
     pub n: i64,
 }
 
-impl Event for Moved {
-    const TYPE: &'static str = "moved.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Moved = "moved.v1"; key = |event| event.key);
 
 pub fn moved(key: &str, n: i64) -> Moved {
     Moved { key: key.into(), n }

@@ -4,7 +4,7 @@ use super::{Running, start};
 use malote::{
     Event, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
     retry::Policy,
-    saga::{Answer, Command, Never, Saga, Sagas, Status, compensation, step},
+    saga::{Answer, Never, Saga, Sagas, Status, compensation, step},
     with,
 };
 use serde::{Deserialize, Serialize};
@@ -20,11 +20,7 @@ macro_rules! messages {
     ($($name:ident = $kind:literal on $topic:literal),+ $(,)?) => { $(
         #[derive(Clone, Debug, Serialize, Deserialize)]
         pub struct $name { pub order: Uuid, #[serde(default)] pub note: String }
-        impl Event for $name {
-            const TYPE: &'static str = $kind;
-            fn topic() -> &'static str { $topic }
-            fn key(&self) -> String { self.order.to_string() }
-        }
+        malote::event!($name = $kind on $topic; key = |event| event.order);
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str(&self.note) }
         }
@@ -47,18 +43,12 @@ messages!(
     Looked = "fraud.looked.v1" on "order.replies",
 );
 
-macro_rules! commands {
-    ($($name:ident -> $done:ident | $refused:ident),+ $(,)?) => { $(
-        impl Command for $name { type Done = $done; type Refused = $refused; }
-    )+ };
-}
-
-commands!(
-    Reserve -> Reserved | NoStock,
-    Release -> Released | NotReleased,
-    Charge -> Charged | Declined,
-    Send -> Sent | Never,
-    Look -> Looked | Never,
+malote::command!(
+    Reserve => Reserved | NoStock,
+    Release => Released | NotReleased,
+    Charge => Charged | Declined,
+    Send => Sent | Never,
+    Look => Looked | Never,
 );
 
 /// What the saga knows.

@@ -2,7 +2,7 @@
 #![allow(dead_code, unused_imports, missing_docs)]
 
 use malote_core::{
-    Event, Lease, ProcessId, Read, Saved, Store, Taken,
+    Lease, ProcessId, Read, Saved, Store, Taken,
     relay::{Cursor, CursorTracker, Observation},
 };
 use malote_postgres::Postgres;
@@ -59,12 +59,7 @@ pub struct Changed {
     pub version: i64,
 }
 
-impl Event for Changed {
-    const TYPE: &'static str = "aggregate.changed.v1";
-    fn key(&self) -> String {
-        self.aggregate.clone()
-    }
-}
+malote_core::event!(Changed = "aggregate.changed.v1"; key = |event| event.aggregate);
 
 pub fn changed(aggregate: impl Into<String>, version: i64) -> Changed {
     Changed { aggregate: aggregate.into(), version }

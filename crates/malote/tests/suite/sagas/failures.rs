@@ -3,7 +3,7 @@ use super::shop::*;
 use crate::common::*;
 use malote::{
     Envelope, Event, Failure, IdempotencyKey, Outcome, Runtime, Service, Transaction,
-    saga::{Answer, Command, Direction, Never, Saga, Sagas, Status, What, step},
+    saga::{Answer, Direction, Never, Saga, Sagas, Status, What, step},
     with,
 };
 use malote_testkit::faults::{Fate, Faulty};
@@ -121,11 +121,7 @@ macro_rules! shared {
     ($($name:ident = $kind:literal on $topic:literal),+ $(,)?) => { $(
         #[derive(Clone, Debug, Serialize, Deserialize)]
         struct $name { order: Uuid }
-        impl Event for $name {
-            const TYPE: &'static str = $kind;
-            fn topic() -> &'static str { $topic }
-            fn key(&self) -> String { "the till".into() }
-        }
+        malote::event!($name = $kind on $topic; key = |_| "the till");
     )+ };
 }
 
@@ -136,15 +132,9 @@ shared!(
     Rung = "till.rung.v1" on "till.replies",
 );
 
-impl Command for Print {
-    type Done = Printed;
-    type Refused = Never;
-}
+malote::command!(Print => Printed | Never);
 
-impl Command for Ring {
-    type Done = Rung;
-    type Refused = Never;
-}
+malote::command!(Ring => Rung | Never);
 
 async fn print<T: Transaction>(asked: Print, _: &mut T, jammed: &Uuid) -> Outcome<Answer<Print>> {
     if asked.order == *jammed {

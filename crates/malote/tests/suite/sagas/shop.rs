@@ -5,10 +5,7 @@ use malote::{
     Envelope, Event, Failure, IdempotencyKey, Message, Outbox, Outcome, Received, Runtime, Service, Transaction,
     Transport,
     retry::Policy,
-    saga::{
-        Address, Answer, Command, Direction, Instance, LegId, Never, OperationId, Saga, Sagas, Status, Step, Stored,
-        step,
-    },
+    saga::{Address, Answer, Direction, Instance, LegId, Never, OperationId, Saga, Sagas, Status, Step, Stored, step},
     with,
 };
 use serde::{Deserialize, Serialize};
@@ -25,11 +22,7 @@ macro_rules! messages {
     ($($name:ident = $kind:literal on $topic:literal),+ $(,)?) => { $(
         #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
         pub struct $name { pub order: Uuid, #[serde(default)] pub note: String }
-        impl Event for $name {
-            const TYPE: &'static str = $kind;
-            fn topic() -> &'static str { $topic }
-            fn key(&self) -> String { self.order.to_string() }
-        }
+        malote::event!($name = $kind on $topic; key = |event| event.order);
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str(&self.note) }
         }
@@ -57,19 +50,13 @@ messages!(
     Declined = "card.declined.v1" on "shop.replies",
 );
 
-macro_rules! commands {
-    ($($name:ident -> $done:ident | $refused:ident),+ $(,)?) => { $(
-        impl Command for $name { type Done = $done; type Refused = $refused; }
-    )+ };
-}
-
-commands!(
-    Open -> Opened | Never,
-    Cancel -> Cancelled | Never,
-    Weigh -> Weighed | Never,
-    Reserve -> Reserved | NoStock,
-    Release -> Released | NotReleased,
-    Charge -> Charged | Declined,
+malote::command!(
+    Open => Opened | Never,
+    Cancel => Cancelled | Never,
+    Weigh => Weighed | Never,
+    Reserve => Reserved | NoStock,
+    Release => Released | NotReleased,
+    Charge => Charged | Declined,
 );
 
 /// What the saga knows.
