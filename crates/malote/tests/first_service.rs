@@ -115,6 +115,27 @@ async fn create(outbox: &Outbox<Sqlite>, tables: &'static str) -> Outcome {
     Ok(())
 }
 // >>>
+// <<< TEST
+#[tokio::test]
+async fn an_order_is_packed_while_the_shelf_has_enough() -> Outcome {
+    use malote_testkit::handler::handle;
+
+    let folder = tempfile::tempdir()?;
+    let db = Sqlite::open(&folder.path().join("shelf.db").to_string_lossy()).await?;
+    db.migrate().await?;
+    create(&Outbox::new("warehouse", db.clone()), "CREATE TABLE shelf AS SELECT 10 AS copies").await?;
+    let order = |id, copies| OrderPlaced { id, email: "ada@example.org".into(), copies };
+
+    let packed: OrderPacked = handle(&db, pack, order(1, 7)).await?.only();
+    assert_eq!(packed.id, 1);
+    assert!(matches!(handle(&db, pack, order(2, 7)).await, Err(Failure::Retry(_))));
+    assert!(matches!(handle(&db, pack, order(3, 0)).await, Err(Failure::Reject(_))));
+
+    let left: i64 = sqlx::query_scalar("SELECT copies FROM shelf").fetch_one(db.pool()).await?;
+    assert_eq!(left, 3);
+    Ok(())
+}
+// >>>
 }
 
 #[test]
@@ -123,6 +144,7 @@ fn the_page_shows_the_whole_program() {
     let mut behind = here.split("// >>>\n").skip(1);
     assert!(behind.all(|next| next.starts_with("// <<< ") || next.starts_with('}')), "a part is not shown");
     pages::show("docs/first-service.md", here, &["EVENTS", "PUBLISH", "HANDLER", "EFFECT", "RUN"]);
+    pages::show("docs/testing-handlers.md", here, &["TEST"]);
 }
 
 /// Is the program, in a folder and a process of its own.

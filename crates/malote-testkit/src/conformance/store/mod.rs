@@ -13,12 +13,9 @@ mod turns;
 pub use self::{idempotency::*, identity::*, inbox::*, outbox::*, relay::*, turns::*};
 pub use super::{clock::*, custody::*, parking::*, release::*, retention::*, saga::*, timer::*};
 
-use chrono::{DateTime, Utc};
-use malote_core::{Clock, Envelope, Message, Sealer, Store, Transaction};
-use std::{
-    sync::Arc,
-    time::{Duration, SystemTime, UNIX_EPOCH},
-};
+pub use crate::clock::WallClock;
+use malote_core::{Envelope, Message, Sealer, Store, Transaction};
+use std::{sync::Arc, time::Duration};
 use uuid::Uuid;
 
 /// Makes a test of each promise. `$open` is an `async fn() -> Option<impl ServiceStore + IdempotencyStore>` that
@@ -139,20 +136,6 @@ macro_rules! store_conformance {
 
 /// Longer than anything here takes.
 pub(super) const PATIENCE: Duration = Duration::from_secs(30);
-
-/// The machine's clock.
-#[derive(Clone, Copy, Debug)]
-pub struct WallClock;
-
-impl Clock for WallClock {
-    fn now(&self) -> DateTime<Utc> {
-        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        DateTime::from_timestamp(since.as_secs().cast_signed(), since.subsec_nanos()).unwrap_or_default()
-    }
-    fn new_id(&self) -> Uuid {
-        Uuid::now_v7()
-    }
-}
 
 /// A sealer for a service called `conformance`.
 pub fn sealer() -> Sealer {

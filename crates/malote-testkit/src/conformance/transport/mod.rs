@@ -9,16 +9,9 @@ mod records;
 
 pub use self::{groups::*, records::*};
 
-use chrono::{DateTime, Utc};
-use malote_core::{
-    Clock, Delivery, Envelope, Message, Place, Publisher, Report, Sealer, Subscription, Transport, wire,
-};
-use std::{
-    collections::BTreeMap,
-    future::Future,
-    sync::Arc,
-    time::{Duration, SystemTime, UNIX_EPOCH},
-};
+use crate::clock::WallClock;
+use malote_core::{Delivery, Envelope, Message, Place, Publisher, Report, Sealer, Subscription, Transport, wire};
+use std::{collections::BTreeMap, future::Future, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use uuid::Uuid;
 
@@ -91,18 +84,6 @@ impl Default for Features {
     }
 }
 
-struct Real;
-
-impl Clock for Real {
-    fn now(&self) -> DateTime<Utc> {
-        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        DateTime::UNIX_EPOCH + since
-    }
-    fn new_id(&self) -> Uuid {
-        Uuid::now_v7()
-    }
-}
-
 /// A name that nobody else uses.
 pub fn fresh(what: &str) -> String {
     format!("{what}.{}", Uuid::now_v7().simple())
@@ -117,7 +98,7 @@ pub fn envelope(topic: &str, key: &str, payload: impl Into<bytes::Bytes>) -> Env
         content_type: "application/json".into(),
         payload: payload.into(),
     };
-    Sealer::new("conformance", Arc::new(Real)).seal(message).expect("a small envelope with a valid name")
+    Sealer::new("conformance", Arc::new(WallClock)).seal(message).expect("a small envelope with a valid name")
 }
 
 /// Makes topics.
