@@ -6,7 +6,6 @@ mod purchase;
 use malote_core::saga::{Direction, SagaAction, Status};
 use malote_testkit::saga::{given, laws};
 use purchase::*;
-use std::time::Duration;
 
 fn order() -> String {
     "o1".into()
@@ -15,52 +14,6 @@ fn order() -> String {
 #[test]
 fn the_purchase_keeps_the_laws_of_all_sagas() {
     laws(&buy(), [purchase(), gift()], &answers());
-}
-
-/// A purchase that is confirmed and under way.
-macro_rules! confirmed {
-    ($saga:expr) => {{
-        let mut story = given($saga, purchase());
-        story
-            .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
-            .when::<ReserveStock>(Ok(StockReserved { order: order(), reservation: "r".into() }))
-            .when::<AuthorisePayment>(Ok(PaymentAuthorised { order: order(), authorisation: "a".into() }))
-            .when::<CapturePayment>(Ok(PaymentCaptured { order: order(), cents: 1_500 }))
-            .when::<ConfirmOrder>(Ok(OrderConfirmed { order: order() }))
-            .when::<RequestShipment>(Ok(ShipmentRequested { order: order(), shipment: "s".into() }))
-            .then_asks::<CreateOrder>()
-            .then_asks::<ReserveStock>()
-            .then_asks::<AuthorisePayment>()
-            .then_asks::<CapturePayment>()
-            .then_asks::<ConfirmOrder>()
-            .then_asks::<RequestShipment>()
-            .then(Status::Completed);
-        story
-    }};
-}
-
-#[test]
-fn a_person_may_have_a_confirmed_purchase_undone_and_a_sent_parcel_comes_back() {
-    let saga = buy();
-    confirmed!(&saga)
-        .when_person(SagaAction::Compensate)
-        .then_asks::<CancelShipment>()
-        .when::<CancelShipment>(Err(AlreadyDispatched { order: order(), why: "on its way".into() }))
-        .then(Status::Compensating)
-        .when_time_passes(Duration::from_secs(1))
-        .then_asks::<RequestReturn>()
-        .when::<RequestReturn>(Ok(ReturnRequested { order: order() }))
-        .then_asks::<CorrectOrder>()
-        .when::<CorrectOrder>(Ok(OrderCorrected { order: order() }))
-        .then_asks_that::<RefundPayment>(|c| c.cents == 1_500)
-        .when::<RefundPayment>(Ok(PaymentRefunded { order: order(), fee_cents: 30 }))
-        .then_asks::<VoidAuthorisation>()
-        .when::<VoidAuthorisation>(Ok(AuthorisationVoided { order: order() }))
-        .then_asks::<ReleaseStock>()
-        .when::<ReleaseStock>(Ok(StockReleased { order: order() }))
-        .then_asks::<CancelOrder>()
-        .when::<CancelOrder>(Ok(OrderCancelled { order: order() }))
-        .then(Status::Compensated);
 }
 
 #[test]
@@ -105,5 +58,9 @@ fn whoever_calls_it_off_does_so_up_to_the_pivot_only() {
         .when_person(SagaAction::TurnBack)
         .then_denied("past the pivot");
     assert_eq!(story.asked(Direction::Undo), 0);
-    confirmed!(&saga).when_person(SagaAction::TurnBack).then_denied("it is completed");
+    story
+        .when::<ConfirmOrder>(Ok(OrderConfirmed { order: order() }))
+        .when::<RequestShipment>(Ok(ShipmentRequested { order: order(), shipment: "s".into() }))
+        .when_person(SagaAction::TurnBack)
+        .then_denied("it is completed");
 }

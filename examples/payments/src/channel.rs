@@ -137,25 +137,3 @@ impl Channel {
         }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn a_repeat_replaces_the_first() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let mailbox = Channel::Mailbox(Mailbox::new(folder.path().join("mailbox"), "payments.malote"));
-        let payment = Payment { id: Uuid::nil(), amount: 999_999_999, from: "carol".into(), to: "bob".into() };
-        let key = IdempotencyKey("k".into());
-        let notice = Notice::new(key, "payment.failed.v1", &payment, "not made", Some("INSUFFICIENT_FUNDS"));
-        for _ in 0..3 {
-            mailbox.send(&notice).await.expect("sent");
-        }
-        let files: Vec<_> = std::fs::read_dir(folder.path().join("mailbox")).expect("there").flatten().collect();
-        assert_eq!(files.len(), 1, "{files:?}");
-        let text = std::fs::read_to_string(files[0].path()).expect("readable");
-        assert!(text.contains("Payment not made") && text.contains("9999999.99 from carol to bob"), "{text}");
-        assert!(text.contains("INSUFFICIENT_FUNDS"), "{text}");
-    }
-}

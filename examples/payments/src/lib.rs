@@ -4,15 +4,6 @@
 //! and which it emits. What one service did is undone, where the next cannot go on, by an event that
 //! it reacts to.
 //!
-//! ```text
-//!   service       consumes                      emits                owns
-//!   payment       settled, rejected, failed,    received, overdue    the payment and its status
-//!                 overdue
-//!   fraud         received                      approved, rejected   decisions
-//!   ledger        approved                      settled, failed      accounts and entries
-//!   notification  settled, rejected, failed     nothing              what was sent
-//! ```
-//!
 //! The services are written once and run on SQLite or PostgreSQL, whichever a URL names at start, in
 //! one process or in one process each.
 

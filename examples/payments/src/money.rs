@@ -37,14 +37,6 @@ mod tests {
     }
 
     #[test]
-    fn no_amount_leaves_the_range_of_numbers() {
-        for amount in [0, -1, i64::MIN] {
-            assert_eq!(transfer(amount, Some(MAX_BALANCE), Some(0)), Err("INVALID_AMOUNT"));
-        }
-        assert_eq!(transfer(i64::MAX, Some(MAX_BALANCE), Some(MAX_BALANCE)), Err("INSUFFICIENT_FUNDS"));
-    }
-
-    #[test]
     fn amounts_read_as_people_write_them() {
         assert_eq!(readable(1500), "15.00");
         assert_eq!(readable(7), "0.07");

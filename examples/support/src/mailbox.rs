@@ -31,3 +31,20 @@ impl Mailbox {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_repeat_replaces_the_first() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let mailbox = Mailbox::new(folder.path().join("mailbox"), "test");
+        for _ in 0..3 {
+            mailbox.put(&IdempotencyKey("k".into()), "Paid", "All of it.").await.expect("written");
+        }
+        let files = std::fs::read_dir(&mailbox.folder).expect("there").flatten();
+        let texts: Vec<_> = files.map(|file| std::fs::read_to_string(file.path()).expect("readable")).collect();
+        assert_eq!(texts, ["Message-ID: <k@test>\nSubject: Paid\n\nAll of it.\n"]);
+    }
+}

@@ -13,11 +13,12 @@ events! {
     pub enum Assessment { Approved(PaymentApproved), Rejected(PaymentRejected) }
 }
 
-pub fn service(db: Db, transport: Arc<dyn Transport>, rules: Rules) -> Service<Db> {
+pub(super) fn service(db: Db, transport: Arc<dyn Transport>, rules: Rules) -> Service<Db> {
     Service::new("fraud", db, transport).on(with(rules, assess))
 }
 
-async fn assess(event: PaymentReceived, tx: &mut Tx, rules: &Rules) -> Outcome<Assessment> {
+/// Holds a payment against the rules.
+pub async fn assess(event: PaymentReceived, tx: &mut Tx, rules: &Rules) -> Outcome<Assessment> {
     let PaymentReceived { payment, received_at } = event;
     let minute = received_at.timestamp().div_euclid(60);
     let earlier = match rules.per_minute {

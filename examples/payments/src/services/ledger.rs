@@ -16,12 +16,12 @@ events! {
     pub enum Settlement { Settled(PaymentSettled), Failed(PaymentFailed) }
 }
 
-pub fn service(db: Db, transport: Arc<dyn Transport>) -> Service<Db> {
+pub(super) fn service(db: Db, transport: Arc<dyn Transport>) -> Service<Db> {
     Service::new("ledger", db, transport).on(settle)
 }
 
 /// A payment is answered once, however often the ledger is told of it: by then the balances may say something else.
-async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> Outcome<Option<Settlement>> {
+pub async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> Outcome<Option<Settlement>> {
     let (from, to) = lock(&payment.from, &payment.to, tx).await?;
     if was_answered(&payment, tx).await? {
         return Ok(None);

@@ -9,10 +9,10 @@
 //!      │                    └──▶ notification ◀─┘
 //! ```
 
-mod fraud;
-mod ledger;
+pub mod fraud;
+pub mod ledger;
 mod notification;
-mod payment;
+pub mod payment;
 
 use super::{Db, Tx};
 use crate::{channel::Channel, config::Config};

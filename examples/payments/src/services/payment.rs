@@ -38,7 +38,7 @@ use std::{sync::Arc, time::Duration};
 use support::database::failed as store_error;
 use uuid::Uuid;
 
-pub fn service(db: Db, transport: Arc<dyn Transport>, deadline: Duration) -> Service<Db> {
+pub(super) fn service(db: Db, transport: Arc<dyn Transport>, deadline: Duration) -> Service<Db> {
     Service::new("payment", db, transport)
         .emits::<PaymentReceived>()
         .emits::<PaymentOverdue>()
@@ -49,7 +49,8 @@ pub fn service(db: Db, transport: Arc<dyn Transport>, deadline: Duration) -> Ser
         .must_lead_to::<PaymentReceived, (PaymentSettled, PaymentRejected, PaymentFailed)>(deadline)
 }
 
-async fn settled(PaymentSettled(payment): PaymentSettled, tx: &mut Tx) -> Outcome {
+/// The money was moved.
+pub async fn settled(PaymentSettled(payment): PaymentSettled, tx: &mut Tx) -> Outcome {
     end(payment.id, "SETTLED", None, tx).await
 }
 
@@ -57,7 +58,8 @@ async fn rejected(event: PaymentRejected, tx: &mut Tx) -> Outcome {
     end(event.payment.id, "REJECTED", Some(event.reason), tx).await
 }
 
-async fn failed(event: PaymentFailed, tx: &mut Tx) -> Outcome {
+/// The ledger has refused it.
+pub async fn failed(event: PaymentFailed, tx: &mut Tx) -> Outcome {
     end(event.payment.id, "FAILED", Some(event.reason), tx).await
 }
 

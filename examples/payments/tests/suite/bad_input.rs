@@ -77,10 +77,19 @@ async fn names_are_taken_as_they_come_or_refused() {
         let both = refused(&services.client, body(0, "", " bob")).await.json();
         let fields: Vec<_> = both["errors"].as_array().expect("a list").iter().map(|e| e["field"].clone()).collect();
         assert_eq!(fields, ["amount", "from", "to"]);
+        assert_eq!(both["detail"].as_str().expect("text").split("; ").count(), 3, "{both}");
         nothing_written(&services).await;
 
         // odd, and nobody's: the ledger says so
-        for name in ["<script>alert(1)</script>", "'; DROP TABLE accounts; --", "é".repeat(64).as_str(), "ALICE"] {
+        for name in [
+            "<script>alert(1)</script>",
+            "'; DROP TABLE accounts; --",
+            "é".repeat(64).as_str(),
+            "ALICE",
+            "Ana Souza",
+            "עליזה",
+            "李雷",
+        ] {
             services.client.accepted(1500, name, "bob").await;
         }
         services.stop().await;
@@ -144,6 +153,9 @@ async fn ac_074_amounts_beyond_the_range_of_numbers_are_refused() {
             assert!(answer.status == status && answer.text.contains(said), "{amount}: {answer:?}");
         }
         nothing_written(&services).await;
+        for limit in [1, 1_000_000_000_000_000] {
+            services.client.accepted(limit, "alice", "bob").await;
+        }
         services.stop().await;
     }
 }

@@ -125,9 +125,12 @@ async fn take_mail(stream: TcpStream, mails: Arc<Mutex<Vec<String>>>) -> std::io
 #[tokio::test]
 async fn a_mail_carries_the_key_as_its_message_id() {
     let (mails, address) = mail_server().await;
-    let services =
-        Services::run(Store::Files, SERVICES, &[("MALOTE_SMTP", &address), ("MALOTE_MAIL_TO", "carol@localhost")])
-            .await;
+    let services = Services::run(
+        Store::Files,
+        SERVICES,
+        &[("MALOTE_FRAUD_APPROVE_PERCENT", "100"), ("MALOTE_SMTP", &address), ("MALOTE_MAIL_TO", "carol@localhost")],
+    )
+    .await;
     let id = services.client.accepted(999_999_999, "carol", "bob").await;
     services.client.ended(&id).await;
     let books = services.books().await;
@@ -137,6 +140,7 @@ async fn a_mail_carries_the_key_as_its_message_id() {
     let key = books.notification.texts("SELECT key FROM notifications").await.remove(0);
     assert_eq!(mails.len(), 1);
     let text = mails[0].replace("=\n", "");
+    assert!(text.contains("Payment not made") && text.contains("INSUFFICIENT_FUNDS"), "{text}");
     for said in [&*format!("Message-ID: <{key}@"), "To: carol@localhost", "9999999.99 from carol to bob", &id] {
         assert!(text.contains(said), "{said} is not in {text}");
     }

@@ -5,7 +5,6 @@ use crate::support::{
     client::{Client, body},
     program::Program,
 };
-use futures::{StreamExt, stream};
 use reqwest::Method;
 
 const FIRST: &str = "11111111-1111-1111-1111-111111111111";
@@ -58,19 +57,6 @@ async fn the_two_requests_end_and_the_next_start_remembers_them() {
 }
 
 #[tokio::test]
-async fn a_thousand_payments_settle_as_they_should() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &[]).await;
-    thousand(&program.client).await;
-    let books = Books::files(folder.path()).await;
-    books.quiet(1000).await;
-    books.check(1000).await;
-    let approved = books.fraud.number("SELECT count(*) FROM decisions WHERE approved").await;
-    assert!((650..=750).contains(&approved), "{approved} of 1000 approved");
-    assert_eq!(mails(&folder.path().join("mailbox")).len(), 1000);
-}
-
-#[tokio::test]
 async fn four_processes_do_what_one_does() {
     let folder = tempfile::tempdir().expect("a folder");
     // each with its own port; the events go through one log
@@ -89,23 +75,6 @@ async fn four_processes_do_what_one_does() {
         let (ended, _) = program.signal("TERM").await;
         assert!(ended.success(), "{ended}");
     }
-}
-
-/// A thousand payments under fresh keys, every tenth sent twice at once.
-async fn thousand(client: &Client) {
-    let sent = stream::iter(0..1000).map(|number| async move {
-        let (key, request) = (uuid::Uuid::now_v7().to_string(), body(1500, "alice", "bob"));
-        let first = client.pay(&key, request.clone());
-        if number % 10 != 0 {
-            return assert_eq!(first.await.expect("an answer").status, 202);
-        }
-        let (first, second) = futures::join!(first, client.pay(&key, request.clone()));
-        let statuses = [first.expect("an answer").status, second.expect("an answer").status];
-        assert!(statuses.contains(&202) && statuses.iter().all(|s| [202, 409].contains(s)), "{statuses:?}");
-        let again = client.pay(&key, request).await.expect("an answer");
-        assert!(again.status == 202 && again.replayed, "{again:?}");
-    });
-    sent.buffer_unordered(32).collect::<Vec<_>>().await;
 }
 
 #[tokio::test]

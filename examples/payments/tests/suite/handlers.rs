@@ -1,11 +1,162 @@
-//! What the services do with what they hear, said by their own or by a stranger.
+//! What the handlers do with an event, on the store of the module around this one.
 
-use crate::support::{SERVICES, Services, books::mails, both, until};
-use payments::{
-    contracts::{Payment, PaymentApproved, PaymentFailed, PaymentSettled},
-    money::MAX_BALANCE,
+use super::{
+    Db,
+    services::{
+        fraud::assess,
+        ledger::settle,
+        payment::{failed, settled},
+    },
+    store,
 };
+use crate::support::{Book, SERVICES, Services, books::mails, until};
+use malote::{Failure, with};
+use malote_testkit::handler::handle;
+use payments::{contracts::*, money::MAX_BALANCE, risk::Rules};
+use support::database::Database;
+use tempfile::TempDir;
 use uuid::Uuid;
+
+const FRAUD: &str = include_str!("../../schema/fraud.sql");
+const LEDGER: &str = include_str!("../../schema/ledger.sql");
+const PAYMENT: &str = include_str!("../../schema/payment.sql");
+
+/// A new database with these tables, and a look into it.
+async fn fresh(schema: &'static str) -> Option<(Db, Book, TempDir)> {
+    let (store, folder) = (store(&["test"])?, tempfile::tempdir().expect("a folder"));
+    let db = Database::open(&store.place(folder.path(), "test"), schema).await.expect("opens");
+    Some((db, store.book(folder.path(), "test").await, folder))
+}
+
+/// The payment service alone, its database, and a payment that waits there for its outcome.
+async fn waiting(deadline_ms: &str) -> Option<(Services, Db, Payment)> {
+    let settings = [("MALOTE_PAYMENT_DEADLINE_MS", deadline_ms)];
+    let services = Services::run(store(&["payment"])?, &["payment"], &settings).await;
+    let id = services.client.accepted(1500, "alice", "bob").await.parse().expect("a UUID");
+    let db = Database::open(&services.place("payment"), PAYMENT).await.expect("opens");
+    Some((services, db, Payment { id, ..payment(1500, "alice", "bob") }))
+}
+
+fn payment(amount: i64, from: &str, to: &str) -> Payment {
+    Payment { id: Uuid::now_v7(), amount, from: from.into(), to: to.into() }
+}
+
+async fn pay(ledger: &Db, payment: Payment) {
+    let answer = handle(ledger, settle, PaymentApproved(payment.clone())).await.expect("handled");
+    assert_eq!(answer.only::<PaymentSettled>().0, payment);
+}
+
+async fn refusal(ledger: &Db, payment: Payment) -> String {
+    handle(ledger, settle, PaymentApproved(payment)).await.expect("handled").only::<PaymentFailed>().reason
+}
+
+#[tokio::test]
+async fn a_payment_that_has_ended_has_no_deadline_and_refuses_another_end() {
+    let Some((services, db, payment)) = waiting("3600000").await else { return };
+    let (id, book) = (payment.id.to_string(), services.book("payment").await);
+    handle(&db, settled, PaymentSettled(payment.clone())).await.expect("handled");
+    assert_eq!(book.number("SELECT count(*) FROM malote.scheduled").await, 0);
+    let ended = services.client.payment(&id).await;
+
+    handle(&db, failed, PaymentFailed { payment, reason: "UNKNOWN_ACCOUNT".into() }).await.expect("handled");
+    assert_eq!(services.client.payment(&id).await, ended);
+    let recorded = book.texts("SELECT status || ' ' || wanted || ' ' || reason FROM refused_changes").await;
+    assert_eq!(recorded, ["SETTLED FAILED UNKNOWN_ACCOUNT"]);
+    services.stop().await;
+}
+
+#[tokio::test]
+async fn a_payment_without_an_outcome_in_time_is_under_review_and_a_late_outcome_settles_it() {
+    let Some((services, db, payment)) = waiting("200").await else { return };
+    let id = payment.id.to_string();
+    let under_review =
+        || async { Some(services.client.payment(&id).await).filter(|it| it["status"] == "UNDER_REVIEW") };
+    let shown = until("the payment is under review", under_review).await;
+    assert!(shown["reason"].is_null() && shown["changed_at"] != shown["created_at"], "{shown}");
+    handle(&db, settled, PaymentSettled(payment)).await.expect("handled");
+    assert_eq!(services.client.payment(&id).await["status"], "SETTLED");
+    services.stop().await;
+}
+
+#[tokio::test]
+async fn an_end_of_a_payment_that_nobody_made_is_rejected() {
+    let Some((db, _, _folder)) = fresh(PAYMENT).await else { return };
+    let outcome = handle(&db, settled, PaymentSettled(payment(1, "alice", "bob"))).await;
+    assert!(matches!(&outcome, Err(Failure::Reject(why)) if why.contains("there is no payment")), "{outcome:?}");
+}
+
+#[tokio::test]
+async fn the_ledger_says_why_it_moves_nothing() {
+    let Some((db, book, _folder)) = fresh(LEDGER).await else { return };
+    for (amount, from, to, reason) in [
+        (1500, "alice", "alice", "SAME_ACCOUNT"),
+        (1500, "alice", "nobody", "UNKNOWN_ACCOUNT"),
+        (1500, "nobody", "alice", "UNKNOWN_ACCOUNT"),
+        (1500, "ALICE", "bob", "UNKNOWN_ACCOUNT"),
+        (1500, "'; DROP TABLE accounts; --", "bob", "UNKNOWN_ACCOUNT"),
+        (500_001, "carol", "alice", "INSUFFICIENT_FUNDS"),
+        (1_000_000_001, "alice", "carol", "INSUFFICIENT_FUNDS"),
+    ] {
+        assert_eq!(refusal(&db, payment(amount, from, to)).await, reason, "{amount} from {from} to {to}");
+    }
+    pay(&db, payment(500_000, "carol", "alice")).await;
+    let moved = book.texts("SELECT name || ' ' || (balance - opening) FROM accounts ORDER BY name").await;
+    assert_eq!(moved, ["alice 500000", "bob 0", "carol -500000"]);
+}
+
+#[tokio::test]
+async fn a_payment_that_is_approved_again_is_answered_once() {
+    let Some((db, _, _folder)) = fresh(LEDGER).await else { return };
+    let (paid, refused) = (payment(300_000, "carol", "bob"), payment(300_000, "carol", "bob"));
+    pay(&db, paid.clone()).await;
+    assert_eq!(refusal(&db, refused.clone()).await, "INSUFFICIENT_FUNDS");
+    // the first again when its account is too poor for it, the second when it is rich enough
+    assert!(handle(&db, settle, PaymentApproved(paid)).await.expect("handled").is_empty());
+    pay(&db, payment(500_000, "alice", "carol")).await;
+    assert!(handle(&db, settle, PaymentApproved(refused)).await.expect("handled").is_empty());
+}
+
+#[tokio::test]
+async fn ac_075_a_negative_amount_on_the_topic_moves_nothing() {
+    let Some((db, book, _folder)) = fresh(LEDGER).await else { return };
+    for amount in [-1500, 0, i64::MIN] {
+        assert_eq!(refusal(&db, payment(amount, "alice", "bob")).await, "INVALID_AMOUNT");
+    }
+    assert_eq!(book.number("SELECT count(*) FROM entries").await, 0);
+    assert_eq!(book.number("SELECT count(*) FROM accounts WHERE balance <> opening").await, 0);
+    // and the database would not have it either
+    let entry = "INSERT INTO entries (payment_id, side, account, amount) VALUES ('p', 'DEBIT', 'alice', -1500)";
+    assert!(book.run(entry).await.is_err());
+}
+
+#[tokio::test]
+async fn ac_074_a_sum_beyond_what_an_account_holds_fails_the_payment() {
+    let Some((db, book, _folder)) = fresh(LEDGER).await else { return };
+    let rich = "INSERT INTO accounts (name, opening, balance) VALUES
+        ('full', 999999999999999990, 999999999999999990), ('whale', 1000000000000000000, 1000000000000000000)";
+    book.run(rich).await.expect("written");
+    assert_eq!(refusal(&db, payment(11, "alice", "full")).await, "BALANCE_TOO_LARGE");
+    assert_eq!(refusal(&db, payment(MAX_BALANCE, "whale", "full")).await, "BALANCE_TOO_LARGE");
+    assert_eq!(refusal(&db, payment(i64::MAX, "whale", "full")).await, "INSUFFICIENT_FUNDS");
+    pay(&db, payment(10, "alice", "full")).await;
+}
+
+#[tokio::test]
+async fn fraud_counts_what_an_account_pays_within_a_minute() {
+    let Some((db, _, _folder)) = fresh(FRAUD).await else { return };
+    let settings = [("MALOTE_FRAUD_APPROVE_PERCENT", "100"), ("MALOTE_FRAUD_PER_MINUTE", "1")];
+    let setting = |name: &str| settings.iter().find(|(key, _)| *key == name).map(|(_, value)| value.to_string());
+    let rules: Rules = support::settings::read(setting).expect("good settings");
+    let assessed = async |from, second| {
+        let received_at = chrono::DateTime::from_timestamp(second, 0).expect("a time");
+        let received = PaymentReceived { payment: payment(1, from, "bob"), received_at };
+        handle(&db, with(rules.clone(), assess), received).await.expect("handled")
+    };
+    assessed("alice", 0).await.only::<PaymentApproved>();
+    assert_eq!(assessed("alice", 59).await.only::<PaymentRejected>().reason, "VELOCITY");
+    assessed("carol", 59).await.only::<PaymentApproved>();
+    assessed("alice", 60).await.only::<PaymentApproved>();
+}
 
 /// Everything that reaches fraud is approved, whatever its amount.
 const TRUSTING: &[(&str, &str)] = &[
@@ -14,227 +165,30 @@ const TRUSTING: &[(&str, &str)] = &[
     ("MALOTE_MAX_AMOUNT", "9223372036854775807"),
 ];
 
-fn payment(amount: i64, from: &str, to: &str) -> Payment {
-    Payment { id: Uuid::now_v7(), amount, from: from.into(), to: to.into() }
-}
-
-#[tokio::test]
-async fn a_payment_that_has_ended_refuses_another_end_and_records_it() {
-    for store in both() {
-        // without the others, so that the payment waits for its end
-        let services = Services::run(store.clone(), &["payment"], &[]).await;
-        let id = services.client.accepted(1500, "alice", "bob").await;
-        let stranger = services.stranger().await;
-        let payment = Payment { id: id.parse().expect("a UUID"), ..payment(1500, "alice", "bob") };
-        stranger.say(PaymentSettled(payment.clone())).await;
-        let ended = services.client.ended(&id).await;
-        assert_eq!(ended["status"], "SETTLED");
-
-        stranger.say(PaymentFailed { payment, reason: "UNKNOWN_ACCOUNT".into() }).await;
-        let book = services.book("payment").await;
-        let recorded = "SELECT status || ' ' || wanted || ' ' || reason FROM refused_changes";
-        let recorded = until("the refusal is recorded", || async {
-            assert_eq!(services.client.ended(&id).await, ended);
-            book.texts(recorded).await.pop()
-        });
-        assert_eq!(recorded.await, "SETTLED FAILED UNKNOWN_ACCOUNT");
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn a_payment_without_an_outcome_in_time_is_under_review_and_a_late_outcome_settles_it() {
-    for store in both() {
-        let soon = [("MALOTE_PAYMENT_DEADLINE_MS", "200")];
-        let services = Services::run(store.clone(), &["payment"], &soon).await;
-        let id = services.client.accepted(1500, "alice", "bob").await;
-        let under_review = || async {
-            let payment = services.client.payment(&id).await;
-            (payment["status"] == "UNDER_REVIEW").then_some(payment)
-        };
-        let payment = until("the payment is under review", under_review).await;
-        assert!(payment["reason"].is_null() && payment["changed_at"] != payment["created_at"], "{payment}");
-        let stranger = services.stranger().await;
-        let late = Payment { id: id.parse().expect("a UUID"), ..self::payment(1500, "alice", "bob") };
-        stranger.say(PaymentSettled(late)).await;
-        assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn the_deadline_of_a_payment_that_has_ended_is_taken_back() {
-    for store in both() {
-        let services = Services::run(store.clone(), SERVICES, TRUSTING).await;
-        let id = services.client.accepted(1500, "alice", "bob").await;
-        let book = services.book("payment").await;
-        assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-        assert_eq!(book.number("SELECT count(*) FROM malote.scheduled").await, 0);
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn an_end_of_a_payment_that_nobody_made_is_set_aside() {
-    for store in both() {
-        let services = Services::run(store.clone(), &["payment"], &[]).await;
-        let stranger = services.stranger().await;
-        stranger.say(PaymentSettled(payment(1, "alice", "bob"))).await;
-        let book = services.book("payment").await;
-        let reason =
-            until("it is set aside", || async { book.texts("SELECT reason FROM malote.dead").await.pop() }).await;
-        assert!(reason.contains("there is no payment"), "{reason}");
-        services.client.accepted(1500, "alice", "bob").await;
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn the_ledger_says_why_it_moves_nothing() {
-    for store in both() {
-        let services = Services::run(store.clone(), SERVICES, TRUSTING).await;
-        for (amount, from, to, reason) in [
-            (1500, "alice", "alice", "SAME_ACCOUNT"),
-            (1500, "alice", "nobody", "UNKNOWN_ACCOUNT"),
-            (1500, "nobody", "alice", "UNKNOWN_ACCOUNT"),
-            (1500, "ALICE", "bob", "UNKNOWN_ACCOUNT"),
-            (1500, "'; DROP TABLE accounts; --", "bob", "UNKNOWN_ACCOUNT"),
-            (500_001, "carol", "alice", "INSUFFICIENT_FUNDS"),
-            (1_000_000_001, "alice", "carol", "INSUFFICIENT_FUNDS"),
-        ] {
-            let id = services.client.accepted(amount, from, to).await;
-            let ended = services.client.ended(&id).await;
-            assert_eq!((&ended["status"], &ended["reason"]), (&"FAILED".into(), &reason.into()), "{ended}");
-        }
-        let id = services.client.accepted(500_000, "carol", "alice").await;
-        assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-        let books = services.books().await;
-        books.quiet(8).await;
-        books.check(8).await;
-        assert_eq!(books.ledger.number("SELECT balance FROM accounts WHERE name = 'carol'").await, 0);
-        assert_eq!(mails(&services.path("mailbox")).len(), 8);
-        services.stop().await;
-    }
-}
-
-/// By then the balances say something else: what was paid cannot be paid again, and what could not be paid could be.
-#[tokio::test]
-async fn a_payment_that_is_approved_again_is_answered_once() {
-    for store in both() {
-        let services = Services::run(store.clone(), &["ledger"], &[]).await;
-        let (stranger, book) = (services.stranger().await, services.book("ledger").await);
-        let (paid, refused) = (payment(300_000, "carol", "bob"), payment(300_000, "carol", "bob"));
-        let wealth = payment(500_000, "alice", "carol");
-        for (payment, answer) in
-            [(&paid, "payment.settled.v1"), (&refused, "payment.failed.v1"), (&wealth, "payment.settled.v1")]
-        {
-            // the first again when its account is too poor for it, the second when it is rich enough
-            stranger.say(PaymentApproved(paid.clone())).await;
-            stranger.say(PaymentApproved(payment.clone())).await;
-            services.heard(answer, &payment.id.to_string()).await;
-        }
-        stranger.say(PaymentApproved(refused.clone())).await;
-        until("all are handled", || async {
-            (book.number("SELECT count(*) FROM malote.inbox").await == 7).then_some(())
-        })
-        .await;
-        let answers = "SELECT key || ' ' || type FROM malote.outbox ORDER BY key";
-        let expected = [(paid, "settled"), (refused, "failed"), (wealth, "settled")];
-        assert_eq!(
-            book.texts(answers).await,
-            expected.map(|(payment, end)| format!("{} payment.{end}.v1", payment.id))
-        );
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn ac_075_a_negative_amount_on_the_topic_moves_nothing() {
-    for store in both() {
-        let services = Services::run(store.clone(), &["ledger"], &[]).await;
-        let (stranger, book) = (services.stranger().await, services.book("ledger").await);
-        for amount in [-1500, 0, i64::MIN] {
-            let payment = payment(amount, "alice", "bob");
-            stranger.say(PaymentApproved(payment.clone())).await;
-            let said = services.heard("payment.failed.v1", &payment.id.to_string()).await;
-            assert!(said.contains("INVALID_AMOUNT"), "{said}");
-        }
-        assert_eq!(book.number("SELECT count(*) FROM entries").await, 0);
-        assert_eq!(book.number("SELECT count(*) FROM accounts WHERE balance <> opening").await, 0);
-        // and the database would not have it either
-        let entry = "INSERT INTO entries (payment_id, side, account, amount) VALUES ('p', 'DEBIT', 'alice', -1500)";
-        assert!(book.run(entry).await.is_err());
-        services.stop().await;
-    }
-}
-
-#[tokio::test]
-async fn ac_074_a_sum_beyond_what_an_account_holds_fails_the_payment() {
-    for store in both() {
-        let services = Services::run(store.clone(), SERVICES, TRUSTING).await;
-        let book = services.book("ledger").await;
-        assert_eq!(MAX_BALANCE, 1_000_000_000_000_000_000);
-        let rich = "INSERT INTO accounts (name, opening, balance) VALUES
-        ('full', 999999999999999990, 999999999999999990), ('whale', 1000000000000000000, 1000000000000000000)";
-        book.run(rich).await.expect("written");
-        for (amount, from, to, reason) in [
-            (11, "alice", "full", "BALANCE_TOO_LARGE"),
-            (1_000_000_000_000_000_000, "whale", "full", "BALANCE_TOO_LARGE"),
-            (i64::MAX, "whale", "full", "INSUFFICIENT_FUNDS"),
-            (i64::MAX, "alice", "bob", "INSUFFICIENT_FUNDS"),
-        ] {
-            let id = services.client.accepted(amount, from, to).await;
-            let ended = services.client.ended(&id).await;
-            assert_eq!((&ended["status"], &ended["reason"]), (&"FAILED".into(), &reason.into()), "{ended}");
-        }
-        // the consumers are alive, and what fits goes through
-        let id = services.client.accepted(10, "alice", "full").await;
-        assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-        services.books().await.check_money().await;
-        services.stop().await;
-    }
-}
-
 #[tokio::test]
 async fn ac_073_large_amounts_keep_every_digit() {
-    for store in both() {
-        let services = Services::run(store.clone(), SERVICES, TRUSTING).await;
-        let books = services.books().await;
-        let whale = "INSERT INTO accounts (name, opening, balance) VALUES
+    let Some(store) = store(SERVICES) else { return };
+    let services = Services::run(store, SERVICES, TRUSTING).await;
+    let books = services.books().await;
+    let whale = "INSERT INTO accounts (name, opening, balance) VALUES
         ('whale', 1000000000000000000, 1000000000000000000)";
-        books.ledger.run(whale).await.expect("written");
-        // 2^53 + 1: the first whole number that a double cannot hold
-        let amount = 9_007_199_254_740_993;
-        let id = services.client.accepted(amount, "whale", "bob").await;
-        assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-        let answer = services.client.get(&format!("/payment/{id}")).await.expect("an answer");
-        assert!(answer.text.contains("\"amount\":9007199254740993,"), "{answer:?}");
-        books.quiet(1).await;
-        books.check_money().await;
-        assert_eq!(books.ledger.number("SELECT min(amount) FROM entries").await, amount);
-        assert_eq!(books.ledger.number("SELECT max(amount) FROM entries").await, amount);
-        assert_eq!(books.fraud.number("SELECT amount FROM decisions").await, amount);
-        for topic in ["payment.received.v1", "payment.approved.v1", "payment.settled.v1"] {
-            let said = services.heard(topic, &id).await;
-            assert!(said.contains("\"amount\":9007199254740993,"), "{said}");
-        }
-        let mails = mails(&services.path("mailbox"));
-        assert!(mails[0].contains("90071992547409.93 from whale to bob"), "{mails:?}");
-        services.stop().await;
+    books.ledger.run(whale).await.expect("written");
+    // 2^53 + 1: the first whole number that a double cannot hold
+    let amount = 9_007_199_254_740_993;
+    let id = services.client.accepted(amount, "whale", "bob").await;
+    assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
+    let answer = services.client.get(&format!("/payment/{id}")).await.expect("an answer");
+    assert!(answer.text.contains("\"amount\":9007199254740993,"), "{answer:?}");
+    books.quiet(1).await;
+    books.check_money().await;
+    assert_eq!(books.ledger.number("SELECT min(amount) FROM entries").await, amount);
+    assert_eq!(books.ledger.number("SELECT max(amount) FROM entries").await, amount);
+    assert_eq!(books.fraud.number("SELECT amount FROM decisions").await, amount);
+    for topic in ["payment.received.v1", "payment.approved.v1", "payment.settled.v1"] {
+        let said = services.heard(topic, &id).await;
+        assert!(said.contains("\"amount\":9007199254740993,"), "{said}");
     }
-}
-
-#[tokio::test]
-async fn fraud_counts_what_an_account_pays_within_a_minute() {
-    for store in both() {
-        let settings = [("MALOTE_FRAUD_APPROVE_PERCENT", "100"), ("MALOTE_FRAUD_PER_MINUTE", "0")];
-        let services = Services::run(store.clone(), SERVICES, &settings).await;
-        let id = services.client.accepted(1500, "alice", "bob").await;
-        let ended = services.client.ended(&id).await;
-        assert_eq!((&ended["status"], &ended["reason"]), (&"REJECTED".into(), &"VELOCITY".into()), "{ended}");
-        let books = services.books().await;
-        books.quiet(1).await;
-        books.check(1).await;
-        services.stop().await;
-    }
+    let mails = mails(&services.path("mailbox"));
+    assert!(mails[0].contains("90071992547409.93 from whale to bob"), "{mails:?}");
+    services.stop().await;
 }

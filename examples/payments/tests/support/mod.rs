@@ -11,9 +11,8 @@ pub use ::support::testing::{Book, Store, patience, until};
 use ::support::app::App;
 use books::Books;
 use client::Client;
-use malote::{Event, Outbox, Runtime, Service, Transport, inspect::Inspect, postgres, sqlite};
+use malote::{Transport, inspect::Inspect, postgres, sqlite};
 use payments::config::Config;
-use std::{path::Path, sync::Arc};
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -65,9 +64,14 @@ impl Services {
         self.store.book(self.folder.path(), name).await
     }
 
+    /// Where one service's database is.
+    pub fn place(&self, name: &str) -> String {
+        self.store.place(self.folder.path(), name)
+    }
+
     /// What operators may ask of one service's database.
     pub async fn inspect(&self, name: &str) -> Box<dyn Inspect> {
-        let place = self.store.place(self.folder.path(), name);
+        let place = self.place(name);
         match self.store {
             Store::Files => Box::new(sqlite::Sqlite::open(&place).await.expect("opens")),
             Store::Postgres(_) => Box::new(postgres::Postgres::connect(&place).await.expect("connects")),
@@ -82,11 +86,6 @@ impl Services {
             ledger: self.book("ledger").await,
             notification: self.book("notification").await,
         }
-    }
-
-    /// A service of the test's own on the same log: what it says, the others hear.
-    pub async fn stranger(&self) -> Stranger {
-        Stranger::on(self.folder.path()).await
     }
 
     /// What was said about a payment on a topic, as it went over the log, once there is something.
@@ -114,42 +113,5 @@ impl Services {
     pub async fn stop(self) {
         self.stop.cancel();
         self.running.await.expect("ends well");
-    }
-}
-
-/// Says events that the services' own would not.
-pub struct Stranger {
-    outbox: Outbox<sqlite::Sqlite>,
-    running: JoinHandle<()>,
-}
-
-impl Stranger {
-    async fn on(folder: &Path) -> Self {
-        let db = sqlite::Sqlite::open(folder.join("stranger.db").to_str().expect("a plain path")).await.expect("opens");
-        db.migrate().await.expect("migrates");
-        let log = sqlite::Embedded::open(folder.join("log.db")).await.expect("opens");
-        let service = Service::new("stranger", db, Arc::new(log))
-            .emits::<payments::contracts::PaymentApproved>()
-            .emits::<payments::contracts::PaymentSettled>()
-            .emits::<payments::contracts::PaymentFailed>();
-        let outbox = service.outbox();
-        let runtime = Runtime::new().with(service);
-        let running = tokio::spawn(async move {
-            let ended = runtime.run_until(std::future::pending::<()>()).await;
-            ended.expect("well defined");
-        });
-        Self { outbox, running }
-    }
-
-    pub async fn say<E: Event>(&self, event: E) {
-        let mut tx = self.outbox.begin().await.expect("begins");
-        tx.publish(event).await.expect("is said");
-        tx.commit().await.expect("commits");
-    }
-}
-
-impl Drop for Stranger {
-    fn drop(&mut self) {
-        self.running.abort();
     }
 }
