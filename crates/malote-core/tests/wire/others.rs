@@ -1,7 +1,7 @@
 //! CloudEvents as the specification has them, and as the libraries for Java, Go, .NET, Python and Node write them.
 
 use super::record;
-use malote_core::{Envelope, Event, InvalidEvent, RawRecord, wire};
+use malote_core::{Envelope, InvalidEvent, RawRecord, wire};
 use serde::{Deserialize, Serialize};
 
 const JSON: &str = "application/json";

@@ -103,7 +103,8 @@ async fn release(asked: ReleaseStock, tx: &mut Tx) -> Outcome<Answer<ReleaseStoc
     Ok(Ok(StockReleased { order }))
 }
 
-async fn expire(due: ExpireReservation, tx: &mut Tx) -> Outcome {
+/// Gives back what is still only set aside.
+pub async fn expire(due: ExpireReservation, tx: &mut Tx) -> Outcome {
     let ExpireReservation { order, version } = due;
     match stands(order, tx).await? {
         Some((status, now)) if status == "RESERVED" && now == version => {

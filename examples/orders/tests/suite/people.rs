@@ -2,7 +2,8 @@
 
 use crate::support::{Services, Store, both, one, until};
 use chrono::{DateTime, Utc};
-use malote::{Outbox, inspect::Act, postgres::Postgres, saga::SagaAction, sqlite::Sqlite};
+use malote::{inspect::Act, postgres::Postgres, saga::SagaAction, sqlite::Sqlite};
+use malote_testkit::handler::handle;
 use orders::{app::Name, contracts::ExpireReservation, postgres, saga::Waits, sqlite};
 use serde_json::{Value, json};
 
@@ -152,22 +153,15 @@ async fn what_is_paid_for_does_not_expire_not_even_when_its_time_has_come_alread
         // the expiry that was under way when the order was paid
         let (due, place) =
             (ExpireReservation { order: id.parse().unwrap(), version: 1 }, services.place(Name::Inventory));
-        match &store {
-            Store::Files => {
-                let db = Sqlite::open(&place).await.expect("opens");
-                let mut tx = Outbox::new("inventory", db).begin().await.expect("begins");
-                tx.publish(due).await.expect("said");
-                tx.commit().await.expect("commits");
-            }
+        let handled = match &store {
+            Store::Files => handle(&Sqlite::open(&place).await.expect("opens"), sqlite::inventory::expire, due).await,
             Store::Postgres(_) => {
-                let db = Postgres::connect(&place).await.expect("opens");
-                let mut tx = Outbox::new("inventory", db).begin().await.expect("begins");
-                tx.publish(due).await.expect("said");
-                tx.commit().await.expect("commits");
+                handle(&Postgres::connect(&place).await.expect("opens"), postgres::inventory::expire, due).await
             }
-        }
+        };
+        assert!(handled.expect("handled").is_empty());
         let refused = "SELECT status || ' ' || version || ' ' || wanted FROM refused_changes";
-        until("it is refused", || async { (inventory.texts(refused).await == ["KEPT 2 EXPIRED"]).then_some(()) }).await;
+        assert_eq!(inventory.texts(refused).await, ["KEPT 2 EXPIRED"]);
         assert_eq!(inventory.number(STOCK).await, 2_000_001);
         services.stop().await;
     }
