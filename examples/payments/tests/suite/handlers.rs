@@ -24,7 +24,7 @@ const PAYMENT: &str = include_str!("../../schema/payment.sql");
 /// A new database with these tables, and a look into it.
 async fn fresh(schema: &'static str) -> Option<(Db, Book, TempDir)> {
     let (store, folder) = (store(&["test"])?, tempfile::tempdir().expect("a folder"));
-    let db = Database::open(&store.place(folder.path(), "test"), schema).await.expect("opens");
+    let db = <Db as Database>::open(&store.place(folder.path(), "test"), schema).await.expect("opens");
     Some((db, store.book(folder.path(), "test").await, folder))
 }
 
@@ -33,7 +33,7 @@ async fn waiting(deadline_ms: &str) -> Option<(Services, Db, Payment)> {
     let settings = [("MALOTE_PAYMENT_DEADLINE_MS", deadline_ms)];
     let services = Services::run(store(&["payment"])?, &["payment"], &settings).await;
     let id = services.client.accepted(1500, "alice", "bob").await.parse().expect("a UUID");
-    let db = Database::open(&services.place("payment"), PAYMENT).await.expect("opens");
+    let db = <Db as Database>::open(&services.place("payment"), PAYMENT).await.expect("opens");
     Some((services, db, Payment { id, ..payment(1500, "alice", "bob") }))
 }
 
