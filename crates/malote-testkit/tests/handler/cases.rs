@@ -24,7 +24,8 @@ async fn fresh() -> Option<(Db, TempDir)> {
     let folder = tempfile::tempdir().expect("a folder");
     let db = open(folder.path()).await?;
     db.migrate().await.expect("migrates");
-    let table = "CREATE TABLE notes (id TEXT PRIMARY KEY, parent TEXT REFERENCES notes DEFERRABLE INITIALLY DEFERRED)";
+    let table = "CREATE TABLE notes (id TEXT PRIMARY KEY CHECK (id <> ''),
+        parent TEXT REFERENCES notes DEFERRABLE INITIALLY DEFERRED)";
     assert!(record(&db, run, table).await.expect("created").is_empty());
     Some((db, folder))
 }
@@ -41,7 +42,7 @@ async fn note(Asked(how): Asked, tx: &mut Tx) -> Outcome<Noted> {
         "defer" => return Err(Failure::defer(Duration::from_secs(1), "later")),
         "io" => return Err(std::io::Error::other("away").into()),
         "blank key" => return Ok(Noted(String::new())),
-        "constraint" => run("INSERT INTO notes SELECT * FROM notes", tx).await?,
+        "constraint" => run("UPDATE notes SET id = ''", tx).await?,
         "late constraint" => run("UPDATE notes SET parent = 'nobody'", tx).await?,
         "more" => {
             tx.publish(Noted("published".into())).await?;
@@ -75,7 +76,7 @@ async fn a_failure_rolls_back_and_says_what_the_runtime_would_do() {
         ("io", "Retry(away)"),
         ("blank key", "Reject(the key"),
         ("constraint", "Reject("),
-        ("late constraint", "Reject(commit"),
+        ("late constraint", "Retry(commit"),
     ] {
         let failure = handle(&db, note, Asked(how.into())).await.expect_err(how);
         assert!(format!("{failure:?}").starts_with(expected), "{how}: {failure:?}");
