@@ -1,7 +1,7 @@
 //! CloudEvents as the specification has them, and as the libraries for Java, Go, .NET, Python and Node write them.
 
 use super::record;
-use malote_core::{Envelope, Event, InvalidEvent, RawRecord, wire};
+use malote_core::{Envelope, InvalidEvent, RawRecord, wire};
 use serde::{Deserialize, Serialize};
 
 const JSON: &str = "application/json";
@@ -297,17 +297,7 @@ struct Ping;
 struct Beat {
     note: Option<String>,
 }
-macro_rules! event {
-    ($($type:ty)*) => {$(
-        impl Event for $type {
-            const TYPE: &'static str = "order.placed.v1";
-            fn key(&self) -> String {
-                "k".into()
-            }
-        }
-    )*};
-}
-event!(OrderPlaced Ping Beat);
+malote_core::event!(OrderPlaced = "order.placed.v1", Ping = "order.placed.v1", Beat = "order.placed.v1"; key = |_| "k");
 
 #[test]
 fn a_handler_reads_data_behind_a_byte_order_mark() {
