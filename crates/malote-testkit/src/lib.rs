@@ -1,24 +1,21 @@
-//! Tools to test services on malote: [`handler`] runs a handler in a real transaction, [`saga`] tests a saga without
-//! servers.
-//!
-//! All other modules are what malote tests itself with, the feature `internals`. Leave them out with
-//! `default-features = false`.
+//! What malote tests itself with. [`conformance`] also tests a store or transport of your own; services are tested with
+//! `malote-test`.
 
-mod clock;
-pub mod handler;
-pub mod saga;
-
-#[cfg(feature = "internals")]
 pub mod child;
-#[cfg(feature = "internals")]
+mod clock;
 pub mod conformance;
-#[cfg(feature = "internals")]
 pub mod faults;
-#[cfg(feature = "internals")]
 pub mod fleet;
-#[cfg(feature = "internals")]
 pub mod proxy;
-#[cfg(feature = "internals")]
 pub mod servers;
-#[cfg(feature = "internals")]
 pub mod soak;
+
+/// The former place of [`malote_test::saga`].
+///
+/// ```
+/// use malote_testkit::saga::{Answers, Scenario, given, laws};
+/// ```
+pub mod saga {
+    #[doc(no_inline)]
+    pub use malote_test::saga::*;
+}

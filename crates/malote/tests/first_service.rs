@@ -118,7 +118,7 @@ async fn create(outbox: &Outbox<Sqlite>, tables: &'static str) -> Outcome {
 // <<< TEST
 #[tokio::test]
 async fn an_order_is_packed_while_the_shelf_has_enough() -> Outcome {
-    use malote_testkit::handler::handle;
+    use malote_test::handler::handle;
 
     let folder = tempfile::tempdir()?;
     let db = Sqlite::open(&folder.path().join("shelf.db").to_string_lossy()).await?;

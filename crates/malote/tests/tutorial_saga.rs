@@ -117,7 +117,7 @@ use malote::saga::Saga;
 use uuid::Uuid;
 // <<< STORIES
 use malote::saga::{SagaAction, Outline, Status};
-use malote_testkit::saga::{Answers, given, laws};
+use malote_test::saga::{Answers, given, laws};
 use std::time::Duration;
 
 fn order() -> Order {

@@ -3,7 +3,7 @@
 use crate::support::{Services, Store, both, one, until};
 use chrono::{DateTime, Utc};
 use malote::{inspect::Act, postgres::Postgres, saga::SagaAction, sqlite::Sqlite};
-use malote_testkit::handler::handle;
+use malote_test::handler::handle;
 use orders::{app::Name, contracts::ExpireReservation, postgres, saga::Waits, sqlite};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! The saga of an order without servers: it keeps the laws of all sagas, and tells its own stories.
 
 use malote::saga::{Outline, Saga, SagaAction, Status};
-use malote_testkit::saga::{Answers, Scenario, given, laws};
+use malote_test::saga::{Answers, Scenario, given, laws};
 use orders::{
     contracts::*,
     saga::{Purchase, Waits, place_order},

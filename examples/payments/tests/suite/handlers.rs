@@ -11,7 +11,7 @@ use super::{
 };
 use crate::support::{Book, SERVICES, Services, books::mails, until};
 use malote::{Failure, with};
-use malote_testkit::handler::handle;
+use malote_test::handler::handle;
 use payments::{contracts::*, money::MAX_BALANCE, risk::Rules};
 use support::database::Database;
 use tempfile::TempDir;

@@ -9,7 +9,7 @@ use malote_core::saga::{
     SagaAction, Status, Stored, Timer, Verdict, step,
 };
 use malote_core::{Event, Message};
-use malote_testkit::saga::{Scenario, given};
+use malote_test::saga::{Scenario, given};
 use purchase::*;
 use std::{collections::BTreeSet, time::Duration};
 use uuid::Uuid;

@@ -7,7 +7,7 @@
 //!
 //! ```
 //! use malote_core::saga::{SagaAction, Saga, Status, step};
-//! use malote_testkit::saga::{Answers, given, laws};
+//! use malote_test::saga::{Answers, given, laws};
 //! # use serde::{Deserialize, Serialize};
 //! use std::time::Duration;
 //! # macro_rules! message { ($($name:ident = $type:literal),+) => { $(

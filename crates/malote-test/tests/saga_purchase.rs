@@ -4,7 +4,7 @@
 mod purchase;
 
 use malote_core::saga::{Direction, SagaAction, Status};
-use malote_testkit::saga::{given, laws};
+use malote_test::saga::{given, laws};
 use purchase::*;
 
 fn order() -> String {

@@ -7,14 +7,15 @@
 //! Each call runs the handler once: there is no inbox, retry or time limit, and a panic fails the test. The store needs
 //! malote's tables: call `migrate` first.
 
-use crate::clock::WallClock;
+use chrono::{DateTime, Utc};
 use malote_core::{
-    BatchHandler, Cause, Class, Envelope, Event, Events, Failure, Handler, InvalidEvent, Message, Outcome, Record,
-    Sealer, Store, TraceContext, Tracer, Transaction, relay::Window,
+    BatchHandler, Cause, Class, Clock, Envelope, Event, Events, Failure, Handler, InvalidEvent, Message, Outcome,
+    Record, Sealer, Store, TraceContext, Tracer, Transaction, relay::Window,
 };
 use std::{
     collections::HashSet,
     sync::{Arc, Mutex},
+    time::UNIX_EPOCH,
 };
 use uuid::Uuid;
 
@@ -177,7 +178,18 @@ fn open<E: Event>(envelope: &Envelope) -> Outcome<E> {
 }
 
 fn sealer() -> Sealer {
-    Sealer::new("test", Arc::new(WallClock))
+    Sealer::new("test", Arc::new(RealTime))
+}
+
+struct RealTime;
+
+impl Clock for RealTime {
+    fn now(&self) -> DateTime<Utc> {
+        DateTime::UNIX_EPOCH + UNIX_EPOCH.elapsed().unwrap_or_default()
+    }
+    fn new_id(&self) -> Uuid {
+        Uuid::now_v7()
+    }
 }
 
 fn rejected(invalid: InvalidEvent) -> Failure {

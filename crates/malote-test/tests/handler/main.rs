@@ -1,4 +1,4 @@
-//! `malote_testkit::handler`: the same cases on each store.
+//! `malote_test::handler`: the same cases on each store.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
 #[path = "."]

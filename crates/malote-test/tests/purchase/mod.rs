@@ -4,7 +4,7 @@
 use malote_core::retry::Policy;
 use malote_core::saga::{Never, Saga, compensation, each, step};
 use malote_core::{Event, Message};
-use malote_testkit::saga::Answers;
+use malote_test::saga::Answers;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, time::Duration};
 

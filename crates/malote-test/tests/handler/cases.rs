@@ -1,7 +1,7 @@
 use super::{Db, Tx, open};
 use futures::FutureExt;
 use malote_core::{Envelope, Failure, Outcome, Received, Transaction, event, with};
-use malote_testkit::handler::{envelope, handle, handle_batch, handle_envelope, record};
+use malote_test::handler::{envelope, handle, handle_batch, handle_envelope, record};
 use serde::{Deserialize, Serialize};
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},

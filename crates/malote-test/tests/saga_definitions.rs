@@ -8,7 +8,7 @@ use malote_core::saga::{
     Address, Command, CommandType, Mistake, OperationId, Outline, Saga, Status, compensation, each, step,
 };
 use malote_core::topology::{Flow, Reaction, Route, ServiceFlow};
-use malote_testkit::saga::given;
+use malote_test::saga::given;
 use purchase::*;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
