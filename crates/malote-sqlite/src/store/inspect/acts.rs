@@ -5,6 +5,7 @@
 
 use super::{
     super::{Sqlite, Who, dead, failed, lock::Locked, settle},
+    letters::Letters,
     list,
 };
 use malote_core::{
@@ -53,10 +54,12 @@ pub(super) async fn end(tx: Locked, dry: bool, then: impl FnOnce() + Send + 'sta
 
 pub(super) async fn discard(store: &Sqlite, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, StoreError> {
     act.check("discarding dead letters")?;
-    let (mut all, mut above) = (Acted::default(), 0);
+    let (mut all, mut letters) = (Acted::default(), Letters::of(filter));
     loop {
-        let rows = list::dead(store, filter, above, STEP).await?;
-        let Some(last) = rows.last().map(|row| row.id) else { break };
+        let rows = letters.next(store).await?;
+        if rows.is_empty() {
+            break;
+        }
         let mut tx = store.lock(Who::Request).await?;
         for row in rows {
             let Some(letter) = dead::letter(&mut tx, row.id).await? else { continue };
@@ -68,7 +71,6 @@ pub(super) async fn discard(store: &Sqlite, act: &Act, filter: &Filter, dry: boo
             all.done += 1;
         }
         end(tx, dry, || ()).await?;
-        above = last;
     }
     Ok(all)
 }

@@ -99,10 +99,12 @@ const LIST_DEAD: &str = include_str!("../../../sql/list_dead.sql");
 
 /// Dead letters with a number above the one given.
 pub(super) async fn dead(store: &Sqlite, filter: &Filter, above: i64, most: u32) -> Result<Vec<DeadRow>, StoreError> {
-    // of one key they are found by its index, which SQLite does not take where there may be no key
-    let statement = match filter.key {
-        Some(_) => AssertSqlSafe(LIST_DEAD.replace("($5 IS NULL OR d.key = $5)", "d.key = $5")).into_sql_str(),
-        None => LIST_DEAD.into_sql_str(),
+    // SQLite takes no index for a condition that may be switched off
+    let with = |optional, certain| AssertSqlSafe(LIST_DEAD.replace(optional, certain)).into_sql_str();
+    let statement = match (&filter.ids, &filter.key) {
+        (Some(_), _) => with("$1 IS NULL OR d.id IN", "d.id IN"),
+        (None, Some(_)) => with("($5 IS NULL OR d.key = $5)", "d.key = $5"),
+        (None, None) => LIST_DEAD.into_sql_str(),
     };
     dead_by(store, statement, filter, above, most).await
 }

@@ -4,6 +4,7 @@
 mod acts;
 mod doctor;
 mod flow;
+mod letters;
 mod list;
 mod redrive;
 mod replay;

@@ -5,7 +5,8 @@
 
 use super::{
     super::{Sqlite, Who, dead, failed, inbox, outbox, record, relay::millis, settle},
-    acts, list,
+    acts,
+    letters::Letters,
 };
 use malote_core::{
     StoreError,
@@ -20,13 +21,15 @@ type Lanes = HashMap<(String, String, String), usize>;
 
 pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Redrive) -> Result<Acted, StoreError> {
     act.check("redriving dead letters")?;
-    let (mut acted, mut above, mut lanes) = (Acted::default(), 0, Lanes::new());
+    let (mut acted, mut letters, mut lanes) = (Acted::default(), Letters::of(filter), Lanes::new());
     // one that dies again meanwhile gets a larger number, and is not taken for one that was asked for
     let last = newest(store).await?;
     loop {
-        let mut rows = list::dead(store, filter, above, acts::STEP).await?;
+        let mut rows = letters.next(store).await?;
         rows.retain(|row| row.id <= last);
-        let Some(newest) = rows.last().map(|row| row.id) else { break };
+        if rows.is_empty() {
+            break;
+        }
         let mut tx = store.lock(Who::Request).await?;
         let mut sent = false;
         for row in rows {
@@ -46,7 +49,6 @@ pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Red
             }
         };
         acts::end(tx, how.dry, then).await?;
-        above = newest;
     }
     Ok(acted)
 }
