@@ -31,6 +31,9 @@ struct Written {
     /// Flow documents, by paths from the file's own folder.
     #[serde(default)]
     flows: Vec<PathBuf>,
+    /// Whether `malote map` checks them as with `--strict`.
+    #[serde(default)]
+    strict: bool,
     /// Services by name.
     #[serde(default)]
     services: BTreeMap<String, Service>,
@@ -101,6 +104,11 @@ pub fn flows() -> Result<Vec<PathBuf>, Unusable> {
     let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
     Ok(written.flows.iter().map(|flow| folder.join(flow)).collect())
+}
+
+/// Whether the nearest `malote.toml` asks for a strict check of its flow documents.
+pub fn is_strict() -> Result<bool, Unusable> {
+    Ok(nearest()?.is_some_and(|(_, written)| written.strict))
 }
 
 /// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names

@@ -38,7 +38,7 @@ pub struct Args {
     /// Output format
     #[arg(long, value_enum, ignore_case = true, default_value_t)]
     format: Form,
-    /// End with 1 for advice, too
+    /// Also refuse a flow without a failure path or a deadline [default: `strict = true` in malote.toml, for its documents]
     #[arg(long)]
     strict: bool,
 }
@@ -70,7 +70,8 @@ pub fn run(args: &Args) -> Result<End, Unusable> {
     let (faults, advice) = (map.check(), map.advice());
     faults.iter().for_each(|fault| say(&format!("malote: {fault}")));
     advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
-    let is_fine = faults.is_empty() && (advice.is_empty() || !args.strict);
+    let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::is_strict()?));
+    let is_fine = faults.is_empty() && !is_refused;
     Ok(if is_fine { End::Fine } else { End::Wrong })
 }
 

@@ -28,6 +28,16 @@ fn advice_counts_where_it_is_asked_for() {
 }
 
 #[test]
+fn strict_settings_refuse_a_flow_without_a_failure_path_or_a_deadline() {
+    for (setting, code) in [("", 0), ("strict = true", 1)] {
+        let files =
+            folder(&[("open.json", &asking("")), ("malote.toml", &format!("flows = ['open.json']\n{setting}"))]);
+        let (_, err) = ended(&malote(files.path(), &["map"]), code);
+        assert!(err.contains("return another event") && err.contains("schedule an event"), "{err}");
+    }
+}
+
+#[test]
 fn what_services_say_of_their_events_is_compared() {
     let keys = r#""shop": {"placed.v1": {"key": "order"}}, "warehouse": {"placed.v1": {"key": "shelf"}}"#;
     let followed = r#""shop": {"packed.v1": {"always_followed": true}}"#;
