@@ -30,7 +30,9 @@ pub fn text(place: &Place, answers: &[Of<Standing>], several: bool) -> String {
     let mut text = idle(answers);
     for Of { service, row } in answers {
         let only = several.then_some(service.as_str());
-        for Note(says, next) in of(row) {
+        // what holds up a flow is often in another service than the one that began it
+        let notes = of(row).into_iter().map(|note| (note, only)).chain(flows(row).map(|note| (note, None)));
+        for (Note(says, next), only) in notes {
             text += &format!("\n{}: {says}\n", plain(service));
             next.iter().for_each(|next| text += &format!("  {}\n", plain(&place.command(next, only))));
         }
@@ -135,7 +137,6 @@ fn of(status: &Standing) -> Vec<Note> {
     if has > knows {
         note(format!("its tables are of version {has}, and this malote knows {knows}: take the newer malote"), None);
     }
-    notes.extend(flows(status));
     notes
 }
 
