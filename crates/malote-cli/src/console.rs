@@ -14,7 +14,7 @@ use malote::{shutdown_signal, telemetry};
 use malote_console::{
     access::{Access, Proxies, User},
     index::follow,
-    pages::{self, Console, Masks},
+    pages::{self, Console, Masks, TraceUrl},
 };
 use std::{collections::BTreeSet, env, fmt::Display, net::IpAddr, path::PathBuf, time::Duration};
 use tokio_util::sync::CancellationToken;
@@ -36,6 +36,9 @@ pub struct Args {
     /// How long the index keeps events
     #[arg(long, value_name = "AGE", default_value = "30d", value_parser = when::age)]
     keep: Duration,
+    /// Link each flow to its trace, by a URL in which {trace} stands for the trace id
+    #[arg(long, value_name = "URL", env = "MALOTE_TRACE_URL", hide_env_values = true)]
+    trace_url: Option<String>,
     #[command(flatten)]
     index: IndexPlace,
     #[command(flatten)]
@@ -133,6 +136,8 @@ impl Args {
     pub async fn run(self) -> Result<End, Unusable> {
         let (access, token) = self.who.access()?;
         let access = access.at_hosts(self.who.allowed_host.clone());
+        let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
+        let trace_url = trace_url.transpose().map_err(|why| Unusable::new("--trace-url", why))?;
         let _telemetry = telemetry::init("malote-console");
         let (flow, transport) = (sources::flow()?, relay::transport(self.transport.as_deref()).await?);
         let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
@@ -159,7 +164,8 @@ impl Args {
         let place = self.place;
         let command = Box::new(move |arguments: &str, service: Option<&str>| place.command(arguments, service));
         let masks = self.who.mask.as_deref().map(Masks::read).unwrap_or_default();
-        let console = Console::new(list, index, flow, access).with_command(command).with_masks(masks);
+        let console =
+            Console::new(list, index, flow, access).with_command(command).with_masks(masks).with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
         stop.cancel();

@@ -54,11 +54,11 @@ impl Args {
                 silent.iter().for_each(|(service, why)| say(&format!("malote: {service}: {why}")));
                 let hint =
                     if index.is_none() { "; without an index, what has left the outboxes is not known" } else { "" };
-                Err(Unusable::new(id, format!("nothing here has an id or a key that begins so{hint}")))
+                Err(Unusable::new(id, format!("nothing here has an id or key that starts with this{hint}")))
             }
             Asked::Several(names) => {
                 let names: Vec<_> = names.iter().map(|name| plain(name)).collect();
-                Err(Unusable::new(id, format!("several begin so: {}; give more of it", names.join(", "))))
+                Err(Unusable::new(id, format!("several flows match: {}; type more of the id", names.join(", "))))
             }
             Asked::One(facts) => {
                 let story = story::tell(&facts, &|arguments, service| self.place.command(arguments, service));
@@ -78,6 +78,7 @@ impl Args {
 /// For people. What to do stands last, where a terminal shows it.
 fn told(story: &Story) -> String {
     let mut told = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
+    told += &section("Traces", story.traces().into_iter().map(str::to_owned));
     match story.stands {
         Standing::Ended => told += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
         Standing::Unknown => told += &format!("\n{}.\n", plain(&story.headline)),
@@ -88,7 +89,7 @@ fn told(story: &Story) -> String {
         "Still to come",
         expected.chain(story.deadlines.iter().map(|deadline| {
             format!(
-                "{} is sent to {} at {}, unless it is taken back",
+                "{} is sent to {} at {}, unless it is cancelled",
                 deadline.event,
                 deadline.service,
                 time(deadline.at)
@@ -130,7 +131,9 @@ fn moments(moments: &[Moment]) -> String {
             Grade::Lost => what.fg(Color::Red),
             Grade::Act => what.fg(Color::Cyan),
         };
-        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, maybe(Some(&moment.about))];
+        let about =
+            moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));
+        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, maybe(Some(&about))];
         let beneath: Vec<_> = moment.detail.iter().chain(&moment.payload).map(String::as_str).collect();
         (cells, (!beneath.is_empty()).then(|| beneath.join(": ")))
     });

@@ -1,2 +1,2 @@
--- How many events each minute since ?1 had.
-SELECT at / 60000, count(*) FROM event WHERE at >= ?1 GROUP BY 1
+-- How many events each source had in each minute, from the minute of ?1 on.
+SELECT minute, source, sum(events) FROM tally WHERE minute >= ?1 / 60000 GROUP BY 1, 2

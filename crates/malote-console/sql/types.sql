@@ -1,2 +1,2 @@
--- How many events of each type came from each source since ?1.
-SELECT source, type, count(*) FROM event WHERE at >= ?1 GROUP BY 1, 2
+-- How many events of each type came from each source, from the minute of ?1 on.
+SELECT source, type, sum(events) FROM tally WHERE minute >= ?1 / 60000 GROUP BY 1, 2

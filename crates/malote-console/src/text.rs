@@ -45,6 +45,16 @@ pub fn age(seconds: f64) -> String {
     }
 }
 
+/// A length of time that may be short.
+pub(crate) fn millis(millis: u64) -> String {
+    match millis {
+        0 => "<1ms".into(),
+        1..1_000 => format!("{millis}ms"),
+        1_000..60_000 => format!("{:.1}s", millis as f64 / 1e3),
+        _ => age(millis as f64 / 1e3),
+    }
+}
+
 /// `1 row`, `2 rows`.
 pub fn count(count: u64, what: &str) -> String {
     format!("{count} {what}{}", if count == 1 { "" } else { "s" })

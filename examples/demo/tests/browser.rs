@@ -1,5 +1,5 @@
 //! Whoever knows no more than "this payment does not move" finds in a real browser, within three clicks from the console's
-//! first page, what is pending, the attempts, the reason and the act that helps.
+//! first page, what is pending, the attempts, the reason and the act that helps; and the same by one command.
 #![allow(missing_docs)]
 
 #[path = "troubles/shop.rs"]
@@ -29,6 +29,7 @@ use std::{
     collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
+    process::Command,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -48,6 +49,17 @@ const LEDGER: usize = 1;
 /// Where pictures go, if somebody wants to look at them: `make browser` does.
 fn pictures() -> Option<PathBuf> {
     std::env::var_os("MALOTE_PICTURES").map(PathBuf::from)
+}
+
+/// The `malote` command. Cargo builds it for the tests of the workspace, but not for those of this package alone.
+fn malote() -> Command {
+    let program = Path::new(env!("CARGO_BIN_EXE_demo")).with_file_name("malote");
+    if program.exists() {
+        return Command::new(program);
+    }
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["run", "--quiet", "--locked", "--no-default-features", "-p", "malote-cli", "--"]);
+    cargo
 }
 
 /// Runs services, where this is one of the test's processes.
@@ -144,6 +156,20 @@ impl Demonstration {
         self.pictures(trouble).await;
     }
 
+    /// Runs `malote` until it prints all of this.
+    async fn prints(&self, arguments: &[&str], says: &[&str]) {
+        let end = Instant::now() + LONG;
+        loop {
+            let output = malote().args(arguments).env("MALOTE_DATA", &self.data).output().unwrap();
+            let text = String::from_utf8_lossy(&output.stdout);
+            if says.iter().all(|says| text.contains(says)) {
+                return;
+            }
+            assert!(Instant::now() < end, "{arguments:?}: not all of {says:?} in {output:?}");
+            tokio::time::sleep(Duration::from_millis(200)).await; // between two looks
+        }
+    }
+
     /// Presses a button of the page, says why, and presses again.
     async fn acts(&mut self, button: &str) {
         self.browser.follow(button).await.unwrap();
@@ -156,7 +182,7 @@ impl Demonstration {
     async fn pictures(&mut self, name: &str) {
         let Some(folder) = pictures() else { return };
         fs::create_dir_all(&folder).unwrap();
-        for (width, is_dark) in [(390, true), (390, false), (1024, false), (1600, true), (1600, false)] {
+        for (width, is_dark) in [390, 1024, 1600].into_iter().flat_map(|width| [(width, true), (width, false)]) {
             self.browser.window(width, is_dark).await.unwrap();
             let colours = if is_dark { "dark" } else { "light" };
             self.browser.picture(&folder.join(format!("{name}-{width}-{colours}.png"))).await.unwrap();
@@ -184,6 +210,7 @@ async fn console(data: &Path, stop: &CancellationToken) -> String {
     let payments = payments::parts(&read(|_| None).unwrap()).unwrap();
     let mut map = support::app::map(payments).await.unwrap();
     map.extend(orders::app::map().await.unwrap());
+    fs::write(data.join("flow.json"), map.json()).unwrap();
     let flow = map.flow;
     let index = Index::open(&data.join("console.db")).unwrap();
     let log = Embedded::open(data.join("log.db")).await.unwrap();
@@ -227,40 +254,47 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     let declined = demo.shop.order("tok_declined", "Rua das Flores 1").await;
     let nowhere = demo.shop.order("tok_ok", "Nowhere 1").await;
     let refund = demo.shop.order("tok_refund_fails", "Rua das Flores 1").await;
+    demo.prints(&["show", &declined], &["ended", "the card was declined"]).await;
     demo.finds("declined-card", &declined, &["ended", "the card was declined"]).await;
+    demo.prints(&["show", &nowhere], &["request delivery", "1 attempt", "nobody delivers there", "malote saga retry"])
+        .await;
     demo.finds("no-delivery", &nowhere, &["needs a person", "request delivery", "nobody delivers there", "Retry"])
         .await;
     demo.finds("confirmed", &refund, &["ended", "Compensate"]).await;
     demo.acts("Compensate").await;
+    demo.prints(&["show", &refund], &["capture payment", "takes no refunds", "malote saga skip"]).await;
     demo.finds("refused-refund", &refund, &["needs a person", "capture payment", "takes no refunds", "Skip"]).await;
 
     demo.fault("notification", Some("transient"));
     let untold = demo.shop.pay(5).await;
+    demo.prints(&["show", &untold], &["notification has been failing on", "so far", "malote retry"]).await;
     demo.finds("failing-notices", &untold, &["retrying", "notification: payment.settled.v1", "Retry now"]).await;
 
     demo.fault("ledger", Some("transient"));
     let waits = demo.shop.pay(1).await;
+    demo.prints(&["show", &waits], &["ledger has been failing on", "for a while", "malote retry"]).await;
     demo.finds("failing-for-a-while", &waits, &["retrying", "ledger: payment.approved.v1", "Retry now"]).await;
-    demo.finds("passed-deadline", &waits, &["payment.overdue.v1"]).await;
+    demo.prints(&["show", &waits], &["handled    payment.overdue.v1", "malote retry"]).await;
+    demo.finds("passed-deadline", &waits, &["payment handled payment.overdue.v1"]).await;
+    // for all services: the one that began the payment does not know what holds it up
+    demo.prints(&["status"], &[&format!("malote show {waits}\n")]).await;
     demo.fault("ledger", Some("final"));
     let lost = demo.shop.pay(1).await;
+    demo.prints(&["show", &lost], &["ledger gave up on", "1 attempt", "for good", "malote dead redrive"]).await;
     demo.finds("failing-for-good", &lost, &["needs a person", "ledger: payment.approved.v1", "Redrive"]).await;
     demo.fault("ledger", None);
     demo.acts("Redrive").await;
     demo.finds("redriven", &lost, &["notification: payment.settled.v1"]).await;
-    assert_eq!(demo.browser.faults(), [""; 0]);
-    // the others take minutes
-    if pictures().is_none() {
-        return;
-    }
 
     demo.fault("order", Some("transient"));
     let led = demo.shop.order("tok_ok", "Rua das Flores 1").await;
+    demo.prints(&["show", &led], &["order has been failing on stock.reserved.v1", "malote retry"]).await;
     demo.finds("broken-coordinator", &led, &["retrying", "order: ", "Retry now"]).await;
     demo.fault("order", None);
 
     demo.provider(json!({"timeout_percent": 100, "mute_percent": 100})).await;
     let silent = demo.shop.order("tok_ok", "Rua das Flores 1").await;
+    demo.prints(&["show", &silent], &["billing has been failing on payment.authorise.v1", "malote retry"]).await;
     demo.finds("silent-provider", &silent, &["retrying", "billing: payment.authorise.v1"]).await;
 
     demo.fault("notification", None);
@@ -270,18 +304,25 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     for _ in 0..60 {
         (charged, told) = (demo.shop.order("tok_ok", "Rua das Flores 1").await, demo.shop.pay(1).await);
     }
+    demo.prints(&["show", &charged], &["billing has not handled", "backlog of", "start more processes"]).await;
     demo.finds("slow-calls", &charged, &["billing: payment.", "it has a backlog of", "start more processes"]).await;
+    demo.prints(&["show", &told], &["notification has not handled", "backlog of", "start more processes"]).await;
     demo.finds("slow-consumer", &told, &["notification: payment.settled.v1", "it has a backlog of"]).await;
     demo.webhook.store(false, Ordering::Relaxed);
 
-    let stands_still = "none of its processes is running, or it stands still; the last one was";
+    let stands_still = "its process has stopped or is frozen; the last one was";
     demo.fleet.signal(LEDGER, "STOP");
     let frozen = demo.shop.pay(1).await;
+    demo.prints(&["show", &frozen], &["ledger has not handled", stands_still, "restart"]).await;
     demo.finds("frozen-process", &frozen, &["ledger: payment.approved.v1", "not handled yet", stands_still]).await;
     demo.fleet.signal(LEDGER, "CONT");
     demo.fleet.kill9(LEDGER);
     let killed = demo.shop.pay(1).await;
+    demo.prints(&["show", &killed], &["ledger has not handled", stands_still, "restart"]).await;
     demo.finds("killed-process", &killed, &["ledger: payment.approved.v1", "not handled yet", stands_still]).await;
+
+    demo.browser.open(&demo.console).await.unwrap();
+    assert!(demo.browser.text().await.unwrap().contains("ledger is not running"));
 
     for page in ["", "flows", "failures", "sagas", "map", "relays", "audit"] {
         demo.browser.open(&format!("{}{page}", demo.console)).await.unwrap();

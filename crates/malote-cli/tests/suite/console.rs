@@ -27,6 +27,9 @@ async fn ac_076_a_half_setting_is_refused() {
         (&["--http", &here, "--proxy", "10.0.0.7"], None, "--users says"),
         (&["--http", &here, "--proxy", "x", "--users", "empty"], None, "10.0.0.0/8"),
         (&["--http", &here], Some(""), "nobody is listed"),
+        (&["--http", &here, "--trace-url", "javascript:{trace}"], None, "a URL with {trace}"),
+        (&["--http", &here, "--trace-url", "http://localhost/trace"], None, "a URL with {trace}"),
+        (&["--http", &here, "--trace-url", "http://ana:canary@localhost/{trace}"], None, "a login"),
         // the file counts alone
         (&["--http", &here, "--users", "one"], Some("not read"), &here),
         (&["--http", &here, "--act"], Some("ana act 0123456789abcdef"), "--act"),

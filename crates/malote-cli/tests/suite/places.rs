@@ -214,6 +214,18 @@ fn bad_input_is_explained_and_no_secret_is_told() {
 }
 
 #[test]
+fn help_wraps_and_shells_and_man_know_the_commands() {
+    let here = folder(&[]);
+    let help = ended(&with(here.path(), &[("COLUMNS", "60")], &["show", "--help"]), 0).0;
+    assert!(help.contains("--payload") && help.lines().all(|line| line.chars().count() <= 60), "{help}");
+    assert!(ended(&malote(here.path(), &["completions", "bash"]), 0).0.contains("MALOTE_COMPLETE"));
+    let completed = with(here.path(), &[("MALOTE_COMPLETE", "fish")], &["--", "malote", "dead", "re"]);
+    assert!(ended(&completed, 0).0.starts_with("redrive"));
+    ended(&malote(here.path(), &["man", "pages"]), 0);
+    assert!(here.path().join("pages/malote-dead-redrive.1").is_file());
+}
+
+#[test]
 fn help_says_how_commands_end() {
     let here = folder(&[]);
     let (out, _) = ended(&malote(here.path(), &["--help"]), 0);

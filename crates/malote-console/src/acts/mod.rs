@@ -141,15 +141,15 @@ impl Verb {
     /// What happens then.
     pub fn means(self) -> &'static str {
         match self {
-            Self::Retry => "The next attempt is made now, and not when it would be due.",
+            Self::Retry => "The next attempt runs now instead of at its scheduled time.",
             Self::Redrive => "Each is handled again, in the order in which they were given up. Fix the cause first.",
-            Self::Discard => "Each is given up for good. A key that was held for one goes on.",
+            Self::Discard => "Each is given up for good. Messages held behind it continue.",
             Self::Erase => {
-                "Payload, headers, key and errors go. What is erased can be neither handled nor redriven; the outbox, \
+                "Payload, headers, key and errors are deleted. What is erased can be neither handled nor redriven; the outbox, \
                  sagas and the broker keep what they have."
             }
-            Self::SagaRetry => "What waits or stands still is asked for again. Fix the cause first.",
-            Self::SagaSkip => "The step counts as done. Choose it if somebody has seen to it by hand.",
+            Self::SagaRetry => "The command of the waiting or stuck step is sent again. Fix the cause first.",
+            Self::SagaSkip => "The step counts as done. Choose it if it was done by hand.",
             Self::SagaCompensate => "The saga turns back, and what was done is undone.",
             Self::SagaAbandon => "The saga ends as it is, and nothing is undone.",
         }

@@ -286,7 +286,7 @@ fn last_attempt(history: &History) -> Option<&FailureRecord> {
 
 async fn of_saga(store: &dyn Inspect, id: Uuid, number: i64) -> Result<(State, Option<String>), StoreError> {
     let Some(done) = store.deed_outcome(number).await? else {
-        return Ok((State::Waiting, Some("as soon as a process runs that has the code of this saga".into())));
+        return Ok((State::Waiting, Some("waiting for a process that runs this saga".into())));
     };
     if done.denied {
         return Ok((State::Denied, Some(done.says)));

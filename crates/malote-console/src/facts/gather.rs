@@ -289,7 +289,7 @@ async fn ask(service: &Service, about: &About) -> ServiceFacts {
 }
 
 async fn tell(store: &dyn Inspect, about: &About, facts: &mut ServiceFacts) -> Result<(), StoreError> {
-    let processes = Processes::of(store, &store.relays().await?).await?;
+    let processes = Processes::with_consumers(store, &store.relays().await?).await?;
     facts.is_running = processes.runs;
     facts.is_published = processes.publish();
     facts.process = processes.leader().map(ToString::to_string);

@@ -52,6 +52,15 @@ impl Processes {
         Ok(Self { runs, publishers: own.into_iter().chain(tables.into_iter().map(table)).collect() })
     }
 
+    /// The same, and for a service without a relay whether its consumers still report.
+    pub(crate) async fn with_consumers(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Self, StoreError> {
+        let mut processes = Self::of(store, relays).await?;
+        if relays.is_empty() {
+            processes.runs = reports(store).await?;
+        }
+        Ok(processes)
+    }
+
     /// Whether somebody publishes.
     pub fn publish(&self) -> bool {
         self.publishers.iter().any(|one| one.leads)
@@ -69,13 +78,16 @@ async fn runs(store: &dyn Inspect, relays: &[Publisher]) -> Result<Option<bool>,
     let is_apart = |one: &Publisher| one.process.as_ref().is_some_and(|process| process.only_relay);
     Ok(match relays.iter().find(|one| one.leads) {
         _ if relays.is_empty() => None,
-        Some(leader) if is_apart(leader) => {
-            let silent = store.settings("silent:").await?;
-            silent.iter().map(|(_, seconds)| *seconds).min().map(|seconds| seconds < SILENT_SECONDS)
-        }
+        Some(leader) if is_apart(leader) => reports(store).await?,
         Some(_) => Some(true),
         None => Some(!store.settings("at-work:").await?.is_empty()),
     })
+}
+
+/// Whether a consumer has reported lately; none if none ever has.
+async fn reports(store: &dyn Inspect) -> Result<Option<bool>, StoreError> {
+    let silent = store.settings("silent:").await?;
+    Ok(silent.iter().map(|(_, seconds)| *seconds).min().map(|seconds| seconds < SILENT_SECONDS))
 }
 
 /// Whether a relay has the lease now.

@@ -5,9 +5,12 @@
 //! not be read again from the topics.
 
 mod flows;
+mod rates;
 mod read;
 
+pub(crate) use flows::FlowFilter;
 pub use flows::Line;
+pub(crate) use rates::Rate;
 pub use read::follow;
 
 use crate::facts::Event;
@@ -112,6 +115,7 @@ impl Index {
             }
             tx.commit()?;
         }
+        rates::add_tally(&mut writer)?;
         let group = writer.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0))?;
         Ok(Self(Arc::new(Inner { writer: writer.into(), reader: open()?.into(), group })))
     }
@@ -204,32 +208,6 @@ impl Index {
         self.run(false, move |connection| {
             let mut statement = connection.prepare_cached(include_str!("../../sql/latest.sql"))?;
             statement.query_map([most as i64], event)?.collect()
-        })
-        .await
-    }
-
-    /// How many events each minute since a time had: minutes since 1970, and counts.
-    ///
-    /// # Errors
-    /// When the index cannot be read.
-    pub async fn rate(&self, since: DateTime<Utc>) -> Result<Vec<(i64, u64)>, IndexError> {
-        self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../sql/rate.sql"))?;
-            let count = |row: &Row<'_>| Ok((row.get(0)?, row.get::<_, i64>(1)?.unsigned_abs()));
-            statement.query_map([since.timestamp_millis()], count)?.collect()
-        })
-        .await
-    }
-
-    /// How many events each source and type had since a time.
-    ///
-    /// # Errors
-    /// When the index cannot be read.
-    pub async fn types(&self, since: DateTime<Utc>) -> Result<Vec<(String, String, u64)>, IndexError> {
-        self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../sql/types.sql"))?;
-            let count = |row: &Row<'_>| Ok((row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.unsigned_abs()));
-            statement.query_map([since.timestamp_millis()], count)?.collect()
         })
         .await
     }

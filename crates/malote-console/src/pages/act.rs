@@ -106,8 +106,7 @@ pub(super) struct Why {
 }
 
 /// Said where an act does nothing.
-const NOTHING: &str =
-    "There is nothing to do it to. Somebody may have done it already, or it has come right by itself.";
+const NOTHING: &str = "Nothing to do. Somebody may have done it already, or the problem has cleared.";
 
 /// What would happen.
 pub(super) async fn plan(visit: Visit, Query(task): Query<Task>) -> Response {
@@ -122,12 +121,13 @@ async fn planned(visit: &Visit, task: &Task, why: &Why, wrong: Option<&str>) -> 
     };
     let title = format!("{} {}", task.act.as_str(), count(done.count, task.act.thing()));
     let body = html! {
-        h1 { (title) " of " (shown(&task.service)) "?" }
+        h1 { (title) " in " (shown(&task.service)) "?" }
         p.headline { (task.act.means()) }
+        p.facts { "This is a dry run: nothing has changed yet." }
         @if let Some(what) = task.step.as_ref().or(task.of.as_ref()).or(task.topic.as_ref()) { p.facts { (shown(what)) } }
         @if let Some(wrong) = wrong { p.notice role="alert" { (shown(wrong)) } }
         @if done.count == 0 { p.empty { (NOTHING) } }
-        @if done.untried > 0 { p.facts { (count(done.untried, task.act.thing())) " of these only counted, and not tried in this dry run." } }
+        @if done.untried > 0 { p.facts { (count(done.untried, task.act.thing())) " counted but not checked by this dry run." } }
         (refusals(&done.refused, task))
         (flows(&done.watched.outcomes()))
         @if done.count > 0 { (form(visit, task, &done, &title, why)) } @else { p { (back("/failures", "Back to the failures")) } }
@@ -141,15 +141,15 @@ fn form(visit: &Visit, task: &Task, done: &Done, title: &str, why: &Why) -> Mark
     html! {
         form.entry method="post" action=(task.link()) {
             (visit.form_token())
-            label for="reason" { "Why? It stands in the audit, with your name." }
+            label for="reason" { "Reason (recorded in the audit log with your name)" }
             input #reason name="reason" value=(shown(&why.reason)) required maxlength="500" autocomplete="off" autofocus;
             @if let Some(answer) = &done.answer {
-                label for="answer" { "What the step would have answered, as JSON of " code { (shown(answer)) } ". The later steps lean on it." }
+                label for="answer" { "What the step would have answered, as JSON of " code { (shown(answer)) } ". Later steps use it." }
                 textarea #answer name="answer" rows="4" required spellcheck="false" { (why.answer.as_deref().unwrap_or_default()) }
             }
             p.choice {
                 button.main.final[task.act.is_final()] { (title) }
-                (back("/failures", "Leave it"))
+                (back("/failures", "Cancel"))
             }
         }
     }
@@ -186,11 +186,11 @@ fn refusals(refused: &[Refusal], task: &Task) -> Markup {
 pub(super) async fn carry_out(visit: Visit, Query(task): Query<Task>, Form(why): Form<Why>) -> Response {
     let Some(act) = visit.visitor.act(task.act.needs(), &why.reason) else { return visit.denied(task.act.needs()) };
     if act.reason.is_empty() {
-        return planned(&visit, &task, &why, Some("Say why: somebody will look for it in the audit one day.")).await;
+        return planned(&visit, &task, &why, Some("Give a reason for the audit log.")).await;
     }
     let answer = why.answer.as_deref().map(str::trim).filter(|answer| !answer.is_empty()).map(str::to_owned);
     if let Some(Err(error)) = answer.as_deref().map(serde_json::from_str::<serde::de::IgnoredAny>) {
-        return planned(&visit, &task, &why, Some(&format!("The answer is no JSON: {error}"))).await;
+        return planned(&visit, &task, &why, Some(&format!("The answer is not valid JSON: {error}"))).await;
     }
     let acted = visit.console.latest.begin(task, act);
     let (console, what) = (visit.console.clone(), acted.clone());
@@ -210,7 +210,7 @@ pub(super) async fn carry_out(visit: Visit, Query(task): Query<Task>, Form(why):
 }
 
 fn broken_off(why: &str) -> String {
-    format!("{why}. Some of it may have been done: the audit has each.")
+    format!("{why}. Part of it may have been done: see the audit log.")
 }
 
 async fn carried_out(
@@ -237,7 +237,7 @@ pub(super) struct Number {
 /// What came of it.
 pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Response {
     let Some(acted) = visit.console.latest.find(n) else {
-        let why = "What came of this act is not known here any more. The audit has it.";
+        let why = "The console no longer has the result of this action. See the audit log.";
         return visit.failed(StatusCode::NOT_FOUND, why);
     };
     let Acted { task, act, at, .. } = &*acted;
@@ -250,14 +250,14 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
     let outcomes = match settled(&visit.console, task, &done).await {
         Ok(outcomes) => outcomes,
         Err(why) => {
-            let why = format!("The act was carried out. What came of it cannot be said now: {why}");
+            let why = format!("The action was carried out, but its result cannot be read: {why}");
             return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why);
         }
     };
     let title = format!("{}: {}", task.act.as_str(), count(done.count, task.act.thing()));
     let of = |state: State| outcomes.iter().filter(|one| one.state == state).count();
     let body = html! {
-        h1 { (title) " of " (shown(&task.service)) }
+        h1 { (title) " in " (shown(&task.service)) }
         (facts)
         @if done.count == 0 { p.empty { (NOTHING) } } @else if outcomes.is_empty() { p.headline { "It is done." } } @else {
             ul.tally {
@@ -265,7 +265,7 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
                     li { strong { (of(state)) } " " (layout::outcome(state)) }
                 }
             }
-            @if (outcomes.len() as u64) < done.count { p.facts { "Of " (outcomes.len()) " of them it is known what came of it." } }
+            @if (outcomes.len() as u64) < done.count { p.facts { "Results are tracked for " (outcomes.len()) " of them." } }
             ul.plain.outcomes { @for one in outcomes.iter().take(TOLD) { (told(one)) } }
             @if outcomes.len() > TOLD { p.facts { "And " (outcomes.len() - TOLD) " more." } }
         }
@@ -284,13 +284,13 @@ fn under_way(task: &Task, facts: &Markup, n: u64) -> Markup {
     html! {
         h1 { (task.act.as_str()) " at " (shown(&task.service)) ": under way" }
         (facts)
-        p.headline { "It goes on, also if you leave this page. The audit has each that is done." }
+        p.headline { "It continues if you leave this page. The audit log shows its progress." }
         p.choice { (look_again(n)) (back("/audit", "To the audit")) }
     }
 }
 
 fn look_again(n: u64) -> Markup {
-    html! { a.button href=(format!("/done?n={n}")) { "Look again" } }
+    html! { a.button href=(format!("/done?n={n}")) { "Refresh" } }
 }
 
 fn told(outcome: &Outcome) -> Markup {

@@ -25,7 +25,7 @@ impl Searched {
     fn fields(&self) -> [(&str, &str, &str); 4] {
         [
             ("actor", "Who", &self.actor),
-            ("act", "Act", &self.act),
+            ("act", "Action", &self.act),
             ("key", "Key or id", &self.key),
             ("text", "Any words", &self.text),
         ]
@@ -65,7 +65,7 @@ pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Resp
     let fields = searched.fields();
     let is_all = fields.iter().all(|(.., text)| text.trim().is_empty());
     let body = html! {
-        h1 { "Audit" }
+        (layout::heading("Audit", "Who did what, why, and with what result."))
         (layout::silent(&silent))
         form.filter role="search" action="/audit" {
             @for (name, says, text) in fields {
@@ -74,10 +74,10 @@ pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Resp
             button { "Search" }
         }
         @if !rows.is_empty() { ol.panel.audit { @for (service, act) in &rows { (entry(service, act)) } } }
-        @else if is_all { p.empty { "Nobody has done anything." } }
-        @else { p.empty { "Nobody has done such a thing." } }
-        @if !searched.text.trim().is_empty() { p.facts { "The words were looked for in the latest " (LATEST) " acts of each service." } }
-        @if has_more { (most.cut("the latest acts", "/audit", &fields.map(|(name, _, text)| (name, text)))) }
+        @else if is_all { p.empty { "No actions yet." } }
+        @else { p.empty { "No actions match." } }
+        @if !searched.text.trim().is_empty() { p.facts { "Searched the latest " (LATEST) " actions of each service." } }
+        @if has_more { (most.cut("the latest actions", "/audit", &fields.map(|(name, _, text)| (name, text)))) }
     };
     visit.page("/audit", "Audit", "", &body)
 }

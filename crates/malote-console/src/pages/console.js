@@ -1,12 +1,14 @@
 // Pages work without this. It copies commands, jumps to the search by "/", and keeps an open page fresh.
 "use strict";
 
-const add = () => {
+const addCopyButtons = () => {
   for (const pre of document.querySelectorAll(".acts pre")) {
     const button = document.createElement("button");
     button.type = "button";
     button.textContent = "Copy";
     button.addEventListener("click", async () => {
+      // browsers offer the clipboard over HTTPS and on localhost only
+      if (!navigator.clipboard) return getSelection().selectAllChildren(pre);
       await navigator.clipboard.writeText(pre.textContent);
       button.textContent = "Copied";
       setTimeout(() => (button.textContent = "Copy"), 1500);
@@ -15,28 +17,32 @@ const add = () => {
   }
 };
 
-const isRead = () => {
+const isInUse = () => {
   const main = document.getElementById("main");
   const isTyped = [...main.querySelectorAll("input, textarea")].some((field) => field.value !== field.defaultValue);
+  const isChosen = main.querySelector("option:checked:not([selected])");
+  const isScrolled = [...main.querySelectorAll(".wide")].some((table) => table.scrollLeft > 0);
   // a form that acts is about what somebody has seen, and a click on what is replaced meanwhile would be lost
-  const stays = main.querySelector("[open], form[method=post], a:hover, button:hover");
-  return document.hidden || String(getSelection()) || main.contains(document.activeElement) || stays || isTyped;
+  const stays = main.querySelector("[open], form[method=post], a:hover, button:hover, :focus-visible, select:focus");
+  return document.hidden || String(getSelection()) || stays || isTyped || isChosen || isScrolled;
 };
 
 const refresh = async () => {
-  if (isRead()) return;
-  const answer = await fetch(location.href).catch(() => null);
-  if (!answer?.ok || isRead()) return;
+  if (isInUse()) return;
+  const answer = await fetch(location.href, { signal: AbortSignal.timeout(20000) }).catch(() => null);
+  // old numbers must not pass for current ones
+  document.getElementById("stale").textContent = answer?.ok ? "" : "This page could not be updated. Reload it.";
+  if (!answer?.ok || isInUse()) return;
   const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
   for (const part of ["main", "footer"]) document.querySelector(part).replaceWith(fresh.querySelector(part));
-  add();
+  addCopyButtons();
 };
 
 addEventListener("keydown", (event) => {
-  const search = document.getElementById("q");
-  if (event.key !== "/" || event.ctrlKey || event.metaKey || event.altKey || document.activeElement === search) return;
+  const isTyping = event.target.matches("input, textarea, select");
+  if (event.key !== "/" || event.ctrlKey || event.metaKey || event.altKey || isTyping) return;
   event.preventDefault();
-  search.select();
+  document.getElementById("q").select();
 });
 
 // pressed twice, a button would act twice
@@ -44,5 +50,5 @@ addEventListener("submit", ({ target, submitter }) => {
   if (target.method === "post") setTimeout(() => (submitter.disabled = true));
 });
 
-add();
+addCopyButtons();
 setInterval(refresh, 5000);

@@ -26,7 +26,7 @@ pub(super) fn cut(live: &[Live]) -> Markup {
     let is_cut = |of: &Live| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MOST as usize;
     html! {
         @if live.iter().any(is_cut) {
-            p.notice { "There are more: of each service " (live::MOST) " of a kind are grouped here." }
+            p.notice { "There are more: this page reads at most " (live::MOST) " failures of each kind per service. Actions cover all." }
         }
     }
 }
@@ -34,25 +34,26 @@ pub(super) fn cut(live: &[Live]) -> Markup {
 /// A group with what helps all of it.
 pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
     let (sign, class, says, thing) = match group.stands {
-        Stands::GivenUp => ("✕", "card bad", "given up", "dead letter"),
-        Stands::Stuck => ("✕", "card bad", "stuck", "saga"),
-        Stands::Retried => ("↻", "card warn", "being retried", "message"),
+        Stands::GivenUp => ("✕", "bad", "given up", "dead letter"),
+        Stands::Stuck => ("✕", "bad", "stuck", "saga"),
+        Stands::Retried => ("↻", "warn", "retrying", "message"),
     };
     let since = match group.stands {
         Stands::GivenUp => ago(group.since) + " ago",
         _ => format!("for {}", ago(group.since)),
     };
     html! {
-        article class=(class) {
-            h3 { span aria-hidden="true" { (sign) " " } (shown(&group.service)) ": " (shown(&group.what)) }
+        article.card.(class) {
+            (layout::signed(&format!("badge {class}"), sign, says))
+            h3 { (shown(&group.service)) ": " (shown(&group.what)) }
             p.why { @if group.reason.is_empty() { "No reason is known." } @else { (shown(&group.reason)) } }
-            p.facts { strong { (count(group.count, thing)) } " " (says) @if group.count > 1 { ", the oldest" } " " (since) }
+            p.facts { strong { (count(group.count, thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
             ul.samples { @for sample in &group.samples { li { (flow_link(sample)) } } }
             @let tasks = group.tasks();
             @if tasks.iter().any(|task| visit.may(task.act.needs())) {
                 p.choice { @for task in &tasks { (button(task, visit)) } }
             }
-            details { summary { "As commands" } (layout::commands(&group.acts(&visit.console.command))) }
+            details { summary { "Show commands" } (layout::commands(&group.acts(&visit.console.command))) }
         }
     }
 }
@@ -61,9 +62,9 @@ pub(super) async fn page(visit: Visit) -> Response {
     let (live, silent) = live::rows(&visit.console).await;
     let groups = groups(&live);
     let body = html! {
-        h1 { "Failures" }
+        (layout::heading("Failures", "Grouped by cause. An action covers its whole group, and shows a dry run first."))
         (layout::silent(&silent))
-        @if groups.is_empty() { p.empty { "Nothing fails." } }
+        @if groups.is_empty() && silent.is_empty() { p.empty { "No failures." } }
         (cut(&live))
         div.cards { @for group in &groups { (card(group, &visit)) } }
     };

@@ -3,12 +3,12 @@
 use super::{
     Console, flows, lanes,
     layout::{self, acts, badge, button, time},
-    shown,
+    sagas, shown,
     visit::Visit,
 };
 use crate::{
     acts::{Task, Verb},
-    facts::{Asked, gather, read_reasons},
+    facts::{Asked, Facts, gather, read_reasons},
     story::{self, Pending, Story, Why},
     text::count,
 };
@@ -18,6 +18,9 @@ use maud::{Markup, html};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
+
+/// Traces that are named: a busy key has one for each event.
+const TRACES: usize = 3;
 
 #[derive(Deserialize)]
 pub(super) struct Wanted {
@@ -34,9 +37,9 @@ pub(super) async fn page(visit: Visit, Query(Wanted { id }): Query<Wanted>) -> R
                 read_reasons(&mut facts, &visit.console.services, hide).await;
             }
             let story = story::tell(&facts, &visit.console.command);
-            visit.page("/flows", &shown(&story.id), "", &told(&story, &visit))
+            visit.page("/flows", &shown(&story.id), "", &told(&story, &facts, &visit))
         }
-        Ok(Asked::Several(names)) => visit.page("/flows", "Several begin so", &id, &flows::choice(&names)),
+        Ok(Asked::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
         Ok(Asked::Unknown { silent }) => {
             let body = html! { (layout::silent(&silent)) (flows::nothing(&id)) };
             visit.page("/flows", "Nothing found", &id, &body)
@@ -52,61 +55,87 @@ pub(super) async fn ask(console: &Console, id: &str) -> Result<Asked, String> {
     asked.map_err(|error| error.to_string())
 }
 
-fn told(story: &Story, visit: &Visit) -> Markup {
+fn told(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
     html! {
         h1.flow { span.id { (shown(&story.id)) } " " (badge(story.stands)) }
         p.headline { (shown(&story.headline)) "." }
-        @if !story.pending.is_empty() {
-            section { h2 { "Pending now" } div.cards { @for one in &story.pending { (pending(one)) } } }
+        @for of in facts.services.iter().flat_map(|service| &service.sagas) {
+            section.panel { h2 { "Saga " (shown(&of.saga.definition)) } (sagas::steps(&of.saga, of.outline.as_ref())) }
         }
-        @if !story.acts.is_empty() { section { h2 { "What you may do" } (acts(&story.acts, visit)) } }
+        div.halves {
+            @if !story.pending.is_empty() {
+                section { h2 { "Pending now" } div.stack { @for one in &story.pending { (pending(one)) } } }
+            }
+            @if !story.acts.is_empty() { section { h2 { "What you can do" } div.panel { (acts(&story.acts, visit)) } } }
+        }
+        (to_come(story))
+        section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (lanes::timeline(story)) }
+        @for note in &story.notes { p.notice { (shown(note)) } }
+        @if visit.may(Right::Administer) { (erase(story, visit)) }
+    }
+}
+
+fn to_come(story: &Story) -> Markup {
+    html! {
         @if !story.expected.is_empty() || !story.deadlines.is_empty() {
-            section {
+            section.panel {
                 h2 { "Still to come" }
                 ul.plain {
                     @for expected in &story.expected { li { (shown(&expected.says())) } }
                     @for due in &story.deadlines {
-                        li { (shown(&due.event)) " is sent to " (shown(&due.service)) " at " (time(due.at)) ", unless it is taken back" }
+                        li { (shown(&due.event)) " is sent to " (shown(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
                     }
                 }
             }
         }
-        section { h2 { "What happened" } (lanes::timeline(story)) }
-        @for note in &story.notes { p.notice { (shown(note)) } }
-        (more(story, visit))
     }
 }
 
-/// What few people may do.
-fn more(story: &Story, visit: &Visit) -> Markup {
-    let services: BTreeSet<&str> = story.moments.iter().map(|moment| moment.service.as_str()).collect();
-    let erase = |service: &str| Task { key: Some(story.id.clone()), ..Task::new(service, Verb::Erase) };
+/// To its traces and its payloads.
+fn links(story: &Story, visit: &Visit) -> Markup {
     html! {
-        p.choice {
-            @if visit.may(Right::ViewPayload) {
-                a.button href=(format!("/payload{}", layout::link(&story.id).trim_start_matches("/flow"))) { "What the events say" }
+        @for trace in story.traces().into_iter().take(TRACES) {
+            @match &visit.console.trace_url {
+                Some(url) => a.button href=(url.of(trace)) rel="noreferrer" { "Trace " (trace[..8]) " ↗" },
+                None => small { "Trace " span.id { (trace) } },
             }
-            @if visit.may(Right::Administer) {
-                @for service in services { span { (button(&erase(service), visit)) " at " (shown(service)) } }
-            }
+        }
+        @if visit.may(Right::ViewPayload) {
+            a.button href=(format!("/payload{}", layout::link(&story.id).trim_start_matches("/flow"))) { "Payloads" }
         }
     }
 }
 
-fn pending(one: &Pending) -> Markup {
+fn erase(story: &Story, visit: &Visit) -> Markup {
+    let services: BTreeSet<&str> = story.moments.iter().map(|moment| moment.service.as_str()).collect();
+    let task = |service: &str| Task { key: Some(story.id.clone()), ..Task::new(service, Verb::Erase) };
     html! {
-        article class=(if one.why.needs_person() { "card bad" } else { "card warn" }) {
+        section { details {
+            summary { "Erase personal data" }
+            p.choice { @for service in services { span { (button(&task(service), visit)) " in " (shown(service)) } } }
+        } }
+    }
+}
+
+fn pending(one: &Pending) -> Markup {
+    let (class, sign) = match one.why {
+        Why::GivenUp | Why::Held | Why::Stuck => ("bad", "✕"),
+        Why::Failing => ("warn", "↻"),
+        Why::Unpublished | Why::Unhandled | Why::Unanswered => ("busy", "…"),
+    };
+    html! {
+        article.card.(class) {
+            (layout::signed(&format!("badge {class}"), sign, one.why.as_str()))
             h3 { (shown(&one.service)) ": " (shown(&one.what)) }
-            p.facts { (one.why.as_str()) }
             @if let Some(reason) = &one.reason { p.why { (shown(reason)) } }
             dl {
                 div { dt { "Since" } dd { (time(one.since)) } }
                 @if one.attempts > 0 { div { dt { "Attempts" } dd { (one.attempts) } } }
-                @if let Some(at) = one.next_at { div { dt { (if one.why == Why::Unanswered { "Waits until" } else { "Next" }) } dd { (time(at)) } } }
+                @if let Some(at) = one.next_at { div { dt { (if one.why == Why::Unanswered { "Deadline" } else { "Next attempt" }) } dd { (time(at)) } } }
                 @if let Some(first) = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first)) {
                     div { dt { "First error" } dd { (shown(first)) } }
                 }
-                @if !one.behind.is_empty() { div { dt { "Behind it" } dd { (count(one.behind.len() as u64, "message")) } } }
+                @if !one.behind.is_empty() { div { dt { "Waiting behind it" } dd { (count(one.behind.len() as u64, "message")) } } }
             }
         }
     }

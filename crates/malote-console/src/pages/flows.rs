@@ -1,7 +1,7 @@
 //! The latest flows, and a search.
 
 use super::{
-    Console, flow,
+    Console, failures, flow,
     layout::{self, badge, flow_link, link, time},
     live::{self, Live},
     most::Most,
@@ -9,8 +9,8 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    facts::{Asked, Event, Processes, find},
-    index::Line,
+    facts::{Asked, Event, Processes, find, flow_of_lane},
+    index::{FlowFilter, Line},
     story::{REMEMBERED, Standing},
 };
 use axum::{
@@ -18,25 +18,42 @@ use axum::{
     http::StatusCode,
     response::{IntoResponse as _, Redirect, Response},
 };
-use futures::future::join;
+use futures::{FutureExt as _, future::join};
 use malote::{Clock as _, StoreError, SystemClock, inspect::Inspect};
 use maud::{Markup, html};
 use serde::Deserialize;
-use std::collections::{HashMap, HashSet};
+use std::{
+    collections::{BTreeMap, HashMap, HashSet},
+    sync::Arc,
+};
 use uuid::Uuid;
 
-#[derive(Deserialize)]
+/// A search, or filters; what is empty chooses all.
+#[derive(Default, Deserialize)]
+#[serde(default)]
 pub(super) struct Searched {
-    #[serde(default)]
     q: String,
-    #[serde(default)]
+    state: String,
+    service: String,
+    #[serde(rename = "type")]
+    kind: String,
     most: Most,
 }
 
-pub(super) async fn page(visit: Visit, Query(Searched { q, most }): Query<Searched>) -> Response {
-    let q = q.trim();
+/// The states to filter by, and their names for people.
+const STATES: [(&str, &str); 3] =
+    [("needs_person", "needs a person"), ("retrying", "retrying"), ("overdue", "overdue")];
+
+impl Searched {
+    fn filters(&self) -> [(&str, &str); 3] {
+        [("state", &self.state), ("service", &self.service), ("type", &self.kind)]
+    }
+}
+
+pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Response {
+    let q = searched.q.trim();
     if q.is_empty() {
-        return latest(&visit, most).await;
+        return latest(&visit, &searched).await;
     }
     // the flow's page asks for everything itself
     if let Ok(Some(name)) = find(q, visit.console.index.as_ref(), &visit.console.services).await {
@@ -56,49 +73,99 @@ pub(super) async fn page(visit: Visit, Query(Searched { q, most }): Query<Search
 /// Several flows that begin alike.
 pub(super) fn choice(names: &[String]) -> Markup {
     html! {
-        h1 { "Several begin so" }
+        h1 { "Several flows match" }
         ul.plain { @for name in names { li { (flow_link(name)) } } }
-        p { "If yours is not among them, give more of it." }
+        p { "If yours is not listed, type more of its id." }
     }
 }
 
 /// No flow at all.
 pub(super) fn nothing(q: &str) -> Markup {
-    html! { h1 { "Nothing found" } p { "Nothing here has an id or a key that begins with " span.id { (shown(q)) } "." } }
+    html! { h1 { "Nothing found" } p { "No id or key starts with " span.id { (shown(q)) } "." } }
 }
 
-async fn latest(visit: &Visit, most: Most) -> Response {
+async fn latest(visit: &Visit, searched: &Searched) -> Response {
     let Some(index) = &visit.console.index else {
         let body = html! { h1 { "Flows" } p.empty { "There is no index of events, so flows are not listed. The search finds what the services still have." } };
         return visit.page("/flows", "Flows", "", &body);
     };
-    let (lines, has_more) = match index.flows(most.rows()).await {
+    // shared, so that the plain list waits only once for a service that does not answer
+    let asked = live::rows(&visit.console).map(Arc::new).shared();
+    let among = match searched.state.as_str() {
+        "" => None,
+        state => Some(asked.clone().await.0.iter().flat_map(|service| in_state(service, state)).collect()),
+    };
+    let filter = FlowFilter { among, kind: searched.kind.clone(), source: searched.service.clone() };
+    let (lines, has_more) = match index.flows_of(filter, searched.most.rows()).await {
         Ok(flows) => flows,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
     };
-    // at once: a service that does not answer is waited for once
-    let ((live, silent), waiting) = join(live::rows(&visit.console), waiting(&visit.console, &lines)).await;
-    let troubles = Troubles { waiting, ..Troubles::of(&live) };
+    let (answers, waiting) = join(asked, waiting(&visit.console, &lines)).await;
+    let (live, silent) = &*answers;
+    let troubles = Troubles { waiting, ..Troubles::of(live) };
     let body = html! {
-        h1 { "Flows" }
-        (layout::silent(&silent))
-        @if lines.is_empty() { p.empty { "Nothing was published yet." } } @else {
+        (layout::heading("Flows", "Every flow across all services, the most recently changed first."))
+        (layout::silent(silent))
+        (filters(&visit.console, searched))
+        @if !searched.state.is_empty() { (failures::cut(live)) }
+        @if lines.is_empty() { p.empty { "No flows found." } } @else {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
                     thead { tr { th { "Flow" } th { "Trouble" } th { "Latest event" } th { "Began with" } th { "Last change" } } }
                     tbody { @for line in &lines { (row(line, &troubles)) } }
                 }
             }
-            @if has_more { (most.cut("the flows that changed last", "/flows", &[])) }
+            @if has_more { (searched.most.cut("the latest flows", "/flows", &searched.filters())) }
         }
     };
     visit.page("/flows", "Flows", "", &body)
+}
+
+/// The names of a service's flows that are in one of [`STATES`].
+fn in_state(service: &Live, state: &str) -> Vec<String> {
+    match state {
+        "needs_person" => {
+            let dead = service.dead.iter().map(|row| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned());
+            service.stuck.iter().map(|row| row.id.to_string()).chain(dead).collect()
+        }
+        "retrying" => {
+            let retried = service.parked.iter().filter(|row| !row.held);
+            retried.map(|row| flow_of_lane(&row.lane.key).to_owned()).collect()
+        }
+        "overdue" => service.late.iter().map(|row| row.key.clone()).collect(),
+        _ => Vec::new(),
+    }
+}
+
+fn filters(console: &Console, searched: &Searched) -> Markup {
+    let services = console.services.iter().map(|service| (&*service.name, &*service.name));
+    let kinds = console.flow.services.iter().flat_map(|service| service.all_emitted());
+    html! {
+        form.filter action="/flows" {
+            label { "State" (select("state", &searched.state, STATES.into())) }
+            label { "Has an event from" (select("service", &searched.service, services.collect())) }
+            label { "Has an event of type" (select("type", &searched.kind, kinds.map(|of| (&*of.name, &*of.name)).collect())) }
+            button { "Filter" }
+        }
+    }
+}
+
+/// A choice among values and their labels. What the address chose is always among them.
+fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a str>) -> Markup {
+    options.insert("", "any");
+    options.entry(chosen).or_insert(chosen);
+    html! {
+        select name=(name) {
+            @for (value, label) in options { option value=(shown(value)) selected[value == chosen] { (shown(label)) } }
+        }
+    }
 }
 
 /// What stands still, by the ids of messages and sagas.
 struct Troubles {
     dead: HashSet<String>,
     parked: HashSet<String>,
+    late: HashSet<String>,
     /// Events that wait for a service of which no process runs, with its name.
     waiting: HashMap<Uuid, String>,
 }
@@ -108,7 +175,8 @@ impl Troubles {
         let dead = live.iter().flat_map(|service| service.dead.iter().map(|row| row.what.clone()));
         let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
         let parked = live.iter().flat_map(|service| service.parked.iter().map(|row| row.what.clone()));
-        Self { dead: dead.chain(stuck).collect(), parked: parked.collect(), waiting: HashMap::new() }
+        let late = live.iter().flat_map(|service| service.late.iter().map(|row| row.key.clone())).collect();
+        Self { dead: dead.chain(stuck).collect(), parked: parked.collect(), late, waiting: HashMap::new() }
     }
 
     /// How a flow stands, where that is trouble.
@@ -121,6 +189,7 @@ impl Troubles {
         match () {
             () if has(&self.dead) => Some(badge(Standing::NeedsPerson)),
             () if has(&self.parked) => Some(badge(Standing::Retrying)),
+            () if has(&self.late) && waits_for().is_none() => Some(layout::signed("badge warn", "!", "overdue")),
             () => {
                 waits_for().map(|service| layout::signed("badge warn", "…", &format!("waits for {}", shown(service))))
             }
@@ -153,7 +222,7 @@ async fn forsaken(store: &dyn Inspect, mut events: Vec<Uuid>) -> Result<Vec<Uuid
         let handled = store.handled(&events).await?;
         events.retain(|event| !handled.iter().any(|row| row.event == *event));
     }
-    if !events.is_empty() && Processes::of(store, &store.relays().await?).await?.runs != Some(false) {
+    if !events.is_empty() && Processes::with_consumers(store, &store.relays().await?).await?.runs != Some(false) {
         events.clear();
     }
     Ok(events)

@@ -64,7 +64,7 @@ pub(super) async fn admit(
         };
     }
     let Some(mut request) = own(&console.access, &visitor, request).await else {
-        let why = "This form is not from these pages, or from before they were started anew. Load its page again.";
+        let why = "This form is not from these pages, or the console has restarted. Reload the page and try again.";
         return failed(StatusCode::FORBIDDEN, why);
     };
     request.extensions_mut().insert(visitor);

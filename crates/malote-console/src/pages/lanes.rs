@@ -12,7 +12,7 @@ use maud::{Markup, html};
 
 /// The width of a lane, and the height of a row's drawing.
 const LANE: usize = 92;
-const ROW: usize = 40;
+const ROW: usize = 32;
 /// More lanes than these need a wide window.
 const MANY: usize = 4;
 /// The longest name above a lane, in characters.
@@ -34,7 +34,10 @@ pub(super) fn timeline(story: &Story) -> Markup {
                     div.when { (when(story, n)) }
                     div.lanes aria-hidden="true" { (row(story, moment, &lanes)) }
                     div.what {
-                        p { strong { (shown(&moment.service)) } " " span.verb { (moment.what) } " " (shown(&moment.about)) }
+                        p {
+                            strong { (shown(&moment.service)) } " " span.verb { (verb(moment)) } " " (shown(&moment.about))
+                            @if let Some(timing) = moment.timing() { " " small.timing { (timing) } }
+                        }
                         @if let Some(detail) = &moment.detail { p.detail { (shown(detail)) } }
                     }
                 }
@@ -44,7 +47,7 @@ pub(super) fn timeline(story: &Story) -> Markup {
 }
 
 /// The names above the lanes.
-pub(super) fn heads(lanes: &[&str]) -> Markup {
+fn heads(lanes: &[&str]) -> Markup {
     let width = lanes.len() * LANE;
     html! {
         div.heads.many[lanes.len() > MANY] aria-hidden="true" {
@@ -56,7 +59,7 @@ pub(super) fn heads(lanes: &[&str]) -> Markup {
 }
 
 /// Where a lane's line is.
-pub(super) fn middle(lane: usize) -> usize {
+fn middle(lane: usize) -> usize {
     lane * LANE + LANE / 2
 }
 
@@ -65,6 +68,22 @@ fn short(name: &str) -> String {
     match name.char_indices().nth(NAME) {
         Some((end, _)) => name[..end].to_owned() + "…",
         None => name,
+    }
+}
+
+/// A saga's history has labels; between a service and a step they need to be verbs.
+fn verb(moment: &Moment) -> &str {
+    match moment.what {
+        "asked" => "requested",
+        "done" => "finished",
+        "undone" => "undid",
+        "refused" => "got a refusal for",
+        "silent" => "got no answer to",
+        "stuck" => "got stuck in",
+        "failed" => "failed on",
+        "gave up" => "gave up on",
+        "acted" => "action by",
+        what => what,
     }
 }
 

@@ -10,15 +10,21 @@ use chrono::{DateTime, SecondsFormat, Utc};
 use malote::{Clock as _, SystemClock};
 use maud::{DOCTYPE, Markup, html};
 
-const PAGES: [(&str, &str); 7] = [
-    ("/", "Overview"),
-    ("/flows", "Flows"),
-    ("/failures", "Failures"),
-    ("/sagas", "Sagas"),
-    ("/map", "Map"),
-    ("/relays", "Relays"),
-    ("/audit", "Audit"),
+/// Path, name, and an icon as an SVG path of 16 by 16.
+const PAGES: [(&str, &str, &str); 7] = [
+    ("/", "Overview", "M2 2h5v6H2zM10 2h4v3h-4zM10 8h4v6h-4zM2 11h5v3H2z"),
+    ("/flows", "Flows", "M2 3h7M5 8h7M8 13h6"),
+    ("/failures", "Failures", "M8 2l6.5 12h-13zM8 7v2.5M8 11.7v.1"),
+    ("/sagas", "Sagas", "M2 14v-4h4V6h4V2h4"),
+    ("/map", "Map", "M6 2h4v3H6zM1 11h4v3H1zM11 11h4v3h-4zM8 5v3M3 11V8h10v3"),
+    ("/relays", "Processes", "M2 2h12v5H2zM2 9h12v5H2zM5 4.5h.1M5 11.5h.1"),
+    ("/audit", "Audit", "M3 2h10v12H3zM6 6h4M6 10h4"),
 ];
+const LOGO: &str = "M2 4h12v9H2zM2 4l6 5 6-5";
+
+fn icon(path: &str) -> Markup {
+    html! { svg.icon viewBox="0 0 16 16" aria-hidden="true" { path d=(path) {} } }
+}
 
 /// A page: its path among [`PAGES`], its title, what was searched for, who looks at it, and its body.
 pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, body: &Markup) -> Markup {
@@ -37,21 +43,22 @@ pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, b
             body {
                 a.skip href="#main" { "Skip to content" }
                 header {
-                    a.brand href="/" { "malote" }
+                    a.brand href="/" { (icon(LOGO)) "malote" }
                     nav aria-label="Pages" {
-                        @for (to, name) in PAGES {
-                            a href=(to) aria-current=[(to == path).then_some("page")] { (name) }
+                        @for (to, name, drawing) in PAGES {
+                            a href=(to) aria-current=[(to == path).then_some("page")] { (icon(drawing)) (name) }
                         }
                     }
                     form role="search" action="/flows" {
                         label.unseen for="q" { "Find an order, a payment or any id" }
-                        input #q type="search" name="q" value=(shown(searched)) placeholder="Order, payment, id"
+                        input #q type="search" name="q" value=(shown(searched)) placeholder="Find any id"
                             autocomplete="off" spellcheck="false";
                         kbd aria-hidden="true" { "/" }
                     }
                 }
+                p #stale role="status" {}
                 main #main tabindex="-1" { (body) }
-                footer { (standing) p { "As of " (time(SystemClock.now())) "." } }
+                footer { (standing) p { "Updated " (time(SystemClock.now())) } }
             }
         }
     }
@@ -87,6 +94,20 @@ pub(super) fn signed(class: &str, sign: &str, word: &str) -> Markup {
     html! { span class=(class) { span aria-hidden="true" { (sign) " " } (word) } }
 }
 
+/// Whether a service has a running process.
+pub(super) fn running(runs: Option<bool>) -> Markup {
+    match runs {
+        Some(true) => signed("badge good", "✓", "running"),
+        Some(false) => signed("badge bad", "✕", "down"),
+        None => signed("badge", "?", "unknown"),
+    }
+}
+
+/// A page's title, and a line that says what the page is for.
+pub(super) fn heading(title: &str, purpose: &str) -> Markup {
+    html! { div.heading { h1 { (title) } p { (purpose) } } }
+}
+
 /// What came of an act, with a sign.
 pub(super) fn outcome(state: State) -> Markup {
     let (sign, class) = match state {
@@ -109,7 +130,7 @@ pub(super) fn acts(acts: &[Act], visit: &Visit) -> Markup {
                     li { (button(task, visit)) span { @if let Some(step) = &task.step { strong { (shown(step)) } ": " } (meaning) } }
                 }
             }
-            details { summary { "As commands" } (commands(acts)) }
+            details { summary { "Show commands" } (commands(acts)) }
         }
     }
 }
@@ -145,7 +166,7 @@ pub(super) fn flow_link(id: &str) -> Markup {
 pub(super) fn silent(silent: &[(String, String)]) -> Markup {
     html! {
         @for (service, why) in silent {
-            p.notice role="alert" { strong { (shown(service)) " could not be asked: " } (shown(why)) }
+            p.notice role="alert" { strong { (shown(service)) " is unreachable: " } (shown(why)) }
         }
     }
 }

@@ -63,7 +63,7 @@ async fn count(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
 
 async fn standing(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {
     let status = store.status().await?;
-    let processes = Processes::of(store, &status.relays).await?;
+    let processes = Processes::with_consumers(store, &status.relays).await?;
     Ok((status, processes))
 }
 

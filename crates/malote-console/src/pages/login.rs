@@ -36,7 +36,7 @@ pub(super) async fn page(visit: Visit, Query(given): Query<Given>) -> Response {
 fn invitation(visit: &Visit, name: &str, token: &str) -> Markup {
     html! {
         h1 { "Log in as " (super::shown(name)) "?" }
-        p { "What you do here then stands in the audit under this name." }
+        p { "The audit log will record your actions under this name." }
         form.entry method="post" action="/login" {
             (visit.form_token())
             input type="hidden" name="token" value=(token);
@@ -85,14 +85,14 @@ fn form(visit: &Visit, back: Option<&str>, is_wrong: bool) -> Markup {
                 @if let Some(back) = back { input type="hidden" name="back" value=(super::shown(back)); }
                 label for="token" { "Your token" }
                 input #token type="password" name="token" required autofocus autocomplete="current-password";
-                @if is_wrong { p.notice role="alert" { "Nobody has this token." } }
-                p.facts { "Whoever runs the console gives it to you. A console that was started at a terminal has printed an address that brings it along." }
+                @if is_wrong { p.notice role="alert" { "This token is not valid." } }
+                p.facts { "Ask the administrator for a token, or open the login link that the console printed when it started." }
                 button.main { "Log in" }
             }
         } @else if !visit.console.access.is_open() {
-            p { "A reverse proxy says who may use these pages. Come by its address, as somebody whom the list of users names." }
+            p { "Open this console through its reverse proxy, as a listed user." }
         } @else {
-            p { "Nobody can log in here: this console only looks. " code { "malote console --help" } " says how that is changed." }
+            p { "This console is read-only. " code { "malote console --help" } " explains how to allow actions." }
         }
     }
 }

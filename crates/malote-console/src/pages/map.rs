@@ -1,14 +1,8 @@
 //! The map: which event leads from which service to which, how often, and where it is in trouble.
-//!
-//! ```text
-//!                      payment   fraud   ledger
-//!   payment.received      ●───────▶│        │      41 an hour
-//!   payment.approved      │        ●───────▶│      40 an hour   ↻ 2 retried
-//! ```
 
 use super::{
     Console,
-    lanes::{heads, middle},
+    graph::{self, Edge},
     layout,
     live::{self, Live},
     shown,
@@ -23,9 +17,10 @@ use malote::{
     topology::{Flow, ServiceFlow},
 };
 use maud::{Markup, html};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
-const ROW: usize = 44;
+/// Events in the last hour, by source and type.
+type Rates = [(String, String, u64)];
 
 /// An event type, who publishes it and who listens.
 struct Arrow<'f> {
@@ -44,27 +39,25 @@ pub(super) async fn page(visit: Visit) -> Response {
     let ((live, silent), rates) = join(live::rows(&visit.console), rates(&visit.console)).await;
     let systems = systems(&visit.console.flow);
     let body = html! {
-        h1 { "Map" }
+        (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))
         (layout::silent(&silent))
         @if systems.is_empty() { p.empty { "No flow document says who consumes and emits what; see " code { "malote map --help" } "." } }
         @for system in &systems {
             section.panel.wide tabindex="0" role="region" aria-label=(shown(&system.services.join(", "))) {
-                (heads(&system.services))
-                ol.timeline.map { @for arrow in &system.arrows { (row(system, arrow, rates.as_ref(), &live)) } }
+                (graph::draw(&system.services, &edges(system, rates.as_deref(), &live)))
+                table {
+                    thead { tr { th { "Event" } th { "From" } th { "To" } th.number { "Last hour" } th { "Trouble" } } }
+                    tbody { @for arrow in &system.arrows { (row(arrow, rates.as_deref(), &live)) } }
+                }
             }
         }
     };
     visit.page("/map", "Map", "", &body)
 }
 
-/// Events in the last hour, by type; none where there is no index.
-async fn rates(console: &Console) -> Option<BTreeMap<String, u64>> {
-    let counts = console.index.as_ref()?.types(SystemClock.now() - TimeDelta::hours(1)).await.ok()?;
-    let mut rates = BTreeMap::new();
-    for (_, kind, count) in counts {
-        *rates.entry(kind).or_default() += count;
-    }
-    Some(rates)
+/// None where there is no index.
+async fn rates(console: &Console) -> Option<Box<Rates>> {
+    console.index.as_ref()?.types(SystemClock.now() - TimeDelta::hours(1)).await.ok().map(Into::into)
 }
 
 fn systems(flow: &Flow) -> Vec<System<'_>> {
@@ -121,67 +114,57 @@ fn named(flow: &Flow, is: impl Fn(&ServiceFlow) -> bool) -> Vec<&str> {
     flow.services.iter().filter(|service| is(service)).map(|service| service.name.as_str()).collect()
 }
 
-/// What fails of an event, at those who listen to it.
+/// What fails of some types of events.
 struct Trouble {
     dead: usize,
     parked: usize,
 }
 
 impl Trouble {
-    fn of(event: &str, live: &[Live]) -> Self {
-        let is = |kind: &Option<String>| kind.as_deref() == Some(event);
+    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Live> + Clone) -> Self {
+        let is = |kind: &Option<String>| kind.as_deref().is_some_and(|kind| events.contains(&kind));
         Self {
-            dead: live.iter().flat_map(|service| &service.dead).filter(|row| is(&row.kind)).count(),
-            parked: live.iter().flat_map(|service| &service.parked).filter(|row| is(&row.kind)).count(),
-        }
-    }
-
-    fn class(&self) -> &'static str {
-        match (self.dead, self.parked) {
-            (0, 0) => "fine",
-            (0, _) => "warn",
-            _ => "bad",
+            dead: at.clone().flat_map(|service| &service.dead).filter(|row| is(&row.kind)).count(),
+            parked: at.flat_map(|service| &service.parked).filter(|row| is(&row.kind)).count(),
         }
     }
 }
 
-fn row(system: &System<'_>, arrow: &Arrow<'_>, rates: Option<&BTreeMap<String, u64>>, live: &[Live]) -> Markup {
-    let trouble = Trouble::of(arrow.event, live);
-    let hour = rates.map(|rates| rates.get(arrow.event).copied().unwrap_or_default());
-    html! {
-        li class=(trouble.class()) {
-            div.lanes aria-hidden="true" { (drawing(system, arrow, hour)) }
-            div.what {
-                p { strong { (shown(arrow.event)) } @if let Some(hour) = hour.filter(|hour| *hour > 0) { " " span.facts { (hour) " in the last hour" } } }
-                p.detail { (shown(&arrow.from.join(", "))) " → " (shown(&if arrow.to.is_empty() { "nobody".into() } else { arrow.to.join(", ") })) }
-                @if trouble.dead + trouble.parked > 0 {
-                    p { a href="/failures" {
-                        @if trouble.dead > 0 { "✕ " (count(trouble.dead as u64, "dead letter")) " " }
-                        @if trouble.parked > 0 { "↻ " (trouble.parked) " parked" }
-                    } }
-                }
-            }
-        }
-    }
+/// One for each two services of which the first sends something to the second.
+fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Live]) -> Vec<Edge> {
+    let edge = |(from, to): (usize, usize)| {
+        let (sender, receiver) = (system.services[from], system.services[to]);
+        let arrows = system.arrows.iter().filter(|arrow| arrow.from.contains(&sender) && arrow.to.contains(&receiver));
+        let events: Vec<&str> = arrows.map(|arrow| arrow.event).collect();
+        let rate = rates.map(|rates| sum(rates, |source, kind| source == sender && events.contains(&kind)));
+        let (class, failed) = match Trouble::of(&events, live.iter().filter(|service| service.name == receiver)) {
+            Trouble { dead: dead @ 1.., .. } => ("bad", format!(" ✕{dead}")),
+            Trouble { parked: parked @ 1.., .. } => ("warn", format!(" ↻{parked}")),
+            _ => (if rate == Some(0) { "idle" } else { "busy" }, String::new()),
+        };
+        let label = rate.map(|rate| format!("{rate}/h")).unwrap_or_default() + &failed;
+        (from != to && !events.is_empty()).then_some(Edge { from, to, class, label })
+    };
+    let places = || 0..system.services.len();
+    places().flat_map(|from| places().map(move |to| (from, to))).filter_map(edge).collect()
 }
 
-/// The arrows, with how many went along them in the last hour.
-fn drawing(system: &System<'_>, arrow: &Arrow<'_>, hour: Option<u64>) -> Markup {
-    let at = |service: &&str| middle(system.services.iter().position(|lane| lane == service).unwrap_or_default());
-    let (width, y) = (middle(system.services.len()) - middle(0), ROW / 2);
+fn sum(rates: &Rates, is_meant: impl Fn(&str, &str) -> bool) -> u64 {
+    rates.iter().filter(|(source, kind, _)| is_meant(source, kind)).map(|(.., events)| events).sum()
+}
+
+fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Live]) -> Markup {
+    let Trouble { dead, parked } = Trouble::of(&[arrow.event], live.iter());
+    let flows = format!("/flows?{}", serde_urlencoded::to_string([("type", arrow.event)]).unwrap_or_default());
     html! {
-        svg.rails width=(width) height="100%" { @for n in 0..system.services.len() { line x1=(middle(n)) x2=(middle(n)) y1="0" y2="100%" {} } }
-        svg.mark width=(width) height=(ROW) viewBox=(format!("0 0 {width} {ROW}")) {
-            @for from in arrow.from.iter().map(at) {
-                @for to in arrow.to.iter().map(at).filter(|to| *to != from) {
-                    @let (tip, back) = if from < to { (to - 4, to - 12) } else { (to + 4, to + 12) };
-                    line.way x1=(from) x2=(tip) y1=(y) y2=(y) {}
-                    path.way d=(format!("M{back} {} L{tip} {y} L{back} {}", y - 5, y + 5)) {}
-                    @if let Some(hour) = hour.filter(|hour| *hour > 0) {
-                        text.middle x=((from + to) / 2) y=(y - 5) { (hour) }
-                    }
-                }
-                circle.dot cx=(from) cy=(y) r="5" {}
+        tr {
+            th scope="row" { a.id href=(flows) { (shown(arrow.event)) } }
+            td { (shown(&arrow.from.join(", "))) }
+            td { @if arrow.to.is_empty() { "nobody" } @else { (shown(&arrow.to.join(", "))) } }
+            td.number { @if let Some(rates) = rates { (sum(rates, |_, kind| kind == arrow.event)) } @else { "–" } }
+            td {
+                @if dead > 0 { a href="/failures" { (layout::signed("badge bad", "✕", &count(dead as u64, "dead letter"))) } " " }
+                @if parked > 0 { a href="/failures" { (layout::signed("badge warn", "↻", &format!("{parked} parked"))) } }
             }
         }
     }

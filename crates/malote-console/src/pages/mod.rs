@@ -14,6 +14,7 @@ mod chart;
 mod failures;
 mod flow;
 mod flows;
+mod graph;
 mod guard;
 mod lanes;
 mod layout;
@@ -26,10 +27,12 @@ mod payload;
 mod relays;
 mod sagas;
 mod serve;
+mod trace;
 mod visit;
 
 pub use payload::Masks;
 pub use serve::{HTTP, listen, serve};
+pub use trace::TraceUrl;
 
 use crate::{access::Access, facts::Service, index::Index, secrets::redacted, story::plain_command, text::plain};
 use axum::{
@@ -53,6 +56,7 @@ pub struct Console {
     access: Access,
     command: Command,
     masks: Masks,
+    trace_url: Option<TraceUrl>,
     latest: act::Latest,
 }
 
@@ -60,7 +64,16 @@ impl Console {
     /// Tells of these services, of what was published, and of who consumes and emits what.
     pub fn new(services: Vec<Service>, index: Option<Index>, flow: Flow, access: Access) -> Self {
         let command = Box::new(plain_command);
-        Self { services, index, flow, access, command, masks: Masks::default(), latest: act::Latest::default() }
+        Self {
+            services,
+            index,
+            flow,
+            access,
+            command,
+            masks: Masks::default(),
+            trace_url: None,
+            latest: act::Latest::default(),
+        }
     }
 
     /// How a command is written here.
@@ -73,6 +86,12 @@ impl Console {
     #[must_use]
     pub fn with_masks(self, masks: Masks) -> Self {
         Self { masks, ..self }
+    }
+
+    /// Where a flow's link to its trace leads; without it the page shows the trace's id.
+    #[must_use]
+    pub fn with_trace_url(self, trace_url: Option<TraceUrl>) -> Self {
+        Self { trace_url, ..self }
     }
 }
 
@@ -114,10 +133,20 @@ pub fn router(console: Console) -> Router {
     let mut router = Router::new();
     for (path, needs, answers) in routes() {
         let guard = axum::middleware::from_fn_with_state((console.clone(), needs), guard::admit);
-        router = router.route(path, answers.route_layer(guard));
+        router = router.route(path, answers.route_layer(axum::middleware::map_response(explained)).route_layer(guard));
     }
     let outside = axum::middleware::from_fn_with_state(console.clone(), guard::outside);
     router.fallback(async || failed(StatusCode::NOT_FOUND, "There is no such page.")).with_state(console).layer(outside)
+}
+
+/// A page in place of the bare text with which axum rejects a parameter.
+async fn explained(response: Response) -> Response {
+    match response.status() {
+        StatusCode::BAD_REQUEST => {
+            failed(StatusCode::BAD_REQUEST, "A parameter of this address is missing or not valid.")
+        }
+        _ => response,
+    }
 }
 
 /// Text from outside: without passwords, and without characters that nobody sees.

@@ -36,9 +36,9 @@ impl Most {
         let fields = serde_urlencoded::to_string([fields, &[("most", most.as_str())]].concat()).unwrap_or_default();
         html! {
             p.choice {
-                span.facts { "These are " (which) ", " (rows) " at most." }
+                span.facts { "Showing " (which) ", up to " (rows) "." }
                 @if rows < LAST as usize { a.button href=(format!("{path}?{fields}")) { "Show up to " (next) } }
-                @else { span.facts { "The search finds others." } }
+                @else { span.facts { "Use the search to find others." } }
             }
         }
     }

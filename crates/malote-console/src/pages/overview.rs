@@ -1,7 +1,9 @@
 //! What needs a person, and how everything stands.
 
 use super::{
-    Console, chart, failures,
+    Console,
+    chart::{self, Traffic},
+    failures,
     layout::{self, ago, flow_link},
     live::{self, Live},
     shown,
@@ -13,44 +15,77 @@ use crate::{
 };
 use axum::response::Response;
 use chrono::TimeDelta;
+use futures::future::join;
 use malote::{Clock as _, SystemClock, inspect::FlowRow, saga::Status};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
 /// How many flows of a kind are named.
-const SAMPLES: usize = 5;
-/// How far the chart of events goes back, in minutes.
-const MINUTES: i64 = 60;
+const SAMPLES: usize = 3;
+/// A backlog older than this, in seconds, gets a card.
+const BEHIND: f64 = 30.0;
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let (live, silent) = live::ask(&visit.console).await;
+    let ((live, silent), traffic) = join(live::ask(&visit.console), traffic(&visit.console)).await;
     let groups = failures::groups(&live);
     let (persons, retried): (Vec<_>, Vec<_>) = groups.iter().partition(|group| group.needs_person());
-    let rate = rate(&visit.console).await;
+    let cards = html! {
+        (down(&live))
+        @for group in persons.iter().chain(&retried) { (failures::card(group, &visit)) }
+        (late(&live))
+        (behind(&live))
+    };
     let body = html! {
-        h1 { "Overview" }
+        (layout::heading("Overview", "What needs attention, and how the services are doing."))
         (layout::silent(&silent))
         (figures(&live, &groups))
         (failures::cut(&live))
-        section {
-            h2 { "Needs a person" }
-            @if persons.is_empty() { p.empty { span aria-hidden="true" { "✓ " } "Nothing waits for a decision." } }
-            div.cards { @for group in persons { (failures::card(group, &visit)) } }
+        @if !cards.0.is_empty() {
+            section { h2 { "Needs attention" } div.cards { (cards) } }
+        } @else if silent.is_empty() {
+            section.calm { span aria-hidden="true" { "✓ " } "All clear: nothing is failing, stuck or overdue." }
         }
-        @if !retried.is_empty() {
-            section {
-                h2 { "Being retried" }
-                div.cards { @for group in retried { (failures::card(group, &visit)) } }
-            }
-        }
-        (late(&live))
         div.columns {
-            section.panel { h2 { "Events published, by minute" } (rate) }
+            section.panel {
+                h2 { "Events per minute" }
+                @match &traffic { Ok(traffic) => (traffic.bars()), Err(why) => p.empty { (shown(why)) } }
+            }
             section.panel { h2 { "Sagas by state" } (sagas(&live)) }
         }
-        section.panel { h2 { "Services" } (services(&live)) }
+        section.panel { h2 { "Services" } (services(&live, traffic.as_ref().ok())) }
     };
     visit.page("/", "Overview", "", &body)
+}
+
+/// Services without a running process: nothing of theirs fails, it only waits.
+fn down(live: &[Live]) -> Markup {
+    html! {
+        @for service in live.iter().filter(|service| service.processes.runs == Some(false)) {
+            article.card.bad {
+                (layout::running(Some(false)))
+                h3 { (shown(&service.name)) " is not running" }
+                p.why { "Its process has stopped or is frozen. Messages wait until you restart it." }
+                @if let Some(process) = service.processes.leader().filter(|process| !process.only_relay) {
+                    p.facts { "Last process: " (shown(&process.to_string())) }
+                }
+            }
+        }
+    }
+}
+
+/// Consumers that run and do not keep up.
+fn behind(live: &[Live]) -> Markup {
+    let running = live.iter().filter(|service| service.processes.runs != Some(false));
+    html! {
+        @for backlog in running.flat_map(|service| &service.backlogs).filter(|of| of.oldest_seconds > BEHIND) {
+            article.card.warn {
+                (layout::signed("badge warn", "…", "backlog"))
+                h3 { (shown(&backlog.consumer)) " is " (age(backlog.oldest_seconds)) " behind" }
+                p.why { "If this grows, look for slow calls or start more processes." }
+                p.facts { strong { (count(backlog.messages, "message")) } " waiting" }
+            }
+        }
+    }
 }
 
 /// Flows that have not ended in their time, by what they began with: nothing need have failed of them.
@@ -60,19 +95,16 @@ fn late(live: &[Live]) -> Markup {
         service.late.iter().for_each(|flow| kinds.entry((&service.name, &flow.kind)).or_default().push(flow));
     }
     html! {
-        @if !kinds.is_empty() {
-            section {
-                h2 { "Not ended in time" }
-                div.cards { @for ((service, kind), flows) in &kinds {
-                    article.card.warn {
-                        h3 { span aria-hidden="true" { "… " } (shown(service)) ": " (shown(kind)) }
-                        p.facts {
-                            strong { (count(flows.len() as u64, "flow")) @if flows.len() >= live::MOST as usize { " or more" } }
-                            " under way, the oldest for " (ago(flows[0].begun_at))
-                        }
-                        ul.samples { @for flow in flows.iter().take(SAMPLES) { li { (flow_link(&flow.key)) } } }
-                    }
-                } }
+        @for ((service, kind), flows) in &kinds {
+            article.card.warn {
+                (layout::signed("badge warn", "!", "overdue"))
+                h3 { (shown(service)) ": " (shown(kind)) }
+                p.why { "No outcome within the deadline." }
+                p.facts {
+                    strong { (count(flows.len() as u64, "flow")) @if flows.len() >= live::MOST as usize { " or more" } }
+                    ", the oldest began " (ago(flows[0].begun_at)) " ago"
+                }
+                ul.samples { @for flow in flows.iter().take(SAMPLES) { li { (flow_link(&flow.key)) } } }
             }
         }
     }
@@ -87,31 +119,25 @@ fn figures(live: &[Live], groups: &[Group]) -> Markup {
     let unsent = live.iter().map(|service| service.status.outbox.pending).sum::<u64>();
     let late = backlogs().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     let unsent_for = live.iter().filter_map(|service| service.status.outbox.oldest_seconds).fold(0.0, f64::max);
-    let figure = |class: &str, count: u64, says: &str, oldest: f64| {
-        html! {
-            li class=(if count > 0 { class } else { "" }) {
-                strong { (count) } " " (says)
-                @if count > 0 && oldest > 0.0 { small { ", the oldest for " (age(oldest)) } }
-            }
-        }
+    let figure = |class: &str, to: &str, name: &str, count: u64, note: &str| {
+        html! { li class=(if count > 0 { class } else { "" }) { a href=(to) { (name) strong { (count) } small { (note) } } } }
     };
+    let oldest = |seconds: f64| if seconds > 0.0 { format!("oldest {}", age(seconds)) } else { "up to date".into() };
     html! {
         ul.figures {
-            (figure("bad", undecided, "need a person", 0.0))
-            (figure("warn", retried, "being retried", 0.0))
-            (figure("", unhandled, "in the backlog", late))
-            (figure("", unsent, "not published yet", unsent_for))
+            (figure("bad", "/flows?state=needs_person", "Need a person", undecided, "dead letters, stuck sagas"))
+            (figure("warn", "/flows?state=retrying", "Retrying", retried, "failed messages"))
+            (figure("busy", "/relays", "Consumer backlog", unhandled, &oldest(late)))
+            (figure("busy", "/relays", "Not yet published", unsent, &oldest(unsent_for)))
         }
     }
 }
 
-async fn rate(console: &Console) -> Markup {
-    let Some(index) = &console.index else { return html! { p.empty { "There is no index of events." } } };
+async fn traffic(console: &Console) -> Result<Traffic, String> {
+    let index = console.index.as_ref().ok_or("No event index. Start the console with --transport to keep one.")?;
     let now = SystemClock.now();
-    match index.rate(now - TimeDelta::minutes(MINUTES)).await {
-        Ok(counts) => chart::minutes(now.timestamp() / 60, MINUTES, &counts),
-        Err(why) => html! { p.notice { (shown(&why.to_string())) } },
-    }
+    let rates = index.rates(now - TimeDelta::hours(1)).await.map_err(|error| error.to_string())?;
+    Ok(Traffic::new(now.timestamp() / 60, rates))
 }
 
 fn sagas(live: &[Live]) -> Markup {
@@ -119,34 +145,33 @@ fn sagas(live: &[Live]) -> Markup {
         let counts = live.iter().flat_map(|service| &service.status.sagas);
         counts.filter(|count| count.status == status).map(|count| count.count).sum::<u64>()
     };
-    let counts: Vec<_> = Status::ALL.into_iter().map(|status| (status, of(status))).collect();
-    match counts.iter().all(|(_, count)| *count == 0) {
-        true => html! { p.empty { "There are none." } },
-        false => chart::parts(&counts),
-    }
+    chart::ring(&Status::ALL.map(|status| (status, of(status))))
 }
 
-fn services(live: &[Live]) -> Markup {
+fn services(live: &[Live], traffic: Option<&Traffic>) -> Markup {
     html! {
         div.wide tabindex="0" role="region" aria-label="Services" {
             table {
                 thead { tr {
-                    th { "Service" } th.number { "Dead letters" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" }
-                    th.number { "Pending" } th.number { "Scheduled" }
+                    th { "Service" } th { "State" } th { "Events per minute" }
+                    th.number { "Dead letters" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" }
+                    th.number { "Unpublished" } th.number { "Scheduled" }
                 } }
-                tbody { @for service in live { (row(service)) } }
+                tbody { @for service in live { (row(service, traffic)) } }
             }
         }
     }
 }
 
-fn row(service: &Live) -> Markup {
+fn row(service: &Live, traffic: Option<&Traffic>) -> Markup {
     let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| service.status.consumers.iter().map(of).sum::<u64>();
     let backlog: u64 = service.backlogs.iter().map(|backlog| backlog.messages).sum();
     let oldest = service.backlogs.iter().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     html! {
         tr {
             th scope="row" { (shown(&service.name)) }
+            td { (layout::running(service.processes.runs)) }
+            td { @if let Some(line) = traffic.and_then(|of| of.sparkline(&service.name)) { (line) } @else { "–" } }
             (number(service.dead_letters(), true))
             (number(sum(|consumer| consumer.parked_messages), true))
             (number(backlog, false))
@@ -159,5 +184,5 @@ fn row(service: &Live) -> Markup {
 
 /// A number, marked where it should be nought.
 pub(super) fn number(number: u64, should_be_none: bool) -> Markup {
-    html! { td.number.marked[should_be_none && number > 0] { (number) } }
+    html! { td.number.marked[should_be_none && number > 0].faint[number == 0] { (number) } }
 }

@@ -96,7 +96,7 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Wanted>) -> Re
     };
     read_payloads(&mut facts, &visit.console.services).await;
     read_letters(&visit, &mut facts).await;
-    let title = format!("What the events of {} say", shown(&facts.name));
+    let title = format!("Payloads of {}", shown(&facts.name));
     let body = html! {
         h1 { (title) }
         p { (back(&link(&facts.name), "Back to the flow")) }
@@ -106,7 +106,7 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Wanted>) -> Re
                 p.facts { (time(event.at)) " · " span.id { (event.id) } }
                 @match &event.payload {
                     Some(payload) => { (printed(&visit.console.masks.shown(payload))) }
-                    None => { p.empty { "Its service does not keep it any more." } }
+                    None => { p.empty { "The service no longer has this payload." } }
                 }
             }
         }

@@ -16,24 +16,24 @@ use std::collections::BTreeSet;
 pub(super) async fn page(visit: Visit) -> Response {
     let (live, silent) = live::numbers(&visit.console).await;
     let body = html! {
-        h1 { "Relays and consumers" }
+        (layout::heading("Processes", "Relays publish what a service writes; consumers handle what it receives."))
         (layout::silent(&silent))
         section.panel {
             h2 { "Relays" }
             div.wide tabindex="0" role="region" aria-label="Relays" { table {
-                thead { tr { th { "Service" } th { "Runs" } th { "Published by" } th.number { "Pending" } th.number { "Oldest" } th.number { "Position" } } }
+                thead { tr { th { "Service" } th { "State" } th { "Published by" } th.number { "Unpublished" } th.number { "Oldest" } th.number { "Position" } } }
                 tbody { @for service in &live { @for publisher in &service.processes.publishers { (relay_row(service, publisher)) } } }
             } }
         }
         section.panel {
             h2 { "Consumers" }
             div.wide tabindex="0" role="region" aria-label="Consumers" { table {
-                thead { tr { th { "Consumer" } th.number { "Dead letters" } th.number { "Held keys" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" } } }
+                thead { tr { th { "Consumer" } th { "State" } th { "Leading process" } th.number { "Dead letters" } th.number { "Held keys" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" } } }
                 tbody { @for service in &live { @for name in consumers(service) { (consumer_row(service, name)) } } }
             } }
         }
     };
-    visit.page("/relays", "Relays and consumers", "", &body)
+    visit.page("/relays", "Processes", "", &body)
 }
 
 fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
@@ -45,9 +45,9 @@ fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
     html! {
         tr {
             th scope="row" { (shown(&service.name)) @if publisher.relay != service.name { " " small { (shown(&publisher.relay)) } } }
-            td { (runs(service.processes.runs)) }
+            td { (layout::running(service.processes.runs)) }
             td {
-                @if !publisher.leads { (layout::signed("badge bad", "✕", "nobody")) @if process.is_some() { " the last was " } }
+                @if !publisher.leads { (layout::signed("badge bad", "✕", "nobody")) @if process.is_some() { " last: " } }
                 @if let Some(process) = &process { (shown(process)) } @else if publisher.leads { (layout::signed("badge good", "✓", "yes")) }
             }
             @if let Some(relay) = relay {
@@ -56,15 +56,6 @@ fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
                 td.number { (relay.high) }
             } @else { @for _ in 0..3 { td.number { "–" } } }
         }
-    }
-}
-
-/// Whether the service itself runs: its events may be published by a relay apart.
-fn runs(runs: Option<bool>) -> Markup {
-    match runs {
-        Some(true) => layout::signed("badge good", "✓", "yes"),
-        Some(false) => layout::signed("badge bad", "✕", "no"),
-        None => html! { "–" },
     }
 }
 
@@ -80,10 +71,13 @@ fn consumers(service: &Live) -> BTreeSet<&str> {
 fn consumer_row(service: &Live, name: &str) -> Markup {
     let status = service.status.consumers.iter().find(|consumer| consumer.name == name);
     let backlog = service.backlogs.iter().find(|backlog| backlog.consumer == name);
+    let process = service.processes.leader().filter(|process| !process.only_relay);
     let of = |of: fn(&ConsumerStatus) -> u64| status.map_or(0, of);
     html! {
         tr {
             th scope="row" { (shown(name)) @if name != service.name { " " small { "of " (shown(&service.name)) } } }
+            td { (layout::running(service.processes.runs)) }
+            td { (process.map_or_else(|| "–".into(), |process| shown(&process.to_string()))) }
             (number(of(|status| status.dead), true))
             (number(of(|status| status.held_keys), true))
             (number(of(|status| status.parked_messages), true))

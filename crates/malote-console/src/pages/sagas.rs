@@ -7,6 +7,7 @@ use super::{
     shown,
     visit::Visit,
 };
+use crate::acts::Task;
 use axum::{extract::Query, response::Response};
 use futures::future::try_join_all;
 use malote::{
@@ -28,7 +29,9 @@ pub(super) struct Wanted {
 struct Saga {
     service: String,
     row: SagaRow,
-    steps: Vec<Step>,
+    steps: Markup,
+    /// What may be done about one that is stuck.
+    tasks: Vec<Task>,
 }
 
 struct Step {
@@ -48,18 +51,18 @@ pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Want
     let has_more = sagas.len() > most.rows();
     sagas.truncate(most.rows());
     let body = html! {
-        h1 { "Sagas" }
+        (layout::heading("Sagas", "Orchestrated flows and their steps, stuck ones first."))
         (layout::silent(&silent))
         ul.tabs {
-            li { a href="/sagas" aria-current=[state.is_none().then_some("true")] { "not ended" } }
+            li { a href="/sagas" aria-current=[state.is_none().then_some("true")] { "unfinished" } }
             @for one in Status::ALL {
                 li { a href=(format!("/sagas?state={}", one.as_str())) aria-current=[(state == Some(one)).then_some("true")] { (one.as_str()) } }
             }
         }
-        @if sagas.is_empty() { p.empty { "There are none." } }
-        ol.sagas { @for saga in &sagas { (entry(saga)) } }
+        @if sagas.is_empty() { p.empty { "No sagas in this state." } }
+        ol.sagas { @for saga in &sagas { (entry(saga, &visit)) } }
         @if has_more {
-            @let which = if have_ended { "the sagas that ended last" } else { "the sagas that have changed least" };
+            @let which = if have_ended { "the sagas that ended last" } else { "the sagas that have waited longest" };
             @let state = state.map(|state| ("state", state.as_str()));
             (most.cut(which, "/sagas", state.as_slice()))
         }
@@ -85,28 +88,33 @@ async fn sagas(service: &str, store: &dyn Inspect, state: Option<Status>, most: 
     let stored = try_join_all(rows.iter().map(|row| store.saga(row.id))).await?;
     let sagas = rows.into_iter().zip(stored).map(|(row, saga)| {
         let outline = outlines.iter().find(|of| of.saga == row.definition && of.version == row.version);
-        Saga { service: service.to_owned(), steps: saga.map(|saga| steps(&saga, outline)).unwrap_or_default(), row }
+        let stuck = saga.as_ref().filter(|saga| saga.status == Status::Stuck).zip(outline);
+        let actions = stuck.into_iter().flat_map(|(saga, outline)| outline.possible(saga));
+        let tasks = actions.map(|action| Task::saga(service, row.id, &action)).collect();
+        let steps = saga.map(|saga| steps(&saga, outline)).unwrap_or_default();
+        Saga { service: service.to_owned(), row, steps, tasks }
     });
     Ok(sagas.collect())
 }
 
 /// Those that were reached, and those still to come while it goes forward.
-fn steps(saga: &Stored, outline: Option<&Outline>) -> Vec<Step> {
+pub(super) fn steps(saga: &Stored, outline: Option<&Outline>) -> Markup {
     let reached = saga.legs.iter().map(|leg| Step { name: leg.id.to_string(), state: Some(leg.state.clone()) });
     let is_reached = |name: &str| saga.legs.iter().any(|leg| leg.id.step == name);
     let to_come = outline.into_iter().flat_map(|outline| &outline.steps).filter(|step| !is_reached(&step.name));
     let goes_on = matches!(saga.status, Status::Running | Status::Stuck) && saga.heading == malote::saga::Direction::Do;
     let to_come = to_come.filter(|_| goes_on).map(|step| Step { name: step.name.clone(), state: None });
-    reached.chain(to_come).collect()
+    html! { ol.steps { @for one in reached.chain(to_come) { (step(&one)) } } }
 }
 
-fn entry(Saga { service, row, steps }: &Saga) -> Markup {
+fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
     html! {
         li.panel {
             p { (flow_link(&row.id.to_string())) " " (status(row.status)) }
-            p.facts { (shown(&row.definition)) " of " (shown(service)) ", unchanged for " (ago(row.changed_at)) }
-            ol.steps { @for step in steps { (self::step(step)) } }
+            p.facts { (shown(&row.definition)) " in " (shown(service)) ", unchanged for " (ago(row.changed_at)) }
+            (steps)
             @if let Some(why) = &row.reason { p.why { (shown(why)) } }
+            p.choice { @for task in tasks { (layout::button(task, visit)) } }
         }
     }
 }

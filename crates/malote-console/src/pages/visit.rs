@@ -40,7 +40,7 @@ impl Visit {
     /// That somebody may not do what needs this right.
     pub fn denied(&self, needs: Right) -> Response {
         let name = self.visitor.name.as_deref().unwrap_or("nobody");
-        let why = format!("{name} lacks the right `{}`. Whoever runs the console gives it.", needs.as_str());
+        let why = format!("{name} lacks the right `{}`. Ask the administrator of this console.", needs.as_str());
         self.failed(StatusCode::FORBIDDEN, &why)
     }
 
@@ -60,15 +60,15 @@ impl Visit {
             @if let Some(name) = name {
                 form.line method="post" action="/logout" {
                     (self.form_token())
-                    "You are " strong { (super::shown(name)) }
-                    @if !self.may(Right::Act) { ", and may look" } "."
+                    "Logged in as " strong { (super::shown(name)) }
+                    @if !self.may(Right::Act) { " (read-only)" } "."
                     // whom a proxy knows has no session
                     @if self.console.access.has_tokens() { " " button.plain { "Log out" } }
                 }
             } @else if self.console.access.has_tokens() {
-                p { "You may look. To act, " a href="/login" { "log in" } "." }
+                p { "Read-only. " a href="/login" { "Log in" } " to act." }
             } @else {
-                p { "These pages only look; commands act." }
+                p { "Read-only. Use the command line to act." }
             }
         }
     }

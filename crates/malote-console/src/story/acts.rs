@@ -64,9 +64,11 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
             Why::Unhandled => {
                 let service = facts.services.iter().find(|of| of.name == one.service);
                 let meaning = match service.map(|of| (of.is_running, of.backlogs.is_empty())) {
-                    Some((Some(false), _)) => "end a process that stands still, start another, and see whether it runs",
+                    Some((Some(false), _)) => {
+                        "restart the service (kill a frozen process first), then check that it runs"
+                    }
                     Some((_, false)) => "see whether the backlog grows; if so, start more processes",
-                    _ => "see whether a process runs, and what it has before it",
+                    _ => "check that the service runs, and how large its backlog is",
                 };
                 add(&one.service, "status", None, meaning);
             }
@@ -83,7 +85,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
         && facts.events.iter().any(|event| event.sequence.is_some() && event.payload.is_none())
     {
         let command = command(&format!("show {} --payload", quoted(&facts.name)), None);
-        let meaning = "see what the events say, such as why something was refused".into();
+        let meaning = "show the payloads, which may say why something was refused".into();
         acts.push(Act { command, meaning, task: None });
     }
     acts
@@ -131,7 +133,7 @@ pub fn saga_acts(saga: &Stored, outline: &Outline) -> Vec<SagaAct> {
         }
         let meaning = match deed {
             SagaAction::Retry { .. } => "ask again, once the cause is fixed",
-            SagaAction::Skip { .. } => "treat the step as done, if somebody has seen to it by hand",
+            SagaAction::Skip { .. } => "treat the step as done, if it was done by hand",
             SagaAction::Compensate | SagaAction::TurnBack => "turn back, and undo what was done",
             SagaAction::Abandon => "end it as it is, and undo nothing",
         };

@@ -29,6 +29,7 @@ use crate::{
 use chrono::{DateTime, Utc};
 use malote::saga::Status;
 use serde::Serialize;
+use std::collections::HashSet;
 
 /// Writes a command for a shell: its arguments, and the service that it is for; none where it is for all.
 pub type Command<'a> = dyn Fn(&str, Option<&str>) -> String + 'a;
@@ -60,6 +61,14 @@ pub struct Story {
     pub moments: Vec<Moment>,
     /// What is not known, and how to get it.
     pub notes: Vec<String>,
+}
+
+impl Story {
+    /// The ids of its traces, in the order in which they began.
+    pub fn traces(&self) -> Vec<&str> {
+        let mut seen = HashSet::new();
+        self.moments.iter().filter_map(|moment| moment.trace.as_deref()).filter(|id| seen.insert(*id)).collect()
+    }
 }
 
 /// How a flow stands.

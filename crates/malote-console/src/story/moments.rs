@@ -1,12 +1,15 @@
 //! What happened, in the order of time.
 
-use super::pending::{has_left, id_of};
+use super::pending::{consumes, has_left, id_of};
 use crate::{
     facts::{Event, Facts, SagaFacts, ServiceFacts},
-    text::count,
+    text::{count, millis},
 };
 use chrono::{DateTime, Utc};
-use malote::saga::{Direction, LogRow};
+use malote::{
+    saga::{Direction, LogRow},
+    topology::Reaction,
+};
 use malote_core::{FailureRecord, saga::What};
 use serde::Serialize;
 use std::{collections::HashMap, iter};
@@ -32,6 +35,15 @@ pub struct Moment {
     /// What the event says, where that was asked for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub payload: Option<String>,
+    /// Of a handled event: milliseconds from when it was written until the inbox recorded it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after_ms: Option<u64>,
+    /// Of a handled event: milliseconds from then until its handler returned the next event, if it returned one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub took_ms: Option<u64>,
+    /// The id of the trace in which the event was written.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trace: Option<String>,
     /// The event that led to it, or that it is about.
     #[serde(skip)]
     cause: Option<Uuid>,
@@ -54,7 +66,26 @@ pub enum Grade {
 impl Moment {
     fn new(at: DateTime<Utc>, service: &str, what: &'static str, about: impl Into<String>) -> Self {
         let (service, about) = (service.to_owned(), about.into());
-        Self { at, service, grade: Grade::Fine, what, about, detail: None, event: None, payload: None, cause: None }
+        Self {
+            at,
+            service,
+            grade: Grade::Fine,
+            what,
+            about,
+            detail: None,
+            event: None,
+            payload: None,
+            after_ms: None,
+            took_ms: None,
+            trace: None,
+            cause: None,
+        }
+    }
+
+    /// How long an event took to be handled, for people.
+    pub fn timing(&self) -> Option<String> {
+        let took = self.took_ms.map(|took| format!(", took {}", millis(took))).unwrap_or_default();
+        Some(format!("after {}{took}", millis(self.after_ms?)))
     }
 
     fn of(self, event: impl Into<Option<Uuid>>) -> Self {
@@ -108,18 +139,29 @@ fn depth(causes: &HashMap<Uuid, Option<Uuid>>, event: Uuid) -> usize {
 
 /// When a service met an event: after it was published, and before what followed from it. Each clock says it otherwise.
 fn met(facts: &Facts, service: &ServiceFacts, event: &Event, at: DateTime<Utc>) -> DateTime<Utc> {
+    answered(facts, service, event).map_or(at, |next| at.min(next)).max(event.at)
+}
+
+/// When a service wrote the first event that follows from this one.
+fn answered(facts: &Facts, service: &ServiceFacts, event: &Event) -> Option<DateTime<Utc>> {
     let follows = |next: &&Event| next.causation == Some(event.id) && next.source == service.name;
-    let next = facts.events.iter().filter(follows).map(|next| next.at).min();
-    next.map_or(at, |next| at.min(next)).max(event.at)
+    facts.events.iter().filter(follows).map(|next| next.at).min()
 }
 
 fn published(facts: &Facts, event: &Event) -> Moment {
     let what = if has_left(facts, event) { "published" } else { "wrote" };
     let mut moment = Moment::new(event.at, &event.source, what, event.kind.clone()).of(event.id);
     moment.payload = event.payload.clone();
+    moment.trace = event.trace.as_deref().and_then(trace_id);
     let asks = asked_in(facts, event.id).map(|row| format!("asks for {}", step(row)));
     moment.detail = asks.or_else(|| event.reason.clone());
     moment
+}
+
+/// The trace id in a `traceparent`. It comes from outside and goes into a link, so only hex digits pass.
+fn trace_id(parent: &str) -> Option<String> {
+    let id = parent.split('-').nth(1)?;
+    (id.len() == 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| id.to_owned())
 }
 
 /// The entry of a saga's history that sent a command.
@@ -143,12 +185,25 @@ fn handled(facts: &Facts, service: &ServiceFacts) -> Vec<Moment> {
         let what = if row.state == "done" { "handled" } else { "discarded" };
         let at = met(facts, service, event, row.at);
         let mut moment = Moment::new(at, &service.name, what, event.kind.clone()).of(event.id);
+        if row.state == "done" {
+            moment.after_ms = (at - event.at).num_milliseconds().try_into().ok();
+            moment.took_ms = took_ms(facts, service, event, row.at);
+        }
         // another name than the service's own: one of several consumers
         moment.detail = (row.consumer != service.name).then(|| format!("as {}", row.consumer));
         Some(moment)
     };
     // an effect's calls have rows of their own beside the consumer's
     done.filter(|row| !row.consumer.ends_with(", calls")).filter_map(moment).collect()
+}
+
+/// Only a handler's first attempt runs between the inbox row and the next event: a call to the outside is made before the
+/// row is written, and a retry updates the row when it ends.
+fn took_ms(facts: &Facts, service: &ServiceFacts, event: &Event, admitted: DateTime<Utc>) -> Option<u64> {
+    let is_handler = consumes(facts, &service.name, &event.kind)?.by == Reaction::Handler;
+    let was_retried = service.failed_attempts.iter().any(|row| id_of(&row.what) == Some(event.id));
+    let answered = answered(facts, service, event).filter(|_| is_handler && !was_retried)?;
+    (answered - admitted).num_milliseconds().try_into().ok()
 }
 
 /// The first and the latest attempt, how many there were between them, and what people did.

@@ -73,12 +73,12 @@ impl Why {
     pub fn as_str(self) -> &'static str {
         match self {
             Self::GivenUp => "given up",
-            Self::Failing => "fails, and is tried again",
-            Self::Held => "held for a dead letter before it",
+            Self::Failing => "retrying",
+            Self::Held => "held behind a dead letter",
             Self::Stuck => "stuck",
             Self::Unpublished => "not published yet",
             Self::Unhandled => "not handled yet",
-            Self::Unanswered => "waits for an answer",
+            Self::Unanswered => "waiting for an answer",
         }
     }
 
@@ -102,19 +102,21 @@ impl Pending {
         };
         match self.why {
             Why::GivenUp => format!("{service} gave up on {what} {since} ago, after {tried}{why}"),
-            Why::Failing => format!("{service} has failed at {what} for {since}, {tried} so far{next}{why}"),
+            Why::Failing => format!("{service} has been failing on {what} for {since}, {tried} so far{next}{why}"),
             Why::Held => {
-                format!("{service} holds {what} for {since}, until a person decides about the dead letter before it")
+                format!(
+                    "{service} has held {what} for {since}, until the dead letter before it is redriven or discarded"
+                )
             }
-            Why::Stuck => format!("the saga of {service} is stuck at {what} for {since}, after {tried}{why}"),
-            Why::Unpublished => format!("{service} has written {what} {since} ago, and not published it{why}"),
+            Why::Stuck => format!("the saga in {service} has been stuck at \"{what}\" for {since}, after {tried}{why}"),
+            Why::Unpublished => format!("{service} wrote {what} {since} ago and has not published it{why}"),
             Why::Unhandled => format!("{service} has not handled {what} yet, {since} after it was written{why}"),
             Why::Unanswered => {
                 let asked =
                     if self.attempts == 1 { "asked once".into() } else { format!("asked {} times", self.attempts) };
                 let left = self.next_at.map(|at| age((at - now).as_seconds_f64()));
-                let left = left.map(|left| format!(", and for another {left} at most")).unwrap_or_default();
-                format!("the saga of {service} waits for {what} for {since}{left}, {asked}{why}")
+                let left = left.map(|left| format!(", deadline in {left}")).unwrap_or_default();
+                format!("the saga in {service} has waited {since} for \"{what}\", {asked}{left}{why}")
             }
         }
     }
@@ -209,7 +211,7 @@ fn unreached(service: &ServiceFacts) -> Option<String> {
 fn stopped(service: &ServiceFacts) -> Option<String> {
     let says = || match &service.process {
         Some(relay) if service.is_published => format!("none of its processes is running, only its relay ({relay})"),
-        _ => format!("none of its processes is running, or it stands still{}", last_one(service)),
+        _ => format!("its process has stopped or is frozen{}", last_one(service)),
     };
     (service.is_running == Some(false)).then(says)
 }

@@ -187,8 +187,8 @@ fn why_nobody_has_handled_it_is_told() {
     (facts.services[2].is_running, facts.services[2].is_published) = (Some(false), false);
     facts.services[2].process = Some("process 7 on rack-2".into());
     let stopped = told(&facts);
-    assert!(stopped.headline.ends_with("or it stands still; the last one was process 7 on rack-2"), "{stopped:?}");
-    assert!(stopped.acts[0].meaning.contains("start another"), "{:?}", stopped.acts);
+    assert!(stopped.headline.ends_with("or is frozen; the last one was process 7 on rack-2"), "{stopped:?}");
+    assert!(stopped.acts[0].meaning.contains("restart"), "{:?}", stopped.acts);
     // what a service has written may be published by a process that handles nothing
     facts.services[2].is_published = true;
     let relayed = told(&facts).headline;
@@ -209,7 +209,7 @@ fn a_failing_message_is_told_with_its_attempts_and_the_command_that_helps() {
     assert_eq!(pending.reason.as_deref(), Some("the bank is away"));
     assert_eq!(
         story.headline,
-        "ledger has failed at approved for 1m, 5 attempts so far, next in 10s: the bank is away"
+        "ledger has been failing on approved for 1m, 5 attempts so far, next in 10s: the bank is away"
     );
     assert_eq!(commands(&story), [format!("malote retry --key {KEY} --service ledger --reason TEXT")]);
     let failures = story.moments.iter().filter(|one| one.what == "failed");
@@ -227,6 +227,17 @@ fn what_was_handled_in_the_end_tells_how_it_failed_before() {
     assert_eq!(story.stands, Standing::Ended);
     let last: Vec<_> = story.moments.iter().rev().take(2).map(|one| (one.what, one.about.as_str())).collect();
     assert_eq!(last, [("handled", "approved"), ("failed", "approved")]);
+}
+
+#[test]
+fn a_handled_event_tells_how_long_it_waited_and_took() {
+    let mut facts = approved();
+    facts.services[1].handled[0].at = at(1) + TimeDelta::milliseconds(980);
+    facts.services[2].handled = vec![HandledRow { at: at(9), ..handled("ledger", 2) }];
+    let timings = |facts: &Facts| told(facts).moments.iter().filter_map(Moment::timing).collect::<Vec<_>>();
+    assert_eq!(timings(&facts), ["after 980ms, took 20ms", "after 7.0s"]);
+    facts.flow.services[1].routes[0].by = Reaction::Effect;
+    assert_eq!(timings(&facts)[0], "after 980ms", "its call was made before");
 }
 
 #[test]
@@ -318,11 +329,11 @@ fn what_has_not_left_its_service_is_the_relays_affair() {
     let mut facts = approved();
     facts.events[1].published = false;
     let story = told(&facts);
-    assert_eq!(story.headline, "fraud has written approved 1m ago, and not published it");
+    assert_eq!(story.headline, "fraud wrote approved 1m ago and has not published it");
     assert_eq!(commands(&story), ["malote relay --service fraud"]);
     assert_eq!(story.expected[0].service, "ledger");
     facts.services[1].is_published = false;
-    let headline = "fraud has written approved 1m ago, and not published it: no process publishes its events";
+    let headline = "fraud wrote approved 1m ago and has not published it: no process publishes its events";
     assert_eq!(told(&facts).headline, headline);
 }
 

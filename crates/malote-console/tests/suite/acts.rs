@@ -155,9 +155,9 @@ async fn dead_letters_are_redriven_and_the_outcome_is_told() {
     assert!(plan.contains("Redrive 3 dead letters") && plan.contains("order-2"), "{plan}");
     // without a reason nothing happens
     let unsaid = shop.browser.send(&button, &[("reason", " ")]).await;
-    assert!(unsaid.status == 200 && unsaid.text.contains("Say why"), "{}", unsaid.text);
+    assert!(unsaid.status == 200 && unsaid.text.contains("Give a reason"), "{}", unsaid.text);
     let garbled = shop.browser.send(&button, &[("reason", "typed"), ("answer", "{")]).await.text;
-    assert!(garbled.contains("is no JSON") && garbled.contains("value=\"typed\""), "{garbled}");
+    assert!(garbled.contains("is not valid JSON") && garbled.contains("value=\"typed\""), "{garbled}");
     assert!(shop.store.audit(10).await.unwrap().is_empty());
 
     let again = shop.press(&button).await.text;
@@ -170,7 +170,7 @@ async fn dead_letters_are_redriven_and_the_outcome_is_told() {
     let audit = shop.store.audit(10).await.unwrap();
     assert_eq!(audit.len(), 6, "{audit:?}");
     assert!(audit.iter().all(|row| row.act == "redrive" && row.actor == "ana" && row.reason == "the bank has opened"));
-    assert!(shop.browser.get("/failures").await.text.contains("Nothing fails"));
+    assert!(shop.browser.get("/failures").await.text.contains("No failures"));
     let found = async |fields: &str| {
         shop.browser.get(&format!("/audit?{fields}")).await.text.contains("<ol class=\"panel audit\"")
     };

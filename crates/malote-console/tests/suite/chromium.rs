@@ -27,7 +27,7 @@ async fn a_browser_runs_nothing_that_comes_from_outside() {
     let console = serve(shop(folder.path(), &texts, access).await).await;
     browser.open(&format!("{console}/login?token={token}")).await.unwrap();
     browser.follow("Log in").await.unwrap();
-    for page in ["/", "/flows?most=500", "/failures", "/relays", "/sagas", "/map", "/audit?most=500"] {
+    for page in ["/", "/flows?most=500", "/failures", "/relays", "/sagas?most=500", "/map", "/audit?most=500"] {
         browser.open(&format!("{console}{page}")).await.unwrap();
         assert_eq!(browser.faults(), [""; 0], "{page}");
     }
@@ -46,6 +46,27 @@ async fn a_browser_runs_nothing_that_comes_from_outside() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_browser_searches_by_a_slash_and_keeps_its_page_fresh() {
+    let Some(mut browser) = Chromium::start_or_skip().await else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let console = serve(shop(folder.path(), &[], Access::open()).await).await;
+    browser.open(&format!("{console}/audit")).await.unwrap();
+    for (at, then) in [("[name=text]", "text"), ("main", "q")] {
+        let press = format!(
+            "document.querySelector('{at}').focus();
+             document.activeElement.dispatchEvent(new KeyboardEvent('keydown', {{key: '/', bubbles: true}}));
+             document.activeElement.name"
+        );
+        assert_eq!(browser.eval(&press).await.unwrap(), then, "a slash in {at}");
+    }
+    // a click on the page's background gives it the focus
+    let is_replaced = "(async (old) => { old.focus(); await refresh(); return !old.isConnected })(window.main)";
+    assert_eq!(browser.eval(is_replaced).await.unwrap(), true);
+    browser.eval("history.replaceState(null, '', '/gone'); refresh()").await.unwrap();
+    assert!(browser.text().await.unwrap().contains("could not be updated"));
+}
+
 /// Another port of the same machine is another origin, but the same site: the browser sends the session along.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_lets_no_other_site_act() {
@@ -61,9 +82,9 @@ async fn a_browser_lets_no_other_site_act() {
     browser.open(&other).await.unwrap();
     browser.follow("See").await.unwrap();
     let page = browser.text().await.unwrap();
-    assert!(page.contains("Log in as ana?") && page.contains("You may look"), "{page}");
+    assert!(page.contains("Log in as ana?") && page.contains("Read-only"), "{page}");
     browser.follow("Log in").await.unwrap();
-    assert!(browser.text().await.unwrap().contains("You are ana"));
+    assert!(browser.text().await.unwrap().contains("Logged in as ana"));
     browser.open(&other).await.unwrap();
     browser.follow("Win").await.unwrap();
     let refused = browser.text().await.unwrap();

@@ -55,6 +55,19 @@ async fn a_flow_is_found_by_any_of_its_names() {
     assert_eq!(counted, 3);
 }
 
+#[tokio::test]
+async fn an_index_without_a_tally_gets_one_that_follows_its_events() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_, [first, ..]) = filled(folder.path()).await;
+    let earlier = rusqlite::Connection::open(folder.path().join("index.db")).unwrap();
+    earlier.execute_batch("DROP TRIGGER tally_added; DROP TRIGGER tally_pruned; DROP TABLE tally").unwrap();
+    let index = Index::existing(&folder.path().join("index.db")).unwrap();
+    index.add(vec![published(4, &envelope("order-19", Cause::default()))]).await.unwrap();
+    assert_eq!(index.types(first.time).await.unwrap(), [("shop".into(), first.kind, 4)]);
+    index.prune(SystemClock.now() + chrono::TimeDelta::hours(1)).await.unwrap();
+    assert_eq!(index.types(first.time).await.unwrap(), []);
+}
+
 /// After a break, the index reads one topic after the other.
 #[tokio::test]
 async fn a_flow_began_with_its_first_event_in_whatever_order_they_are_read() {

@@ -70,12 +70,12 @@ const RUNS: [&str; 10] = [
 
 /// Elements and attributes that the pages are made of.
 const ELEMENTS: &str = "a article body button circle code dd details div dl dt footer form h1 h2 h3 head header html input kbd \
-                        label li line link main meta nav ol p path pre rect script section small span strong summary svg \
+                        label li line link main meta nav ol option p path pre rect script section select small span strong summary svg \
                         table tbody td text textarea th thead time title tr ul";
 const ATTRIBUTES: &str = "action aria-current aria-hidden aria-label autocomplete autofocus charset class content cx cy d \
                           datetime defer for height href id lang maxlength method name placeholder preserveaspectratio r \
                           rel required role rows scope spellcheck src tabindex title type value viewbox width x x1 x2 y y1 \
-                          y2";
+                          y2 pathlength rx selected stroke-dasharray";
 
 pub fn hostile() -> impl Iterator<Item = String> {
     ENDS.iter().flat_map(|ends| RUNS.iter().map(move |runs| format!("{ends}{runs}")))
@@ -125,7 +125,7 @@ async fn open(folder: &Path) -> Sqlite {
     store
 }
 
-/// A shop in which everything has a hostile name, twice given up and once discarded.
+/// A shop in which everything has a hostile name: events twice given up and once discarded, stuck sagas, and the map.
 pub async fn shop(folder: &Path, texts: &[String], access: Access) -> Router {
     let store = open(folder).await;
     let index = Index::open(&folder.join("index.db")).unwrap();
@@ -152,10 +152,24 @@ pub async fn shop(folder: &Path, texts: &[String], access: Access) -> Router {
     for text in texts {
         file.execute(late, [text, &Uuid::nil().to_string()]).unwrap();
     }
+    for (text, n) in texts.iter().zip(1..) {
+        begin(&store, &Stored { definition: text.clone(), reason: Some(text.clone()), ..saga(n, Status::Stuck) }).await;
+    }
+    let flow = Flow { services: texts.iter().flat_map(|text| sends(text, text, &format!("{text} too"))).collect() };
     let away =
         || Box::pin(async { Err("postgres://app:canary@db/x <b>".to_owned()) }) as malote_core::BoxFuture<'static, _>;
     let services = vec![service("shop", Arc::new(store)), Service::new("<i>away</i>", Box::new(away))];
-    router(Console::new(services, Some(index), Flow::default(), access))
+    router(Console::new(services, Some(index), flow, access))
+}
+
+/// A service that emits a type, and one that handles it.
+fn sends(from: &str, kind: &str, to: &str) -> [ServiceFlow; 2] {
+    let event = EventType { name: kind.into(), topic: "things".into() };
+    let routes = vec![Route { consumes: event.clone(), by: Reaction::Handler, emits: Vec::new() }];
+    [
+        ServiceFlow { name: from.into(), emits: vec![event], ..ServiceFlow::default() },
+        ServiceFlow { name: to.into(), routes, ..ServiceFlow::default() },
+    ]
 }
 
 fn is_harmless((name, attributes): &Element) -> bool {
@@ -190,11 +204,18 @@ async fn whatever_comes_from_outside_is_text() {
     let pages = shop(folder.path(), &texts, access).await;
     let browser = Browser::of(&pages, &token).await;
     let mut paths: Vec<String> =
-        ["/", "/flows", "/failures", "/relays", "/sagas", "/map", "/audit", "/nowhere"].map(str::to_owned).into();
+        ["/", "/flows", "/failures", "/relays", "/sagas?most=500", "/map", "/audit", "/nowhere"]
+            .map(str::to_owned)
+            .into();
     for (n, text) in texts.iter().enumerate() {
         let path = |path: &str, name: &str| format!("{path}?{}", serde_urlencoded::to_string([(name, text)]).unwrap());
         paths.extend([path("/flow", "id"), path("/payload", "id"), path("/audit", "key"), path("/login", "back")]);
         paths.extend((n % 10 == 0).then(|| path("/audit", "text")));
+        paths.extend([
+            path("/flows", "type"),
+            path("/sagas", "state"),
+            format!("/flow?id={}", Uuid::from_u128(n as u128 + 1)),
+        ]);
         // the letters of the first round are gone
         let letter = texts.len() + n + 1;
         paths.extend([path("/flows", "q") + "x", format!("/act?act=redrive&service=shop&letter={letter}")]);
@@ -338,8 +359,88 @@ async fn flows_that_have_not_ended_in_time_are_on_the_first_page() {
     let folder = tempfile::tempdir().unwrap();
     let browser = Browser::new(&shop(folder.path(), &["order-17".into()], Access::open()).await);
     let page = browser.get("/").await;
-    let late = page.text.split("Not ended in time").nth(1).expect("a part of the page");
+    let late = page.text.split("No outcome within the deadline").nth(1).expect("a part of the page");
     assert!(late.contains("<strong>1 flow</strong>") && late.contains("/flow?id=order-17"), "{late}");
+    assert_eq!(browser.get("/flows?state=overdue").await.links("/flow?"), ["/flow?id=order-17"]);
+}
+
+async fn indexed(folder: &Path, envelopes: impl IntoIterator<Item = Envelope>) -> Option<Index> {
+    let index = Index::open(&folder.join("index.db")).unwrap();
+    let published =
+        envelopes.into_iter().zip(0..).map(|(envelope, offset)| Published { envelope, partition: 0, offset });
+    index.add(published.collect()).await.unwrap();
+    Some(index)
+}
+
+/// Two payments from the till, of which the shop gave up the first, and a hundred later flows.
+async fn busy_shop(folder: &Path) -> Browser {
+    let paid = |key| Envelope { kind: "paid".into(), source: "till".into(), ..envelope(key) };
+    let (store, lost) = (open(folder).await, paid("lost"));
+    let mut tx = store.begin(sealer()).await.unwrap();
+    store.set_aside(&mut tx, &DeadLetter { kind: Some("paid".into()), ..letter(&lost, "lost") }).await.unwrap();
+    tx.commit().await.unwrap();
+    let later = (0..100).map(|n| envelope(&format!("later-{n}")));
+    let index = indexed(folder, [lost, paid("fine")].into_iter().chain(later)).await;
+    let [_, mail] = sends("till", "paid", "mail");
+    let flow = Flow { services: sends("till", "paid", "shop").into_iter().chain([mail]).collect() };
+    Browser::new(&router(Console::new(vec![service("shop", Arc::new(store))], index, flow, Access::open())))
+}
+
+#[tokio::test]
+async fn filters_find_flows_that_are_not_among_the_latest() {
+    let folder = tempfile::tempdir().unwrap();
+    let browser = busy_shop(folder.path()).await;
+    assert!(browser.get("/flows").await.links("/flow?id=lost").is_empty());
+    for (filters, expected) in [
+        ("state=needs_person&service=&type=", "lost"),
+        ("type=paid", "fine lost"),
+        ("service=till", "fine lost"),
+        ("state=needs_person&type=paid", "lost"),
+        ("state=needs_person&type=later-1", ""),
+        ("service=till&type=later-1", ""),
+        ("state=retrying", ""),
+    ] {
+        let mut found = browser.get(&format!("/flows?{filters}")).await.links("/flow?id=");
+        found.sort();
+        assert_eq!(found.join(" ").replace("/flow?id=", ""), expected, "{filters}");
+    }
+    let more = browser.get("/flows?type=paid&most=1").await.links("/flows?");
+    assert_eq!(more, ["/flows?state=&service=&type=paid&most=5"]);
+}
+
+#[tokio::test]
+async fn the_map_has_rates_on_its_arrows_and_trouble_only_where_it_is() {
+    let folder = tempfile::tempdir().unwrap();
+    let page = busy_shop(folder.path()).await.get("/map").await.text;
+    assert_eq!([">2/h ✕1<", ">2/h<"].map(|label| page.matches(label).count()), [1, 1], "{page}");
+}
+
+#[tokio::test]
+async fn a_flow_links_to_its_trace_and_to_no_other_place() {
+    let (folder, id) = (tempfile::tempdir().unwrap(), "0123456789abcdef".repeat(2));
+    let traced = |id: &str| {
+        let trace = malote_core::TraceContext { parent: format!("00-{id}-0123456789abcdef-01"), state: None };
+        Envelope { trace: Some(trace), ..envelope("order-17") }
+    };
+    let index = indexed(folder.path(), [traced(&"/../".repeat(8)), traced(&id), traced(&id)]).await;
+    let console = Console::new(Vec::new(), index, Flow::default(), Access::open());
+    let pages = router(console.with_trace_url("http://localhost/trace/{trace}".parse().ok()));
+    let links = Browser::new(&pages).get("/flow?id=order-17").await.links("http");
+    assert_eq!(links, [format!("http://localhost/trace/{id}")]);
+}
+
+/// It publishes nothing, so no lease of a relay tells of it.
+#[tokio::test]
+async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
+    let folder = tempfile::tempdir().unwrap();
+    let store = open(folder.path()).await;
+    store.note_release("shop", &["paid".into()]).await.unwrap();
+    let shop = vec![service("shop", Arc::new(store))];
+    let browser = Browser::new(&router(Console::new(shop, None, Flow::default(), Access::open())));
+    assert!(browser.get("/").await.text.contains("All clear"));
+    let file = rusqlite::Connection::open(folder.path().join("shop.db")).unwrap();
+    file.execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
+    assert!(browser.get("/").await.text.contains("shop is not running"));
 }
 
 #[tokio::test]
