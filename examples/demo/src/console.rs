@@ -1,5 +1,6 @@
 //! The console runs along: it reads the services' topics as one more consumer group, and serves its pages.
 
+use axum::{Router, response::Redirect, routing::get};
 use futures::future::BoxFuture;
 use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Flow};
 use malote_console::{
@@ -50,6 +51,13 @@ impl Beside {
                 }
             })
         })
+        .serving(self.redirect())
+    }
+
+    /// `/console` leads to the pages. They have a port of their own, which stays on loopback wherever the services listen.
+    fn redirect(&self) -> Router {
+        let Some(address) = self.with(|given| given.listener.as_ref()?.local_addr().ok()) else { return Router::new() };
+        Router::new().route("/console", get(async move || Redirect::temporary(&format!("http://{address}/"))))
     }
 
     fn with<T>(&self, work: impl FnOnce(&mut Given) -> T) -> T {

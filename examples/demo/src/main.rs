@@ -8,7 +8,7 @@ use malote::topology::Map;
 use std::{path::Path, process::ExitCode};
 use support::{
     Result,
-    program::{finish, run},
+    program::{finish, run_with_banner},
     settings::{from_env, read},
 };
 use tokio_util::sync::CancellationToken;
@@ -43,20 +43,24 @@ async fn demo() -> Result<()> {
     let banner = |address: &str, map: &Map| {
         leave(map, data);
         let pages = console.start(&map.flow, &payments.common, &stops);
-        let pages = pages.map_or_else(String::new, |at| {
-            format!("Every payment and order, what it waits for, and what you may do:\n\nConsole:  {at}\n\n")
-        });
-        format!(
-            "Payments and orders in one process, at http://{address}\n\n\
-             PAYMENTS: four services, none of which leads.\n\n{}\n\n\
-             ORDERS: four services, one of which leads; the payment provider is at {provider} (/book, /faults).\n\n{}\n\n\
-             {pages}{}",
-            payments::howto(address, &payments),
-            orders::app::howto(address),
-            command(data),
-        )
+        first_screen(address, &provider, pages.as_deref(), data)
     };
-    run("demo", parts, &payments.common, stop, banner).await
+    run_with_banner("demo", parts, &payments.common, stop, banner).await
+}
+
+/// Five lines; the manual has the rest.
+fn first_screen(address: &str, provider: &str, console: Option<&str>, data: &Path) -> String {
+    let payment = r#"{"amount":1500,"from":"alice","to":"bob"}"#;
+    let order = r#"{"items":[{"sku":"book","quantity":1}],"card":"tok_ok","address":"Rua das Flores 1"}"#;
+    format!(
+        "Payments and orders are running (payment provider: {provider}). Ctrl-C stops. More: docs/demonstration.md\n\
+         Pay:      curl http://{address}/payment -H 'Idempotency-Key: hello' -d '{payment}'\n\
+         Order:    curl http://{address}/orders -H 'Idempotency-Key: hello' -d '{order}'\n\
+         Console:  {}\n\
+         Command:  {}\n",
+        console.unwrap_or("none, see the log"),
+        command(data).unwrap_or_else(|| "cargo run -p malote-cli -- status".into()),
+    )
 }
 
 /// Leaves the map in the folder of the data, where `malote map` finds it.
@@ -67,17 +71,9 @@ fn leave(map: &Map, data: &Path) {
 }
 
 /// How to call `malote` from any folder, where it was built beside this program.
-fn command(data: &Path) -> String {
-    let malote = std::env::current_exe().map(|here| here.with_file_name("malote"));
-    let (Ok(malote), Ok(data)) = (malote, data.canonicalize()) else { return String::new() };
-    if !malote.exists() {
-        return String::new();
-    }
-    let alias = alias(&data.to_string_lossy(), &malote.to_string_lossy());
-    format!(
-        "Look at it and act on it:\n\n  {alias}\n  malote status\n  \
-         malote demo break ledger --class transient   # payments wait, until `malote demo mend ledger`",
-    )
+fn command(data: &Path) -> Option<String> {
+    let (malote, data) = (std::env::current_exe().ok()?.with_file_name("malote"), data.canonicalize().ok()?);
+    malote.exists().then(|| alias(&data.to_string_lossy(), &malote.to_string_lossy()))
 }
 
 /// A line for a shell. It is read twice: here, and whenever the alias is used.

@@ -5,6 +5,7 @@ use malote_testkit::servers;
 use serde_json::{Value, json};
 use std::{
     collections::HashMap,
+    io::{BufRead as _, BufReader, Read as _},
     path::Path,
     process::{Child, Command, Stdio},
     time::{Duration, Instant},
@@ -39,7 +40,7 @@ async fn until(http: &reqwest::Client, url: String, holds: impl Fn(&Value) -> bo
 async fn started(http: &reqwest::Client, port: &servers::Port, folder: &Path) -> (Program, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_demo"));
     command.env("MALOTE_HTTP", format!("127.0.0.1:{}", port.number())).env("MALOTE_DATA", folder);
-    let program = Program(servers::bound(&command).stdout(Stdio::null()).spawn().unwrap());
+    let program = Program(servers::bound(&command).stdout(Stdio::piped()).spawn().unwrap());
     let base = format!("http://127.0.0.1:{}", port.number());
     until(http, format!("{base}/ready"), |ready| ready["status"] == "ready").await;
     (program, base)
@@ -59,6 +60,41 @@ async fn payments_and_orders_answer_at_one_address() {
     let order = post("/orders", json!({"items": items, "card": "tok_ok", "address": "Rua das Flores 1"})).await;
     until(&http, format!("{base}/payment/{payment}"), |payment| payment["status"] != "CREATED").await;
     until(&http, format!("{base}/orders/{order}"), |order| order["outcome"] == "CONFIRMED").await;
+}
+
+#[tokio::test]
+async fn the_first_screen_is_five_lines_and_the_console_is_at_its_path() {
+    let (port, folder, http) = (servers::Port::claim().unwrap(), tempfile::tempdir().unwrap(), reqwest::Client::new());
+    let (mut program, base) = started(&http, &port, folder.path()).await;
+    let page = http.get(format!("{base}/console")).send().await.unwrap().text().await.unwrap();
+    assert!(page.contains("<h1>Overview</h1>") && page.contains("Read-only"), "{page}");
+    let (mut output, mut screen) = (program.0.stdout.take().unwrap(), String::new());
+    drop(program);
+    output.read_to_string(&mut screen).unwrap();
+    assert_eq!(screen.lines().count(), 5, "{screen}");
+}
+
+#[tokio::test]
+async fn a_failure_is_logged_as_json_with_key_type_and_correlation_id() {
+    let (port, folder, http) = (servers::Port::claim().unwrap(), tempfile::tempdir().unwrap(), reqwest::Client::new());
+    std::fs::create_dir(folder.path().join("faults")).unwrap();
+    std::fs::write(folder.path().join("faults/ledger"), "final").unwrap();
+    let address = format!("127.0.0.1:{}", port.number());
+    let mut command = Command::new(env!("CARGO_BIN_EXE_demo"));
+    command.env("MALOTE_HTTP", &address).env("MALOTE_DATA", folder.path());
+    command.env("MALOTE_LOG", "json").env("RUST_LOG", "warn");
+    let mut program = Program(servers::bound(&command).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap());
+    until(&http, format!("http://{address}/ready"), |ready| ready["status"] == "ready").await;
+    let sent = http.post(format!("http://{address}/payment")).header("Idempotency-Key", "1");
+    let sent = sent.json(&json!({"amount": 1, "from": "alice", "to": "bob"})).send().await.unwrap();
+    let payment: Value = sent.json().await.unwrap();
+
+    let mut log = BufReader::new(program.0.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let found = tokio::task::spawn_blocking(move || log.find(|line| line.contains("told to fail")).unwrap());
+    let line = tokio::time::timeout(Duration::from_secs(120), found).await.unwrap().unwrap();
+    let line: Value = serde_json::from_str(&line).unwrap();
+    assert_eq!((&line["key"], line["type"].as_str()), (&payment["id"], Some("payment.approved.v1")));
+    assert!(line["correlation_id"].is_string(), "{line}");
 }
 
 /// The payments that the README proposes, as they are typed there: what is said of them holds each time.

@@ -99,6 +99,16 @@ impl Part {
         });
         Self { name, port: 0, open }
     }
+
+    /// Serves these routes, too.
+    #[must_use]
+    pub fn serving(self, routes: Router) -> Self {
+        let open: Box<Open> = Box::new(move |kit, all| {
+            all.routes = std::mem::take(&mut all.routes).merge(routes);
+            (self.open)(kit, all)
+        });
+        Self { open, ..self }
+    }
 }
 
 /// Fails as `malote demo break SERVICE` wants it, by a file that `malote demo mend` takes away.

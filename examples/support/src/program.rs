@@ -42,6 +42,28 @@ pub async fn run(
     stop: CancellationToken,
     banner: impl FnOnce(&str, &Map) -> String,
 ) -> Result<()> {
+    let banner = |address: &str, map: &Map| {
+        format!(
+            "{}\n\nFiles are in {}, unless settings say otherwise: databases, the log of events, notices in mailbox/.\n\
+             Ctrl-C stops. Nothing is lost, not by kill -9 either: the next start goes on.\n",
+            banner(address, map).trim_end(),
+            settings.data.display()
+        )
+    };
+    run_with_banner(name, parts, settings, stop, banner).await
+}
+
+/// As [`run`], and adds nothing to the banner.
+///
+/// # Errors
+/// See [`App`].
+pub async fn run_with_banner(
+    name: &str,
+    parts: Vec<Part>,
+    settings: &Common,
+    stop: CancellationToken,
+    banner: impl FnOnce(&str, &Map) -> String,
+) -> Result<()> {
     let _telemetry = telemetry::init(name);
     let signalled = stop.clone();
     tokio::spawn(async move {
@@ -52,12 +74,7 @@ pub async fn run(
         std::process::exit(130);
     });
     let Some(app) = App::open(parts, settings, &stop).await? else { return Ok(()) };
-    say(&format!(
-        "{}\n\nFiles are in {}, unless settings say otherwise: databases, the log of events, notices in mailbox/.\n\
-         Ctrl-C stops. Nothing is lost, not by kill -9 either: the next start goes on.\n",
-        banner(&app.address()?.to_string(), app.map()).trim_end(),
-        settings.data.display()
-    ));
+    say(&banner(&app.address()?.to_string(), app.map()));
     app.run().await?;
     say("stopped\n");
     Ok(())
