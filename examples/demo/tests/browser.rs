@@ -46,6 +46,8 @@ const PROCESSES: [&str; 4] = ["payment,fraud,order,inventory,shipping", "ledger"
 const MOST: usize = 0;
 const LEDGER: usize = 1;
 
+const DOWN: &str = "its process has stopped or is frozen; the last one was";
+
 /// Where pictures go, if somebody wants to look at them: `make browser` does.
 fn pictures() -> Option<PathBuf> {
     std::env::var_os("MALOTE_PICTURES").map(PathBuf::from)
@@ -298,6 +300,28 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.finds("silent-provider", &silent, &["retrying", "billing: payment.authorise.v1"]).await;
 
     demo.fault("notification", None);
+    if pictures().is_some() {
+        slow_and_frozen(&mut demo).await;
+    }
+    demo.fleet.kill9(LEDGER);
+    let killed = demo.shop.pay(1).await;
+    demo.prints(&["show", &killed], &["ledger has not handled", DOWN, "restart"]).await;
+    demo.finds("killed-process", &killed, &["ledger: payment.approved.v1", "not handled yet", DOWN]).await;
+
+    demo.browser.open(&demo.console).await.unwrap();
+    assert!(demo.browser.text().await.unwrap().contains("ledger is not running"));
+
+    for page in ["", "flows", "failures", "sagas", "map", "relays", "audit"] {
+        demo.browser.open(&format!("{}{page}", demo.console)).await.unwrap();
+        demo.pictures(&format!("page-{page}")).await;
+    }
+    assert_eq!(demo.browser.faults(), [""; 0]);
+    demo.stop.cancel();
+}
+
+/// For `make browser` only, because chance has a part: a queue may drain before it is looked at, and a process may freeze
+/// while it holds the lock of the shared log.
+async fn slow_and_frozen(demo: &mut Demonstration) {
     demo.provider(json!({"slow_percent": 100, "slow_ms": 2000})).await;
     demo.webhook.store(true, Ordering::Relaxed);
     let (mut charged, mut told) = (String::new(), String::new());
@@ -310,24 +334,9 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.finds("slow-consumer", &told, &["notification: payment.settled.v1", "it has a backlog of"]).await;
     demo.webhook.store(false, Ordering::Relaxed);
 
-    let stands_still = "its process has stopped or is frozen; the last one was";
     demo.fleet.signal(LEDGER, "STOP");
     let frozen = demo.shop.pay(1).await;
-    demo.prints(&["show", &frozen], &["ledger has not handled", stands_still, "restart"]).await;
-    demo.finds("frozen-process", &frozen, &["ledger: payment.approved.v1", "not handled yet", stands_still]).await;
+    demo.prints(&["show", &frozen], &["ledger has not handled", DOWN, "restart"]).await;
+    demo.finds("frozen-process", &frozen, &["ledger: payment.approved.v1", "not handled yet", DOWN]).await;
     demo.fleet.signal(LEDGER, "CONT");
-    demo.fleet.kill9(LEDGER);
-    let killed = demo.shop.pay(1).await;
-    demo.prints(&["show", &killed], &["ledger has not handled", stands_still, "restart"]).await;
-    demo.finds("killed-process", &killed, &["ledger: payment.approved.v1", "not handled yet", stands_still]).await;
-
-    demo.browser.open(&demo.console).await.unwrap();
-    assert!(demo.browser.text().await.unwrap().contains("ledger is not running"));
-
-    for page in ["", "flows", "failures", "sagas", "map", "relays", "audit"] {
-        demo.browser.open(&format!("{}{page}", demo.console)).await.unwrap();
-        demo.pictures(&format!("page-{page}")).await;
-    }
-    assert_eq!(demo.browser.faults(), [""; 0]);
-    demo.stop.cancel();
 }

@@ -4,7 +4,7 @@ use super::shown;
 use maud::{Markup, html};
 
 /// From one service to the next, and the size of its box.
-const PITCH: i64 = 200;
+const PITCH: i64 = 230;
 const WIDTH: i64 = 132;
 const HEIGHT: i64 = 44;
 /// How much higher an arc is for each service that it passes.
@@ -73,7 +73,7 @@ fn arc(edge: &Edge) -> Markup {
 fn label(edge: &Edge) -> Markup {
     let x = middle(edge.from).midpoint(middle(edge.to));
     let y = -edge.span().signum() * HEIGHT / 2 - edge.span() * RISE;
-    let width = edge.label.chars().count() as i64 * 7 + 14;
+    let width = edge.label.chars().count() as i64 * 6 + 18;
     html! {
         rect.tag.(edge.class) x=(x - width / 2) y=(y - 10) width=(width) height="20" rx="10" {}
         text.middle.(edge.class) x=(x) y=(y + 4) { (edge.label) }

@@ -81,6 +81,10 @@ async fn list(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
 }
 
 impl Live {
+    pub fn is_down(&self) -> bool {
+        self.processes.runs == Some(false)
+    }
+
     /// Its dead letters, whoever gave them up; counted up to [`Status::COUNTED`], as all is.
     pub fn dead_letters(&self) -> u64 {
         self.status.relay_dead + self.status.consumers.iter().map(|consumer| consumer.dead).sum::<u64>()

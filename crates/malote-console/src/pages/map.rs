@@ -138,11 +138,11 @@ fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Live]) -> Vec<Edge>
         let events: Vec<&str> = arrows.map(|arrow| arrow.event).collect();
         let rate = rates.map(|rates| sum(rates, |source, kind| source == sender && events.contains(&kind)));
         let (class, failed) = match Trouble::of(&events, live.iter().filter(|service| service.name == receiver)) {
-            Trouble { dead: dead @ 1.., .. } => ("bad", format!(" ✕{dead}")),
-            Trouble { parked: parked @ 1.., .. } => ("warn", format!(" ↻{parked}")),
-            _ => (if rate == Some(0) { "idle" } else { "busy" }, String::new()),
+            Trouble { dead: dead @ 1.., .. } => ("bad", Some(format!("{dead} dead"))),
+            Trouble { parked: parked @ 1.., .. } => ("warn", Some(format!("{parked} parked"))),
+            _ => (if rate == Some(0) { "idle" } else { "busy" }, None),
         };
-        let label = rate.map(|rate| format!("{rate}/h")).unwrap_or_default() + &failed;
+        let label = rate.map(|rate| format!("{rate}/h")).into_iter().chain(failed).collect::<Vec<_>>().join(", ");
         (from != to && !events.is_empty()).then_some(Edge { from, to, class, label })
     };
     let places = || 0..system.services.len();

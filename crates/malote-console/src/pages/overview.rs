@@ -60,7 +60,7 @@ pub(super) async fn page(visit: Visit) -> Response {
 /// Services without a running process: nothing of theirs fails, it only waits.
 fn down(live: &[Live]) -> Markup {
     html! {
-        @for service in live.iter().filter(|service| service.processes.runs == Some(false)) {
+        @for service in live.iter().filter(|service| service.is_down()) {
             article.card.bad {
                 (layout::running(Some(false)))
                 h3 { (shown(&service.name)) " is not running" }
@@ -75,7 +75,7 @@ fn down(live: &[Live]) -> Markup {
 
 /// Consumers that run and do not keep up.
 fn behind(live: &[Live]) -> Markup {
-    let running = live.iter().filter(|service| service.processes.runs != Some(false));
+    let running = live.iter().filter(|service| !service.is_down());
     html! {
         @for backlog in running.flat_map(|service| &service.backlogs).filter(|of| of.oldest_seconds > BEHIND) {
             article.card.warn {
@@ -123,11 +123,13 @@ fn figures(live: &[Live], groups: &[Group]) -> Markup {
         html! { li class=(if count > 0 { class } else { "" }) { a href=(to) { (name) strong { (count) } small { (note) } } } }
     };
     let oldest = |seconds: f64| if seconds > 0.0 { format!("oldest {}", age(seconds)) } else { "up to date".into() };
+    // a service counts its backlog itself
+    let late = if live.iter().any(Live::is_down) { "or more: a service is down".into() } else { oldest(late) };
     html! {
         ul.figures {
             (figure("bad", "/flows?state=needs_person", "Need a person", undecided, "dead letters, stuck sagas"))
             (figure("warn", "/flows?state=retrying", "Retrying", retried, "failed messages"))
-            (figure("busy", "/relays", "Consumer backlog", unhandled, &oldest(late)))
+            (figure("busy", "/relays", "Consumer backlog", unhandled, &late))
             (figure("busy", "/relays", "Not yet published", unsent, &oldest(unsent_for)))
         }
     }
@@ -174,7 +176,7 @@ fn row(service: &Live, traffic: Option<&Traffic>) -> Markup {
             td { @if let Some(line) = traffic.and_then(|of| of.sparkline(&service.name)) { (line) } @else { "–" } }
             (number(service.dead_letters(), true))
             (number(sum(|consumer| consumer.parked_messages), true))
-            (number(backlog, false))
+            @if service.is_down() { td.number { "?" } } @else { (number(backlog, false)) }
             td.number { @if backlog > 0 { (age(oldest)) } @else { "–" } }
             (number(service.status.outbox.pending, false))
             (number(service.status.scheduled, false))

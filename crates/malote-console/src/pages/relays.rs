@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{facts::Publisher, text::age};
 use axum::response::Response;
-use malote::inspect::{Backlog, ConsumerStatus};
+use malote::inspect::ConsumerStatus;
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 
@@ -81,7 +81,7 @@ fn consumer_row(service: &Live, name: &str) -> Markup {
             (number(of(|status| status.dead), true))
             (number(of(|status| status.held_keys), true))
             (number(of(|status| status.parked_messages), true))
-            (number(backlog.map_or(0, |Backlog { messages, .. }| *messages), false))
+            @if service.is_down() { td.number { "?" } } @else { (number(backlog.map_or(0, |of| of.messages), false)) }
             td.number { (backlog.map_or_else(|| "–".into(), |backlog| age(backlog.oldest_seconds))) }
         }
     }

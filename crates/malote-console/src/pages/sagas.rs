@@ -111,7 +111,7 @@ fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
     html! {
         li.panel {
             p { (flow_link(&row.id.to_string())) " " (status(row.status)) }
-            p.facts { (shown(&row.definition)) " in " (shown(service)) ", unchanged for " (ago(row.changed_at)) }
+            p.facts { (shown(service)) ": " (shown(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
             (steps)
             @if let Some(why) = &row.reason { p.why { (shown(why)) } }
             p.choice { @for task in tasks { (layout::button(task, visit)) } }

@@ -108,7 +108,9 @@ impl Pending {
                     "{service} has held {what} for {since}, until the dead letter before it is redriven or discarded"
                 )
             }
-            Why::Stuck => format!("the saga in {service} has been stuck at \"{what}\" for {since}, after {tried}{why}"),
+            Why::Stuck => {
+                format!("the {service} service's saga has been stuck at \"{what}\" for {since}, after {tried}{why}")
+            }
             Why::Unpublished => format!("{service} wrote {what} {since} ago and has not published it{why}"),
             Why::Unhandled => format!("{service} has not handled {what} yet, {since} after it was written{why}"),
             Why::Unanswered => {
@@ -116,7 +118,7 @@ impl Pending {
                     if self.attempts == 1 { "asked once".into() } else { format!("asked {} times", self.attempts) };
                 let left = self.next_at.map(|at| age((at - now).as_seconds_f64()));
                 let left = left.map(|left| format!(", deadline in {left}")).unwrap_or_default();
-                format!("the saga in {service} has waited {since} for \"{what}\", {asked}{left}{why}")
+                format!("the {service} service's saga has waited {since} for \"{what}\", {asked}{left}{why}")
             }
         }
     }

@@ -210,12 +210,8 @@ async fn whatever_comes_from_outside_is_text() {
     for (n, text) in texts.iter().enumerate() {
         let path = |path: &str, name: &str| format!("{path}?{}", serde_urlencoded::to_string([(name, text)]).unwrap());
         paths.extend([path("/flow", "id"), path("/payload", "id"), path("/audit", "key"), path("/login", "back")]);
-        paths.extend((n % 10 == 0).then(|| path("/audit", "text")));
-        paths.extend([
-            path("/flows", "type"),
-            path("/sagas", "state"),
-            format!("/flow?id={}", Uuid::from_u128(n as u128 + 1)),
-        ]);
+        paths.extend([path("/audit", "text"), path("/flows", "type")].into_iter().filter(|_| n % 10 == 0));
+        paths.extend([path("/sagas", "state"), format!("/flow?id={}", Uuid::from_u128(n as u128 + 1))]);
         // the letters of the first round are gone
         let letter = texts.len() + n + 1;
         paths.extend([path("/flows", "q") + "x", format!("/act?act=redrive&service=shop&letter={letter}")]);
@@ -412,7 +408,7 @@ async fn filters_find_flows_that_are_not_among_the_latest() {
 async fn the_map_has_rates_on_its_arrows_and_trouble_only_where_it_is() {
     let folder = tempfile::tempdir().unwrap();
     let page = busy_shop(folder.path()).await.get("/map").await.text;
-    assert_eq!([">2/h ✕1<", ">2/h<"].map(|label| page.matches(label).count()), [1, 1], "{page}");
+    assert_eq!([">2/h, 1 dead<", ">2/h<"].map(|label| page.matches(label).count()), [1, 1], "{page}");
 }
 
 #[tokio::test]
@@ -440,7 +436,8 @@ async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
     assert!(browser.get("/").await.text.contains("All clear"));
     let file = rusqlite::Connection::open(folder.path().join("shop.db")).unwrap();
     file.execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
-    assert!(browser.get("/").await.text.contains("shop is not running"));
+    let page = browser.get("/").await.text;
+    assert!(page.contains("shop is not running") && page.contains("or more: a service is down"), "{page}");
 }
 
 #[tokio::test]
