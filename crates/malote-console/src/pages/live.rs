@@ -63,7 +63,7 @@ async fn count(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
 
 async fn standing(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {
     let status = store.status().await?;
-    let processes = Processes::of(store, &status.relays).await?;
+    let processes = Processes::with_consumers(store, &status.relays).await?;
     Ok((status, processes))
 }
 
@@ -81,6 +81,10 @@ async fn list(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
 }
 
 impl Live {
+    pub fn is_down(&self) -> bool {
+        self.processes.runs == Some(false)
+    }
+
     /// Its dead letters, whoever gave them up; counted up to [`Status::COUNTED`], as all is.
     pub fn dead_letters(&self) -> u64 {
         self.status.relay_dead + self.status.consumers.iter().map(|consumer| consumer.dead).sum::<u64>()
