@@ -2,17 +2,17 @@
 
 use crate::{
     Builder, Problem, Tx,
-    connect::{Trust, for_relay},
+    connect::{ConnectionCutoff, for_relay},
     error,
-    name::Name,
+    identifier::Identifier,
     reader::Reader,
     spares::Spares,
     sql::Statements,
     wake::Wake,
 };
 use malote_core::{
-    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, ProcessId, Read,
-    Saved, Sealer, Store, StoreError, Taken,
+    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, LeaseOutcome,
+    ProcessId, Read, SaveOutcome, Sealer, Store, StoreError,
     relay::{Cursor, Window},
 };
 use sqlx::{
@@ -51,14 +51,14 @@ pub(crate) struct Inner {
     pub(crate) pool: PgPool,
     /// A place for each connection that those from outside may have at once. They wait here, so that the service's own
     /// tasks find few before them in the pool's queue, however many come.
-    pub(crate) places: Arc<Semaphore>,
+    pub(crate) request_permits: Arc<Semaphore>,
     /// The relay's own connections.
     pub(crate) relay: PgPool,
     pub(crate) sql: Statements,
-    pub(crate) schema: Name,
+    pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
-    pub(crate) trust: Arc<Trust>,
-    pub(crate) own_limits: Arc<OwnLimits>,
+    pub(crate) cutoff: Arc<ConnectionCutoff>,
+    pub(crate) own_limits: Arc<SessionTimeouts>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
     pub(crate) keep_outbox: Duration,
@@ -110,36 +110,37 @@ impl Postgres {
 
 impl Inner {
     /// New connections go there from now on.
-    pub(crate) fn lead_to(&self, options: &PgConnectOptions) {
+    pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         self.pool.set_connect_options(options.clone());
         self.relay.set_connect_options(for_relay(options));
-        self.wake.lead_to(options);
+        self.wake.redirect_to(options);
     }
 
     /// Makes an error of the driver the store's, and takes note of what it says about the connection.
     pub(crate) fn failed(&self, doing: impl Into<String>, error: sqlx::Error) -> StoreError {
-        self.trust.learn(&error);
+        self.cutoff.learn(&error);
         Problem::from(error).while_doing(doing)
     }
 
     /// Waits for one of the places of those from outside, for as long as for a connection.
-    pub(crate) async fn place(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
-        let places = self.places.clone();
-        let place = tokio::time::timeout(self.pool.options().get_acquire_timeout(), places.acquire_owned()).await;
+    pub(crate) async fn request_permit(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
+        let request_permits = self.request_permits.clone();
+        let place =
+            tokio::time::timeout(self.pool.options().get_acquire_timeout(), request_permits.acquire_owned()).await;
         place.map_err(|_| sqlx::Error::PoolTimedOut)?.map_err(|_| sqlx::Error::PoolClosed)
     }
 
     /// A transaction of malote's own, whose statements follow each other.
     pub(crate) async fn begin(&self) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
-        self.begin_within(Limits { statement: None, idle: Some(ABANDONED) }).await
+        self.begin_within(TxTimeouts { statement: None, idle: Some(ABANDONED) }).await
     }
 
     /// A transaction on a connection of the pool, which the server ends when it is over its limits. All in one message.
-    pub(crate) async fn begin_within(&self, limits: Limits) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
+    pub(crate) async fn begin_within(&self, limits: TxTimeouts) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
         boxed(self.pool.begin_with(AssertSqlSafe(self.begin_statement(limits)))).await
     }
 
-    pub(crate) fn begin_statement(&self, limits: Limits) -> String {
+    pub(crate) fn begin_statement(&self, limits: TxTimeouts) -> String {
         // Read committed, whatever the database's default is: `admit` and the lanes reason about it. Deferrable changes
         // nothing then, and is the mark by which `append.sql` knows this transaction.
         let mut begin = "BEGIN ISOLATION LEVEL READ COMMITTED DEFERRABLE".to_owned();
@@ -171,12 +172,12 @@ impl Inner {
 
 /// Which limits sessions have by themselves, as the newest one has told.
 #[derive(Default)]
-pub(crate) struct OwnLimits {
+pub(crate) struct SessionTimeouts {
     statement: AtomicBool,
     idle: AtomicBool,
 }
 
-impl OwnLimits {
+impl SessionTimeouts {
     pub(crate) async fn ask(&self, connection: &mut PgConnection) -> Result<(), sqlx::Error> {
         // by the simple protocol, which prepares nothing
         let row = connection.fetch_one(include_str!("../sql/own_limits.sql")).await?;
@@ -188,21 +189,21 @@ impl OwnLimits {
 
 /// How long a transaction may keep others waiting. Limits of the transaction, which hold behind a pooler, too.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Limits {
+pub(crate) struct TxTimeouts {
     /// For one statement.
     pub(crate) statement: Option<Duration>,
     /// Between two statements. A process that stands still, or a machine that is gone, ends nothing by itself.
     pub(crate) idle: Option<Duration>,
 }
 
-impl Limits {
+impl TxTimeouts {
     /// For work that is given up by its own process after `most`.
     pub(crate) fn of_work(most: Duration) -> Self {
         Self { statement: Some(most), idle: Some(most.saturating_add(LATE)) }
     }
 
     /// Adds what sets them to the beginning of a transaction. Those that the session has by itself stay.
-    fn set_in(self, begin: &mut String, own: &OwnLimits) {
+    fn set_in(self, begin: &mut String, own: &SessionTimeouts) {
         let limits = [("statement_timeout", self.statement), ("idle_in_transaction_session_timeout", self.idle)];
         for ((name, limit), own) in limits.into_iter().zip([&own.statement, &own.idle]) {
             if let Some(limit) = limit.filter(|_| !own.load(Ordering::Relaxed)) {
@@ -269,7 +270,7 @@ impl Store for Postgres {
     }
 
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class {
-        self.inner.trust.learn(error);
+        self.inner.cutoff.learn(error);
         error::classify(error)
     }
 
@@ -322,7 +323,7 @@ impl Store for Postgres {
         ended.map_err(|error| self.inner.failed("noting that flows have ended", error))
     }
 
-    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, StoreError> {
+    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, StoreError> {
         self.inner.take_lease(name, who, lasts).await
     }
 
@@ -334,7 +335,7 @@ impl Store for Postgres {
         self.inner.read(window).await
     }
 
-    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, StoreError> {
+    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, StoreError> {
         self.inner.save(lease, cursor, lasts).await
     }
 

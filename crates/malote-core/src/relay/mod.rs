@@ -24,7 +24,7 @@ mod ranges;
 mod send_scheduler;
 
 pub use cursor_tracker::{CursorTracker, Observation, Ticket, Window};
-pub use pace::Budget;
+pub use pace::ResendBudget;
 pub use ranges::Ranges;
 pub use send_scheduler::{SendScheduler, Sorted};
 

@@ -1,6 +1,6 @@
 //! What the client calls while it is polled: partitions come and go, commits succeed or fail.
 
-use super::shared::{Ledger, TopicPartition};
+use super::shared::{SharedState, TopicPartition};
 use crate::log::LogLimiter;
 use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
@@ -18,32 +18,32 @@ use std::{
 };
 
 /// The queues of the partitions that are assigned.
-pub(super) type Queues = HashMap<TopicPartition, Arc<PartitionQueue<Context>>>;
+pub(super) type PartitionQueues = HashMap<TopicPartition, Arc<PartitionQueue<GroupContext>>>;
 
-pub(super) struct Context {
+pub(super) struct GroupContext {
     pub(super) group: String,
-    pub(super) ledger: Arc<Ledger>,
+    pub(super) shared_state: Arc<SharedState>,
     pub(super) limiter: LogLimiter,
     /// The consumer that this is the context of.
-    pub(super) consumer: OnceLock<Weak<BaseConsumer<Context>>>,
-    queues: Mutex<Queues>,
+    pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
+    queues: Mutex<PartitionQueues>,
     /// How often the group has given it a share, be it none.
     shares: AtomicU32,
     thread: Thread,
 }
 
-impl Context {
+impl GroupContext {
     /// `thread` is woken when a partition has records.
-    pub(super) fn new(group: String, ledger: Arc<Ledger>, thread: Thread) -> Self {
+    pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread) -> Self {
         let (limiter, consumer, queues, shares) = Default::default();
-        Self { group, ledger, limiter, consumer, queues, shares, thread }
+        Self { group, shared_state, limiter, consumer, queues, shares, thread }
     }
 
     pub(super) fn shares(&self) -> u32 {
         self.shares.load(Relaxed)
     }
 
-    pub(super) fn queues(&self) -> MutexGuard<'_, Queues> {
+    pub(super) fn queues(&self) -> MutexGuard<'_, PartitionQueues> {
         self.queues.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -53,7 +53,7 @@ impl Context {
         let Some(consumer) = self.consumer.get().and_then(Weak::upgrade) else { return };
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());
-            self.ledger.assign(at.clone());
+            self.shared_state.assign(at.clone());
             if let Some(mut queue) = consumer.split_partition_queue(&at.0, at.1) {
                 let thread = self.thread.clone();
                 queue.set_nonempty_callback(move || thread.unpark());
@@ -69,7 +69,7 @@ impl Context {
             let at = (element.topic().to_owned(), element.partition());
             let queue = self.queues().remove(&at);
             drop(queue);
-            due.extend(self.ledger.revoke(&at).map(|offset| (at, offset)));
+            due.extend(self.shared_state.revoke(&at).map(|offset| (at, offset)));
         }
         if due.is_empty() || consumer.assignment_lost() {
             return;
@@ -90,7 +90,7 @@ pub(super) fn offsets(due: &[(TopicPartition, i64)]) -> TopicPartitionList {
     list
 }
 
-impl ConsumerContext for Context {
+impl ConsumerContext for GroupContext {
     fn pre_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         match rebalance {
             Rebalance::Assign(list) => self.assigned(list),
@@ -106,18 +106,18 @@ impl ConsumerContext for Context {
         if !failed.is_empty() {
             let why = result.err().map_or_else(String::new, |error| error.to_string());
             self.limiter.warn("commit", format_args!("{why}; it is tried again"));
-            self.ledger.undo(failed.into_iter());
+            self.shared_state.undo(failed.into_iter());
         }
     }
 }
 
-impl ClientContext for Context {
+impl ClientContext for GroupContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        self.limiter.client_says(level, facility, text);
+        self.limiter.on_log(level, facility, text);
     }
 
     fn error(&self, error: KafkaError, why: &str) {
-        self.limiter.client_errs(&error, why);
+        self.limiter.on_error(&error, why);
         let lasting = [
             RDKafkaErrorCode::Fatal,
             RDKafkaErrorCode::FencedInstanceId,
@@ -126,7 +126,7 @@ impl ClientContext for Context {
             RDKafkaErrorCode::InvalidSessionTimeout,
         ];
         if error.rdkafka_error_code().is_some_and(|code| lasting.contains(&code)) {
-            self.ledger.fail(why.to_owned());
+            self.shared_state.fail(why.to_owned());
         }
     }
 }

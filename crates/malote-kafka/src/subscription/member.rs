@@ -10,12 +10,12 @@
 //! instead would throw those away and read them again.
 
 use super::{
-    context::{Context, offsets},
-    missing,
-    shared::Ledger,
-    unowned::Unowned,
+    context::{GroupContext, offsets},
+    lost_records,
+    shared::SharedState,
+    unassigned::UnassignedWatch,
 };
-use malote_core::{Delivery, Place, RawRecord};
+use malote_core::{Delivery, RawRecord, RecordOffset};
 use rdkafka::{
     ClientConfig, Message,
     consumer::{BaseConsumer, CommitMode, Consumer},
@@ -41,19 +41,19 @@ const STRIDE: usize = 200;
 const EVENTS: usize = 16;
 
 /// A handle on the thread. Dropped, it lets the thread leave the group by itself.
-pub(super) struct Member {
+pub(super) struct MemberThread {
     thread: Thread,
     stop: Arc<AtomicBool>,
     gone: oneshot::Receiver<()>,
 }
 
-impl Member {
+impl MemberThread {
     pub(super) async fn start(
         config: ClientConfig,
         topics: Vec<String>,
-        ledger: Arc<Ledger>,
+        shared_state: Arc<SharedState>,
         commit_every: Duration,
-        unowned: Option<Unowned>,
+        unowned: Option<UnassignedWatch>,
     ) -> Result<Self, String> {
         let stop = Arc::new(AtomicBool::new(false));
         let (ready, is_ready) = oneshot::channel();
@@ -62,7 +62,7 @@ impl Member {
         let thread = thread::Builder::new()
             .name("malote-kafka-in".into())
             .spawn(move || {
-                let joined = join(&config, &topics, ledger);
+                let joined = join(&config, &topics, shared_state);
                 let _ = ready.send(joined.as_ref().map(|_| ()).map_err(Clone::clone));
                 if let Ok(consumer) = joined {
                     serve(consumer, &asked, commit_every, unowned);
@@ -88,20 +88,20 @@ impl Member {
     }
 }
 
-impl Drop for Member {
+impl Drop for MemberThread {
     fn drop(&mut self) {
         self.stop.store(true, SeqCst);
         self.wake();
     }
 }
 
-type Client = Arc<BaseConsumer<Context>>;
+type GroupClient = Arc<BaseConsumer<GroupContext>>;
 
-fn join(config: &ClientConfig, topics: &[String], ledger: Arc<Ledger>) -> Result<Client, String> {
+fn join(config: &ClientConfig, topics: &[String], shared_state: Arc<SharedState>) -> Result<GroupClient, String> {
     let group = config.get("group.id").unwrap_or_default().to_owned();
-    let context = Context::new(group, ledger, thread::current());
+    let context = GroupContext::new(group, shared_state, thread::current());
     let refused = |e: KafkaError| crate::config::refused(e).to_string();
-    let mut consumer: BaseConsumer<Context> = config.create_with_context(context).map_err(refused)?;
+    let mut consumer: BaseConsumer<GroupContext> = config.create_with_context(context).map_err(refused)?;
     let me = thread::current();
     consumer.set_nonempty_callback(move || me.unpark());
     let consumer = Arc::new(consumer);
@@ -112,7 +112,7 @@ fn join(config: &ClientConfig, topics: &[String], ledger: Arc<Ledger>) -> Result
     Ok(consumer)
 }
 
-fn serve(consumer: Client, stop: &AtomicBool, commit_every: Duration, mut unowned: Option<Unowned>) {
+fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut unowned: Option<UnassignedWatch>) {
     let (mut committed, mut turn) = (Instant::now(), 0);
     while !stop.load(SeqCst) {
         for _ in 0..EVENTS {
@@ -125,7 +125,7 @@ fn serve(consumer: Client, stop: &AtomicBool, commit_every: Duration, mut unowne
             commit(&consumer, CommitMode::Async);
             committed = Instant::now();
         }
-        unowned.take_if(|unowned| unowned.look(&consumer));
+        unowned.take_if(|unowned| unowned.check(&consumer));
         if !more {
             thread::park_timeout(EVERY);
         }
@@ -139,22 +139,22 @@ fn serve(consumer: Client, stop: &AtomicBool, commit_every: Duration, mut unowne
 
 /// Moves records from the partitions' queues to the buffer while there is room; says whether there
 /// may be more. The partition that found none has the first turn when there is room again.
-fn read(consumer: &Client, turn: &mut usize) -> bool {
-    let ledger = &consumer.context().ledger;
+fn read(consumer: &GroupClient, turn: &mut usize) -> bool {
+    let shared_state = &consumer.context().shared_state;
     let queues = consumer.context().queues();
-    let open = queues.iter().filter(|(at, _)| !ledger.is_held(at));
+    let open = queues.iter().filter(|(at, _)| !shared_state.is_held(at));
     let mut open: Vec<_> = open.map(|(_, queue)| queue.clone()).collect();
     drop(queues);
     let first = *turn % open.len().max(1);
     open.rotate_left(first);
     let mut more = false;
     for (after, queue) in open.into_iter().enumerate() {
-        if ledger.is_full() {
+        if shared_state.is_full() {
             *turn = first + after;
             break;
         }
         let mut taken = 0;
-        while taken < STRIDE && !ledger.is_full() {
+        while taken < STRIDE && !shared_state.is_full() {
             match queue.poll(Duration::ZERO) {
                 Some(polled) => receive(consumer, polled),
                 None => break,
@@ -166,29 +166,29 @@ fn read(consumer: &Client, turn: &mut usize) -> bool {
     more
 }
 
-fn receive(consumer: &Client, polled: KafkaResult<BorrowedMessage<'_>>) {
+fn receive(consumer: &GroupClient, polled: KafkaResult<BorrowedMessage<'_>>) {
     let context = consumer.context();
     match polled {
         // one of a former assignment finds no place and is dropped
         Ok(message) => {
             let delivery = delivery(&message);
-            missing::tell(consumer, &context.group, &context.ledger, &delivery);
-            context.ledger.push(delivery);
+            lost_records::warn(consumer, &context.group, &context.shared_state, &delivery);
+            context.shared_state.push(delivery);
         }
-        Err(KafkaError::MessageConsumptionFatal(code)) => context.ledger.fail(code.to_string()),
+        Err(KafkaError::MessageConsumptionFatal(code)) => context.shared_state.fail(code.to_string()),
         Err(error) => context.limiter.warn("receiving", format_args!("{error}")),
     }
 }
 
-fn commit(consumer: &Client, mode: CommitMode) {
+fn commit(consumer: &GroupClient, mode: CommitMode) {
     let context = consumer.context();
-    let due = context.ledger.due();
+    let due = context.shared_state.due();
     if due.is_empty() {
         return;
     }
     if let Err(error) = consumer.commit(&offsets(&due), mode) {
         context.limiter.warn("commit", format_args!("{error}; it is tried again"));
-        context.ledger.undo(due.into_iter().map(|(at, _)| at));
+        context.shared_state.undo(due.into_iter().map(|(at, _)| at));
     }
 }
 
@@ -199,7 +199,7 @@ fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
-    let place = Place {
+    let place = RecordOffset {
         topic: message.topic().to_owned(),
         partition: message.partition(),
         offset: message.offset(),

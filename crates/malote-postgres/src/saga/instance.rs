@@ -29,7 +29,7 @@ impl Inner {
         let made = made.bind(&instance.definition).bind(i64::from(instance.version));
         let is_new = made.execute(&mut **tx).await?.rows_affected() == 1;
         if is_new && !log.is_empty() {
-            with_entries(self.sql.tell_saga.query(), &[new])?.execute(&mut **tx).await?;
+            with_entries(self.sql.append_saga_log.query(), &[new])?.execute(&mut **tx).await?;
         }
         Ok(is_new)
     }

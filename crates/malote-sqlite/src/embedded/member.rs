@@ -9,10 +9,10 @@
 
 use super::{
     append::Appended,
-    groups::{Held, Membership},
+    groups::{Assignment, Membership},
 };
 use bytes::Bytes;
-use malote_core::{Delivery, Place, RawRecord, TransportError};
+use malote_core::{Delivery, RawRecord, RecordOffset, TransportError};
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
     ops::Bound,
@@ -31,17 +31,17 @@ pub(super) const AT_ONCE: usize = 256;
 pub(super) struct Member {
     pub(super) group: String,
     pub(super) topics: Vec<String>,
-    state: Mutex<State>,
+    state: Mutex<MemberState>,
     /// There is something for `next()`.
     pub(super) ready: Notify,
 }
 
 #[derive(Default)]
-pub(super) struct State {
+pub(super) struct MemberState {
     /// None before it has joined and after it has left.
     pub(super) who: Option<Membership>,
     owned: BTreeMap<i64, Owned>,
-    buffer: VecDeque<Buffered>,
+    buffer: VecDeque<BufferedRecord>,
     bytes: usize,
     /// Partitions of which nothing is given.
     paused: HashSet<i64>,
@@ -51,7 +51,7 @@ pub(super) struct State {
 }
 
 /// A record that was read ahead.
-struct Buffered {
+struct BufferedRecord {
     partition: i64,
     delivery: Delivery,
     size: usize,
@@ -86,7 +86,7 @@ pub(super) struct Assigned {
 
 /// Records of a partition from one offset on.
 #[derive(Clone, Copy)]
-pub(super) struct Stretch {
+pub(super) struct ReadRange {
     pub(super) partition: i64,
     epoch: i64,
     pub(super) from: i64,
@@ -104,7 +104,7 @@ impl Member {
         Self { group, topics, state: Mutex::default(), ready: Notify::new() }
     }
 
-    pub(super) fn state(&self) -> MutexGuard<'_, State> {
+    pub(super) fn state(&self) -> MutexGuard<'_, MemberState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -124,15 +124,15 @@ impl Member {
     }
 
     /// Takes what was read from the file. There may be `more`.
-    pub(super) fn take_in(&self, stretch: Stretch, rows: Vec<(i64, RawRecord)>, more: bool) {
-        let any = self.state().take_in(stretch, rows, more);
+    pub(super) fn buffer_rows(&self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) {
+        let any = self.state().buffer_rows(range, rows, more);
         if any {
             self.ready.notify_one();
         }
     }
 }
 
-impl State {
+impl MemberState {
     /// Takes what is next for the handler.
     pub(super) fn take(&mut self, most: usize) -> Vec<Delivery> {
         let (mut taken, mut paused) = (Vec::new(), VecDeque::new());
@@ -189,18 +189,18 @@ impl State {
     }
 
     /// What is to be read for it next.
-    pub(super) fn next_read(&mut self) -> Option<Stretch> {
+    pub(super) fn next_read(&mut self) -> Option<ReadRange> {
         let partition = self.wanted()?;
         self.turn = partition;
         let owned = self.owned.get_mut(&partition)?;
         // before it is read: what comes meanwhile is not seen by that read
         owned.behind = false;
-        Some(Stretch { partition, epoch: owned.epoch, from: owned.fetch })
+        Some(ReadRange { partition, epoch: owned.epoch, from: owned.fetch })
     }
 
     /// What was to be read could not be.
-    pub(super) fn put_back(&mut self, stretch: Stretch) {
-        self.owned.get_mut(&stretch.partition).into_iter().for_each(|owned| owned.behind = true);
+    pub(super) fn put_back(&mut self, range: ReadRange) {
+        self.owned.get_mut(&range.partition).into_iter().for_each(|owned| owned.behind = true);
     }
 
     /// The topic and the number of a partition.
@@ -211,11 +211,15 @@ impl State {
     fn push(&mut self, partition: i64, offset: i64, record: RawRecord) {
         let Some(owned) = self.owned.get_mut(&partition) else { return };
         owned.fetch = offset + 1;
-        let place =
-            Place { topic: owned.topic.clone(), partition: owned.number, offset, assignment: owned.epoch as u64 };
+        let place = RecordOffset {
+            topic: owned.topic.clone(),
+            partition: owned.number,
+            offset,
+            assignment: owned.epoch as u64,
+        };
         let size = size(&record);
         self.bytes += size;
-        self.buffer.push_back(Buffered { partition, delivery: Delivery { place, record }, size });
+        self.buffer.push_back(BufferedRecord { partition, delivery: Delivery { place, record }, size });
     }
 
     fn offer(&mut self, records: &[Appended]) -> bool {
@@ -234,13 +238,13 @@ impl State {
         any
     }
 
-    fn take_in(&mut self, stretch: Stretch, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
-        let Some(owned) = self.owned.get_mut(&stretch.partition).filter(|owned| owned.epoch == stretch.epoch) else {
+    fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
+        let Some(owned) = self.owned.get_mut(&range.partition).filter(|owned| owned.epoch == range.epoch) else {
             return false;
         };
         owned.behind |= more;
         // what was read ahead has been dropped meanwhile
-        if owned.fetch < stretch.from || owned.leaving.is_some() {
+        if owned.fetch < range.from || owned.leaving.is_some() {
             owned.behind = true;
             return false;
         }
@@ -249,7 +253,7 @@ impl State {
         let mut any = false;
         for (offset, record) in rows.into_iter().filter(|(offset, _)| *offset >= fetch) {
             any = true;
-            self.push(stretch.partition, offset, record);
+            self.push(range.partition, offset, record);
         }
         any
     }
@@ -312,25 +316,25 @@ impl State {
     }
 
     /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
-    pub(super) fn given_up(&self, longest: Duration) -> Vec<Held> {
+    pub(super) fn given_up(&self, longest: Duration) -> Vec<Assignment> {
         let is_free = |owned: &Owned| {
             let done = owned.acknowledged >= owned.delivered;
             owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
         };
         let free = self.owned.iter().filter(|(_, owned)| is_free(owned));
-        free.map(|(partition, owned)| Held { partition: *partition, epoch: owned.epoch }).collect()
+        free.map(|(partition, owned)| Assignment { partition: *partition, epoch: owned.epoch }).collect()
     }
 
     /// The partitions of these places with the offsets behind them; places of partitions that are the
     /// member's no more, or not under that assignment, are passed over.
-    pub(super) fn handled(&self, places: &[Place]) -> Vec<(Held, i64)> {
-        let mut handled: HashMap<i64, (Held, i64)> = HashMap::new();
+    pub(super) fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
+        let mut handled: HashMap<i64, (Assignment, i64)> = HashMap::new();
         for place in places {
             let own = self.owned.iter().find(|(_, owned)| {
                 owned.number == place.partition && owned.topic == place.topic && owned.epoch as u64 == place.assignment
             });
             if let Some((&partition, owned)) = own {
-                let entry = handled.entry(partition).or_insert((Held { partition, epoch: owned.epoch }, 0));
+                let entry = handled.entry(partition).or_insert((Assignment { partition, epoch: owned.epoch }, 0));
                 entry.1 = entry.1.max(place.offset + 1);
             }
         }
@@ -338,7 +342,7 @@ impl State {
     }
 
     /// Takes note of what was acknowledged.
-    pub(super) fn acknowledged(&mut self, handled: &[(Held, i64)]) {
+    pub(super) fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
         for (held, next) in handled {
             if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
                 owned.acknowledged = owned.acknowledged.max(*next);
@@ -359,11 +363,11 @@ mod tests {
     /// A log in memory, with one member and the two threads that serve it.
     #[derive(Default)]
     struct Log {
-        member: State,
+        member: MemberState,
         /// How many records each partition has.
         ends: [i64; PARTITIONS as usize],
         /// What the reader has begun to read, with what it saw.
-        reading: Option<(Stretch, Rows)>,
+        reading: Option<(ReadRange, Rows)>,
         given: [Vec<i64>; PARTITIONS as usize],
     }
 
@@ -389,17 +393,17 @@ mod tests {
         }
 
         fn begin_read(&mut self) {
-            if let Some(stretch) = self.reading.is_none().then(|| self.member.next_read()).flatten() {
-                let end = self.ends[stretch.partition as usize].min(stretch.from + AT_ONCE as i64);
-                let rows = (stretch.from..end).map(|offset| (offset, RawRecord::default()));
-                self.reading = Some((stretch, rows.collect()));
+            if let Some(range) = self.reading.is_none().then(|| self.member.next_read()).flatten() {
+                let end = self.ends[range.partition as usize].min(range.from + AT_ONCE as i64);
+                let rows = (range.from..end).map(|offset| (offset, RawRecord::default()));
+                self.reading = Some((range, rows.collect()));
             }
         }
 
         fn end_read(&mut self) {
-            if let Some((stretch, rows)) = self.reading.take() {
+            if let Some((range, rows)) = self.reading.take() {
                 let more = rows.len() == AT_ONCE;
-                self.member.take_in(stretch, rows, more);
+                self.member.buffer_rows(range, rows, more);
             }
         }
 

@@ -6,17 +6,17 @@ use std::thread::Thread;
 
 /// The members of this process. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Members(Arc<Shared>);
+pub(super) struct LocalMembers(Arc<MemberList>);
 
 #[derive(Default)]
-struct Shared {
+struct MemberList {
     /// A subscription that is gone takes its member along.
     list: Mutex<Vec<Weak<Member>>>,
     /// The thread that reads for them.
     reader: OnceLock<Thread>,
 }
 
-impl Members {
+impl LocalMembers {
     fn weak(&self) -> MutexGuard<'_, Vec<Weak<Member>>> {
         self.0.list.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -2,10 +2,9 @@
 //! process wrote. Each has a stretch in turn.
 
 use super::{
-    frame, log,
-    member::{AT_ONCE, Stretch},
-    members::Members,
-    missing,
+    frame, log, lost_records,
+    member::{AT_ONCE, ReadRange},
+    members::LocalMembers,
 };
 use bytes::Bytes;
 use malote_core::{RawRecord, TransportError};
@@ -26,13 +25,13 @@ const MOST_BYTES: usize = 4 << 20;
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Reads until it is dropped.
-pub(super) struct Reader {
+pub(super) struct LogReader {
     thread: Option<JoinHandle<()>>,
     ends: Arc<AtomicBool>,
 }
 
-impl Reader {
-    pub(super) fn start(path: &Path, members: &Members) -> Result<Self, TransportError> {
+impl LogReader {
+    pub(super) fn start(path: &Path, members: &LocalMembers) -> Result<Self, TransportError> {
         let connection = log::open_reader(path)?;
         let ends = Arc::new(AtomicBool::new(false));
         let (read_for, end) = (members.clone(), ends.clone());
@@ -54,7 +53,7 @@ impl Reader {
     }
 }
 
-impl Drop for Reader {
+impl Drop for LogReader {
     /// Its connection is closed behind this.
     fn drop(&mut self) {
         self.ends.store(true, Ordering::Release);
@@ -67,20 +66,20 @@ impl Drop for Reader {
 }
 
 /// A stretch for each member that is behind; false if none is.
-fn read(connection: &Connection, members: &Members) -> bool {
+fn read(connection: &Connection, members: &LocalMembers) -> bool {
     let mut any = false;
     for member in members.list() {
-        let Some(stretch) = member.state().next_read() else { continue };
+        let Some(range) = member.state().next_read() else { continue };
         any = true;
-        match records(connection, stretch) {
+        match records(connection, range) {
             Ok((rows, more)) => {
-                if let Some((topic, number)) = member.state().name(stretch.partition) {
-                    missing::tell(&member.group, topic, number, stretch.from, &rows);
+                if let Some((topic, number)) = member.state().name(range.partition) {
+                    lost_records::warn(&member.group, topic, number, range.from, &rows);
                 }
-                member.take_in(stretch, rows, more);
+                member.buffer_rows(range, rows, more);
             }
             Err(error) => {
-                member.state().put_back(stretch);
+                member.state().put_back(range);
                 member.fail(&error);
                 thread::park_timeout(PAUSE);
             }
@@ -90,9 +89,9 @@ fn read(connection: &Connection, members: &Members) -> bool {
 }
 
 /// The records of a stretch, and whether there may be more behind them.
-fn records(connection: &Connection, stretch: Stretch) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
+fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch.sql"))?;
-    let Stretch { partition, from, .. } = stretch;
+    let ReadRange { partition, from, .. } = range;
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), AT_ONCE as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {

@@ -26,7 +26,7 @@ const LONGEST: usize = 64;
 
 /// Messages that run in one transaction.
 pub(super) struct Sequence<'m, S: Store> {
-    pub(super) members: Vec<Member<'m, S>>,
+    pub(super) members: Vec<BatchMember<'m, S>>,
     /// The lanes that are not free.
     pub(super) lanes: HashMap<Lane, LaneState>,
     /// Whether one that fails is undone by itself. Otherwise the whole transaction fails with it, which costs nothing as
@@ -39,7 +39,7 @@ pub(super) struct Sequence<'m, S: Store> {
 }
 
 /// A message, and how it stands to the inbox, where that was asked.
-pub(super) struct Member<'m, S: Store> {
+pub(super) struct BatchMember<'m, S: Store> {
     pub(super) message: &'m RoutedMessage<'m, S>,
     pub(super) admitted: Option<Admitted>,
 }
@@ -81,7 +81,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (mut savepoint, mut due, mut length) = (0, 0, SHORTEST);
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
         let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
-        while let Some(member @ Member { message, .. }) = members.get(outcomes.len()) {
+        while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
             let n = outcomes.len();
             let known = failed.take_if(|(at, _)| *at == n).map(|(_, error)| error);
             if n > 0 && known.is_none() && failed.is_none() && until.is_some_and(|until| Instant::now() > until) {
@@ -99,7 +99,8 @@ impl<S: ServiceStore> Consumer<S> {
                 outcomes.push(outcome);
                 continue;
             }
-            let is_run = |member: &Member<'_, S>| self.without_running(member, None, waits(member.message)).is_none();
+            let is_run =
+                |member: &BatchMember<'_, S>| self.without_running(member, None, waits(member.message)).is_none();
             let until_failed = failed.as_ref().map_or(members.len(), |(at, _)| *at);
             let together = batches::together(&members[n..until_failed], n, &suspects, is_run);
             // an effect has the transaction to itself, and nothing to keep from it
@@ -139,7 +140,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(None);
         }
         let mut rows = Prefetch::default();
-        for Member { message, .. } in &sequence.members {
+        for BatchMember { message, .. } in &sequence.members {
             // the retrier may have locked the saga of a parked key
             if let Target::Handler(envelope, handler) = &message.target
                 && sequence.lanes.get(&message.lane) != Some(&LaneState::Busy)
@@ -155,12 +156,12 @@ impl<S: ServiceStore> Consumer<S> {
     /// What comes of a message that is not run: its lane waits, or how it fails is known.
     fn without_running(
         &self,
-        Member { message, admitted }: &Member<'_, S>,
+        BatchMember { message, admitted }: &BatchMember<'_, S>,
         known: Option<HandlerError>,
         waits: bool,
     ) -> Option<MessageOutcome> {
         // a call that has been made is written down in any case, and what kills the process is not kept for later
-        let is_over = message.call_result().is_some() || HandlerError::deadly(message.attempt.begun).is_some();
+        let is_over = message.call_result().is_some() || HandlerError::after_crashes(message.attempt.begun).is_some();
         if waits && known.is_none() && !is_over {
             return Some(MessageOutcome::Behind);
         }

@@ -92,7 +92,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     Err(failure) => denied(&format!("it could not be done: {failure}")),
                     Ok(TurnOutput { verdict: Verdict::Denied(why), .. }) => denied(&why),
                     Ok(turn) => {
-                        let says = stands(&turn.change.instance);
+                        let says = summary(&turn.change.instance);
                         self.write(&mut tx, turn).await?;
                         ActionOutcome { denied: false, says }
                     }
@@ -107,7 +107,7 @@ impl<S: ServiceStore> Coordinator<S> {
 }
 
 /// How an instance stands, in a line.
-fn stands(instance: &Stored) -> String {
+fn summary(instance: &Stored) -> String {
     let mut says = instance.status.as_str().to_owned();
     let waits: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
     if !waits.is_empty() {

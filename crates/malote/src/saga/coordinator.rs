@@ -11,7 +11,7 @@
 
 use super::{
     HandleCommand, Prefetch, UnitOfWork,
-    incoming::{To, read, saga_of},
+    incoming::{Recipient, read, saga_of},
     local::Locals,
     notice, seal,
     unit_of_work::save_sagas,
@@ -21,8 +21,8 @@ use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
     saga::{
-        Decision, Entry, Input, Loaded, Machine, Outline, Reception, SagaChange, Send, Stored, Timer, Verdict, What,
-        timer_id,
+        Decision, Entry, EntryKind, Input, Loaded, Machine, Outline, Reception, SagaChange, Send, Stored, Timer,
+        Verdict, timer_id,
     },
     topology::{Contracts, Reaction, Route},
 };
@@ -188,7 +188,7 @@ impl<S: ServiceStore> Coordinator<S> {
         &self,
         tx: &mut S::Tx,
         unit: &mut UnitOfWork<'_, S>,
-        to: To,
+        to: Recipient,
         input: Input,
     ) -> Outcome<Vec<Envelope>> {
         let versions = self.versions(&to.definition);
@@ -242,7 +242,7 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             for send in sends {
                 match send.local {
-                    true => inputs.push_back(self.do_here(tx, send, locals).await?),
+                    true => inputs.push_back(self.run_local(tx, send, locals).await?),
                     false => commands.push(asked(tx, send, &mut log)?),
                 }
             }
@@ -281,7 +281,7 @@ fn asked<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<E
     let operation = send.address.operation.clone();
     let envelope = seal(tx, send.message, send.address.headers())?;
     let intent = |entry: &&mut Entry| {
-        entry.what == What::Asked
+        entry.what == EntryKind::Asked
             && entry.envelope.is_none()
             && entry.operation(operation.saga).is_some_and(|of| of == operation)
     };

@@ -31,9 +31,9 @@ pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use coordinator::Coordinator;
 pub use malote_core::saga::{
-    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, Group, Instance, Leg,
-    LegId, LogRow, Machine, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow, Status, Step,
-    StepKind, StepOutline, StepState, Stored, UnreadableState, What, compensation, compensation_each, each, step,
+    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, EntryKind, Group, Instance,
+    Leg, LegId, LogRow, Machine, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow, Status,
+    Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each, each, step,
 };
 #[allow(deprecated, reason = "their former names")]
 pub use malote_core::saga::{Deed, DeedOutcome};

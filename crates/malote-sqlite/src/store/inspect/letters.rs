@@ -38,7 +38,7 @@ impl Letters {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::Who;
+    use crate::store::WriterKind;
 
     #[tokio::test]
     async fn each_step_asks_for_its_own_numbers_and_a_gap_ends_nothing() {
@@ -48,7 +48,7 @@ mod tests {
         let fill = "INSERT INTO malote_dead (id, by, what, topic, reason, attempts, record_headers, first_at, last_at)
                     WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1000)
                     SELECT i, 'consumer shop', i, 't', 'no', 1, '[]', 1, 1 FROM n WHERE i NOT BETWEEN 251 AND 700";
-        let mut tx = store.lock(Who::Request).await.unwrap();
+        let mut tx = store.lock(WriterKind::Request).await.unwrap();
         sqlx::query(fill).execute(&mut *tx).await.unwrap();
         tx.commit("filling", || ()).await.unwrap();
 

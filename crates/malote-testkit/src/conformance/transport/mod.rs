@@ -10,7 +10,9 @@ mod records;
 pub use self::{groups::*, records::*};
 
 use crate::clock::WallClock;
-use malote_core::{Delivery, Envelope, Message, Place, Publisher, Report, Sealer, Subscription, Transport, wire};
+use malote_core::{
+    Delivery, Envelope, Message, Publisher, RecordOffset, Report, Sealer, Subscription, Transport, wire,
+};
 use std::{collections::BTreeMap, future::Future, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use uuid::Uuid;
@@ -68,7 +70,7 @@ pub struct Features {
     pub too_large: usize,
     /// Publishing to a topic that does not exist is answered soon, and not by making it.
     pub knows_missing_topics: bool,
-    /// `Place::assignment` differs between one member and the next, so that one may not use the
+    /// `RecordOffset::assignment` differs between one member and the next, so that one may not use the
     /// places of the other.
     pub fences_between_members: bool,
 }
@@ -137,7 +139,7 @@ pub async fn take(member: &mut dyn Subscription, count: usize, features: &Featur
 
 /// Acknowledges records.
 pub async fn acknowledge(member: &mut dyn Subscription, deliveries: &[Delivery]) {
-    let places: Vec<Place> = deliveries.iter().map(|d| d.place.clone()).collect();
+    let places: Vec<RecordOffset> = deliveries.iter().map(|d| d.place.clone()).collect();
     member.acknowledge(&places).await.expect("acknowledged");
 }
 

@@ -2,9 +2,9 @@
 
 mod acts;
 mod backlog;
+mod deadlines;
 mod failures;
 mod operations;
+mod outcomes;
 pub mod shop;
-mod story;
-mod times;
 mod versions;

@@ -5,7 +5,7 @@
 //! (marks of transactions, compaction), so only what lies below the oldest offset of the partition is
 //! missing.
 
-use super::{context::Context, shared::Ledger};
+use super::{context::GroupContext, shared::SharedState};
 use malote_core::Delivery;
 use rdkafka::{
     Offset, TopicPartitionList,
@@ -15,12 +15,12 @@ use rdkafka::{
 use std::time::Duration;
 
 /// How long the broker may take to answer; without an answer nothing is told.
-const ASKED: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Tells which records are missing before the first one of an assignment, if so.
-pub(super) fn tell(consumer: &BaseConsumer<Context>, group: &str, ledger: &Ledger, first: &Delivery) {
+pub(super) fn warn(consumer: &BaseConsumer<GroupContext>, group: &str, shared_state: &SharedState, first: &Delivery) {
     let place = &first.place;
-    if place.offset == 0 || !ledger.is_first(&(place.topic.clone(), place.partition)) {
+    if place.offset == 0 || !shared_state.is_first(&(place.topic.clone(), place.partition)) {
         return;
     }
     match missing(consumer, &place.topic, place.partition, place.offset) {
@@ -40,21 +40,21 @@ pub(super) fn tell(consumer: &BaseConsumer<Context>, group: &str, ledger: &Ledge
 
 /// The first and the last offset of what is missing before `found`.
 fn missing(
-    consumer: &BaseConsumer<Context>,
+    consumer: &BaseConsumer<GroupContext>,
     topic: &str,
     partition: i32,
     found: i64,
 ) -> KafkaResult<Option<(i64, i64)>> {
     let mut asked = TopicPartitionList::with_capacity(1);
     asked.add_partition(topic, partition);
-    let committed = consumer.committed_offsets(asked, ASKED)?;
+    let committed = consumer.committed_offsets(asked, QUERY_TIMEOUT)?;
     let Some(Offset::Offset(from)) = committed.find_partition(topic, partition).map(|element| element.offset()) else {
         return Ok(None);
     };
     if from >= found {
         return Ok(None);
     }
-    let (oldest, _) = consumer.fetch_watermarks(topic, partition, ASKED)?;
+    let (oldest, _) = consumer.fetch_watermarks(topic, partition, QUERY_TIMEOUT)?;
     let end = oldest.min(found);
     Ok((end > from).then(|| (from, end - 1)))
 }
