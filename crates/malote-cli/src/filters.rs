@@ -7,7 +7,7 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote::{Class, inspect::Filter, store_url::bare};
-use malote_core::{By, inspect::AuditFilter};
+use malote_core::{GivenUpBy, inspect::AuditFilter};
 
 /// Over the filters, in the help of a command.
 pub const FILTERS: &str = "Filters (a row has to match all of them)";
@@ -41,16 +41,16 @@ pub struct Filters {
 pub struct Failing {
     /// Consumer (NAME) or relay ("relay NAME") that failed
     #[arg(long, value_name = "WHO", value_parser = by)]
-    by: Option<By>,
+    by: Option<GivenUpBy>,
     /// Class of the last failure: conflict, transient, unknown, final, unhandled
     #[arg(long, value_name = "CLASS", value_parser = class)]
     class: Option<Class>,
 }
 
-fn by(text: &str) -> Result<By, String> {
+fn by(text: &str) -> Result<GivenUpBy, String> {
     match text {
         "" => Err("a name is expected".into()),
-        name if !name.contains(' ') => Ok(By::Consumer(name.to_owned())),
+        name if !name.contains(' ') => Ok(GivenUpBy::Consumer(name.to_owned())),
         text => text.parse(),
     }
 }
@@ -84,14 +84,14 @@ impl Filters {
 impl Failing {
     /// A filter of dead letters.
     pub fn of_dead(&self, filter: Filter) -> Filter {
-        Filter { by: self.by.as_ref().map(By::to_string), class: self.class(), ..filter }
+        Filter { by: self.by.as_ref().map(GivenUpBy::to_string), class: self.class(), ..filter }
     }
 
     /// A filter of parked messages, which only consumers have.
     pub fn of_parked(&self, filter: Filter) -> Result<Filter, Unusable> {
         let by = match &self.by {
-            Some(By::Relay(_)) => return Err(Unusable::new("--by", "a relay parks nothing; name a consumer")),
-            Some(By::Consumer(name)) => Some(name.clone()),
+            Some(GivenUpBy::Relay(_)) => return Err(Unusable::new("--by", "a relay parks nothing; name a consumer")),
+            Some(GivenUpBy::Consumer(name)) => Some(name.clone()),
             None => None,
         };
         Ok(Filter { by, class: self.class(), ..filter })

@@ -1,6 +1,9 @@
 //! What some names were in 0.1.0. Programs that still say so compile, with a hint at today's name.
 
-use crate::{DeadLetter, FailureRecord, PartitionLag, RetryState, json_error};
+use crate::{
+    ClaimExclusions, DeadLetter, FailureRecord, PartitionBacklog, PartitionLag, RecordOffset, RetryState,
+    StoredResponse, TableStatus, json_error,
+};
 
 /// The former name of [`json_error`].
 #[deprecated(note = "is called `json_error`")]
@@ -20,13 +23,28 @@ pub type Setback = FailureRecord;
 /// The former name of [`PartitionLag`].
 #[deprecated(note = "is called `PartitionLag`")]
 pub type Unread = PartitionLag;
+/// The former name of [`RecordOffset`].
+#[deprecated(note = "is called `RecordOffset`")]
+pub type Place = RecordOffset;
+/// The former name of [`StoredResponse`].
+#[deprecated(note = "is called `StoredResponse`")]
+pub type Answer = StoredResponse;
+/// The former name of [`TableStatus`].
+#[deprecated(note = "is called `TableStatus`")]
+pub type Standing = TableStatus;
+/// The former name of [`ClaimExclusions`].
+#[deprecated(note = "is called `ClaimExclusions`")]
+pub type Except = ClaimExclusions;
+/// The former name of [`PartitionBacklog`].
+#[deprecated(note = "is called `PartitionBacklog`")]
+pub type Waiting = PartitionBacklog;
 
 // A trait, a constructor, or an enum whose variants are imported has no alias that could be deprecated. Hidden from the
 // documentation it would count as removed.
 #[doc(no_inline)]
 pub use crate::{
-    InvalidEvent as Unfit, ProcessId as Incarnation, RetentionStore as KeptStore, ServiceStore as FullStore,
-    TopicRetention as Keeps,
+    AttemptOutcome as Ending, GivenUpBy as By, InvalidEvent as Unfit, LeaseOutcome as Taken, ProcessId as Incarnation,
+    RetentionStore as KeptStore, SaveOutcome as Saved, ServiceStore as FullStore, TopicRetention as Keeps,
 };
 
 #[cfg(test)]
@@ -34,9 +52,13 @@ mod tests {
     /// As a program of 0.1.0 may import them.
     #[expect(unused_imports, reason = "that they are found is the test")]
     use crate::{
+        By::Relay,
+        Ending::Again,
         Keeps::Always,
+        Saved::Fenced,
+        Taken::Mine,
         Unfit::Large,
         isolation::Next::Done,
-        saga::{Deed::Compensate, Idle::Ended, Row::Absent},
+        saga::{Deed::Compensate, Idle::Ended, Row::Absent, What::Asked},
     };
 }

@@ -39,9 +39,9 @@ pub struct Isolation {
 /// How many members share a transaction: few at first, then as many as are done in a short time. What a transaction
 /// has changed is locked until its end, on SQLite the whole store, and a process that stops or dies does it again.
 #[derive(Clone, Copy, Debug)]
-pub struct Share(pub usize);
+pub struct TransactionSize(pub usize);
 
-impl Share {
+impl TransactionSize {
     /// After a longer transaction, half as many share the next one.
     const LONG: Duration = Duration::from_millis(500);
 
@@ -55,7 +55,7 @@ impl Share {
     }
 }
 
-impl Default for Share {
+impl Default for TransactionSize {
     fn default() -> Self {
         Self(8)
     }
@@ -149,6 +149,10 @@ impl Isolation {
     }
 }
 
+// its former name; see `former_names.rs`
+#[doc(no_inline)]
+pub use TransactionSize as Share;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -168,9 +172,10 @@ mod tests {
 
     #[test]
     fn slow_members_share_a_transaction_with_few() {
-        let after = |share: Share, each: Duration| share.after(share.0, each * u32::try_from(share.0).unwrap());
+        let after =
+            |share: TransactionSize, each: Duration| share.after(share.0, each * u32::try_from(share.0).unwrap());
         let (quick, slow) = (Duration::from_micros(100), Duration::from_millis(50));
-        let many = (0..6).fold(Share::default(), |share, _| after(share, quick));
+        let many = (0..6).fold(TransactionSize::default(), |share, _| after(share, quick));
         assert_eq!(many.0, 512);
         assert_eq!(many.after(3, quick).0, 512, "a small one tells nothing");
         let few = (0..20).fold(many, |share, _| after(share, slow));

@@ -60,12 +60,13 @@ pub use handler::{Effect, Handler, IdempotencyKey, Record, Retrying, With, retry
 pub use inbox::{Admission, Admitted, Identity};
 pub use received::Received;
 pub use store::{
-    Answer, Attempted, Attempts, Budget, By, Claim, ClaimDue, ClaimSource, ClaimedRow, ClaimedRows, DeadLetter, Due,
-    Ending, Except, FailureRecord, Fired, History, IdempotencyStore, Lane, LaneState, Lease, Parked, ParkingStore,
-    ProcessId, Prune, Pruned, REASON_BYTES, Read, ReadRow, Release, RequestKey, RetentionStore, RetryState, Row, Saved,
-    Schedule, ServiceStore, Standing, Store, StoreError, Taken, TimerStore, ToPark, Transaction, When, cut_reason,
+    AttemptOutcome, Attempted, Attempts, Budget, Claim, ClaimDue, ClaimExclusions, ClaimSource, ClaimedRow,
+    ClaimedRows, DeadLetter, Due, FailureRecord, Fired, GivenUpBy, History, IdempotencyStore, Lane, LaneState, Lease,
+    LeaseOutcome, Parked, ParkingStore, ProcessId, Prune, Pruned, REASON_BYTES, Read, ReadRow, Release, RequestKey,
+    RetentionStore, RetryState, Row, SaveOutcome, Schedule, ServiceStore, Store, StoreError, StoredResponse,
+    TableStatus, TimerStore, ToPark, Transaction, When, cut_reason,
 };
 pub use transport::{
-    BoxFuture, Delivery, PartitionLag, Place, Publisher, RawRecord, Report, Reports, Subscription, TopicRetention,
-    Transport, TransportError, Waiting,
+    BoxFuture, Delivery, PartitionBacklog, PartitionLag, Publisher, RawRecord, RecordOffset, Report, Reports,
+    Subscription, TopicRetention, Transport, TransportError,
 };

@@ -36,10 +36,10 @@ pub trait Transport: Send + Sync + 'static {
         &'a self,
         group: &'a str,
         topics: &'a [String],
-    ) -> BoxFuture<'a, Result<Option<Vec<Waiting>>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionBacklog>>, TransportError>> {
         Box::pin(async move {
             let unread = self.unread(group, topics).await?;
-            Ok(unread.map(|all| all.into_iter().map(|unread| Waiting { unread, age: None }).collect()))
+            Ok(unread.map(|all| all.into_iter().map(|unread| PartitionBacklog { unread, age: None }).collect()))
         })
     }
 
@@ -81,14 +81,14 @@ pub struct PartitionLag {
 
 /// The same, and for how long they have waited; see [`Transport::waiting`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
+pub struct PartitionBacklog {
     /// What waits.
     pub unread: PartitionLag,
     /// How long ago the first record was written.
     pub age: Option<Duration>,
 }
 
-impl Waiting {
+impl PartitionBacklog {
     /// The same without ages.
     pub fn unread(all: Vec<Self>) -> Vec<PartitionLag> {
         all.into_iter().map(|waiting| waiting.unread).collect()
@@ -131,7 +131,7 @@ pub trait Subscription: Send {
 
     /// Says that everything up to and including these places is handled. Places of partitions that
     /// this member has lost since are ignored.
-    fn acknowledge<'a>(&'a mut self, handled: &'a [Place]) -> BoxFuture<'a, Result<(), TransportError>>;
+    fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>>;
 
     /// Leaves the group in good order; acknowledgements are flushed first.
     fn close(self: Box<Self>) -> BoxFuture<'static, ()>;
@@ -141,14 +141,14 @@ pub trait Subscription: Send {
 #[derive(Clone, Debug)]
 pub struct Delivery {
     /// Where it lies.
-    pub place: Place,
+    pub place: RecordOffset,
     /// The record as it came; [`crate::wire::decode`] reads it.
     pub record: RawRecord,
 }
 
 /// Where a record lies, and under which assignment it was delivered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Place {
+pub struct RecordOffset {
     /// The topic.
     pub topic: String,
     /// The partition.

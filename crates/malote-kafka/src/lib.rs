@@ -32,16 +32,16 @@
 //! ```
 
 mod config;
+mod lag;
 mod log;
 mod publisher;
 mod subscription;
 mod topics;
-mod unread;
 
 pub use config::{Builder, ConfigError};
 
 use malote_core::{
-    BoxFuture, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError, Waiting,
+    BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
 };
 use std::sync::{
     Arc,
@@ -52,14 +52,14 @@ use topics::Topics;
 /// Kafka as a transport. Cheap to clone; all clones share what they know of the topics.
 #[derive(Clone, Debug)]
 pub struct Kafka {
-    shared: Arc<Shared>,
+    shared: Arc<KafkaShared>,
 }
 
 /// What publishers and subscriptions of one transport have in common.
-pub(crate) struct Shared {
+pub(crate) struct KafkaShared {
     config: Builder,
     topics: Topics,
-    readers: unread::Readers,
+    readers: lag::LagReaders,
     /// Records that the next publishers send singly, since one of them may be at fault; see
     /// [`publisher`].
     suspects: Arc<AtomicUsize>,
@@ -88,7 +88,7 @@ impl Kafka {
         config.check()?;
         let (readers, suspects, assignments) = Default::default();
         let read_ahead = subscription::ReadAhead::of_process();
-        Ok(Self { shared: Arc::new(Shared { config, topics, readers, suspects, assignments, read_ahead }) })
+        Ok(Self { shared: Arc::new(KafkaShared { config, topics, readers, suspects, assignments, read_ahead }) })
     }
 
     /// The number of partitions over which keys are spread.
@@ -122,14 +122,14 @@ impl Transport for Kafka {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Option<Vec<PartitionLag>>, TransportError>> {
-        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(Waiting::unread)) })
+        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(PartitionBacklog::unread)) })
     }
 
     fn waiting<'a>(
         &'a self,
         group: &'a str,
         topics: &'a [String],
-    ) -> BoxFuture<'a, Result<Option<Vec<Waiting>>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionBacklog>>, TransportError>> {
         Box::pin(async move {
             let partitions = self.shared.topics.partitions(topics).await?;
             self.shared.readers.waiting(&self.shared.config, group, partitions).await.map(Some)
@@ -153,7 +153,7 @@ impl Transport for Kafka {
     }
 }
 
-impl std::fmt::Debug for Shared {
+impl std::fmt::Debug for KafkaShared {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.config.fmt(f)
     }

@@ -43,7 +43,7 @@ impl LogLimiter {
     }
 
     /// For `ClientContext::log`.
-    pub(crate) fn client_says(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
+    pub(crate) fn on_log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
         match level {
             _ if is_ours(text) => tracing::debug!(target: "malote::kafka", "{text}"),
             RDKafkaLogLevel::Debug => tracing::debug!(target: "malote::kafka", "{facility}: {text}"),
@@ -55,7 +55,7 @@ impl LogLimiter {
     }
 
     /// For `ClientContext::error`.
-    pub(crate) fn client_errs(&self, error: &KafkaError, why: &str) {
+    pub(crate) fn on_error(&self, error: &KafkaError, why: &str) {
         let code = error.rdkafka_error_code().map_or_else(String::new, |code| format!("{code:?}"));
         self.warn(&code, format_args!("{why}"));
     }
@@ -72,9 +72,9 @@ pub(crate) struct LoggingContext(LogLimiter);
 
 impl ClientContext for LoggingContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        self.0.client_says(level, facility, text);
+        self.0.on_log(level, facility, text);
     }
     fn error(&self, error: KafkaError, why: &str) {
-        self.0.client_errs(&error, why);
+        self.0.on_error(&error, why);
     }
 }

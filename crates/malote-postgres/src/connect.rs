@@ -14,7 +14,7 @@ use crate::{
     Problem,
     error::spoils_connection,
     hosts::Hosts,
-    name::Name,
+    identifier::Identifier,
     reader::Reader,
     spares::Spares,
     sql::Statements,
@@ -144,12 +144,12 @@ impl Builder {
     /// pooler in transaction mode stands between without [`Builder::behind_pooler`].
     pub async fn connect(self) -> Result<Postgres, StoreError> {
         let doing = "connecting to PostgreSQL";
-        let schema = Name::new("the schema", &self.schema).map_err(|e| e.while_doing(doing))?;
+        let schema = Identifier::new("the schema", &self.schema).map_err(|e| e.while_doing(doing))?;
         let hosts = Hosts::of(&self.url, |url| self.options(url)).map_err(|e| e.while_doing(doing))?;
-        let failed = |problem: Problem| problem.while_doing(format!("{doing}{}", where_at(hosts.all())));
+        let failed = |problem: Problem| problem.while_doing(format!("{doing}{}", describe_hosts(hosts.all())));
         let patience = if self.at_once { Duration::ZERO } else { self.patience };
         let options = hosts.first(patience).await.map_err(failed)?;
-        let trust = Arc::new(Trust::default());
+        let trust = Arc::new(ConnectionCutoff::default());
         let own_limits = Arc::new(OwnLimits::default());
         let pool = self.pool(&options, &trust, &own_limits);
         let relay = self.relay_pool(&options, &trust);
@@ -189,7 +189,7 @@ impl Builder {
         Ok(options.extra_float_digits(None).disable_statement_logging())
     }
 
-    fn pool(&self, options: &PgConnectOptions, trust: &Arc<Trust>, own_limits: &Arc<OwnLimits>) -> PgPool {
+    fn pool(&self, options: &PgConnectOptions, trust: &Arc<ConnectionCutoff>, own_limits: &Arc<OwnLimits>) -> PgPool {
         let (before, after, own_limits) = (trust.clone(), trust.clone(), own_limits.clone());
         let behind_pooler = self.behind_pooler;
         PgPoolOptions::new()
@@ -219,7 +219,7 @@ impl Builder {
 
     /// The relay's own connections: it must get on while the handlers use all others. Nothing but its
     /// few statements runs on them, so they need no check when they return.
-    fn relay_pool(&self, options: &PgConnectOptions, trust: &Arc<Trust>) -> PgPool {
+    fn relay_pool(&self, options: &PgConnectOptions, trust: &Arc<ConnectionCutoff>) -> PgPool {
         let before = trust.clone();
         PgPoolOptions::new()
             .max_connections(2)
@@ -243,7 +243,7 @@ impl Builder {
         let mut connection = match pool.acquire().await {
             // the pool went on trying, and does not say what came of it
             Err(sqlx::Error::PoolTimedOut) => {
-                return Err(why_not(options).await.into());
+                return Err(connect_error(options).await.into());
             }
             done => done?,
         };
@@ -278,7 +278,7 @@ async fn keep_alive(connection: &mut PgConnection) -> Result<(), sqlx::Error> {
 
 /// Where a server is looked for, in words. A URL in which the password was not written as it has to be may be read
 /// in a way that takes a part of it for something else; then nothing is said.
-fn where_at(hosts: &[PgConnectOptions]) -> String {
+fn describe_hosts(hosts: &[PgConnectOptions]) -> String {
     let Some(first) = hosts.first() else { return String::new() };
     let database = first.get_database().unwrap_or_else(|| first.get_username());
     let place = |options: &PgConnectOptions| match options.get_socket() {
@@ -293,7 +293,7 @@ fn where_at(hosts: &[PgConnectOptions]) -> String {
 }
 
 /// What stands in the way of a connection.
-async fn why_not(options: &PgConnectOptions) -> sqlx::Error {
+async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
     match tokio::time::timeout(SINGLE, options.connect()).await {
         Ok(Err(error)) => error,
         _ => sqlx::Error::PoolTimedOut,
@@ -341,7 +341,7 @@ fn without_key_password(url: &str) -> String {
 
 /// Connections made before a certain moment are not to be trusted.
 #[derive(Debug)]
-pub(crate) struct Trust {
+pub(crate) struct ConnectionCutoff {
     start: Instant,
     /// Microseconds since `start`.
     since: AtomicU64,
@@ -349,19 +349,19 @@ pub(crate) struct Trust {
     lost: Arc<Notify>,
 }
 
-impl Drop for Trust {
+impl Drop for ConnectionCutoff {
     fn drop(&mut self) {
         self.lost.notify_one();
     }
 }
 
-impl Default for Trust {
+impl Default for ConnectionCutoff {
     fn default() -> Self {
         Self { start: Instant::now(), since: AtomicU64::new(0), lost: Arc::default() }
     }
 }
 
-impl Trust {
+impl ConnectionCutoff {
     pub(crate) fn covers(&self, age: Duration) -> bool {
         let made = self.start.elapsed().saturating_sub(age);
         made >= Duration::from_micros(self.since.load(Ordering::Relaxed))

@@ -14,7 +14,7 @@ use std::{
 use uuid::Uuid;
 
 /// Flows that begin, each with its first event and the time that it has.
-type Begun = BTreeMap<FlowKey, (Uuid, Duration)>;
+type NewFlows = BTreeMap<FlowKey, (Uuid, Duration)>;
 
 impl Inner {
     /// Writes envelopes to the outbox, and what they change about flows. Returns the events with which some begin.
@@ -68,7 +68,7 @@ impl Inner {
 }
 
 /// As `begin_flows.sql` takes them. A key is that of a lane: an index takes it, however long it is.
-fn rows(begun: &Begun) -> String {
+fn rows(begun: &NewFlows) -> String {
     let each = begun.iter().map(|(flow, (event, within))| {
         json!({
             "consumer": text(&flow.consumer),

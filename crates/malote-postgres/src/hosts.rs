@@ -24,7 +24,7 @@ pub(crate) struct Hosts {
 impl Hosts {
     /// Those of a URL; `options` reads one that has a single host.
     pub(crate) fn of(url: &str, options: impl Fn(&str) -> Result<PgConnectOptions, Problem>) -> Result<Self, Problem> {
-        let (urls, wanted) = apart(url).ok_or(Problem::Url)?;
+        let (urls, wanted) = split_hosts(url).ok_or(Problem::Url)?;
         let writes = match wanted {
             None | Some("any") => false,
             Some("read-write" | "primary") => true,
@@ -57,7 +57,7 @@ impl Hosts {
     async fn find(&self) -> Result<PgConnectOptions, Problem> {
         let mut why = Problem::Standby;
         for options in &self.all {
-            match tokio::time::timeout(SINGLE, self.will_do(options)).await {
+            match tokio::time::timeout(SINGLE, self.is_suitable(options)).await {
                 Ok(Ok(true)) => return Ok(options.clone()),
                 Ok(Ok(false)) => {}
                 // a wrong password is the same everywhere, and does not pass
@@ -69,7 +69,7 @@ impl Hosts {
         Err(why)
     }
 
-    async fn will_do(&self, options: &PgConnectOptions) -> Result<bool, sqlx::Error> {
+    async fn is_suitable(&self, options: &PgConnectOptions) -> Result<bool, sqlx::Error> {
         let mut connection = options.connect().await?;
         // by the simple protocol, which prepares nothing
         let row = connection.fetch_one("SELECT current_setting('transaction_read_only') = 'off'").await?;
@@ -86,7 +86,7 @@ impl Hosts {
                 let found = self.find().await;
                 let Some(store) = store.upgrade() else { return };
                 if let Ok(options) = &found {
-                    store.lead_to(options);
+                    store.redirect_to(options);
                     break;
                 }
                 drop(store);
@@ -97,7 +97,7 @@ impl Hosts {
 }
 
 /// The URL once for each of its hosts, and the kind of server that is wanted, which the driver does not ask for.
-fn apart(url: &str) -> Option<(Vec<String>, Option<&str>)> {
+fn split_hosts(url: &str) -> Option<(Vec<String>, Option<&str>)> {
     let (scheme, rest) = url.split_once("://")?;
     let (place, rest) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     let (user, hosts) = place.split_at(place.rfind('@').map_or(0, |at| at + 1));
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_url_is_one_for_each_of_its_hosts() {
-        let each = |url| apart(url).map(|(urls, wanted)| (urls.join(" "), wanted));
+        let each = |url| split_hosts(url).map(|(urls, wanted)| (urls.join(" "), wanted));
         let cases = [
             ("postgres://u:p@h:1/d?sslmode=disable", "postgres://u:p@h:1/d?sslmode=disable", None),
             ("postgres://u:a,b@h/d", "postgres://u:a,b@h/d", None),

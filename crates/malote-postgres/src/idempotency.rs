@@ -5,7 +5,7 @@ use crate::{
     record::{self, text},
     store::{Inner, micros},
 };
-use malote_core::{Answer, Claim, IdempotencyStore, RequestKey, StoreError};
+use malote_core::{Claim, IdempotencyStore, RequestKey, StoreError, StoredResponse};
 use sqlx::Row;
 use std::time::Duration;
 use uuid::Uuid;
@@ -27,7 +27,7 @@ impl IdempotencyStore for Postgres {
         tx: &mut Tx,
         request: &RequestKey,
         owner: Uuid,
-        answer: &Answer,
+        answer: &StoredResponse,
     ) -> Result<bool, StoreError> {
         let doing = "recording the answer to a request";
         let headers = serde_json::to_string(&answer.headers);

@@ -32,7 +32,7 @@ const EMPTY: usize = 16;
 const DAYS: i32 = 4;
 
 /// The lower bound of a partition and its upper one, which it does not hold.
-type Range = (String, String);
+type Bounds = (String, String);
 
 /// A partition and its bounds.
 pub(crate) struct Partition {
@@ -49,7 +49,7 @@ impl Partition {
 }
 
 /// What a step came to.
-pub(crate) enum Step {
+pub(crate) enum DdlOutcome {
     Done,
     /// Somebody was in the way.
     Later,
@@ -61,7 +61,7 @@ impl Inner {
         let mut did = Vec::new();
         let kept = async {
             self.make_ahead(&mut did).await?;
-            self.let_go(cursor.floor(), &mut did).await
+            self.remove_up_to(cursor.floor(), &mut did).await
         };
         kept.await.map_err(|error: sqlx::Error| self.failed("keeping the tables in shape", error))?;
         Ok(did.join(", "))
@@ -81,28 +81,28 @@ impl Inner {
     /// Makes the partitions that will be needed next.
     async fn make_ahead(&self, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
         for range in self.missing_ranges().await? {
-            let Step::Done = self.step(&self.outbox_partition(&range)).await? else { break };
+            let DdlOutcome::Done = self.step(&self.outbox_partition(&range)).await? else { break };
             did.push(format!("made outbox_{}", range.0));
         }
         for day in self.missing_days().await? {
-            if let Step::Done = self.step(&self.inbox_partition(&day)).await? {
+            if let DdlOutcome::Done = self.step(&self.inbox_partition(&day)).await? {
                 did.push(format!("made inbox_{}", day.0));
             }
         }
         Ok(())
     }
 
-    fn outbox_partition(&self, (first, beyond): &Range) -> Statement {
+    fn outbox_partition(&self, (first, beyond): &Bounds) -> Statement {
         let words = [("FIRST", first.as_str()), ("BEYOND", beyond), ("MARGIN", &(self.partition_rows / 4).to_string())];
         self.sql.make_outbox_partition.with(&words)
     }
 
-    fn inbox_partition(&self, (first, beyond): &Range) -> Statement {
+    fn inbox_partition(&self, (first, beyond): &Bounds) -> Statement {
         self.sql.make_inbox_partition.with(&[("FIRST", first), ("BEYOND", beyond)])
     }
 
     /// Ranges of the outbox from `first` up to and including `last`, as far as one run goes.
-    fn ranges(&self, mut first: i64, last: i64) -> Vec<Range> {
+    fn ranges(&self, mut first: i64, last: i64) -> Vec<Bounds> {
         let mut ranges = Vec::new();
         while first <= last && ranges.len() < STEPS {
             let beyond = first.saturating_add(self.partition_rows);
@@ -112,7 +112,7 @@ impl Inner {
         ranges
     }
 
-    async fn missing_ranges(&self) -> Result<Vec<Range>, sqlx::Error> {
+    async fn missing_ranges(&self) -> Result<Vec<Bounds>, sqlx::Error> {
         let mut session = self.session().await?;
         let last: i64 = self.sql.last_position.query().fetch_one(&mut *session).await?.try_get("last")?;
         let partitions = self.partitions(&mut session, "outbox").await?;
@@ -126,7 +126,7 @@ impl Inner {
         Ok(self.ranges(first, last.saturating_add(rows.saturating_mul(AHEAD))))
     }
 
-    async fn missing_days(&self) -> Result<Vec<Range>, sqlx::Error> {
+    async fn missing_days(&self) -> Result<Vec<Bounds>, sqlx::Error> {
         let mut session = self.session().await?;
         let mut days = self.days(&mut session, 2, DAYS).await?;
         let partitions = self.partitions(&mut session, "inbox").await?;
@@ -140,13 +140,13 @@ impl Inner {
         connection: &mut PgConnection,
         from: i32,
         to: i32,
-    ) -> Result<Vec<Range>, sqlx::Error> {
+    ) -> Result<Vec<Bounds>, sqlx::Error> {
         let rows = self.sql.days_ahead.query().bind(from).bind(to).fetch_all(connection).await?;
         rows.iter().map(|row| Ok((row.try_get("first")?, row.try_get("beyond")?))).collect()
     }
 
     /// Lets go of what lies at or below `floor`.
-    async fn let_go(&self, floor: i64, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
+    async fn remove_up_to(&self, floor: i64, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
         let mut session = self.session().await?;
         let partitions = self.partitions(&mut session, "outbox").await?;
         session.done().await?;
@@ -156,7 +156,8 @@ impl Inner {
             if self.is_kept(partition).await? {
                 break;
             }
-            let Step::Done = self.step(&self.sql.empty_partition.with(&[("NAME", &partition.name)])).await? else {
+            let DdlOutcome::Done = self.step(&self.sql.empty_partition.with(&[("NAME", &partition.name)])).await?
+            else {
                 break;
             };
             did.push(format!("emptied {}", partition.name));
@@ -192,7 +193,7 @@ impl Inner {
         let names: Vec<String> = empty.iter().map(|name| format!("{schema}.\"{name}\"")).collect();
         let wait = if empty.len() > EMPTY { "" } else { "NOWAIT" };
         let drop = self.sql.drop_partitions.with(&[("PARENT", parent), ("NAMES", &names.join(", ")), ("NOWAIT", wait)]);
-        if let Step::Done = self.step(&drop).await? {
+        if let DdlOutcome::Done = self.step(&drop).await? {
             did.push(format!("dropped {}", empty.join(" ")));
         }
         Ok(())
@@ -234,22 +235,22 @@ impl Inner {
     }
 
     /// Runs statements in a transaction of their own, as the only keeper, with short limits.
-    pub(crate) async fn step(&self, statements: &Statement) -> Result<Step, sqlx::Error> {
+    pub(crate) async fn step(&self, statements: &Statement) -> Result<DdlOutcome, sqlx::Error> {
         let mut tx = self.begin().await?;
-        let ours: bool = tx.fetch_one(self.sql.keeper_lock.text()).await?.try_get("ours")?;
+        let ours: bool = tx.fetch_one(self.sql.partition_lock.text()).await?.try_get("ours")?;
         if !ours {
-            return Ok(Step::Later);
+            return Ok(DdlOutcome::Later);
         }
-        tx.execute(self.sql.keeper_limits.text()).await?;
+        tx.execute(self.sql.partition_limits.text()).await?;
         let done = match tx.execute(statements.text()).await {
             Ok(_) => tx.commit().await,
             Err(error) => tx.rollback().await.and(Err(error)),
         };
         match done {
-            Ok(()) => Ok(Step::Done),
+            Ok(()) => Ok(DdlOutcome::Done),
             Err(error) if is_in_the_way(&error) => {
                 tracing::debug!(%error, "a step of upkeep is left for the next time");
-                Ok(Step::Later)
+                Ok(DdlOutcome::Later)
             }
             Err(error) => Err(error),
         }

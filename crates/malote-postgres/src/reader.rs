@@ -58,7 +58,7 @@ mod tests {
     use super::*;
     use crate::Postgres;
     use malote_core::{
-        ProcessId, Saved, Store, Taken,
+        LeaseOutcome, ProcessId, SaveOutcome, Store,
         relay::{Cursor, Ranges, Window},
     };
     use malote_testkit::servers;
@@ -74,12 +74,12 @@ mod tests {
         let long = Duration::from_secs(600);
         for is_lost in [false, true] {
             let taken = store.take_lease("relay", ProcessId(Uuid::now_v7()), long).await.unwrap();
-            let Taken::Mine { lease, .. } = taken else { panic!("{taken:?}") };
+            let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
             store.read(&window).await.unwrap();
             assert!(store.inner.reader.lock().is_some());
             if is_lost {
                 sqlx::query("UPDATE malote.relay SET epoch = epoch + 1").execute(store.pool()).await.unwrap();
-                assert_eq!(store.save(&lease, &Cursor::default(), long).await.unwrap(), Saved::Fenced);
+                assert_eq!(store.save(&lease, &Cursor::default(), long).await.unwrap(), SaveOutcome::Fenced);
             } else {
                 store.release_lease(&lease).await.unwrap();
             }

@@ -4,19 +4,24 @@ use crate::{
     outbox::bounds,
     store::{Inner, micros},
 };
-use malote_core::{Lease, ProcessId, Saved, StoreError, Taken, relay::Cursor};
+use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, relay::Cursor};
 use sqlx::{Row, postgres::PgRow};
 use std::time::Duration;
 
 impl Inner {
-    pub(crate) async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, StoreError> {
+    pub(crate) async fn take_lease(
+        &self,
+        name: &str,
+        who: ProcessId,
+        lasts: Duration,
+    ) -> Result<LeaseOutcome, StoreError> {
         let taken = self.ask_lease(name, who, lasts).await;
         let taken = taken.map_err(|error| self.failed(format!("taking the lease of relay {name}"), error))?;
-        self.leads(name, matches!(taken, Taken::Mine { .. }).then_some(lasts));
+        self.leads(name, matches!(taken, LeaseOutcome::Mine { .. }).then_some(lasts));
         Ok(taken)
     }
 
-    async fn ask_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, sqlx::Error> {
+    async fn ask_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
         loop {
             let mut session = self.relay_session().await?;
             let ask = self.sql.take_lease.query().bind(name).bind(who.0).bind(micros(lasts));
@@ -40,10 +45,15 @@ impl Inner {
         release.await.map_err(|error| self.failed(format!("releasing the lease of relay {}", lease.name), error))
     }
 
-    pub(crate) async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, StoreError> {
+    pub(crate) async fn save(
+        &self,
+        lease: &Lease,
+        cursor: &Cursor,
+        lasts: Duration,
+    ) -> Result<SaveOutcome, StoreError> {
         let saved = self.store_cursor(lease, cursor, lasts).await;
         let saved = saved.map_err(|error| self.failed(format!("storing the cursor of relay {}", lease.name), error))?;
-        self.leads(&lease.name, matches!(saved, Saved::Kept { .. }).then_some(lasts));
+        self.leads(&lease.name, matches!(saved, SaveOutcome::Kept { .. }).then_some(lasts));
         Ok(saved)
     }
 
@@ -57,7 +67,7 @@ impl Inner {
         }
     }
 
-    async fn store_cursor(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, sqlx::Error> {
+    async fn store_cursor(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, sqlx::Error> {
         let (first, last) = bounds(&cursor.gaps);
         let mut session = self.relay_session().await?;
         let query = self.sql.save.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
@@ -67,9 +77,9 @@ impl Inner {
         Ok(match kept {
             Some(row) => {
                 let bound = row.try_get::<i64, _>("bound")?.cast_unsigned();
-                Saved::Kept { bound }
+                SaveOutcome::Kept { bound }
             }
-            None => Saved::Fenced,
+            None => SaveOutcome::Fenced,
         })
     }
 
@@ -84,16 +94,16 @@ impl Inner {
     }
 }
 
-fn answer(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, sqlx::Error> {
+fn answer(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
     let Some(epoch) = row.try_get::<Option<i64>, _>("epoch")? else {
         let held: i64 = row.try_get("held_for")?;
         // Nothing left means that somebody else was faster in this instant.
         let held = Duration::from_micros(held.max(0).cast_unsigned());
-        return Ok(Taken::Theirs(held.max(lasts / 10)));
+        return Ok(LeaseOutcome::Theirs(held.max(lasts / 10)));
     };
     let first: Vec<i64> = row.try_get("gap_first")?;
     let last: Vec<i64> = row.try_get("gap_last")?;
-    Ok(Taken::Mine {
+    Ok(LeaseOutcome::Mine {
         lease: Lease { name: name.to_owned(), who, epoch },
         cursor: Cursor { high: row.try_get("high")?, gaps: first.into_iter().zip(last).collect() },
         last: row.try_get("last")?,

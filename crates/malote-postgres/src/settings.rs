@@ -31,7 +31,7 @@ impl Inner {
         let of_table = format!("{PUBLISHES}{table}:");
         let name = text(&format!("{of_table}{process:#}"));
         let mut session = self.session().await?;
-        let query = self.sql.say_publishes.query().bind(of_table).bind(name).bind(if leads { 1_i64 } else { -1 });
+        let query = self.sql.record_table_relay.query().bind(of_table).bind(name).bind(if leads { 1_i64 } else { -1 });
         query.execute(&mut *session).await?;
         session.done().await
     }

@@ -34,8 +34,8 @@ impl Inner {
     ) -> Result<Option<Vec<Vec<Parked>>>, StoreError> {
         let failed = |error| self.failed(format!("settling messages of {consumer}"), error);
         let Attempts { done, again, dead, not_begun, go_on } = Attempts::of(lanes);
-        if !self.take_out(tx, consumer, lanes, &done, DONE).await.map_err(failed)?
-            || !self.put_off(tx, consumer, &again).await.map_err(failed)?
+        if !self.remove_settled(tx, consumer, lanes, &done, DONE).await.map_err(failed)?
+            || !self.postpone(tx, consumer, &again).await.map_err(failed)?
         {
             return Ok(None);
         }
@@ -44,7 +44,7 @@ impl Inner {
             .map_err(failed)?;
         self.hand_back(tx, consumer, &not_begun).await.map_err(failed)?;
         for (lane, message, letter, hold) in dead {
-            if !self.take_out(tx, consumer, slice::from_ref(lane), &[message], DEAD).await.map_err(failed)? {
+            if !self.remove_settled(tx, consumer, slice::from_ref(lane), &[message], DEAD).await.map_err(failed)? {
                 return Ok(None);
             }
             let letter = message.letter(letter);
@@ -53,13 +53,13 @@ impl Inner {
                 self.keep_place(tx, &letter, place).await.map_err(failed)?;
             }
         }
-        let mut next = self.go_on(tx, consumer, &go_on).await.map_err(failed)?;
+        let mut next = self.advance_lanes(tx, consumer, &go_on).await.map_err(failed)?;
         let follows = |lane: &Attempted<'_>| next.remove(&lane.claimed[0].lane).unwrap_or_default();
         Ok(Some(lanes.iter().map(follows).collect()))
     }
 
     /// Locks the lanes. False when one of them is somebody else's by now, or a message has gone.
-    async fn take_out(
+    async fn remove_settled(
         &self,
         tx: &mut Tx,
         consumer: &str,
@@ -106,7 +106,7 @@ impl Inner {
     }
 
     /// False when one has gone.
-    async fn put_off(
+    async fn postpone(
         &self,
         tx: &mut Tx,
         consumer: &str,
@@ -127,7 +127,7 @@ impl Inner {
     }
 
     /// What follows in lanes after those that were settled; those that look empty are ended.
-    async fn go_on(
+    async fn advance_lanes(
         &self,
         tx: &mut Tx,
         consumer: &str,
@@ -167,7 +167,7 @@ impl Inner {
         let lock = self.sql.lock_empty.query().bind(consumer).bind(&topics).bind(&keys);
         let locked = columns(&lock.fetch_all(&mut *connection).await?)?;
         if locked.0.len() < topics.len() {
-            let put_off = self.sql.put_off_empty.query().bind(consumer).bind(topics).bind(keys).bind(micros(SOON));
+            let put_off = self.sql.postpone_empty.query().bind(consumer).bind(topics).bind(keys).bind(micros(SOON));
             put_off.execute(&mut *connection).await?;
         }
         if !locked.0.is_empty() {

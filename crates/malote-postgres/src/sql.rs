@@ -1,6 +1,6 @@
 //! The statements, each from its own file, for one schema.
 
-use crate::name::Name;
+use crate::identifier::Identifier;
 use sqlx::{AssertSqlSafe, Postgres, postgres::PgArguments, query::Query};
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ pub(crate) struct Statement(Arc<str>);
 impl Statement {
     /// The files say `malote.outbox`; a service may have put the tables into another schema.
     /// The schema's name is checked and quoted, so the text stays safe.
-    pub(crate) fn new(text: &str, schema: &Name) -> Self {
+    pub(crate) fn new(text: &str, schema: &Identifier) -> Self {
         let lines = text.lines().filter(|line| !line.starts_with("--"));
         let body = lines.collect::<Vec<&str>>().join("\n");
         Self(body.replace("malote.", &format!("{}.", schema.quoted())).into())
@@ -58,7 +58,7 @@ macro_rules! statements {
             $(pub(crate) $name: Statement),+
         }
         impl Statements {
-            pub(crate) fn new(schema: &Name) -> Self {
+            pub(crate) fn new(schema: &Identifier) -> Self {
                 Self { $($name: Statement::new(include_str!(concat!("../sql/", stringify!($name), ".sql")), schema)),+ }
             }
         }
@@ -120,8 +120,8 @@ statements!(
     keep_replayable,
     keep_failed_attempts,
     keep_settings,
-    keeper_limits,
-    keeper_lock,
+    partition_limits,
+    partition_lock,
     lanes,
     last_position,
     list_audit,
@@ -173,7 +173,7 @@ statements!(
     prune_recovered,
     prune_sagas,
     prune_tombstones,
-    put_off_empty,
+    postpone_empty,
     read,
     read_bounded,
     read_gaps,
@@ -202,7 +202,7 @@ statements!(
     runs_ended,
     save,
     save_saga,
-    say_publishes,
+    record_table_relay,
     schedule,
     scheduled_due,
     scheduled_for,
@@ -230,6 +230,6 @@ statements!(
     take_lease,
     take_over,
     take_turn,
-    tell_saga,
+    append_saga_log,
     unhandled,
 );

@@ -2,17 +2,17 @@
 
 use crate::{
     Builder, Problem, Tx,
-    connect::{Trust, for_relay},
+    connect::{ConnectionCutoff, for_relay},
     error,
-    name::Name,
+    identifier::Identifier,
     reader::Reader,
     spares::Spares,
     sql::Statements,
     wake::Wake,
 };
 use malote_core::{
-    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, ProcessId, Read,
-    Saved, Sealer, Store, StoreError, Taken,
+    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, LeaseOutcome,
+    ProcessId, Read, SaveOutcome, Sealer, Store, StoreError,
     relay::{Cursor, Window},
 };
 use sqlx::{
@@ -55,9 +55,9 @@ pub(crate) struct Inner {
     /// The relay's own connections.
     pub(crate) relay: PgPool,
     pub(crate) sql: Statements,
-    pub(crate) schema: Name,
+    pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
-    pub(crate) trust: Arc<Trust>,
+    pub(crate) trust: Arc<ConnectionCutoff>,
     pub(crate) own_limits: Arc<OwnLimits>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
@@ -110,10 +110,10 @@ impl Postgres {
 
 impl Inner {
     /// New connections go there from now on.
-    pub(crate) fn lead_to(&self, options: &PgConnectOptions) {
+    pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         self.pool.set_connect_options(options.clone());
         self.relay.set_connect_options(for_relay(options));
-        self.wake.lead_to(options);
+        self.wake.redirect_to(options);
     }
 
     /// Makes an error of the driver the store's, and takes note of what it says about the connection.
@@ -322,7 +322,7 @@ impl Store for Postgres {
         ended.map_err(|error| self.inner.failed("noting that flows have ended", error))
     }
 
-    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, StoreError> {
+    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, StoreError> {
         self.inner.take_lease(name, who, lasts).await
     }
 
@@ -334,7 +334,7 @@ impl Store for Postgres {
         self.inner.read(window).await
     }
 
-    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, StoreError> {
+    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, StoreError> {
         self.inner.save(lease, cursor, lasts).await
     }
 

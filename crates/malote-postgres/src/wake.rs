@@ -6,7 +6,7 @@
 //! commits, and a notification can fail, which a payment must not. While the relay at work is in this
 //! very process nobody is notified at all.
 
-use crate::{name::Name, store::Inner};
+use crate::{identifier::Identifier, store::Inner};
 use malote_core::{
     inspect::{Finding, Grade},
     retry::Backoff,
@@ -68,7 +68,7 @@ impl Wake {
         Finding { grade, what: "wake-up".into(), says: says.into() }
     }
 
-    pub(crate) fn new(schema: &Name, listen: Option<PgConnectOptions>) -> Self {
+    pub(crate) fn new(schema: &Identifier, listen: Option<PgConnectOptions>) -> Self {
         let lasting = PgPoolOptions::new().max_connections(1).max_lifetime(None).idle_timeout(None);
         Self {
             heard: Arc::new(Notify::new()),
@@ -83,7 +83,7 @@ impl Wake {
     }
 
     /// It listens there from its next connection on.
-    pub(crate) fn lead_to(&self, options: &PgConnectOptions) {
+    pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         if let Some(pool) = &self.listen {
             pool.set_connect_options(options.clone());
         }
@@ -100,7 +100,7 @@ impl Wake {
         self.heard.notify_one();
         let leads_here = as_micros(self.start.elapsed()) < self.leads_until.load(Ordering::Relaxed);
         if !leads_here && self.unsaid.fetch_add(1, Ordering::AcqRel) == 0 {
-            tokio::spawn(notify(Unsaid(Arc::downgrade(inner))));
+            tokio::spawn(notify(NotifyGuard(Arc::downgrade(inner))));
         }
     }
 
@@ -129,9 +129,9 @@ impl Drop for Wake {
 }
 
 /// Says nothing more if its task is dropped, so that the next commit starts another.
-struct Unsaid(Weak<Inner>);
+struct NotifyGuard(Weak<Inner>);
 
-impl Drop for Unsaid {
+impl Drop for NotifyGuard {
     fn drop(&mut self) {
         if let Some(inner) = self.0.upgrade() {
             inner.wake.unsaid.store(0, Ordering::Release);
@@ -140,7 +140,7 @@ impl Drop for Unsaid {
 }
 
 /// Notifies until nothing is unsaid.
-async fn notify(unsaid: Unsaid) {
+async fn notify(unsaid: NotifyGuard) {
     while let Some(inner) = unsaid.0.upgrade() {
         let wake = &inner.wake;
         let saying = wake.unsaid.load(Ordering::Acquire);
@@ -164,7 +164,7 @@ async fn listen(pool: PgPool, channel: String, heard: Arc<Notify>, state: Arc<At
     let backoff = Backoff { first: Duration::from_millis(100), most: Duration::from_secs(10) };
     let mut attempt = 0;
     loop {
-        let error = hear(&pool, &channel, &heard, &state).await;
+        let error = receive_notifications(&pool, &channel, &heard, &state).await;
         // told once, not with each attempt to come back
         if state.swap(LOST, Ordering::Relaxed) == LISTENING {
             attempt = 0;
@@ -175,7 +175,7 @@ async fn listen(pool: PgPool, channel: String, heard: Arc<Notify>, state: Arc<At
     }
 }
 
-async fn hear(pool: &PgPool, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
+async fn receive_notifications(pool: &PgPool, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
     let connected = async {
         let mut listener = PgListener::connect_with(pool).await?;
         // this loop connects anew by itself, and so knows when it had to

@@ -8,9 +8,9 @@
 //!   service ──Tx──▶ its own file (state, outbox, inbox) ──relay──▶ Embedded (one log file) ──▶ services
 //! ```
 
-mod disk;
 pub mod embedded;
-mod network;
+mod fsync;
+mod network_fs;
 mod store;
 
 pub use embedded::Embedded;

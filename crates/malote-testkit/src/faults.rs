@@ -4,8 +4,8 @@
 //! enough; here a test says, envelope by envelope, what the sender gets to know.
 
 use malote_core::{
-    BoxFuture, Delivery, Envelope, PartitionLag, Place, Publisher, Report, Reports, Subscription, TopicRetention,
-    Transport, TransportError, Waiting,
+    BoxFuture, Delivery, Envelope, PartitionBacklog, PartitionLag, Publisher, RecordOffset, Report, Reports,
+    Subscription, TopicRetention, Transport, TransportError,
 };
 use std::{
     sync::{
@@ -40,7 +40,7 @@ pub enum Fate {
 type Decide = dyn Fn(&Envelope) -> Fate + Send + Sync;
 
 /// What is told of the records that a group has not handled.
-pub type WaitingRecords<'a> = BoxFuture<'a, Result<Option<Vec<Waiting>>, TransportError>>;
+pub type WaitingRecords<'a> = BoxFuture<'a, Result<Option<Vec<PartitionBacklog>>, TransportError>>;
 
 type Tell = dyn for<'a> Fn(&'a dyn Transport, &'a str, &'a [String]) -> WaitingRecords<'a> + Send + Sync;
 
@@ -175,7 +175,7 @@ impl Transport for Faulty {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Option<Vec<PartitionLag>>, TransportError>> {
-        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(Waiting::unread)) })
+        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(PartitionBacklog::unread)) })
     }
 
     fn waiting<'a>(&'a self, group: &'a str, topics: &'a [String]) -> WaitingRecords<'a> {
@@ -263,7 +263,7 @@ impl Subscription for FaultySubscription {
         self.inner.hold(partitions);
     }
 
-    fn acknowledge<'a>(&'a mut self, handled: &'a [Place]) -> BoxFuture<'a, Result<(), TransportError>> {
+    fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
         Box::pin(async move {
             self.gate.pass().await;
             let mut handled = handled.to_vec();

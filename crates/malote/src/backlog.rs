@@ -5,7 +5,7 @@
 //! of them is ready.
 
 use crate::{consumer, service::Service};
-use malote_core::{BoxFuture, PartitionLag, ServiceStore, Waiting};
+use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore};
 use std::{
     collections::HashMap,
     sync::Arc,
@@ -18,15 +18,15 @@ const EVERY: Duration = Duration::from_secs(15);
 const OFTEN: Duration = Duration::from_secs(1);
 
 /// Watches what waits for one service.
-pub(crate) struct Backlog<S: ServiceStore> {
+pub(crate) struct BacklogMonitor<S: ServiceStore> {
     service: Arc<Service<S>>,
     stop: CancellationToken,
 }
 
 /// The first message that waits of each partition.
-type Seen = HashMap<(String, i32), First>;
+type PartitionHeads = HashMap<(String, i32), PartitionHead>;
 
-struct First {
+struct PartitionHead {
     offset: i64,
     /// For how long it was seen to be the first.
     stood: Duration,
@@ -45,7 +45,7 @@ pub(crate) async fn answer<T>(mut asked: BoxFuture<'_, T>, heartbeat: impl Fn())
 }
 
 /// For how long the oldest has waited; where nobody knows when it was written, for how long it was seen to.
-fn oldest(waiting: &[Waiting], seen: &Seen) -> Duration {
+fn oldest(waiting: &[PartitionBacklog], seen: &PartitionHeads) -> Duration {
     let stood =
         |PartitionLag { topic, partition, .. }: &PartitionLag| Some(seen.get(&(topic.clone(), *partition))?.stood);
     waiting.iter().filter_map(|first| first.age.or_else(|| stood(&first.unread))).max().unwrap_or_default()
@@ -53,13 +53,13 @@ fn oldest(waiting: &[Waiting], seen: &Seen) -> Duration {
 
 /// The times between two looks. What waits when a process starts is often handled a moment later, and people are told of it
 /// until the next look: so that comes soon, and the later, the longer something waits.
-struct Pauses {
+struct CheckIntervals {
     next: Duration,
     every: Duration,
     waited: bool,
 }
 
-impl Pauses {
+impl CheckIntervals {
     fn new(every: Duration) -> Self {
         Self { next: every, every, waited: false }
     }
@@ -74,7 +74,7 @@ impl Pauses {
     }
 }
 
-impl<S: ServiceStore> Backlog<S> {
+impl<S: ServiceStore> BacklogMonitor<S> {
     pub(crate) fn new(service: Arc<Service<S>>, stop: CancellationToken) -> Self {
         Self { service, stop }
     }
@@ -88,8 +88,8 @@ impl<S: ServiceStore> Backlog<S> {
         let limit = |unread: &[PartitionLag]| limit.saturating_add(self.queues_for(unread));
         let topics = self.service.flow().topics();
         let every = (limit(&[]) / 4).clamp(OFTEN, EVERY);
-        let (mut seen, mut away, mut looked) = (Seen::new(), false, Instant::now());
-        let mut pauses = Pauses::new(every);
+        let (mut seen, mut away, mut looked) = (PartitionHeads::new(), false, Instant::now());
+        let mut pauses = CheckIntervals::new(every);
         // what a process left there that was killed is not known
         let mut waited = u64::MAX;
         while !self.stop.is_cancelled() {
@@ -98,7 +98,7 @@ impl<S: ServiceStore> Backlog<S> {
             match &told {
                 Ok(None) => stands(None),
                 Ok(Some(waiting)) => {
-                    let unread = &Waiting::unread(waiting.clone());
+                    let unread = &PartitionBacklog::unread(waiting.clone());
                     // while the transport was away, or this process was suspended, nobody could get on
                     let since = std::mem::replace(&mut looked, Instant::now()).elapsed().min(every * 2);
                     stands(self.note(unread, &mut seen, since, limit(unread)).as_deref());
@@ -140,7 +140,13 @@ impl<S: ServiceStore> Backlog<S> {
     /// Compares what waits now with what did at the last look, `since` ago. If the first message of a partition has been
     /// the same for too long, says which one has been so for longest.
     #[allow(clippy::cast_precision_loss)]
-    fn note(&self, unread: &[PartitionLag], seen: &mut Seen, since: Duration, limit: Duration) -> Option<String> {
+    fn note(
+        &self,
+        unread: &[PartitionLag],
+        seen: &mut PartitionHeads,
+        since: Duration,
+        limit: Duration,
+    ) -> Option<String> {
         let before = std::mem::take(seen);
         let mut longest: Option<(&PartitionLag, Duration)> = None;
         for first in unread {
@@ -148,7 +154,7 @@ impl<S: ServiceStore> Backlog<S> {
             let same = before.get(&at).filter(|same| same.offset == first.offset);
             let (stood, limit) =
                 same.map_or((Duration::ZERO, limit), |same| (same.stood + since, limit.max(same.limit)));
-            seen.insert(at, First { offset: first.offset, stood, limit });
+            seen.insert(at, PartitionHead { offset: first.offset, stood, limit });
             if stood > limit && longest.is_none_or(|(_, time)| time < stood) {
                 longest = Some((first, stood));
             }
@@ -174,7 +180,7 @@ mod tests {
 
     #[test]
     fn what_waits_at_the_start_is_looked_at_again_soon() {
-        let mut pauses = Pauses::new(EVERY);
+        let mut pauses = CheckIntervals::new(EVERY);
         let looks = [true, true, true, true, true, true, false, false, true].map(|waits| {
             pauses.looked(waits);
             pauses.next.as_secs()
@@ -185,10 +191,12 @@ mod tests {
     #[test]
     fn what_has_no_time_is_as_old_as_it_was_seen_to_wait() {
         let unread = |partition| PartitionLag { topic: "t".into(), partition, offset: 7, records: 1 };
-        let first = |seconds| First { offset: 7, stood: Duration::from_secs(seconds), limit: EVERY };
-        let seen = Seen::from([(("t".into(), 0), first(30)), (("t".into(), 1), first(90))]);
-        let waiting =
-            |partition, age: Option<u64>| Waiting { unread: unread(partition), age: age.map(Duration::from_secs) };
+        let first = |seconds| PartitionHead { offset: 7, stood: Duration::from_secs(seconds), limit: EVERY };
+        let seen = PartitionHeads::from([(("t".into(), 0), first(30)), (("t".into(), 1), first(90))]);
+        let waiting = |partition, age: Option<u64>| PartitionBacklog {
+            unread: unread(partition),
+            age: age.map(Duration::from_secs),
+        };
         for (ages, expected) in [([None, None], 90), ([Some(100), None], 100), ([None, Some(5)], 30)] {
             let waiting = [waiting(0, ages[0]), waiting(1, ages[1])];
             assert_eq!(oldest(&waiting, &seen).as_secs(), expected, "{ages:?}");

@@ -35,7 +35,7 @@ pub enum State {
 }
 
 impl State {
-    fn is_well(&self) -> bool {
+    fn is_healthy(&self) -> bool {
         matches!(self, Self::Working | Self::Standby)
     }
 }
@@ -43,24 +43,24 @@ impl State {
 /// The state of every part, by name (`payment relay`, `ledger consumer`).
 #[derive(Clone, Default)]
 pub struct Health {
-    parts: Arc<Mutex<BTreeMap<String, Part>>>,
+    parts: Arc<Mutex<BTreeMap<String, PartHealth>>>,
     changed: Arc<watch::Sender<()>>,
 }
 
 /// One part: what it says of itself, and what is held against it.
-struct Part {
-    says: State,
-    trouble: Option<Trouble>,
+struct PartHealth {
+    reported: State,
+    failure: Option<RecentFailure>,
 }
 
 /// What a part failed of, until that is long enough ago.
-struct Trouble {
+struct RecentFailure {
     why: String,
     /// Failures with no longer calm between them than [`Backoff::most`].
     times: u32,
-    well_since: Option<Instant>,
+    healthy_since: Option<Instant>,
     /// How long it must have been well to count as well.
-    calm: Duration,
+    probation: Duration,
     /// How long it must have been well to begin with a clean record.
     forgotten_after: Duration,
 }
@@ -69,9 +69,9 @@ impl Health {
     /// Sets the state of a part as it is. For facts that are looked up, such as the age of a row;
     /// tasks, whose word needs proof, are reported by their supervisor.
     pub fn set(&self, part: &str, state: State) {
-        let known = self.lock().insert(part.to_owned(), Part { says: state.clone(), trouble: None });
-        self.tell(known.as_ref().is_none_or(|known| known.trouble.is_some() || known.says != state));
-        log(part, known.map(|known| known.says), &state);
+        let known = self.lock().insert(part.to_owned(), PartHealth { reported: state.clone(), failure: None });
+        self.notify(known.as_ref().is_none_or(|known| known.failure.is_some() || known.reported != state));
+        log(part, known.map(|known| known.reported), &state);
     }
 
     /// Takes in what a task says of itself. What failed before must prove itself for a time that
@@ -79,15 +79,15 @@ impl Health {
     pub(crate) fn report(&self, part: &str, state: State, backoff: Backoff) {
         let before = {
             let mut parts = self.lock();
-            let known = parts.entry(part.to_owned()).or_insert(Part { says: State::Starting, trouble: None });
+            let known = parts.entry(part.to_owned()).or_insert(PartHealth { reported: State::Starting, failure: None });
             known.take(&state, backoff, Instant::now());
-            std::mem::replace(&mut known.says, state.clone())
+            std::mem::replace(&mut known.reported, state.clone())
         };
-        self.tell(before != state);
+        self.notify(before != state);
         log(part, Some(before), &state);
     }
 
-    fn tell(&self, changed: bool) {
+    fn notify(&self, changed: bool) {
         if changed {
             self.changed.send_replace(());
         }
@@ -103,34 +103,34 @@ impl Health {
     pub fn is_ready(&self) -> bool {
         let now = Instant::now();
         let parts = self.lock();
-        !parts.is_empty() && parts.values().all(|part| part.state(now).is_well())
+        !parts.is_empty() && parts.values().all(|part| part.state(now).is_healthy())
     }
 
     /// Waits until every part is at work or stands by.
     pub async fn ready(&self) {
         let mut changes = self.changed.subscribe();
         while !self.is_ready() {
-            let calm = self.next_calm();
-            let calm = async {
-                match calm {
+            let probation = self.next_recovery();
+            let probation = async {
+                match probation {
                     Some(left) => sleep(left).await,
                     None => pending().await,
                 }
             };
             tokio::select! {
                 changed = changes.changed() => if changed.is_err() { return },
-                () = calm => {}
+                () = probation => {}
             }
         }
     }
 
     /// When the next part will have been well for long enough.
-    fn next_calm(&self) -> Option<Duration> {
+    fn next_recovery(&self) -> Option<Duration> {
         let now = Instant::now();
-        self.lock().values().filter_map(|part| part.trouble.as_ref()?.left(now)).min()
+        self.lock().values().filter_map(|part| part.failure.as_ref()?.left(now)).min()
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<String, Part>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<String, PartHealth>> {
         self.parts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -146,47 +146,48 @@ fn log(part: &str, before: Option<State>, now: &State) {
     }
 }
 
-impl Part {
+impl PartHealth {
     fn take(&mut self, state: &State, backoff: Backoff, now: Instant) {
-        self.trouble = self.trouble.take().filter(|trouble| !trouble.is_forgotten(now));
-        match (state, &mut self.trouble) {
-            (State::Failing(why), trouble) => {
+        self.failure = self.failure.take().filter(|failure| !failure.is_forgotten(now));
+        match (state, &mut self.failure) {
+            (State::Failing(why), failure) => {
                 // one that has not been well in between has not failed anew
-                let again = trouble.as_ref().map_or(1, |t| t.times.saturating_add(t.well_since.is_some().into()));
-                *trouble = Some(Trouble {
+                let again = failure.as_ref().map_or(1, |t| t.times.saturating_add(t.healthy_since.is_some().into()));
+                *failure = Some(RecentFailure {
                     why: why.clone(),
                     times: again,
-                    well_since: None,
-                    calm: backoff.wait(again, 1.0),
+                    healthy_since: None,
+                    probation: backoff.wait(again, 1.0),
                     forgotten_after: backoff.most,
                 });
             }
-            (state, Some(trouble)) if state.is_well() => {
-                trouble.well_since.get_or_insert(now);
+            (state, Some(failure)) if state.is_healthy() => {
+                failure.healthy_since.get_or_insert(now);
             }
             _ => {}
         }
     }
 
     fn state(&self, now: Instant) -> State {
-        match &self.trouble {
-            Some(trouble) if self.says.is_well() && trouble.left(now).is_some() => {
-                State::Failing(format!("at work again, and watched for {:?}, after: {}", trouble.calm, trouble.why))
-            }
-            _ => self.says.clone(),
+        match &self.failure {
+            Some(failure) if self.reported.is_healthy() && failure.left(now).is_some() => State::Failing(format!(
+                "at work again, and watched for {:?}, after: {}",
+                failure.probation, failure.why
+            )),
+            _ => self.reported.clone(),
         }
     }
 }
 
-impl Trouble {
+impl RecentFailure {
     /// How long it still has to be well; none when it was, or is not.
     fn left(&self, now: Instant) -> Option<Duration> {
-        let since = self.well_since?;
-        self.calm.checked_sub(now.saturating_duration_since(since)).filter(|left| !left.is_zero())
+        let since = self.healthy_since?;
+        self.probation.checked_sub(now.saturating_duration_since(since)).filter(|left| !left.is_zero())
     }
 
     fn is_forgotten(&self, now: Instant) -> bool {
-        self.well_since.is_some_and(|since| now.saturating_duration_since(since) > self.forgotten_after)
+        self.healthy_since.is_some_and(|since| now.saturating_duration_since(since) > self.forgotten_after)
     }
 }
 
@@ -197,30 +198,30 @@ mod tests {
     const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), most: Duration::from_secs(8) };
 
     /// A part and a clock that is turned by hand.
-    struct Hand(Part, Instant);
+    struct Hand(PartHealth, Instant);
 
     impl Hand {
         fn new() -> Self {
-            Self(Part { says: State::Starting, trouble: None }, Instant::now())
+            Self(PartHealth { reported: State::Starting, failure: None }, Instant::now())
         }
-        fn says(&mut self, state: State) {
+        fn reported(&mut self, state: State) {
             self.0.take(&state, BACKOFF, self.1);
-            self.0.says = state;
+            self.0.reported = state;
         }
         fn fails_and_comes_up(&mut self) {
-            self.says(State::Failing("it panicked".into()));
-            self.says(State::Working);
+            self.reported(State::Failing("it panicked".into()));
+            self.reported(State::Working);
         }
         fn after(&mut self, millis: u64) -> bool {
             self.1 += Duration::from_millis(millis);
-            self.0.state(self.1).is_well()
+            self.0.state(self.1).is_healthy()
         }
     }
 
     #[test]
     fn what_failed_is_ready_after_it_was_well_for_a_while() {
         let mut part = Hand::new();
-        part.says(State::Working);
+        part.reported(State::Working);
         assert!(part.after(0), "nothing is held against one that never failed");
         part.fails_and_comes_up();
         assert!(!part.after(0) && !part.after(999) && part.after(1));
@@ -241,8 +242,8 @@ mod tests {
         let mut part = Hand::new();
         (0..10).for_each(|_| part.fails_and_comes_up());
         assert!(!part.after(7_000) && part.after(2_000));
-        part.says(State::Failing("the broker is away".into()));
-        part.says(State::Standby);
+        part.reported(State::Failing("the broker is away".into()));
+        part.reported(State::Standby);
         assert!(!part.after(900) && part.after(100));
     }
 
@@ -258,12 +259,12 @@ mod tests {
             let fact = |state| health.set("bank outbox", state);
             let task = |state| health.report("bank backlog", state, BACKOFF);
             for tell in [&fact as &dyn Fn(State), &task] {
-                tell(State::Working);
+                notify(State::Working);
                 for age in 61..70 {
-                    tell(State::Failing(format!("the oldest waits for {age} s")));
+                    notify(State::Failing(format!("the oldest waits for {age} s")));
                 }
-                tell(State::Working);
-                tell(State::Working);
+                notify(State::Working);
+                notify(State::Working);
             }
         });
         let said = String::from_utf8(lines.0.lock().unwrap().clone()).unwrap();

@@ -11,7 +11,7 @@
 //! partitions of this database's inbox.
 
 use crate::service::Service;
-use malote_core::{Lease, ProcessId, Prune, ServiceStore, StoreError, Taken, relay::Cursor};
+use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, ServiceStore, StoreError, relay::Cursor};
 use std::{sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -50,7 +50,7 @@ impl<S: ServiceStore> Janitor<S> {
             metrics::gauge!("malote_janitor_refused", "service" => self.service.name.to_string())
                 .set(if replayable.is_err() { 1.0 } else { 0.0 });
             let mut removed = u64::from(replayable.is_err());
-            if let Taken::Mine { lease, .. } = taken {
+            if let LeaseOutcome::Mine { lease, .. } = taken {
                 let done = self.round(&lease, replayable.ok(), &heartbeat).await;
                 self.service.store.release_lease(&lease).await?;
                 removed += done?;
@@ -130,7 +130,7 @@ impl<S: ServiceStore> Janitor<S> {
     /// Renews the lease. One that was taken by another meanwhile, and is free again, is not the same.
     async fn is_ours(&self, lease: &Lease) -> Result<bool, StoreError> {
         let taken = self.service.store.take_lease(&lease.name, self.who, LEASE).await?;
-        Ok(matches!(taken, Taken::Mine { lease: now, .. } if now.epoch == lease.epoch))
+        Ok(matches!(taken, LeaseOutcome::Mine { lease: now, .. } if now.epoch == lease.epoch))
     }
 }
 
@@ -161,7 +161,7 @@ mod tests {
         let service = Service::new("asker", store.clone(), Arc::new(log));
         let janitor = Janitor::new(Arc::new(service), ProcessId(Uuid::now_v7()), CancellationToken::new());
         let taken = store.take_lease("janitor asker", janitor.who, LEASE).await.expect("asked");
-        let Taken::Mine { lease, .. } = taken else { panic!("{taken:?}") };
+        let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
         janitor.round(&lease, None, &|| ()).await.expect("a round");
         let left = store.audit(10).await.expect("listed");
         assert_eq!(left.len(), 1, "answers went first, and the lease with them");

@@ -42,10 +42,10 @@ impl<S: ServiceStore> Observer<S> {
             known.extend(status.consumers.iter().map(|consumer| consumer.name.clone()));
             sagas.extend(status.saga_versions.iter().map(|of| of.definition.clone()));
             sagas.extend(status.sagas.iter().map(|of| of.definition.clone()));
-            self.tell(&status, &known);
-            tell_unhandled(&unhandled, &mut types);
-            self.tell_sagas(&status, &sagas);
-            self.tell_flows().await?;
+            self.record_status(&status, &known);
+            record_unhandled(&unhandled, &mut types);
+            self.record_sagas(&status, &sagas);
+            self.record_flows().await?;
             health.set(&format!("{} outbox", self.service.name), self.progress(&status));
             // a runtime may be told to wait for a sign of life for no longer than a second
             let resting = async {
@@ -76,7 +76,7 @@ impl<S: ServiceStore> Observer<S> {
     }
 
     #[allow(clippy::cast_precision_loss)]
-    fn tell(&self, status: &Status, known: &BTreeSet<String>) {
+    fn record_status(&self, status: &Status, known: &BTreeSet<String>) {
         let name = self.service.name.to_string();
         metrics::counter!("malote_observations_total", "service" => name.clone()).increment(1);
         let gauge = |metric: &'static str, value: f64| metrics::gauge!(metric, "service" => name.clone()).set(value);
@@ -108,7 +108,7 @@ impl<S: ServiceStore> Observer<S> {
 
     /// Of each definition that was ever heard of every status: nobody is in it is a zero, not a silence.
     #[allow(clippy::cast_precision_loss)]
-    fn tell_sagas(&self, status: &Status, known: &BTreeSet<String>) {
+    fn record_sagas(&self, status: &Status, known: &BTreeSet<String>) {
         let name = self.service.name.to_string();
         metrics::gauge!("malote_saga_open_acts", "service" => name.clone()).set(status.open_acts as f64);
         for definition in known {
@@ -132,7 +132,7 @@ impl<S: ServiceStore> Observer<S> {
 
     /// Of each flow that has to end; that none stands still is a zero, too.
     #[allow(clippy::cast_precision_loss)]
-    async fn tell_flows(&self) -> Result<(), StoreError> {
+    async fn record_flows(&self) -> Result<(), StoreError> {
         if self.service.expectations.is_empty() {
             return Ok(());
         }
@@ -151,7 +151,7 @@ impl<S: ServiceStore> Observer<S> {
 }
 
 /// Of each type that was ever waited for, also when it no longer is.
-fn tell_unhandled(unhandled: &[UnhandledType], known: &mut BTreeSet<(String, String)>) {
+fn record_unhandled(unhandled: &[UnhandledType], known: &mut BTreeSet<(String, String)>) {
     known.extend(unhandled.iter().map(|of| (of.consumer.clone(), of.kind.clone())));
     for (consumer, kind) in known.iter() {
         let waits = unhandled.iter().find(|of| of.consumer == *consumer && of.kind == *kind);

@@ -5,7 +5,7 @@
 
 use crate::{
     ClaimRelay, Health,
-    backlog::Backlog,
+    backlog::BacklogMonitor,
     consumer::{Consumer, Retrier},
     janitor::Janitor,
     observer::Observer,
@@ -13,7 +13,7 @@ use crate::{
     saga::ActionWorker,
     service::Service,
     supervise::{Ended, Heartbeat, Part, Supervisor},
-    timer::Timer,
+    timer::TimerTask,
 };
 use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{
@@ -31,13 +31,13 @@ use std::{
 use tokio::sync::Notify;
 use uuid::Uuid;
 
-type Start = Box<dyn FnOnce(&mut Supervisor, &Context) + Send>;
+type Start = Box<dyn FnOnce(&mut Supervisor, &TaskContext) + Send>;
 
 /// A task that gives no sign of life for this long is started again.
 const STALL: Duration = Duration::from_secs(30);
 const GRACE: Duration = Duration::from_secs(5);
 /// The pause before a database that does not answer at the start is asked again.
-const ASKED_AGAIN: Duration = Duration::from_secs(1);
+const STARTUP_RETRY: Duration = Duration::from_secs(1);
 
 /// Several services in one process, whatever their stores.
 #[derive(Default)]
@@ -54,7 +54,7 @@ pub struct Runtime {
 
 /// What the tasks of all services share.
 #[derive(Clone, Copy)]
-struct Context {
+struct TaskContext {
     who: ProcessId,
     stall: Duration,
 }
@@ -167,7 +167,7 @@ impl Runtime {
                 CloudEvents' libraries for Java refuse them");
         }
         let grace = self.grace.unwrap_or(GRACE);
-        let context = Context { who: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(STALL) };
+        let context = TaskContext { who: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(STALL) };
         let mut tasks = Supervisor::new(self.health, grace);
         for start in self.starts {
             start(&mut tasks, &context);
@@ -192,12 +192,12 @@ async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
             }
             Ok(()) => return std::future::pending().await,
             // it is away, of which its tasks tell
-            Err(_) => tokio::time::sleep(ASKED_AGAIN).await,
+            Err(_) => tokio::time::sleep(STARTUP_RETRY).await,
         }
     }
 }
 
-fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: Context) {
+fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
     let (who, stall) = (context.who, context.stall);
     // an attempt at a message may take all the time that it has, and so may what its end has to wait for
     let attempt = service.longest().saturating_mul(2).saturating_add(stall);
@@ -231,9 +231,9 @@ fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, con
         });
     }
     let service = of();
-    tasks.keep(part("timers", stall), move |heartbeat| time(service.clone(), heartbeat));
+    tasks.keep(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
     let service = of();
-    tasks.keep(part("janitor", patient), move |heartbeat| clean(service.clone(), who, heartbeat));
+    tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), who, heartbeat));
 }
 
 fn start_claims<C: ClaimSource>(name: &Arc<str>, relay: &Arc<ClaimRelay<C>>, tasks: &mut Supervisor, stall: Duration) {
@@ -279,12 +279,12 @@ async fn retry<S: ServiceStore>(
     Ok(())
 }
 
-async fn time<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
-    Timer::new(service, heartbeat).run().await;
+async fn fire_timers<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+    TimerTask::new(service, heartbeat).run().await;
     Ok(())
 }
 
-async fn clean<S: ServiceStore>(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Ended {
+async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Ended {
     let refused = |why: Option<&str>| match why {
         None => heartbeat.working(),
         Some(why) => heartbeat.failing(format!("the inbox is not cleaned up: {why}")),
@@ -299,7 +299,7 @@ async fn watch<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) 
     };
     // nothing stands still yet, and the transport may take its time to answer
     heartbeat.working();
-    Backlog::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), stands).await;
+    BacklogMonitor::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), stands).await;
     Ok(())
 }
 

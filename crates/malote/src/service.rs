@@ -72,7 +72,7 @@ pub(crate) struct Settings {
     /// Whether it does nothing else.
     pub only_relay: bool,
     /// How it does that.
-    pub sending: crate::relay::Sending,
+    pub sending: crate::relay::RelaySettings,
 }
 
 impl Default for Settings {
@@ -88,7 +88,7 @@ impl Default for Settings {
             effects: 16,
             relay: true,
             only_relay: false,
-            sending: crate::relay::Sending::default(),
+            sending: crate::relay::RelaySettings::default(),
         }
     }
 }

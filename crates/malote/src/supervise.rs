@@ -69,9 +69,9 @@ impl Supervisor {
     where
         F: Future<Output = Ended> + Send + 'static,
     {
-        let keeper = Keeper { health: self.health.clone(), stop: self.stop.clone(), grace: self.grace, part };
-        keeper.heartbeat().report(State::Starting);
-        self.tasks.spawn(keeper.run(start));
+        let monitor = TaskMonitor { health: self.health.clone(), stop: self.stop.clone(), grace: self.grace, part };
+        monitor.heartbeat().report(State::Starting);
+        self.tasks.spawn(monitor.run(start));
     }
 
     /// Tells every task to stop and waits for them, for the grace time at most; false if some had
@@ -84,14 +84,14 @@ impl Supervisor {
 }
 
 /// One task's keeper.
-struct Keeper {
+struct TaskMonitor {
     part: Part,
     health: Health,
     stop: CancellationToken,
     grace: Duration,
 }
 
-impl Keeper {
+impl TaskMonitor {
     fn heartbeat(&self) -> Heartbeat {
         Heartbeat(Arc::new(HeartbeatState {
             name: self.part.name(),
@@ -99,7 +99,7 @@ impl Keeper {
             health: self.health.clone(),
             stop: self.stop.clone(),
             grace: self.grace,
-            last: Mutex::new(Last { heartbeat: Instant::now(), idle: 0 }),
+            last: Mutex::new(LastHeartbeat { heartbeat: Instant::now(), idle: 0 }),
         }))
     }
 
@@ -167,11 +167,11 @@ struct HeartbeatState {
     health: Health,
     stop: CancellationToken,
     grace: Duration,
-    last: Mutex<Last>,
+    last: Mutex<LastHeartbeat>,
 }
 
 #[derive(Clone, Copy)]
-struct Last {
+struct LastHeartbeat {
     heartbeat: Instant,
     /// How many wait for something outside that may never come.
     idle: usize,
@@ -206,23 +206,23 @@ impl Heartbeat {
 
     /// Waits for what may never come, a message say; meanwhile no heartbeat is expected.
     pub(crate) async fn idle<T>(&self, coming: impl Future<Output = T>) -> T {
-        struct Leave<'b>(&'b Heartbeat);
-        impl Drop for Leave<'_> {
+        struct ExitGuard<'b>(&'b Heartbeat);
+        impl Drop for ExitGuard<'_> {
             fn drop(&mut self) {
                 let mut last = self.0.last();
                 (last.idle, last.heartbeat) = (last.idle - 1, Instant::now());
             }
         }
         self.last().idle += 1;
-        let _leave = Leave(self);
+        let _leave = ExitGuard(self);
         coming.await
     }
 
     /// Of a task that a test runs itself.
     #[cfg(all(test, feature = "sqlite"))]
-    pub(crate) fn of_nobody() -> Self {
+    pub(crate) fn detached() -> Self {
         let part = Part { service: "test".into(), task: "task", limit: NO_LIMIT, backoff: Backoff::default() };
-        Keeper { part, health: Health::default(), stop: CancellationToken::new(), grace: NO_LIMIT }.heartbeat()
+        TaskMonitor { part, health: Health::default(), stop: CancellationToken::new(), grace: NO_LIMIT }.heartbeat()
     }
 
     /// Where facts are told that are not the task's own state.
@@ -247,7 +247,7 @@ impl Heartbeat {
         let limit = self.0.part.limit.min(NO_LIMIT);
         let mut suspect = None;
         loop {
-            let Last { heartbeat: last, idle } = *self.last();
+            let LastHeartbeat { heartbeat: last, idle } = *self.last();
             let due = last + limit;
             if idle > 0 || self.0.stop.is_cancelled() || Instant::now() < due {
                 suspect = None;
@@ -261,7 +261,7 @@ impl Heartbeat {
         }
     }
 
-    fn last(&self) -> MutexGuard<'_, Last> {
+    fn last(&self) -> MutexGuard<'_, LastHeartbeat> {
         self.0.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -26,13 +26,13 @@ const IDLE: Duration = Duration::from_secs(1);
 const HELD: Duration = Duration::from_millis(200);
 
 /// Fires one service's timers in one process.
-pub(crate) struct Timer<S: Store> {
+pub(crate) struct TimerTask<S: Store> {
     service: Arc<Service<S>>,
     topics: Vec<String>,
     heartbeat: Heartbeat,
 }
 
-impl<S: TimerStore> Timer<S> {
+impl<S: TimerStore> TimerTask<S> {
     pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
         let topics = if service.routes.is_empty() { Vec::new() } else { service.flow().topics() };
         Self { service, topics, heartbeat }
@@ -127,7 +127,8 @@ mod tests {
         tx.commit().await.expect("committed");
 
         let log = Embedded::open(&path("log.db")).await.expect("opened");
-        let timer = Timer::new(Arc::new(Service::new("asker", store.clone(), Arc::new(log))), Heartbeat::of_nobody());
+        let timer =
+            TimerTask::new(Arc::new(Service::new("asker", store.clone(), Arc::new(log))), Heartbeat::detached());
         for (most, left) in [(Some(3), 1197), (Some(700), 497), (None, 0)] {
             let wait = timer.fire(Firing { until: chrono::Utc::now(), most }).await.expect("fired");
             assert_eq!(store.scheduled(2000).await.expect("listed").len(), left);

@@ -3,7 +3,7 @@
 use super::{Index, IndexError, Published};
 use chrono::TimeDelta;
 use malote::{Clock as _, SystemClock, Transport, TransportError, chain, retry::Backoff};
-use malote_core::{Delivery, Place, Subscription, wire};
+use malote_core::{Delivery, RecordOffset, Subscription, wire};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
@@ -62,7 +62,7 @@ async fn take(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delive
         last.insert((place.topic.clone(), place.partition), place);
     }
     index.add(events).await.map_err(|error| error.to_string())?;
-    let places: Vec<Place> = last.into_values().collect();
+    let places: Vec<RecordOffset> = last.into_values().collect();
     from.acknowledge(&places).await.map_err(|error| chain(&error))
 }
 

@@ -7,7 +7,7 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote::saga::{Direction, LogRow};
-use malote_core::{FailureRecord, saga::What};
+use malote_core::{FailureRecord, saga::EntryKind};
 use serde::Serialize;
 use std::{collections::HashMap, iter};
 use uuid::Uuid;
@@ -125,7 +125,7 @@ fn published(facts: &Facts, event: &Event) -> Moment {
 /// The entry of a saga's history that sent a command.
 fn asked_in(facts: &Facts, event: Uuid) -> Option<&LogRow> {
     let rows = facts.services.iter().flat_map(|service| &service.sagas).flat_map(|saga| &saga.log);
-    rows.filter(|row| row.entry.what == What::Asked).find(|row| row.entry.envelope == Some(event))
+    rows.filter(|row| row.entry.what == EntryKind::Asked).find(|row| row.entry.envelope == Some(event))
 }
 
 fn step(row: &LogRow) -> String {
@@ -173,12 +173,13 @@ fn attempts(service: &ServiceFacts, what: &str, kind: Option<&str>, history: &[F
 fn transitions(facts: &Facts, service: &ServiceFacts, saga: &SagaFacts) -> Vec<Moment> {
     let is_told = |row: &&LogRow| {
         let event = row.entry.envelope.is_some_and(|id| facts.events.iter().any(|event| event.id == id));
-        row.entry.what == What::Asked && event
+        row.entry.what == EntryKind::Asked && event
     };
     let event_of = |row: &LogRow| facts.events.iter().find(|event| Some(event.id) == row.entry.envelope);
     let mut led = None;
     let mut moments = Vec::new();
-    for (n, row) in saga.log.iter().enumerate().filter(|(_, row)| !is_told(row) && row.entry.what != What::Ignored) {
+    for (n, row) in saga.log.iter().enumerate().filter(|(_, row)| !is_told(row) && row.entry.what != EntryKind::Ignored)
+    {
         let answer = event_of(row);
         // what a saga does by itself follows from the last answer, and comes before what it asks for next
         led = answer.map(|event| event.id).or(led);
@@ -196,9 +197,9 @@ fn transition(service: &ServiceFacts, saga: &SagaFacts, row: &LogRow, at: DateTi
     let about = if row.entry.leg.is_some() { step(row) } else { saga.saga.definition.clone() };
     let mut moment = Moment::new(at, &service.name, row.entry.what.as_str(), about);
     moment.grade = match row.entry.what {
-        What::Refused | What::Silent | What::Unknown | What::TurnedBack => Grade::Failed,
-        What::Failed | What::Stuck | What::Unreadable | What::Unfit => Grade::Lost,
-        What::Retried | What::Skipped | What::Abandoned => Grade::Act,
+        EntryKind::Refused | EntryKind::Silent | EntryKind::Unknown | EntryKind::TurnedBack => Grade::Failed,
+        EntryKind::Failed | EntryKind::Stuck | EntryKind::Unreadable | EntryKind::Unfit => Grade::Lost,
+        EntryKind::Retried | EntryKind::Skipped | EntryKind::Abandoned => Grade::Act,
         _ => Grade::Fine,
     };
     let by = row.entry.actor.as_ref().map(|actor| format!("by {actor}"));

@@ -10,7 +10,7 @@ use malote::{
     saga::{Direction, Leg, Status},
     topology::Route,
 };
-use malote_core::saga::What;
+use malote_core::saga::EntryKind;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -332,7 +332,7 @@ fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
     let asking = leg.asking(direction);
     let of_leg =
         |row: &&malote::saga::LogRow| row.entry.leg.as_ref() == Some(&leg.id) && row.entry.direction == Some(direction);
-    let asked = facts.log.iter().filter(of_leg).find(|row| row.entry.what == What::Asked);
+    let asked = facts.log.iter().filter(of_leg).find(|row| row.entry.what == EntryKind::Asked);
     let reasons = || facts.log.iter().filter(of_leg).filter_map(|row| row.entry.reason.clone());
     let timer = timer(facts.saga.id, leg);
     let due = service.scheduled.iter().find(|row| Some(&row.id) == timer.as_ref());

@@ -11,7 +11,7 @@ use malote::{
 };
 use malote_core::{
     Class, FailureRecord, History,
-    saga::{Entry, LegId, What},
+    saga::{Entry, EntryKind, LegId},
 };
 use uuid::Uuid;
 
@@ -270,9 +270,9 @@ fn a_saga_begins_before_it_asks() {
         },
     };
     let log = vec![
-        row(1, What::Started, None, None),
-        row(2, What::Done, Some("write it down"), None),
-        row(3, What::Asked, Some("pay"), Some(id(1))),
+        row(1, EntryKind::Started, None, None),
+        row(2, EntryKind::Done, Some("write it down"), None),
+        row(3, EntryKind::Asked, Some("pay"), Some(id(1))),
     ];
     let saga = Stored {
         id: id(9),

@@ -18,8 +18,8 @@ use malote_console::{
     pages::{Console, listen, router},
 };
 use malote_core::{
-    By, Cause, Class, DeadLetter, Envelope, FailureRecord, History, Message, ParkingStore as _, ProcessId, Sealer,
-    Store as _, Taken, Transaction as _, saga::SagaStore as _, wire,
+    Cause, Class, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, LeaseOutcome, Message, ParkingStore as _,
+    ProcessId, Sealer, Store as _, Transaction as _, saga::SagaStore as _, wire,
 };
 use malote_sqlite::Sqlite;
 use std::{
@@ -101,7 +101,7 @@ fn letter(envelope: &Envelope, text: &str) -> DeadLetter {
     let mut history = History::default();
     history.push(FailureRecord::failed(SystemClock.now(), 1, Class::Final, &reason));
     DeadLetter {
-        by: By::Consumer("shop".into()),
+        by: GivenUpBy::Consumer("shop".into()),
         what: envelope.id.to_string(),
         admission: None,
         kind: Some(text.into()),
@@ -279,7 +279,7 @@ async fn a_flow_shows_that_it_waits_for_a_service_that_does_not_run() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(folder.path()).await;
     let taken = store.take_lease("shop", ProcessId(Uuid::now_v7()), Duration::from_secs(60)).await.unwrap();
-    let Taken::Mine { lease, .. } = taken else { panic!("{taken:?}") };
+    let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
     let envelope = envelope("order-17");
     let consumes = EventType { name: envelope.kind.clone(), topic: envelope.topic.clone() };
     let routes = vec![Route { consumes, by: Reaction::Handler, emits: Vec::new() }];

@@ -40,7 +40,7 @@ pub struct Deadlines {
     /// Whether it was at work before, or something has waited since before its start.
     began: bool,
     outage: Option<Outage>,
-    marks: VecDeque<Mark>,
+    marks: VecDeque<Watermark>,
     /// Everything that had come by then is handled.
     handled: Option<DateTime<Utc>>,
 }
@@ -70,7 +70,7 @@ impl Outage {
 
 /// What had come by a moment: the ends of the partitions of which something was unread.
 #[derive(Debug)]
-struct Mark {
+struct Watermark {
     at: Instant,
     clock: DateTime<Utc>,
     ends: Vec<(String, i32, i64)>,
@@ -113,7 +113,7 @@ impl Deadlines {
         if unread.is_empty() || self.marks.back().is_none_or(|last| at >= last.at + APART) {
             let end = |first: &PartitionLag| first.offset.saturating_add_unsigned(first.records);
             let ends = unread.iter().map(|first| (first.topic.clone(), first.partition, end(first))).collect();
-            self.marks.push_back(Mark { at, clock, ends });
+            self.marks.push_back(Watermark { at, clock, ends });
         }
         let first: HashMap<_, _> =
             unread.iter().map(|first| ((&*first.topic, first.partition), first.offset)).collect();

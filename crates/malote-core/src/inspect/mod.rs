@@ -31,91 +31,101 @@ use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 /// What comes of asking a store.
-pub type Asked<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
+pub type InspectFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
+
+/// The former name of [`InspectFuture`].
+#[deprecated(note = "is called `InspectFuture`")]
+pub type Asked<'a, T> = InspectFuture<'a, T>;
 
 /// Looks at a store, and acts on it for a person.
 pub trait Inspect: Send + Sync + 'static {
     /// The version of malote's tables, 0 where there are none, and the one that this library knows. The only look
     /// that works whatever version they are of.
-    fn tables(&self) -> Asked<'_, (i64, i64)>;
+    fn tables(&self) -> InspectFuture<'_, (i64, i64)>;
     /// How everything stands, in bounded time.
-    fn status(&self) -> Asked<'_, Status>;
+    fn status(&self) -> InspectFuture<'_, Status>;
     /// Who publishes the outbox, and how far that has come; as in [`status`](Self::status), which has more to count.
-    fn relays(&self) -> Asked<'_, Vec<RelayStatus>> {
+    fn relays(&self) -> InspectFuture<'_, Vec<RelayStatus>> {
         Box::pin(async move { Ok(self.status().await?.relays) })
     }
     /// The consumers for which something has come that waits to be handled.
-    fn backlogs(&self) -> Asked<'_, Vec<Backlog>> {
+    fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// How the flows stand that were to end within a time ([`Expectation`](crate::Expectation)): those that have not, and
     /// those that ended late.
-    fn flows(&self) -> Asked<'_, Vec<FlowStatus>> {
+    fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Flows that have not ended in their time, the longest overdue first, at most `most`.
-    fn stuck_flows(&self, _most: u32) -> Asked<'_, Vec<FlowRow>> {
+    fn stuck_flows(&self, _most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Rows of the outbox that are kept, by position, at most `most`.
-    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>>;
+    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>>;
     /// The newest rows of the outbox, the latest first, at most `most`.
-    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>> {
+    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         Box::pin(async move { Ok(latest(self.outbox(filter, u32::MAX).await?, most)) })
     }
     /// Which of the rows of the outbox at these positions will not be published, because the transport refused them or
     /// nobody could read them.
-    fn refused<'a>(&'a self, _positions: &'a [i64]) -> Asked<'a, Vec<i64>> {
+    fn refused<'a>(&'a self, _positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// What the events at these positions of the outbox say.
-    fn payloads<'a>(&'a self, _positions: &'a [i64]) -> Asked<'a, Vec<PayloadRow>> {
+    fn payloads<'a>(&'a self, _positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Messages that are parked, lane by lane in their order, at most `most`.
-    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<ParkedRow>>;
+    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>>;
     /// The types of which messages wait for a process that handles them.
-    fn unhandled(&self) -> Asked<'_, Vec<UnhandledType>> {
+    fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Dead letters, in the order in which they were given up, at most `most`.
-    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>>;
+    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>>;
     /// The same of those with a number above this one: what there may be any number of is gone through in steps.
-    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(async move {
             let rows = self.dead(filter, u32::MAX).await?;
             Ok(rows.into_iter().filter(|row| row.id > above).take(most as usize).collect())
         })
     }
     /// Dead letters, the one that was given up last first, at most `most`.
-    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(async move { Ok(latest(self.dead(filter, u32::MAX).await?, most)) })
     }
     /// The keys of rows, or the ids of their events, that begin with a text, in order, at most `most`: what somebody may
     /// mean who typed a beginning only. A store that cannot say so knows of none.
-    fn complete<'a>(&'a self, _rows: Rows, _named: Named, _beginning: &'a str, _most: u32) -> Asked<'a, Vec<String>> {
+    fn complete<'a>(
+        &'a self,
+        _rows: Rows,
+        _named: Named,
+        _beginning: &'a str,
+        _most: u32,
+    ) -> InspectFuture<'a, Vec<String>> {
         Box::pin(async { Ok(Vec::new()) })
     }
     /// One dead letter with its record.
-    fn dead_letter(&self, id: i64) -> Asked<'_, Option<(DeadRow, DeadLetter)>>;
+    fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>>;
     /// Envelopes that are not due yet, the next one first.
-    fn scheduled(&self, most: u32) -> Asked<'_, Vec<ScheduledRow>>;
+    fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>>;
     /// Those of these envelopes that are not due yet: what a saga's timers are set to.
-    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> Asked<'a, Vec<ScheduledRow>>;
+    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>>;
     /// Those of these keys' envelopes that are not due yet, at most `most`: the deadlines of a flow.
-    fn scheduled_for<'a>(&'a self, _keys: &'a [String], _most: u32) -> Asked<'a, Vec<ScheduledRow>> {
+    fn scheduled_for<'a>(&'a self, _keys: &'a [String], _most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// What the service's consumers did with these events, as long as their inboxes remember.
-    fn handled<'a>(&'a self, _events: &'a [Uuid]) -> Asked<'a, Vec<HandledRow>> {
+    fn handled<'a>(&'a self, _events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Requests at the HTTP edge that were answered, by the key that the caller chose (`Idempotency-Key`).
-    fn requests<'a>(&'a self, _key: &'a str) -> Asked<'a, Vec<RequestRow>> {
+    fn requests<'a>(&'a self, _key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// How the attempts at these parked messages went, each named as in [`ParkedRow::what`].
-    fn failed_attempts<'a>(&'a self, _parked: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
+    fn failed_attempts<'a>(&'a self, _parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// The former name of [`failed_attempts`](Self::failed_attempts).
@@ -124,65 +134,65 @@ pub trait Inspect: Send + Sync + 'static {
         self.failed_attempts(parked)
     }
     /// The same of those that are parked no more, because one attempt succeeded or a person discarded them.
-    fn recovered<'a>(&'a self, _what: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
+    fn recovered<'a>(&'a self, _what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Acts of people, the latest first.
-    fn audit(&self, most: u32) -> Asked<'_, Vec<AuditRow>>;
+    fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>>;
     /// Those that a filter chooses, the latest first, at most `most`.
-    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> Asked<'a, Vec<AuditRow>> {
+    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> InspectFuture<'a, Vec<AuditRow>> {
         Box::pin(async move {
             let rows = self.audit(u32::MAX).await?;
             Ok(rows.into_iter().filter(|row| filter.has(row)).take(most as usize).collect())
         })
     }
     /// Sagas, the longest unchanged first, at most `most`.
-    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>>;
+    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>>;
     /// Sagas, the one that changed last first, at most `most`.
-    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>> {
+    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
         Box::pin(async move { Ok(latest(self.sagas(filter, u32::MAX).await?, most)) })
     }
     /// The ids of sagas from `first` to `last`, in order, at most `most`: what an id's beginning may mean.
-    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> Asked<'_, Vec<Uuid>>;
+    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> InspectFuture<'_, Vec<Uuid>>;
     /// One saga; none where it is not there, or only its tombstone.
-    fn saga(&self, id: Uuid) -> Asked<'_, Option<Stored>>;
+    fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>>;
     /// The history of a saga from its beginning.
-    fn saga_log(&self, id: Uuid) -> Asked<'_, Vec<LogRow>>;
+    fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>>;
     /// The definitions that processes of the service said they have code for, by name and version.
-    fn saga_definitions(&self) -> Asked<'_, Vec<Outline>>;
+    fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>>;
     /// Asks for an act on a saga, and returns its number: a coordinator of the service deals with it, at
     /// once when one is at work. Refuses an empty actor or reason, and an instance that is not there.
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> Asked<'a, i64>;
+    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64>;
     /// Acts on a saga that were asked for, and that no coordinator has dealt with, the oldest first.
-    fn open_deeds(&self, saga: Uuid) -> Asked<'_, Vec<OpenAction>>;
+    fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>>;
     /// What came of an act; none as long as no coordinator has dealt with it.
-    fn deed_outcome(&self, id: i64) -> Asked<'_, Option<ActionOutcome>>;
+    fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>>;
     /// What processes wrote down of themselves ([`Store::keep_settings`](crate::Store::keep_settings)) under names that begin
     /// so: [`RetryLimits`] and [`LeaderProcess`] make sense of it.
-    fn settings<'a>(&'a self, _prefix: &'a str) -> Asked<'a, Vec<(String, i64)>> {
+    fn settings<'a>(&'a self, _prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// The processes that publish outbox tables that malote did not make, or did so last, by table.
-    fn table_relays(&self) -> Asked<'_, Vec<TableRelay>> {
+    fn table_relays(&self) -> InspectFuture<'_, Vec<TableRelay>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
     /// Looks for what is wrong with the database, its settings and malote's tables in it.
-    fn doctor(&self) -> Asked<'_, Vec<Finding>>;
+    fn doctor(&self) -> InspectFuture<'_, Vec<Finding>>;
 
     /// Puts dead letters back: to their consumer's lanes, or to the outbox for those of a relay, in the
     /// order in which they were given up. A key that is held is let go with its dead letter in front.
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> Asked<'a, Acted>;
+    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted>;
     /// Gives dead letters up for good. A key that was held for one goes on.
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted>;
+    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
     /// Makes the next attempt at parked messages due now.
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted>;
+    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
     /// Sends rows again that the outbox still keeps, under their own ids.
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> Asked<'a, Acted>;
+    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted>;
     /// Removes what is kept of a key in dead letters and parked messages: payload, headers, key, errors.
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> Asked<'a, Acted>;
+    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted>;
     /// Writes down, in a transaction of its own, what is not one act of this port: a clean-up by hand, which is many
     /// transactions. `name` is the act's, such as `prune`; `target` and `outcome` are words.
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> Asked<'a, ()>;
+    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()>;
 }
 
 fn latest<T>(rows: Vec<T>, most: u32) -> Vec<T> {

@@ -24,7 +24,7 @@ mod ranges;
 mod send_scheduler;
 
 pub use cursor_tracker::{CursorTracker, Observation, Ticket, Window};
-pub use pace::Budget;
+pub use pace::ResendBudget;
 pub use ranges::Ranges;
 pub use send_scheduler::{SendScheduler, Sorted};
 
@@ -34,6 +34,9 @@ pub type Plan = CursorTracker;
 /// The former name of [`SendScheduler`].
 #[deprecated(note = "is called `SendScheduler`")]
 pub type Traffic = SendScheduler;
+/// The former name of [`ResendBudget`].
+#[deprecated(note = "is called `ResendBudget`")]
+pub type Budget = ResendBudget;
 
 /// How far a relay has come: everything up to `high` is published, except the gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

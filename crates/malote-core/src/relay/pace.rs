@@ -1,16 +1,16 @@
 //! How fast rows are sent after an outage.
 //!
 //! When a destination comes back after an outage, everything that waited for it goes out at once,
-//! from everybody, and it falls over again. So a lane that was in doubt starts with a small batch
+//! from everybody, and it falls over again. So a sender that was in doubt starts with a small batch
 //! that grows with what is stored ([`Pace`]), and what is sent again is sent at a bounded rate
-//! ([`Budget`]). A relay has one leader, so neither grows with the number of replicas.
+//! ([`ResendBudget`]). A relay has one leader, so neither grows with the number of replicas.
 
 use std::time::Duration;
 
 /// Rows that are sent first after a doubt.
 const FIRST: usize = 16;
 
-/// How many rows of a lane may be under way: all of its share, or less after a doubt.
+/// How many rows of a sender may be under way: all of its share, or less after a doubt.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pace {
     now: usize,
@@ -48,14 +48,14 @@ impl Pace {
 
 /// Limits how many rows a second are sent once more; a tenth of that may go at once.
 #[derive(Clone, Copy, Debug)]
-pub struct Budget {
+pub struct ResendBudget {
     per_second: f64,
     saved: f64,
     /// When `saved` was right, on a clock that the caller chose.
     at: Duration,
 }
 
-impl Budget {
+impl ResendBudget {
     /// Begins with nothing saved at `now`. At least one row a second is allowed.
     pub fn new(per_second: u32, now: Duration) -> Self {
         Self { per_second: f64::from(per_second.max(1)), saved: 0.0, at: now }
@@ -114,7 +114,7 @@ mod tests {
             rate in 1u32..5_000,
             takes in proptest::collection::vec((0u64..300, 0usize..1_000), 1..200),
         ) {
-            let (mut now, mut budget) = (Duration::ZERO, Budget::new(rate, Duration::ZERO));
+            let (mut now, mut budget) = (Duration::ZERO, ResendBudget::new(rate, Duration::ZERO));
             let mut spent: Vec<(Duration, usize)> = Vec::new();
             for (pause, want) in takes {
                 now += Duration::from_millis(pause);
@@ -131,7 +131,7 @@ mod tests {
 
         #[test]
         fn a_budget_allows_something_when_it_said_it_would(rate in 1u32..5_000, spend in 0usize..10_000) {
-            let mut budget = Budget::new(rate, Duration::from_secs(1));
+            let mut budget = ResendBudget::new(rate, Duration::from_secs(1));
             budget.allows(Duration::from_secs(2));
             budget.spend(spend);
             let next = budget.next() + Duration::from_micros(1);

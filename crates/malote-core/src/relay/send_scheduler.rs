@@ -1,44 +1,44 @@
 //! Which of the rows that were read may go out now, and which have to wait for their destination.
 //!
 //! Topics are on different machines, and one that does not answer must not hold up the others. So
-//! each has a lane with a share of its own. A row whose lane is full, or shut after a doubt, is *held*:
+//! each has a sender with a share of its own. A row whose sender is full, or shut after a doubt, is *held*:
 //! it is not handed over and not kept in memory; its position stays open, and it is read again when
-//! its lane moves. A doubt is the same: what was under way without a report is held.
+//! its sender moves. A doubt is the same: what was under way without a report is held.
 //!
 //! ```text
-//!   read ─┬─▶ lane a ──▶ under way ──▶ report ──▶ settled
-//!         │      └─ full or shut ─▶ held ─▶ read again, first of its lane
-//!         └─▶ lane b ──▶ …
+//!   read ─┬─▶ sender a ──▶ under way ──▶ report ──▶ settled
+//!         │      └─ full or shut ─▶ held ─▶ read again, first of its sender
+//!         └─▶ sender b ──▶ …
 //! ```
 //!
-//! Order is kept by one rule: a row waits when its lane holds anything below it.
+//! Order is kept by one rule: a row waits when its sender holds anything below it.
 
 use super::{Cursor, CursorTracker, Observation, Ranges, Ticket, Window, pace::Pace};
 use std::collections::BTreeMap;
 
-/// The most ranges in which a lane's held rows are remembered. Beyond that they are merged over the rows of other lanes
+/// The most ranges in which a sender's held rows are remembered. Beyond that they are merged over the rows of other senders
 /// between them, which are then read once more and passed over.
 const PARTS: usize = 1_000;
 
-/// Decides which rows a relay sends now, lane by lane, and keeps its cursor ([`CursorTracker`]).
+/// Decides which rows a relay sends now, sender by sender, and keeps its cursor ([`CursorTracker`]).
 #[derive(Clone, Debug)]
 pub struct SendScheduler {
     tracker: CursorTracker,
-    lanes: Vec<Lane>,
+    senders: Vec<SenderState>,
     topics: BTreeMap<String, usize>,
     most: usize,
     share: usize,
 }
 
 #[derive(Clone, Debug)]
-struct Lane {
+struct SenderState {
     /// How many topics share it.
     topics: usize,
     /// Rows that were handed over and have no report.
     under_way: Ranges,
     /// How many those are.
     rows: usize,
-    /// In these ranges, the rows of this lane are still to be sent.
+    /// In these ranges, the rows of this sender are still to be sent.
     held: Ranges,
     /// Held rows up to here may have been sent before.
     doubtful: i64,
@@ -59,48 +59,54 @@ pub struct Sorted {
 }
 
 impl SendScheduler {
-    /// Takes up where a cursor stands, with at most `most` lanes of `share` rows each.
+    /// Takes up where a cursor stands, with at most `most` senders of `share` rows each.
     pub fn resume(cursor: Cursor, most: usize, share: usize) -> Self {
         let tracker = CursorTracker::resume(cursor);
-        Self { tracker, lanes: Vec::new(), topics: BTreeMap::new(), most: most.max(1), share: share.max(1) }
+        Self { tracker, senders: Vec::new(), topics: BTreeMap::new(), most: most.max(1), share: share.max(1) }
     }
 
-    /// The lane of a topic. While there are fewer topics than lanes, each has one to itself.
-    pub fn lane(&mut self, topic: &str) -> usize {
-        if let Some(lane) = self.topics.get(topic) {
-            return *lane;
+    /// The sender of a topic. While there are fewer topics than senders, each has one to itself.
+    pub fn sender(&mut self, topic: &str) -> usize {
+        if let Some(sender) = self.topics.get(topic) {
+            return *sender;
         }
-        let lane = if self.lanes.len() < self.most {
-            self.lanes.push(Lane::new(self.share));
-            self.lanes.len() - 1
+        let sender = if self.senders.len() < self.most {
+            self.senders.push(SenderState::new(self.share));
+            self.senders.len() - 1
         } else {
-            (0..self.lanes.len()).min_by_key(|lane| self.lanes[*lane].topics).unwrap_or(0)
+            (0..self.senders.len()).min_by_key(|sender| self.senders[*sender].topics).unwrap_or(0)
         };
-        self.lanes[lane].topics += 1;
-        self.topics.insert(topic.to_owned(), lane);
-        lane
+        self.senders[sender].topics += 1;
+        self.topics.insert(topic.to_owned(), sender);
+        sender
     }
 
-    /// Sets how many rows each lane may have under way.
+    /// The former name of [`sender`](Self::sender).
+    #[deprecated(note = "is called `sender`")]
+    pub fn lane(&mut self, topic: &str) -> usize {
+        self.sender(topic)
+    }
+
+    /// Sets how many rows each sender may have under way.
     pub fn resize(&mut self, share: usize) {
         self.share = share.max(1);
-        self.lanes.iter_mut().for_each(|lane| lane.pace.resize(self.share));
+        self.senders.iter_mut().for_each(|sender| sender.pace.resize(self.share));
     }
 
-    /// What to read next: the gaps, held rows of lanes that have room, and the tail if wanted. Of
+    /// What to read next: the gaps, held rows of senders that have room, and the tail if wanted. Of
     /// what may have been sent before, `again` rows at most. One read may be under way at a time.
     pub fn window(&self, limit: usize, tail: bool, mut again: usize) -> Window {
         let mut window = self.tracker.window(limit);
-        let ready: Vec<&Lane> = self.lanes.iter().filter(|lane| lane.is_ready(again)).collect();
+        let ready: Vec<&SenderState> = self.senders.iter().filter(|sender| sender.is_ready(again)).collect();
         // the tail has at least half of the read
         let each = (if tail { limit / 2 } else { limit } / ready.len().max(1)).max(1);
-        for lane in ready {
-            let mut rows = each.min(lane.room());
-            if lane.is_doubtful() {
+        for sender in ready {
+            let mut rows = each.min(sender.room());
+            if sender.is_doubtful() {
                 rows = rows.min(again);
                 again -= rows;
             }
-            window.gaps.extend(&lane.held.first_members(rows));
+            window.gaps.extend(&sender.held.first_members(rows));
         }
         if !tail {
             window.high = i64::MAX;
@@ -110,34 +116,34 @@ impl SendScheduler {
 
     /// Whether some row that is held may be read again now.
     pub fn has_ready(&self, again: usize) -> bool {
-        self.lanes.iter().any(|lane| lane.is_ready(again))
+        self.senders.iter().any(|sender| sender.is_ready(again))
     }
 
-    /// Whether some lane waits only because its rows may have been sent before.
+    /// Whether some sender waits only because its rows may have been sent before.
     pub fn waits_for_budget(&self) -> bool {
-        self.lanes.iter().any(|lane| lane.is_doubtful() && lane.is_ready(usize::MAX))
+        self.senders.iter().any(|sender| sender.is_doubtful() && sender.is_ready(usize::MAX))
     }
 
-    /// Whether a read of `limit` rows of the tail can go out. Lanes that keep up are waited for, so
-    /// that no row is read twice for nothing; lanes that do not are not.
+    /// Whether a read of `limit` rows of the tail can go out. Senders that keep up are waited for, so
+    /// that no row is read twice for nothing; senders that do not are not.
     pub fn has_room(&self, limit: usize) -> bool {
-        let mut keep_up = self.lanes.iter().filter(|lane| !lane.slow && !lane.shut).peekable();
-        let any = self.lanes.is_empty() || keep_up.peek().is_some();
-        any && keep_up.all(|lane| lane.held.is_empty() && lane.room() >= limit.min(lane.pace.rows()))
+        let mut keep_up = self.senders.iter().filter(|sender| !sender.slow && !sender.shut).peekable();
+        let any = self.senders.is_empty() || keep_up.peek().is_some();
+        any && keep_up.all(|sender| sender.held.is_empty() && sender.room() >= limit.min(sender.pace.rows()))
     }
 
-    /// Lanes for which the others wait.
+    /// Senders for which the others wait.
     pub fn waited_for(&self) -> impl Iterator<Item = usize> + '_ {
-        let full = |lane: &Lane| !lane.slow && !lane.shut && lane.rows > 0;
-        self.lanes.iter().enumerate().filter(move |(_, lane)| full(lane)).map(|(number, _)| number)
+        let full = |sender: &SenderState| !sender.slow && !sender.shut && sender.rows > 0;
+        self.senders.iter().enumerate().filter(move |(_, sender)| full(sender)).map(|(number, _)| number)
     }
 
-    /// The lane has not moved for a while: the others go on without it until it has caught up.
-    pub fn is_slow(&mut self, lane: usize) {
-        self.lanes[lane].slow = true;
+    /// The sender has not moved for a while: the others go on without it until it has caught up.
+    pub fn is_slow(&mut self, sender: usize) {
+        self.senders[sender].slow = true;
     }
 
-    /// Takes in what a read showed: each row's position and lane; none for a row that goes nowhere
+    /// Takes in what a read showed: each row's position and sender; none for a row that goes nowhere
     /// (it cannot be read, and is to be set aside).
     pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> Sorted {
         let wanted = self.wanted(rows);
@@ -147,15 +153,15 @@ impl SendScheduler {
         let cut = rows.len() >= window.limit;
         let horizon = if cut { positions.last().copied().unwrap_or(0) } else { i64::MAX };
         let looked_at = window.gaps.up_to(horizon);
-        for lane in self.lanes.iter_mut().filter(|lane| !lane.held.is_empty()) {
-            lane.held.subtract(&looked_at);
+        for sender in self.senders.iter_mut().filter(|sender| !sender.held.is_empty()) {
+            sender.held.subtract(&looked_at);
         }
         self.tracker.observe(&Observation { ended_below, positions: &positions, window });
         let mut sorted = Sorted { go: Vec::with_capacity(rows.len()), again: 0 };
         let mut dropped = Vec::new();
-        for (((at, lane), wanted), under_way) in rows.iter().zip(wanted).zip(under_way) {
-            let go = wanted && self.admit(*at, *lane);
-            sorted.again += usize::from(go && lane.is_some_and(|lane| *at <= self.lanes[lane].doubtful));
+        for (((at, sender), wanted), under_way) in rows.iter().zip(wanted).zip(under_way) {
+            let go = wanted && self.admit(*at, *sender);
+            sorted.again += usize::from(go && sender.is_some_and(|sender| *at <= self.senders[sender].doubtful));
             sorted.go.push(go);
             // one that was under way before still has no report, however often it is read
             if !go && !under_way {
@@ -163,7 +169,7 @@ impl SendScheduler {
             }
         }
         self.tracker.settle(&dropped);
-        self.lanes.iter_mut().for_each(|lane| lane.held.coarsen(PARTS));
+        self.senders.iter_mut().for_each(|sender| sender.held.coarsen(PARTS));
         sorted
     }
 
@@ -171,23 +177,23 @@ impl SendScheduler {
     /// merged over those of others.
     fn wanted(&self, rows: &[(i64, Option<usize>)]) -> Vec<bool> {
         let (high, gaps) = (self.tracker.window(0).high, self.tracker.gaps());
-        let is_held = |lane: &Option<usize>, at| lane.is_some_and(|lane| self.lanes[lane].held.contains(at));
-        rows.iter().map(|(at, lane)| *at > high || gaps.contains(*at) || is_held(lane, *at)).collect()
+        let is_held = |sender: &Option<usize>, at| sender.is_some_and(|sender| self.senders[sender].held.contains(at));
+        rows.iter().map(|(at, sender)| *at > high || gaps.contains(*at) || is_held(sender, *at)).collect()
     }
 
-    fn admit(&mut self, at: i64, lane: Option<usize>) -> bool {
-        lane.is_none_or(|lane| self.lanes[lane].admit(at))
+    fn admit(&mut self, at: i64, sender: Option<usize>) -> bool {
+        sender.is_none_or(|sender| self.senders[sender].admit(at))
     }
 
-    /// These rows of a lane have their report: they are stored.
-    pub fn stored(&mut self, lane: usize, positions: &[i64]) {
-        self.lanes[lane].reported(positions);
+    /// These rows of a sender have their report: they are stored.
+    pub fn stored(&mut self, sender: usize, positions: &[i64]) {
+        self.senders[sender].reported(positions);
         self.tracker.settle(positions);
     }
 
-    /// These rows of a lane have their report: refused for good. They stay open until they are set aside.
-    pub fn refused(&mut self, lane: usize, positions: &[i64]) {
-        self.lanes[lane].reported(positions);
+    /// These rows of a sender have their report: refused for good. They stay open until they are set aside.
+    pub fn refused(&mut self, sender: usize, positions: &[i64]) {
+        self.senders[sender].reported(positions);
     }
 
     /// These rows are set aside.
@@ -195,28 +201,28 @@ impl SendScheduler {
         self.tracker.settle(positions);
     }
 
-    /// What is under way in a lane will have no report. It is sent again, slowly at first, once the
-    /// lane is opened.
-    pub fn doubt(&mut self, lane: usize) {
-        let lane = &mut self.lanes[lane];
-        let back = std::mem::take(&mut lane.under_way);
+    /// What is under way in a sender will have no report. It is sent again, slowly at first, once the
+    /// sender is opened.
+    pub fn doubt(&mut self, sender: usize) {
+        let sender = &mut self.senders[sender];
+        let back = std::mem::take(&mut sender.under_way);
         self.tracker.take_back(&back);
-        lane.doubtful = back.last_part().map_or(lane.doubtful, |part| lane.doubtful.max(part.1));
-        lane.held.extend(&back);
-        (lane.rows, lane.shut, lane.slow) = (0, true, true);
-        lane.pace.shrink();
+        sender.doubtful = back.last_part().map_or(sender.doubtful, |part| sender.doubtful.max(part.1));
+        sender.held.extend(&back);
+        (sender.rows, sender.shut, sender.slow) = (0, true, true);
+        sender.pace.shrink();
     }
 
-    /// A lane that was in doubt may send again.
-    pub fn open(&mut self, lane: usize) {
-        self.lanes[lane].shut = false;
-        self.lanes[lane].catch_up();
+    /// A sender that was in doubt may send again.
+    pub fn open(&mut self, sender: usize) {
+        self.senders[sender].shut = false;
+        self.senders[sender].catch_up();
     }
 
     /// The cursor that may be stored now. Whoever resumes from it reads again all that has no report.
     pub fn cursor(&self) -> Cursor {
         let mut open = Ranges::new();
-        self.lanes.iter().for_each(|lane| open.extend(&lane.held));
+        self.senders.iter().for_each(|sender| open.extend(&sender.held));
         self.tracker.cursor_beside(&open, PARTS)
     }
 
@@ -251,7 +257,7 @@ impl SendScheduler {
     }
 }
 
-impl Lane {
+impl SenderState {
     fn new(share: usize) -> Self {
         Self {
             topics: 0,
@@ -298,7 +304,7 @@ impl Lane {
         self.catch_up();
     }
 
-    /// A lane that has nothing left to catch up with is waited for again.
+    /// A sender that has nothing left to catch up with is waited for again.
     fn catch_up(&mut self) {
         self.slow &= !self.held.is_empty() || self.room() < self.pace.rows() / 2;
     }

@@ -5,8 +5,8 @@ use crate::{
     Message,
     inspect::Act,
     saga::{
-        ActionOutcome, Direction, Entry, Loaded, LogRow, OpenAction, Outline, Recalled, RequestedAction, SagaCount,
-        SagaRow, SagaVersion, Status, Stored, What,
+        ActionOutcome, Direction, Entry, EntryKind, Loaded, LogRow, OpenAction, Outline, Recalled, RequestedAction,
+        SagaCount, SagaRow, SagaVersion, Status, Stored,
     },
 };
 use std::time::Duration;
@@ -21,7 +21,7 @@ macro_rules! words {
         })+
     };
 }
-words!(Status, Direction, What);
+words!(Status, Direction, EntryKind);
 
 impl FromRow for Loaded {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {

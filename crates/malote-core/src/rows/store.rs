@@ -2,7 +2,7 @@
 
 use super::{Columns, FromRow, Unreadable};
 use crate::{
-    Admission, Answer, By, Claim, Class, DeadLetter, Lane, Parked, Release,
+    Admission, Claim, Class, DeadLetter, GivenUpBy, Lane, Parked, Release, StoredResponse,
     inspect::{LaneProgress, Letter},
 };
 use std::time::Duration;
@@ -49,7 +49,7 @@ impl FromRow for DeadLetter {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let (by, class): (String, String) = (row.get("by")?, row.get("class")?);
         Ok(Self {
-            by: by.parse().unwrap_or(By::Consumer(by)),
+            by: by.parse().unwrap_or(GivenUpBy::Consumer(by)),
             what: row.get("what")?,
             admission: FromRow::from_row(row)?,
             kind: row.get("type")?,
@@ -101,6 +101,6 @@ impl FromRow for Claim {
         }
         let Some(status) = row.get::<Option<i64>>("status")? else { return Ok(Self::Running(row.get("remaining")?)) };
         let body = row.get::<Option<_>>("body")?.unwrap_or_default();
-        Ok(Self::Done(Answer { status: status.try_into()?, headers: row.json("headers")?, body }))
+        Ok(Self::Done(StoredResponse { status: status.try_into()?, headers: row.json("headers")?, body }))
     }
 }

@@ -1,13 +1,13 @@
 //! The acts of an operator on a saga: what each changes, and why it is denied. One that is denied changes nothing.
 
 use super::{
-    Answered, Direction, SagaAction, Status, StepState, What,
-    exchange::Heard,
-    turn::{LegIndex, Turn},
+    Answered, Direction, EntryKind, SagaAction, Status, StepState,
+    exchange::DecodedReply,
+    transition::{LegIndex, Transition},
 };
 use crate::inspect::Act;
 
-impl<S> Turn<'_, S> {
+impl<S> Transition<'_, S> {
     pub(super) fn act(&mut self, act: Act, deed: SagaAction) {
         if act.reason.trim().is_empty() || act.actor.trim().is_empty() {
             return self.deny("an act needs somebody who does it, and a reason");
@@ -65,7 +65,7 @@ impl<S> Turn<'_, S> {
             self.cancel_timer(at, direction);
             let asking = self.asking(at, direction);
             (asking.failures, asking.waited_ms) = (0, 0);
-            self.log_leg(What::Retried, at, direction, self.reason());
+            self.log_leg(EntryKind::Retried, at, direction, self.reason());
             self.ask_again(at, direction);
         }
         self.proceed();
@@ -79,7 +79,7 @@ impl<S> Turn<'_, S> {
         }
         self.cancel_timer(at, direction);
         self.asking(at, direction).answer = Some(Answered::Done);
-        self.log_leg(What::Skipped, at, direction, self.reason());
+        self.log_leg(EntryKind::Skipped, at, direction, self.reason());
         let state = match direction {
             Direction::Do => StepState::Skipped,
             Direction::Undo => StepState::Undone,
@@ -105,10 +105,10 @@ impl<S> Turn<'_, S> {
             };
         };
         let part = self.instance.legs[at].id.part().to_owned();
-        match exchange.hear(&mut self.instance.state, &part, &exchange.types.done.name, answer) {
-            Heard::Done => Ok(()),
-            Heard::Unreadable(why) => Err(format!("the answer cannot be taken: {why}{}", exchange.fields())),
-            Heard::Refused(_) | Heard::Other => Err("the answer is not one that says it is done".into()),
+        match exchange.apply_reply(&mut self.instance.state, &part, &exchange.types.done.name, answer) {
+            DecodedReply::Done => Ok(()),
+            DecodedReply::Unreadable(why) => Err(format!("the answer cannot be taken: {why}{}", exchange.fields())),
+            DecodedReply::Refused(_) | DecodedReply::Other => Err("the answer is not one that says it is done".into()),
         }
     }
 
@@ -148,6 +148,6 @@ impl<S> Turn<'_, S> {
     fn abandon(&mut self) {
         self.cancel_all();
         self.instance.reason = self.reason();
-        self.end(Status::Abandoned, What::Abandoned);
+        self.end(Status::Abandoned, EntryKind::Abandoned);
     }
 }

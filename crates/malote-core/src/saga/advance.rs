@@ -6,9 +6,10 @@
 //! made from this code: `docs/saga-transitions.md`.
 
 use super::{
-    Answered, Decision, Direction, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status, StepState, What,
-    exchange::{Exchange, Heard},
-    turn::{LegIndex, Turn},
+    Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
+    StepState,
+    exchange::{DecodedReply, Exchange},
+    transition::{LegIndex, Transition},
 };
 use crate::{
     Class,
@@ -22,32 +23,32 @@ impl<S> Saga<S> {
     /// The changed instance and everything in the decision belong in one transaction; where that does
     /// not commit, nothing has happened, and the input comes again.
     pub fn advance(&self, instance: &mut Instance<S>, input: Input) -> Decision {
-        let mut turn = Turn::new(self, instance);
-        if self.fits(turn.instance).is_err() {
-            turn.ignore(IgnoredReason::NotOurs);
-            return turn.decision;
+        let mut transition = Transition::new(self, instance);
+        if self.fits(transition.instance).is_err() {
+            transition.ignore(IgnoredReason::NotOurs);
+            return transition.decision;
         }
         match input {
-            Input::Started => turn.started(),
-            Input::Reply(reply) => turn.reply(reply),
-            Input::Deadline(name) => turn.deadline(&name),
-            Input::GivenUp { operation, reason } => turn.given_up(&operation, reason),
-            Input::Act(act, deed) => turn.act(act, deed),
+            Input::Started => transition.started(),
+            Input::Reply(reply) => transition.reply(reply),
+            Input::Deadline(name) => transition.deadline(&name),
+            Input::GivenUp { operation, reason } => transition.given_up(&operation, reason),
+            Input::Act(act, deed) => transition.act(act, deed),
         }
-        turn.decision
+        transition.decision
     }
 }
 
 /// What an answer is about, or why it is about nothing.
-type Found = Result<(LegIndex, Direction), (Option<LegIndex>, IgnoredReason)>;
+type ReplyTarget = Result<(LegIndex, Direction), (Option<LegIndex>, IgnoredReason)>;
 
-impl<'a, S> Turn<'a, S> {
+impl<'a, S> Transition<'a, S> {
     /// Once in its life: an instance that has ended stays as a tombstone against a late second start.
     fn started(&mut self) {
         if self.instance.status != Status::Running || !self.instance.legs.is_empty() {
             return self.note(None, IgnoredReason::StartedAlready, "started");
         }
-        self.log_saga(What::Started, None);
+        self.log_saga(EntryKind::Started, None);
         self.proceed();
     }
 
@@ -61,7 +62,7 @@ impl<'a, S> Turn<'a, S> {
 
     /// The leg that waits for this operation's answer. An answer's type would not tell which attempt, which part, or
     /// which saga.
-    fn asked(&self, operation: &OperationId) -> Found {
+    fn asked(&self, operation: &OperationId) -> ReplyTarget {
         let at = self.instance.legs.iter().position(|leg| leg.id == operation.leg);
         let Some(at) = at.filter(|_| operation.saga == self.instance.id) else {
             return Err((None, IgnoredReason::NotAsked));
@@ -84,18 +85,18 @@ impl<'a, S> Turn<'a, S> {
             return self.note(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
         let part = self.instance.legs[at].id.part().to_owned();
-        match exchange.hear(&mut self.instance.state, &part, &reply.kind, &reply.payload) {
-            Heard::Other => self.note(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
-            Heard::Unreadable(why) if self.awaits(at, direction) => {
-                self.log_leg(What::Unreadable, at, direction, Some(why.clone()));
+        match exchange.apply_reply(&mut self.instance.state, &part, &reply.kind, &reply.payload) {
+            DecodedReply::Other => self.note(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
+            DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
+                self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
                 self.lost(at, direction, format!("the answer cannot be read: {why}"));
             }
-            Heard::Unreadable(_) => self.note(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind),
-            Heard::Done => {
+            DecodedReply::Unreadable(_) => self.note(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind),
+            DecodedReply::Done => {
                 self.definite(at, direction, Answered::Done, None);
                 self.was_done(at, direction);
             }
-            Heard::Refused(reason) => {
+            DecodedReply::Refused(reason) => {
                 self.definite(at, direction, Answered::Refused, Some(reason.clone()));
                 self.was_refused(at, direction, reason);
             }
@@ -105,8 +106,8 @@ impl<'a, S> Turn<'a, S> {
     /// Writes down a definite answer; its timer is needed no more.
     fn definite(&mut self, at: LegIndex, direction: Direction, answer: Answered, reason: Option<String>) {
         let what = match answer {
-            Answered::Done => What::Done,
-            Answered::Refused => What::Refused,
+            Answered::Done => EntryKind::Done,
+            Answered::Refused => EntryKind::Refused,
         };
         self.cancel_timer(at, direction);
         let asking = self.asking(at, direction);
@@ -144,7 +145,7 @@ impl<'a, S> Turn<'a, S> {
     }
 
     fn failed(&mut self, at: LegIndex, reason: String) {
-        self.log_leg(What::Failed, at, Direction::Undo, Some(reason.clone()));
+        self.log_leg(EntryKind::Failed, at, Direction::Undo, Some(reason.clone()));
         self.set(at, StepState::UndoFailed { reason });
     }
 
@@ -160,7 +161,7 @@ impl<'a, S> Turn<'a, S> {
         self.asking(at, direction).timer = None;
         match self.instance.legs[at].state {
             StepState::Resting | StepState::UndoResting { .. } => self.ask_again(at, direction),
-            _ => self.silent(at, direction),
+            _ => self.timed_out(at, direction),
         }
         self.proceed();
     }
@@ -175,14 +176,14 @@ impl<'a, S> Turn<'a, S> {
     }
 
     /// No answer in time says nothing about what was done.
-    fn silent(&mut self, at: LegIndex, direction: Direction) {
+    fn timed_out(&mut self, at: LegIndex, direction: Direction) {
         let Some(policy) = self.policy(at, direction) else { return };
         // the policy's time begins when it has been asked in vain for the first time
         if self.asking(at, direction).failures > 0 {
             self.asking(at, direction).waited_ms += policy.deadline.as_millis() as u64;
         }
         let reason = format!("no answer within {:?}", policy.deadline);
-        self.log_leg(What::Silent, at, direction, Some(reason.clone()));
+        self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
         if self.rest(at, direction, Class::Unknown, &policy) {
             let state = match direction {
                 Direction::Do => StepState::Resting,
@@ -198,7 +199,7 @@ impl<'a, S> Turn<'a, S> {
     /// Counts a failure; sets the timer for the next time, unless it is to be given up.
     fn rest(&mut self, at: LegIndex, direction: Direction, class: Class, policy: &Policy) -> bool {
         let dice =
-            dice(&self.instance.operation(&self.instance.legs[at], direction), self.asking(at, direction).failures);
+            jitter(&self.instance.operation(&self.instance.legs[at], direction), self.asking(at, direction).failures);
         let asking = self.asking(at, direction);
         asking.failures += 1;
         let Next::Again(wait) = policy.next(class, asking.failures, asking.waited(), None, dice) else {
@@ -227,7 +228,7 @@ impl<'a, S> Turn<'a, S> {
     fn unanswered(&mut self, at: LegIndex, direction: Direction, reason: String) {
         match direction {
             Direction::Do => {
-                self.log_leg(What::Unknown, at, direction, Some(reason.clone()));
+                self.log_leg(EntryKind::Unknown, at, direction, Some(reason.clone()));
                 self.set(at, StepState::Unknown { reason });
             }
             Direction::Undo => self.failed(at, reason),
@@ -257,14 +258,14 @@ impl<'a, S> Turn<'a, S> {
         self.ignore(why);
         let reason = Some(format!("{what}: {why}"));
         match leg {
-            Some((at, direction)) => self.log_leg(What::Ignored, at, direction, reason),
-            None => self.log_saga(What::Ignored, reason),
+            Some((at, direction)) => self.log_leg(EntryKind::Ignored, at, direction, reason),
+            None => self.log_saga(EntryKind::Ignored, reason),
         }
     }
 }
 
 /// Spreads waits by what is waited for, always alike, so that a decision can be made again.
-fn dice(operation: &OperationId, failures: u32) -> f64 {
+fn jitter(operation: &OperationId, failures: u32) -> f64 {
     let text = format!("{operation}:{failures}");
     let mut hash =
         text.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |h, b| (h ^ u64::from(b)).wrapping_mul(0x100_0000_01b3));

@@ -125,20 +125,20 @@ pub fn timer_id(saga: Uuid, name: &str) -> Uuid {
     Uuid::new_v5(&saga, name.as_bytes())
 }
 
-/// One line of an instance's history: an intent ([`What::Asked`]), or an outcome.
+/// One line of an instance's history: an intent ([`EntryKind::Asked`]), or an outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// Its number in the instance, from 1.
     pub n: u64,
     /// What it tells.
-    pub what: What,
+    pub what: EntryKind,
     /// Of which step; none where it is about the saga.
     pub leg: Option<LegId>,
     /// Doing or undoing it.
     pub direction: Option<Direction>,
     /// In which attempt.
     pub attempt: Option<u32>,
-    /// The envelope that brought the input. For [`What::Asked`] whoever seals the command puts the
+    /// The envelope that brought the input. For [`EntryKind::Asked`] whoever seals the command puts the
     /// command's envelope here.
     pub envelope: Option<Uuid>,
     /// Why, or what was noted; for people.
@@ -159,7 +159,7 @@ impl Entry {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum What {
+pub enum EntryKind {
     /// The saga began.
     Started,
     /// The intent: a command goes out.
@@ -198,7 +198,7 @@ pub enum What {
     Ignored,
 }
 
-impl What {
+impl EntryKind {
     /// Its name where people and scripts read it.
     pub fn as_str(self) -> &'static str {
         match self {

@@ -6,13 +6,13 @@ use chrono::DateTime;
 use std::time::Duration;
 use uuid::Uuid;
 
-pub(super) type Make<S, C> = Box<dyn Fn(&S, &str) -> C + Send + Sync>;
-pub(super) type Fold<S, R> = Box<dyn Fn(&mut S, &str, R) + Send + Sync>;
-type Write<S> = Box<dyn Fn(&S, &str) -> Result<Message, InvalidEvent> + Send + Sync>;
-type Read<S> = Box<dyn Fn(&mut S, &str, &str, &[u8]) -> Heard + Send + Sync>;
+pub(super) type MakeFn<S, C> = Box<dyn Fn(&S, &str) -> C + Send + Sync>;
+pub(super) type FoldFn<S, R> = Box<dyn Fn(&mut S, &str, R) + Send + Sync>;
+type EncodeFn<S> = Box<dyn Fn(&S, &str) -> Result<Message, InvalidEvent> + Send + Sync>;
+type DecodeFn<S> = Box<dyn Fn(&mut S, &str, &str, &[u8]) -> DecodedReply + Send + Sync>;
 
 /// What an answer says.
-pub(super) enum Heard {
+pub(super) enum DecodedReply {
     /// It was done; the state knows what came of it.
     Done,
     /// It was refused, for this reason.
@@ -25,12 +25,12 @@ pub(super) enum Heard {
 
 /// How long an answer is awaited, as far as the definition says.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Patience {
+pub(super) struct ReplyLimits {
     pub deadline: Option<Duration>,
     pub policy: Option<Policy>,
 }
 
-impl Patience {
+impl ReplyLimits {
     /// Completed by what holds where nothing is said.
     pub fn or(self, otherwise: Policy) -> Policy {
         let policy = self.policy.unwrap_or(otherwise);
@@ -43,30 +43,30 @@ pub(super) struct Exchange<S> {
     pub types: CommandType,
     /// Adds what is known of these types.
     pub contracts: fn(&mut Contracts),
-    pub patience: Patience,
+    pub patience: ReplyLimits,
     pub local: bool,
     /// Of the answer that says it is done.
     fields: &'static [&'static str],
-    write: Write<S>,
-    read: Read<S>,
+    write: EncodeFn<S>,
+    read: DecodeFn<S>,
 }
 
 /// An [`Exchange`] before its types are erased.
-pub(super) struct Typed<S, C: Command> {
-    pub make: Make<S, C>,
-    pub done: Fold<S, C::Done>,
-    pub refused: Fold<S, C::Refused>,
-    pub patience: Patience,
+pub(super) struct TypedExchange<S, C: Command> {
+    pub make: MakeFn<S, C>,
+    pub done: FoldFn<S, C::Done>,
+    pub refused: FoldFn<S, C::Refused>,
+    pub patience: ReplyLimits,
     pub local: bool,
 }
 
-impl<S: 'static, C: Command> Typed<S, C> {
-    pub fn new(make: Make<S, C>) -> Self {
+impl<S: 'static, C: Command> TypedExchange<S, C> {
+    pub fn new(make: MakeFn<S, C>) -> Self {
         Self {
             make,
             done: Box::new(|_, _, _| ()),
             refused: Box::new(|_, _, _| ()),
-            patience: Patience::default(),
+            patience: ReplyLimits::default(),
             local: false,
         }
     }
@@ -78,18 +78,18 @@ impl<S: 'static, C: Command> Typed<S, C> {
             (types.done.name.clone(), types.refused.as_ref().map(|refused| refused.name.clone()));
         let read = move |state: &mut S, part: &str, kind: &str, payload: &[u8]| {
             if kind == done_type {
-                decode::<C::Done>(kind, payload).map_or_else(Heard::Unreadable, |answer| {
+                decode::<C::Done>(kind, payload).map_or_else(DecodedReply::Unreadable, |answer| {
                     done(state, part, answer);
-                    Heard::Done
+                    DecodedReply::Done
                 })
             } else if Some(kind) == refused_type.as_deref() {
-                decode::<C::Refused>(kind, payload).map_or_else(Heard::Unreadable, |answer| {
+                decode::<C::Refused>(kind, payload).map_or_else(DecodedReply::Unreadable, |answer| {
                     let reason = answer.to_string();
                     refused(state, part, answer);
-                    Heard::Refused(reason)
+                    DecodedReply::Refused(reason)
                 })
             } else {
-                Heard::Other
+                DecodedReply::Other
             }
         };
         let write = move |state: &S, part: &str| Message::of(&make(state, part)).and_then(fit);
@@ -116,7 +116,7 @@ impl<S> Exchange<S> {
     }
 
     /// Reads an answer; what it says of the work goes into the state, unless it cannot be read.
-    pub fn hear(&self, state: &mut S, part: &str, kind: &str, payload: &[u8]) -> Heard {
+    pub fn apply_reply(&self, state: &mut S, part: &str, kind: &str, payload: &[u8]) -> DecodedReply {
         (self.read)(state, part, kind, payload)
     }
 }

@@ -92,10 +92,10 @@ pub struct Leg {
     /// How it stands.
     pub state: StepState,
     /// What was asked.
-    pub doing: Asking,
+    pub doing: StepRequest,
     /// What was asked to undo it; none before that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub undoing: Option<Asking>,
+    pub undoing: Option<StepRequest>,
 }
 
 /// How a step stands. One that was not reached is waiting, and has no [`Leg`] yet.
@@ -180,7 +180,7 @@ impl StepState {
 
 /// What was asked of a step's service in one direction, how often, and with which answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Asking {
+pub struct StepRequest {
     /// Part of the operation id: grows only after a definite answer.
     pub attempt: u32,
     /// How often it was sent, all in all.
@@ -200,7 +200,7 @@ pub struct Asking {
     pub sent: Option<Sent>,
 }
 
-impl Asking {
+impl StepRequest {
     /// How long was waited in vain.
     pub fn waited(&self) -> Duration {
         Duration::from_millis(self.waited_ms)
@@ -232,7 +232,7 @@ pub struct Sent {
 
 impl Leg {
     /// What was asked in a direction.
-    pub fn asking(&self, direction: Direction) -> Option<&Asking> {
+    pub fn asking(&self, direction: Direction) -> Option<&StepRequest> {
         match direction {
             Direction::Do => Some(&self.doing),
             Direction::Undo => self.undoing.as_ref(),

@@ -18,6 +18,7 @@
 mod acts;
 mod address;
 mod advance;
+mod allowed_acts;
 mod check;
 mod command;
 mod decision;
@@ -30,19 +31,18 @@ mod instance;
 mod machine;
 mod operation;
 mod outline;
-mod possible;
 mod proceed;
 mod step;
 mod store;
-mod turn;
+mod transition;
 
 pub use address::{Address, BadAddress, DEFINITION, INSTANCE, OPERATION, Presence, Reception, UNDOES, VERSION};
 pub use check::{BadDefinition, Mistake};
 pub use command::{Answer, Command, CommandType, Never};
-pub use decision::{Decision, Entry, IgnoredReason, Send, Timer, Verdict, What, timer_id};
+pub use decision::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
 pub use definition::{Group, Saga};
 pub use input::{Input, Reply, SagaAction};
-pub use instance::{Answered, Asking, Instance, Leg, Sent, Status, StepState, Stored, UnreadableState};
+pub use instance::{Answered, Instance, Leg, Sent, Status, StepRequest, StepState, Stored, UnreadableState};
 pub use machine::Machine;
 pub use operation::{Direction, LegId, NoOperation, OperationId};
 pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
@@ -54,7 +54,7 @@ pub use store::{
 
 // their former names; see `former_names.rs`
 #[doc(no_inline)]
-pub use self::{IgnoredReason as Idle, Presence as Row, SagaAction as Deed};
+pub use self::{EntryKind as What, IgnoredReason as Idle, Presence as Row, SagaAction as Deed};
 
 /// The former name of [`RequestedAction`].
 #[deprecated(note = "is called `RequestedAction`")]
@@ -65,3 +65,6 @@ pub type OpenDeed = OpenAction;
 /// The former name of [`ActionOutcome`].
 #[deprecated(note = "is called `ActionOutcome`")]
 pub type DeedOutcome = ActionOutcome;
+/// The former name of [`StepRequest`].
+#[deprecated(note = "is called `StepRequest`")]
+pub type Asking = StepRequest;

@@ -11,9 +11,9 @@
 //!   all done ──▶ next stage, or completed
 //! ```
 
-use super::{Asking, Direction, Instance, Leg, LegId, Status, StepState, What, turn::Turn};
+use super::{Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, transition::Transition};
 
-impl<S> Turn<'_, S> {
+impl<S> Transition<'_, S> {
     /// Goes on as far as it goes without another input.
     pub fn proceed(&mut self) {
         match self.instance.heading {
@@ -38,12 +38,12 @@ impl<S> Turn<'_, S> {
                 return self.goes(Status::Running);
             }
             if stage + 1 >= self.saga.stages.len() {
-                return self.end(Status::Completed, What::Completed);
+                return self.end(Status::Completed, EntryKind::Completed);
             }
             self.enter(stage + 1);
         }
         match self.saga.stages.is_empty() {
-            true => self.end(Status::Completed, What::Completed),
+            true => self.end(Status::Completed, EntryKind::Completed),
             false => {
                 self.enter(0);
                 self.forward();
@@ -71,14 +71,14 @@ impl<S> Turn<'_, S> {
         }
         for at in first..self.instance.legs.len() {
             match self.instance.legs[at].state {
-                StepState::LeftOut => self.log_leg(What::LeftOut, at, Direction::Do, None),
+                StepState::LeftOut => self.log_leg(EntryKind::LeftOut, at, Direction::Do, None),
                 _ => self.ask(at, Direction::Do),
             }
         }
     }
 
     fn reach(&mut self, id: LegId, state: StepState) {
-        let doing = Asking { attempt: 1, ..Asking::default() };
+        let doing = StepRequest { attempt: 1, ..StepRequest::default() };
         self.instance.legs.push(Leg { id, state, doing, undoing: None });
     }
 
@@ -95,12 +95,12 @@ impl<S> Turn<'_, S> {
     pub fn turn_back(&mut self, reason: String) {
         self.instance.heading = Direction::Undo;
         self.instance.reason = Some(reason.clone());
-        self.log_saga(What::TurnedBack, Some(reason));
+        self.log_saga(EntryKind::TurnedBack, Some(reason));
         for at in 0..self.instance.legs.len() {
             if self.instance.legs[at].state.is_pending() {
                 self.cancel_timer(at, Direction::Do);
                 let reason = "the saga turned back before it answered".to_owned();
-                self.log_leg(What::Unknown, at, Direction::Do, Some(reason.clone()));
+                self.log_leg(EntryKind::Unknown, at, Direction::Do, Some(reason.clone()));
                 self.set(at, StepState::Unknown { reason });
             }
         }
@@ -124,7 +124,7 @@ impl<S> Turn<'_, S> {
         }
         let open: Vec<String> = self.instance.open().map(|leg| leg.id.to_string()).collect();
         match open.is_empty() {
-            true => self.end(Status::Compensated, What::Compensated),
+            true => self.end(Status::Compensated, EntryKind::Compensated),
             false => self.stuck(format!("not undone: {}", open.join(", "))),
         }
     }
@@ -147,7 +147,7 @@ impl<S> Turn<'_, S> {
     /// Going back, the reason stays the one for turning back; what is open is seen by the steps.
     fn stuck(&mut self, reason: String) {
         if self.instance.status != Status::Stuck {
-            self.log_saga(What::Stuck, Some(reason.clone()));
+            self.log_saga(EntryKind::Stuck, Some(reason.clone()));
         }
         if self.instance.heading == Direction::Do {
             self.instance.reason = Some(reason);
@@ -156,7 +156,7 @@ impl<S> Turn<'_, S> {
     }
 
     /// Reaches a final status.
-    pub fn end(&mut self, status: Status, what: What) {
+    pub fn end(&mut self, status: Status, what: EntryKind) {
         self.instance.status = status;
         self.decision.ended = Some(status);
         if status == Status::Completed {

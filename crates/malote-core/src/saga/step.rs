@@ -2,13 +2,13 @@
 
 use super::{
     Command, LegId,
-    exchange::{Exchange, Patience, Typed},
+    exchange::{Exchange, ReplyLimits, TypedExchange},
 };
 use crate::retry::Policy;
 use std::{collections::BTreeSet, marker::PhantomData, time::Duration};
 
 type Condition<S> = Box<dyn Fn(&S) -> bool + Send + Sync>;
-type Parts<S> = Box<dyn Fn(&S) -> Vec<String> + Send + Sync>;
+type PartsFn<S> = Box<dyn Fn(&S) -> Vec<String> + Send + Sync>;
 
 /// Marks a step that is done as a whole.
 #[derive(Clone, Copy, Debug)]
@@ -21,8 +21,8 @@ pub struct PerPart;
 #[must_use = "a step does nothing until it is given to a saga"]
 pub struct Step<S, C: Command, K = Whole> {
     name: String,
-    typed: Typed<S, C>,
-    parts: Option<Parts<S>>,
+    typed: TypedExchange<S, C>,
+    parts: Option<PartsFn<S>>,
     when: Option<Condition<S>>,
     undos: Vec<Undo<S>>,
     nothing_to_undo: bool,
@@ -33,7 +33,7 @@ pub struct Step<S, C: Command, K = Whole> {
 /// How a step is undone: a business act of its own, with its own answers, waits and possible failure.
 #[must_use = "a compensation does nothing until it is given to a step by `undone_by`"]
 pub struct Compensation<S, C: Command, K = Whole> {
-    typed: Typed<S, C>,
+    typed: TypedExchange<S, C>,
     when: Option<Condition<S>>,
     on_request: bool,
     kind: PhantomData<K>,
@@ -43,7 +43,7 @@ pub struct Compensation<S, C: Command, K = Whole> {
 pub(super) struct StepDef<S> {
     pub name: String,
     pub forward: Exchange<S>,
-    pub parts: Option<Parts<S>>,
+    pub parts: Option<PartsFn<S>>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -59,7 +59,7 @@ pub(super) struct Undo<S> {
 
 /// A step that asks for what `command` makes of the saga's state.
 pub fn step<S: 'static, C: Command>(name: &str, command: impl Fn(&S) -> C + Send + Sync + 'static) -> Step<S, C> {
-    Step::new(name, None, Typed::new(Box::new(move |state, _| command(state))))
+    Step::new(name, None, TypedExchange::new(Box::new(move |state, _| command(state))))
 }
 
 /// A step that asks once for each of `parts`, all at the same time, and is done when all are. What the
@@ -70,23 +70,23 @@ pub fn each<S: 'static, C: Command>(
     parts: impl Fn(&S) -> Vec<String> + Send + Sync + 'static,
     command: impl Fn(&S, &str) -> C + Send + Sync + 'static,
 ) -> Step<S, C, PerPart> {
-    Step::new(name, Some(Box::new(parts)), Typed::new(Box::new(command)))
+    Step::new(name, Some(Box::new(parts)), TypedExchange::new(Box::new(command)))
 }
 
 /// A compensation that asks for what `command` makes of the saga's state.
 pub fn compensation<S: 'static, C: Command>(command: impl Fn(&S) -> C + Send + Sync + 'static) -> Compensation<S, C> {
-    Compensation::new(Typed::new(Box::new(move |state, _| command(state))))
+    Compensation::new(TypedExchange::new(Box::new(move |state, _| command(state))))
 }
 
 /// A compensation of one part of a step.
 pub fn compensation_each<S: 'static, C: Command>(
     command: impl Fn(&S, &str) -> C + Send + Sync + 'static,
 ) -> Compensation<S, C, PerPart> {
-    Compensation::new(Typed::new(Box::new(command)))
+    Compensation::new(TypedExchange::new(Box::new(command)))
 }
 
 impl<S: 'static, C: Command, K> Step<S, C, K> {
-    fn new(name: &str, parts: Option<Parts<S>>, typed: Typed<S, C>) -> Self {
+    fn new(name: &str, parts: Option<PartsFn<S>>, typed: TypedExchange<S, C>) -> Self {
         let kind = PhantomData;
         Self { name: name.into(), typed, parts, when: None, undos: vec![], nothing_to_undo: false, pivot: false, kind }
     }
@@ -159,7 +159,7 @@ impl<S: 'static, C: Command> Step<S, C, PerPart> {
 }
 
 impl<S: 'static, C: Command, K> Compensation<S, C, K> {
-    fn new(typed: Typed<S, C>) -> Self {
+    fn new(typed: TypedExchange<S, C>) -> Self {
         Self { typed, when: None, on_request: false, kind: PhantomData }
     }
 
@@ -271,6 +271,6 @@ impl<S> StepDef<S> {
 impl<S> Exchange<S> {
     /// How long an answer is awaited; none for what is done in the saga's own transaction.
     pub(super) fn policy(&self, otherwise: Policy) -> Option<Policy> {
-        (!self.local).then(|| Patience::or(self.patience, otherwise))
+        (!self.local).then(|| ReplyLimits::or(self.patience, otherwise))
     }
 }

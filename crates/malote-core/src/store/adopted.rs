@@ -15,7 +15,7 @@ pub type ClaimedRows<C> = Option<(C, Vec<ReadRow>)>;
 
 /// What a claim leaves where it is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Except {
+pub struct ClaimExclusions {
     /// Rows, by their table's own ids.
     pub ids: Vec<String>,
     /// Rows that are meant for these topics.
@@ -24,7 +24,7 @@ pub struct Except {
 
 /// The state of such a table.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Standing {
+pub struct TableStatus {
     /// Rows that are not published, those left out that are dead letters.
     pub pending: u64,
     /// Age of the oldest of them, where the table says when rows were written.
@@ -63,7 +63,7 @@ pub trait ClaimSource: Send + Sync + 'static {
     fn claim_each(
         &self,
         most: u32,
-        except: &Except,
+        except: &ClaimExclusions,
     ) -> impl Future<Output = Result<ClaimedRows<Self::Claimed>, StoreError>> + Send {
         async move {
             let (claimed, rows) = self.claim(most, &except.ids).await?;
@@ -95,7 +95,7 @@ pub trait ClaimSource: Send + Sync + 'static {
         async { Ok(()) }
     }
     /// How the table stands, where that can be said.
-    fn standing(&self) -> impl Future<Output = Result<Option<Standing>, StoreError>> + Send {
+    fn standing(&self) -> impl Future<Output = Result<Option<TableStatus>, StoreError>> + Send {
         async { Ok(None) }
     }
 }

@@ -24,7 +24,7 @@ pub trait IdempotencyStore: Store {
         tx: &mut Self::Tx,
         request: &RequestKey,
         owner: Uuid,
-        answer: &Answer,
+        answer: &StoredResponse,
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
     /// Frees a claim that came to nothing; false when there was none of `owner`'s to free.
@@ -50,14 +50,14 @@ pub enum Claim {
     /// Somebody is at it; its lease ends after this long.
     Running(Duration),
     /// Done before; this was the answer.
-    Done(Answer),
+    Done(StoredResponse),
     /// The key was used for another request.
     Mismatch,
 }
 
 /// A recorded answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answer {
+pub struct StoredResponse {
     /// HTTP status.
     pub status: u16,
     /// Headers worth repeating.

@@ -1,7 +1,7 @@
 //! The port to a service's own database.
 
 mod adopted;
-mod dead;
+mod dead_letters;
 mod idempotency;
 mod parking;
 mod relay;
@@ -9,13 +9,14 @@ mod release;
 mod retention;
 mod timer;
 
-pub use adopted::{ClaimSource, ClaimedRow, ClaimedRows, Except, ReadRow, Standing};
-pub use dead::{By, DeadLetter, FailureRecord, History, REASON_BYTES, cut_reason};
-pub use idempotency::{Answer, Claim, IdempotencyStore, RequestKey};
+pub use adopted::{ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, ReadRow, TableStatus};
+pub use dead_letters::{DeadLetter, FailureRecord, GivenUpBy, History, REASON_BYTES, cut_reason};
+pub use idempotency::{Claim, IdempotencyStore, RequestKey, StoredResponse};
 pub use parking::{
-    Attempted, Attempts, Budget, ClaimDue, Due, Ending, Lane, LaneState, Parked, ParkingStore, RetryState, ToPark,
+    AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, Due, Lane, LaneState, Parked, ParkingStore, RetryState,
+    ToPark,
 };
-pub use relay::{Lease, ProcessId, Read, Row, Saved, Taken};
+pub use relay::{Lease, LeaseOutcome, ProcessId, Read, Row, SaveOutcome};
 pub use release::Release;
 pub use retention::{Prune, Pruned, RetentionStore};
 pub use timer::{Fired, Schedule, TimerStore, When};
@@ -133,7 +134,7 @@ pub trait Store: Clone + Send + Sync + 'static {
         name: &str,
         who: ProcessId,
         lasts: Duration,
-    ) -> impl Future<Output = Result<Taken, StoreError>> + Send;
+    ) -> impl Future<Output = Result<LeaseOutcome, StoreError>> + Send;
 
     /// Gives the lease back, so that the next need not wait for its end.
     fn release_lease(&self, lease: &Lease) -> impl Future<Output = Result<(), StoreError>> + Send;
@@ -148,7 +149,7 @@ pub trait Store: Clone + Send + Sync + 'static {
         lease: &Lease,
         cursor: &Cursor,
         lasts: Duration,
-    ) -> impl Future<Output = Result<Saved, StoreError>> + Send;
+    ) -> impl Future<Output = Result<SaveOutcome, StoreError>> + Send;
 
     /// Waits for a sign that there may be new rows. May never resolve, and may resolve for nothing:
     /// the relay polls beside it.

@@ -104,7 +104,7 @@ pub struct Parked {
 
 /// The result of an attempt at a message.
 #[derive(Clone, Debug)]
-pub enum Ending {
+pub enum AttemptOutcome {
     /// Handled; its inbox row says `done`.
     Done,
     /// To be tried again.
@@ -125,7 +125,7 @@ pub struct Attempted<'a> {
     pub claimed: &'a [Parked],
     /// How the first of them came out: all were handled but perhaps the last. Of the others no attempt has begun, and
     /// none counts.
-    pub endings: &'a [Ending],
+    pub endings: &'a [AttemptOutcome],
     /// The most messages of the lane to claim next. With 0 the lane is given back.
     pub most: u32,
 }
@@ -153,12 +153,12 @@ impl<'a> Attempts<'a> {
             let (mut endings, mut goes_on) = (lane.endings.iter(), true);
             for message in lane.claimed {
                 match endings.next() {
-                    Some(Ending::Done) => sorted.done.push(message),
-                    Some(Ending::Again(failed)) => {
+                    Some(AttemptOutcome::Done) => sorted.done.push(message),
+                    Some(AttemptOutcome::Again(failed)) => {
                         sorted.again.push((message, failed));
                         goes_on = false;
                     }
-                    Some(Ending::Dead { dead, hold }) => {
+                    Some(AttemptOutcome::Dead { dead, hold }) => {
                         sorted.dead.push((lane, message, dead, *hold));
                         goes_on = !hold;
                     }

@@ -21,7 +21,7 @@ pub struct Lease {
 
 /// What became of asking for a lease.
 #[derive(Clone, Debug)]
-pub enum Taken {
+pub enum LeaseOutcome {
     /// It is ours.
     Mine {
         /// The lease.
@@ -70,7 +70,7 @@ pub struct Row {
 
 /// What became of storing a cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Saved {
+pub enum SaveOutcome {
     /// Stored.
     Kept {
         /// The id of the transaction that stored it.

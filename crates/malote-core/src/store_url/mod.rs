@@ -10,9 +10,9 @@
 //! What is none of these is refused with its cause. Text that may hold a password is never taken for a path, because a
 //! path becomes a file's name, and is never quoted.
 
+mod key_value;
 mod postgres;
 mod variables;
-mod words;
 
 pub use variables::{Filled, filled};
 
@@ -64,8 +64,8 @@ impl FromStr for StoreUrl {
 }
 
 fn without_scheme(text: &str) -> Result<StoreUrl, UnreadableUrl> {
-    if words::are_in(text) {
-        return words::url(text).map(StoreUrl::Postgres);
+    if key_value::are_in(text) {
+        return key_value::url(text).map(StoreUrl::Postgres);
     }
     let logs_in = text.rsplit_once('@').is_some_and(|(login, _)| login.contains(':'));
     if logs_in || text.contains("://") || text.to_ascii_lowercase().contains("password=") {

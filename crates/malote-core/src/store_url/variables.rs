@@ -1,6 +1,6 @@
 //! Environment variables in the text that says where a database is.
 
-use super::{bare, part, postgres::login_end, words};
+use super::{bare, key_value, part, postgres::login_end};
 
 /// The text with the values in it.
 pub struct Filled {
@@ -48,7 +48,7 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<F
 fn written(value: &str, shape: &str, at: usize) -> String {
     let before = &shape[..at];
     let Some(begin) = shape.find("://").map(|colon| colon + 3).filter(|begin| *begin <= at) else {
-        return if words::are_in(bare(shape)) { words::quoted(value, shape, before) } else { value.to_owned() };
+        return if key_value::are_in(bare(shape)) { key_value::quoted(value, shape, before) } else { value.to_owned() };
     };
     match login_end(&shape[begin..]).map(|end| &shape[begin..begin + end]) {
         Some(login) if at < begin + login.len() => match value.split_once(':') {

@@ -53,7 +53,7 @@ impl Map {
     pub fn advice(&self) -> Vec<Advice> {
         let mut found = Vec::new();
         for service in &self.flow.services {
-            let endings = Begun::by(service, &self.flow).endings(self);
+            let endings = FlowStart::by(service, &self.flow).endings(self);
             found.extend(endings.iter().filter(|ending| ending.is_only).map(|ending| Advice::NoRefusal {
                 service: ending.service.to_owned(),
                 event: ending.route.consumes.name.clone(),
@@ -82,7 +82,7 @@ fn heard(service: &ServiceFlow) -> impl Iterator<Item = &str> {
 }
 
 /// What a service begins, and how others go on with it.
-struct Begun<'f> {
+struct FlowStart<'f> {
     /// The reactions of the others.
     others: Vec<(&'f ServiceFlow, &'f Route)>,
     /// What follows from its events.
@@ -94,7 +94,7 @@ struct Begun<'f> {
 }
 
 /// An event by which another service may end what was begun.
-struct Ending<'f> {
+struct FlowEnd<'f> {
     service: &'f str,
     route: &'f Route,
     event: &'f str,
@@ -102,7 +102,7 @@ struct Ending<'f> {
     is_only: bool,
 }
 
-impl<'f> Begun<'f> {
+impl<'f> FlowStart<'f> {
     fn by(asker: &'f ServiceFlow, flow: &'f Flow) -> Self {
         let others = flow.services.iter().filter(|other| other.name != asker.name);
         let others: Vec<_> = others.flat_map(|other| other.routes.iter().map(move |route| (other, route))).collect();
@@ -120,7 +120,7 @@ impl<'f> Begun<'f> {
     }
 
     /// How it may end, as far as it may fail.
-    fn endings(&self, map: &Map) -> Vec<Ending<'f>> {
+    fn endings(&self, map: &Map) -> Vec<FlowEnd<'f>> {
         let may_fail = |service: &ServiceFlow, route: &Route| {
             route.by != Reaction::Saga && !map.contract(&service.name, &route.consumes.name).cannot_fail
         };
@@ -131,7 +131,12 @@ impl<'f> Begun<'f> {
             let ways = route.emits.iter().chain(&service.emits).map(|event| event.name.as_str());
             let ways: BTreeSet<_> = ways.filter(|event| self.leads_back.contains(event)).collect();
             let ends = route.emits.iter().map(|event| event.name.as_str()).filter(|event| self.heard.contains(event));
-            endings.extend(ends.map(|event| Ending { service: &service.name, route, event, is_only: ways.len() == 1 }));
+            endings.extend(ends.map(|event| FlowEnd {
+                service: &service.name,
+                route,
+                event,
+                is_only: ways.len() == 1,
+            }));
         }
         endings
     }

@@ -12,13 +12,13 @@ use uuid::Uuid;
 const HANDED_ON: usize = 4096;
 
 /// The CloudEvents attributes of a record. One without a value is not set.
-pub(super) struct Attributes<'r> {
+pub(super) struct RecordAttributes<'r> {
     list: Vec<(Cow<'r, str>, Cow<'r, [u8]>)>,
     /// Whether they are headers: so are they called when something is wrong with them.
     are_headers: bool,
 }
 
-impl<'r> Attributes<'r> {
+impl<'r> RecordAttributes<'r> {
     pub(super) fn new(list: Vec<(Cow<'r, str>, Cow<'r, [u8]>)>, are_headers: bool) -> Self {
         Self { list, are_headers }
     }

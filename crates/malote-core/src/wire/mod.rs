@@ -28,7 +28,7 @@ pub use time::read as time;
 pub use write::{OWN, encode, headers, record_key};
 
 use crate::{Envelope, RawRecord};
-use attributes::Attributes;
+use attributes::RecordAttributes;
 use std::borrow::Cow;
 
 /// A header by which a transport marks a record that lies damaged in it: what it could read of the
@@ -51,7 +51,7 @@ pub fn decode(topic: &str, record: &RawRecord) -> Result<Envelope, Malformed> {
 
 fn binary(topic: &str, record: &RawRecord, content_type: &str) -> Result<Envelope, Malformed> {
     let list = record.headers.iter().filter_map(|(name, value)| Some((attribute(name)?, Cow::Borrowed(&value[..]))));
-    let mut attributes = Attributes::new(list.collect(), true);
+    let mut attributes = RecordAttributes::new(list.collect(), true);
     if !attributes.has("specversion") {
         let members = structured::members(record).ok().filter(|members| members.contains_key("specversion"));
         return structured::read(topic, record, members.ok_or(Malformed::Missing("ce_specversion"))?);

@@ -1,25 +1,25 @@
 //! Reading structured mode: the whole event is one JSON object. What its data hold is kept as it came.
 
-use super::{Malformed, attributes::Attributes, header, media_type};
+use super::{Malformed, attributes::RecordAttributes, header, media_type};
 use crate::{Envelope, RawRecord, event::without_mark, json_error};
 use bytes::Bytes;
 use serde_json::value::RawValue;
 use std::{borrow::Cow, collections::BTreeMap};
 
 /// The members of the object, each as it is written.
-pub(super) type Members<'r> = BTreeMap<String, &'r RawValue>;
+pub(super) type RawMembers<'r> = BTreeMap<String, &'r RawValue>;
 
-pub(super) fn members(record: &RawRecord) -> Result<Members<'_>, Malformed> {
+pub(super) fn members(record: &RawRecord) -> Result<RawMembers<'_>, Malformed> {
     let payload = record.payload.as_ref().ok_or(Malformed::Missing("the payload"))?;
     serde_json::from_slice(without_mark(payload)).map_err(|error| Malformed::Structured(json_error(&error)))
 }
 
-pub(super) fn read(topic: &str, record: &RawRecord, mut members: Members<'_>) -> Result<Envelope, Malformed> {
+pub(super) fn read(topic: &str, record: &RawRecord, mut members: RawMembers<'_>) -> Result<Envelope, Malformed> {
     let mut data = |name| members.remove(name);
     let (plain, encoded) = (data("data"), data("data_base64").filter(|value| !is_null(value)));
     let list = members.into_iter().filter(|(name, _)| name != "specversion");
     let list = list.filter_map(|(name, value)| Some((name.to_ascii_lowercase().into(), attribute(value)?)));
-    let mut attributes = Attributes::new(list.collect(), false);
+    let mut attributes = RecordAttributes::new(list.collect(), false);
     // Python's library has the type of the data in the header, where that of the whole event should be
     let in_header = || header(record, "content-type").and_then(|text| String::from_utf8(text.to_vec()).ok());
     let of_data = |text: &String| !text.is_empty() && !media_type(text).starts_with("application/cloudevents");

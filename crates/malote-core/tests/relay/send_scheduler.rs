@@ -1,4 +1,4 @@
-//! Lanes: nothing is lost, order is kept within a topic, and no topic waits for another, whatever the
+//! Senders: nothing is lost, order is kept within a topic, and no topic waits for another, whatever the
 //! order of reads, reports, doubts and crashes.
 
 use super::Model;
@@ -17,7 +17,7 @@ fn topic(seq: i64) -> &'static str {
 struct Relay {
     scheduler: SendScheduler,
     most: usize,
-    /// What was handed over and has no report, by lane.
+    /// What was handed over and has no report, by sender.
     under_way: BTreeMap<usize, VecDeque<i64>>,
     /// What is on the topics, with repetitions.
     log: Vec<i64>,
@@ -34,14 +34,14 @@ impl Relay {
         let window = self.scheduler.window(limit, tail, again);
         let shown = db.show(&window);
         let rows: Vec<(i64, Option<usize>)> =
-            shown.iter().map(|at| (*at, Some(self.scheduler.lane(topic(*at))))).collect();
+            shown.iter().map(|at| (*at, Some(self.scheduler.sender(topic(*at))))).collect();
         let sorted = self.scheduler.observe(db.ended_below(), &rows, &window);
         assert!(sorted.again <= again, "{} rows go again, {again} may", sorted.again);
-        for ((at, lane), _) in rows.iter().zip(&sorted.go).filter(|row| *row.1) {
-            self.under_way.entry(lane.expect("a lane")).or_default().push_back(*at);
+        for ((at, sender), _) in rows.iter().zip(&sorted.go).filter(|row| *row.1) {
+            self.under_way.entry(sender.expect("a lane")).or_default().push_back(*at);
         }
-        for lane in self.under_way.values() {
-            assert!(lane.len() <= SHARE.max(self.share()), "more than its share: {lane:?}");
+        for sender in self.under_way.values() {
+            assert!(sender.len() <= SHARE.max(self.share()), "more than its share: {sender:?}");
         }
         sorted.go.iter().filter(|go| **go).count()
     }
@@ -50,23 +50,23 @@ impl Relay {
         if self.most == 1 { 100_000 } else { SHARE }
     }
 
-    fn report(&mut self, lane: usize, count: usize) {
-        let Some(queue) = self.under_way.get_mut(&lane) else { return };
+    fn report(&mut self, sender: usize, count: usize) {
+        let Some(queue) = self.under_way.get_mut(&sender) else { return };
         let done: Vec<i64> = queue.drain(..count.min(queue.len())).collect();
         self.log.extend(&done);
-        self.scheduler.stored(lane, &done);
+        self.scheduler.stored(sender, &done);
     }
 
     /// So many are on the topic all the same.
-    fn doubt(&mut self, lane: usize, count: usize) {
-        let Some(queue) = self.under_way.remove(&lane) else { return };
+    fn doubt(&mut self, sender: usize, count: usize) {
+        let Some(queue) = self.under_way.remove(&sender) else { return };
         self.log.extend(queue.iter().take(count));
-        self.scheduler.doubt(lane);
+        self.scheduler.doubt(sender);
     }
 
-    fn open(&mut self, lane: usize) {
-        if self.under_way.contains_key(&lane) || !self.log.is_empty() {
-            self.scheduler.open(lane);
+    fn open(&mut self, sender: usize) {
+        if self.under_way.contains_key(&sender) || !self.log.is_empty() {
+            self.scheduler.open(sender);
         }
     }
 
@@ -89,12 +89,12 @@ impl Relay {
         for _ in 0..6 {
             loop {
                 let mut moved = self.read(db, 50, true, 1_000);
-                let silent = silent.map(|topic| self.scheduler.lane(topic));
-                for lane in self.under_way.keys().copied().collect::<Vec<_>>() {
-                    if Some(lane) != silent {
-                        self.scheduler.open(lane);
-                        moved += self.under_way[&lane].len();
-                        self.report(lane, usize::MAX);
+                let silent = silent.map(|topic| self.scheduler.sender(topic));
+                for sender in self.under_way.keys().copied().collect::<Vec<_>>() {
+                    if Some(sender) != silent {
+                        self.scheduler.open(sender);
+                        moved += self.under_way[&sender].len();
+                        self.report(sender, usize::MAX);
                     }
                 }
                 if moved == 0 {
@@ -153,13 +153,13 @@ fn run(acts: Vec<Act>, most: usize, silent: Option<&str>) -> (Model, Relay) {
             Act::End(i, commit) => db.end(i, commit),
             Act::Read(limit, tail, again) => drop(relay.read(&db, limit, tail, again)),
             Act::Save => relay.save(&mut db),
-            Act::Report(lane, n) if silent.is_none_or(|topic| relay.scheduler.lane(topic) != lane) => {
-                relay.report(lane, n)
+            Act::Report(sender, n) if silent.is_none_or(|topic| relay.scheduler.sender(topic) != sender) => {
+                relay.report(sender, n)
             }
             Act::Report(..) => {}
-            Act::Doubt(lane, n) => relay.doubt(lane, n),
-            Act::Open(lane) if relay.under_way.contains_key(&lane) => relay.open(lane),
-            Act::Slow(lane) if relay.under_way.contains_key(&lane) => relay.scheduler.is_slow(lane),
+            Act::Doubt(sender, n) => relay.doubt(sender, n),
+            Act::Open(sender) if relay.under_way.contains_key(&sender) => relay.open(sender),
+            Act::Slow(sender) if relay.under_way.contains_key(&sender) => relay.scheduler.is_slow(sender),
             Act::Open(_) | Act::Slow(_) => {}
             Act::Crash(n) => relay.crash(n),
         }
@@ -192,7 +192,7 @@ proptest! {
         acts in proptest::collection::vec(act(), 0..150), most in 1usize..4,
     ) {
         let (mut db, mut relay) = run(acts, most, None);
-        (0..3).map(|n| relay.scheduler.lane(TOPICS[n])).collect::<BTreeSet<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
+        (0..3).map(|n| relay.scheduler.sender(TOPICS[n])).collect::<BTreeSet<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
         relay.drain(&mut db, None);
         let first = relay.first();
         prop_assert_eq!(first.keys().copied().collect::<BTreeSet<_>>(), db.visible.clone());
@@ -204,7 +204,7 @@ proptest! {
     #[test]
     fn ac_020_a_topic_that_never_answers_holds_up_no_other(acts in proptest::collection::vec(act(), 0..150)) {
         let (mut db, mut relay) = run(acts, 3, Some("a"));
-        TOPICS.iter().skip(1).map(|topic| relay.scheduler.lane(topic)).collect::<Vec<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
+        TOPICS.iter().skip(1).map(|topic| relay.scheduler.sender(topic)).collect::<Vec<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
         relay.drain(&mut db, Some("a"));
         let first = relay.first();
         let others: BTreeSet<i64> = db.visible.iter().copied().filter(|at| topic(*at) != "a").collect();
@@ -235,25 +235,25 @@ fn ac_020_a_long_silence_of_one_topic_takes_little_room_and_repeats_nothing_of_t
     assert!(own.is_sorted());
 }
 
-/// A lane that holds rows in more ranges than are kept has them merged over the rows of others, which are read again
+/// A sender that holds rows in more ranges than are kept has them merged over the rows of others, which are read again
 /// with its own: those that are under way still have no report, and a crash must find them.
 #[test]
 fn what_is_read_again_beside_held_rows_stays_under_way() {
     const ROWS: i64 = 4_000;
     let mut scheduler = SendScheduler::resume(Cursor::default(), 2, ROWS as usize);
-    let lanes = [scheduler.lane("b"), scheduler.lane("a")];
+    let senders = [scheduler.sender("b"), scheduler.sender("a")];
     let rows_of = |window: &Window| -> Vec<(i64, Option<usize>)> {
         let shown = (1..=ROWS).filter(|at| *at > window.high || window.gaps.contains(*at));
-        shown.map(|at| (at, Some(lanes[(at % 2) as usize]))).collect()
+        shown.map(|at| (at, Some(senders[(at % 2) as usize]))).collect()
     };
-    scheduler.doubt(lanes[1]);
+    scheduler.doubt(senders[1]);
     for again in [0, ROWS as usize] {
         let window = scheduler.window(ROWS as usize, again == 0, again);
         scheduler.observe(1, &rows_of(&window), &window);
         let cursor = scheduler.cursor();
         let is_open = |at| at > cursor.high || cursor.gaps.contains(at);
         assert!((1..=ROWS).all(is_open), "nothing has a report, and the cursor is {cursor:?}");
-        scheduler.open(lanes[1]);
+        scheduler.open(senders[1]);
     }
 }
 
@@ -262,16 +262,16 @@ fn after_a_doubt_little_goes_at_first_and_more_with_each_success() {
     let (mut db, mut relay) = (Model::default(), Relay::new(1, 1_000));
     relay.scheduler.resize(1_000);
     db.visible.extend(1..=2_000);
-    let lane = relay.scheduler.lane("a");
+    let sender = relay.scheduler.sender("a");
     assert_eq!(relay.read(&db, 2_000, true, 0), 1_000);
-    relay.doubt(lane, 0);
+    relay.doubt(sender, 0);
     assert_eq!(relay.read(&db, 2_000, false, 2_000), 0, "it is shut");
-    relay.scheduler.open(lane);
+    relay.scheduler.open(sender);
     assert_eq!(relay.read(&db, 2_000, false, 0), 0, "there is no budget");
     let mut batches = Vec::new();
     while relay.scheduler.has_ready(2_000) {
         batches.push(relay.read(&db, 2_000, false, 2_000));
-        relay.report(lane, usize::MAX);
+        relay.report(sender, usize::MAX);
     }
     assert_eq!(batches, [16, 32, 64, 128, 256, 512, 992]);
 }
@@ -281,14 +281,14 @@ fn ac_020_one_that_keeps_up_is_waited_for_and_one_that_does_not_is_not() {
     let (mut db, mut relay) = (Model::default(), Relay::new(3, SHARE));
     db.visible.extend(1..=100);
     relay.read(&db, 12, true, 0);
-    let (a, b) = (relay.scheduler.lane("a"), relay.scheduler.lane("b"));
+    let (a, b) = (relay.scheduler.sender("a"), relay.scheduler.sender("b"));
     assert!(!relay.scheduler.has_room(12), "all are full");
     relay.report(b, 4);
     assert!(!relay.scheduler.has_room(12), "the others are waited for");
     let slow: Vec<usize> = relay.scheduler.waited_for().collect();
     assert!(slow.contains(&a) && !slow.contains(&b));
-    slow.into_iter().for_each(|lane| relay.scheduler.is_slow(lane));
+    slow.into_iter().for_each(|sender| relay.scheduler.is_slow(sender));
     assert!(relay.scheduler.has_room(12), "but not for ever");
     relay.report(a, 4);
-    assert!(relay.scheduler.waited_for().all(|lane| lane != a), "it has caught up, and nothing is under way");
+    assert!(relay.scheduler.waited_for().all(|sender| sender != a), "it has caught up, and nothing is under way");
 }

@@ -3,7 +3,7 @@
 //! One counter per batch instead of one future per record: a report is a store into the batch's list,
 //! and the last one wakes whoever waits for the batch.
 
-use super::{first_records::TopicPartition, verdict::Verdict};
+use super::{classify::SendFailure, first_records::TopicPartition};
 use malote_core::{Report, Reports};
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -35,10 +35,10 @@ impl OpenGuard<'_> {
 
 /// One call of `send`.
 struct Batch {
-    state: Mutex<State>,
+    state: Mutex<ReportsState>,
 }
 
-struct State {
+struct ReportsState {
     slots: Vec<Slot>,
     /// Records without a report.
     left: usize,
@@ -58,7 +58,7 @@ enum Slot {
 }
 
 /// Travels with a record through the client.
-pub(super) struct Entry {
+pub(super) struct RecordTag {
     batch: Arc<Batch>,
     at: usize,
     /// The gate that its report opens.
@@ -83,7 +83,7 @@ impl DeliveryReports {
     pub(super) fn open(&self, count: usize) -> (OpenBatch, Reports) {
         let (done, reports) = oneshot::channel();
         let slots = std::iter::repeat_with(|| Slot::Here).take(count).collect();
-        let state = State { slots, left: count, away: 0, moves: 0, seen: (0, Instant::now()), done: Some(done) };
+        let state = ReportsState { slots, left: count, away: 0, moves: 0, seen: (0, Instant::now()), done: Some(done) };
         let batch = Arc::new(Batch { state: Mutex::new(state) });
         lock(&self.batches).push(batch.clone());
         let unknown = move |_| vec![Report::Unknown("the publisher is gone".into()); count];
@@ -110,24 +110,24 @@ impl DeliveryReports {
     }
 
     /// Takes in what became of a record that failed; the publisher ends with the first.
-    pub(super) fn failed(&self, entry: &Entry, verdict: Verdict) {
-        if let Verdict::Suspect(_) = verdict {
+    pub(super) fn failed(&self, entry: &RecordTag, verdict: SendFailure) {
+        if let SendFailure::Suspect(_) = verdict {
             self.caution.fetch_max(self.open_records(), SeqCst);
         }
-        let (Verdict::Refused(why) | Verdict::Suspect(why) | Verdict::Unknown(why)) = &verdict;
+        let (SendFailure::Refused(why) | SendFailure::Suspect(why) | SendFailure::Unknown(why)) = &verdict;
         self.end(why);
-        let why = if matches!(verdict, Verdict::Refused(_)) { None } else { self.ended() }.unwrap_or(why.clone());
-        self.tell(
+        let why = if matches!(verdict, SendFailure::Refused(_)) { None } else { self.ended() }.unwrap_or(why.clone());
+        self.notify(
             entry,
             match verdict {
-                Verdict::Refused(_) => Report::Refused(why),
+                SendFailure::Refused(_) => Report::Refused(why),
                 _ => Report::Unknown(why),
             },
         );
     }
 
     /// Takes in a report.
-    pub(super) fn tell(&self, entry: &Entry, report: Report) {
+    pub(super) fn notify(&self, entry: &RecordTag, report: Report) {
         entry.batch.report(entry.at, report);
         self.reported.fetch_add(1, SeqCst);
         self.wake();
@@ -169,7 +169,7 @@ impl DeliveryReports {
     /// Waits until `done`, which is looked at after each report.
     pub(super) async fn wait(&self, done: impl Fn() -> bool) {
         self.waiting.fetch_add(1, SeqCst);
-        let _leave = Leave(&self.waiting);
+        let _leave = WaiterGuard(&self.waiting);
         loop {
             let mut moved = std::pin::pin!(self.moved.notified());
             moved.as_mut().enable();
@@ -188,9 +188,9 @@ impl DeliveryReports {
 }
 
 /// Counts a waiter out, also when it gives up.
-struct Leave<'a>(&'a AtomicUsize);
+struct WaiterGuard<'a>(&'a AtomicUsize);
 
-impl Drop for Leave<'_> {
+impl Drop for WaiterGuard<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, SeqCst);
     }
@@ -200,8 +200,8 @@ impl Drop for Leave<'_> {
 pub(super) struct OpenBatch(Arc<Batch>);
 
 impl OpenBatch {
-    pub(super) fn entry(&self, at: usize) -> Entry {
-        Entry { batch: self.0.clone(), at, opens: None }
+    pub(super) fn entry(&self, at: usize) -> RecordTag {
+        RecordTag { batch: self.0.clone(), at, opens: None }
     }
 
     /// The client is about to get this record, now or when its gate opens.
@@ -229,7 +229,7 @@ impl Batch {
     fn report(&self, at: usize, report: Report) {
         let mut state = lock(&self.state);
         state.put(at, Slot::Told(report));
-        state.tell();
+        state.notify();
     }
 
     /// What is here, or even away, will have no report.
@@ -245,11 +245,11 @@ impl Batch {
                 state.put(at, Slot::Told(Report::Unknown(why.to_owned())));
             }
         }
-        state.tell();
+        state.notify();
     }
 }
 
-impl State {
+impl ReportsState {
     /// The only place where the counters change. A report stays.
     fn put(&mut self, at: usize, to: Slot) {
         self.moves += 1;
@@ -267,7 +267,7 @@ impl State {
         *slot = to;
     }
 
-    fn tell(&mut self) {
+    fn notify(&mut self) {
         if self.left == 0
             && let Some(done) = self.done.take()
         {

@@ -6,7 +6,7 @@
 //! record is stored the broker knows the sequence and holds to it. So the first record goes alone,
 //! and those behind it wait here, partition by partition: a partition that is ill holds up no other.
 
-use super::delivery_reports::Entry;
+use super::delivery_reports::RecordTag;
 use malote_core::Envelope;
 use std::{
     collections::{HashMap, VecDeque},
@@ -27,7 +27,7 @@ pub(super) struct TopicPartition {
 pub(super) struct PendingRecord {
     pub(super) partition: i32,
     pub(super) envelope: Envelope,
-    pub(super) entry: Box<Entry>,
+    pub(super) entry: Box<RecordTag>,
 }
 
 /// What the client said to a record.
@@ -55,7 +55,7 @@ impl FirstRecordGates {
     }
 
     /// Hands a record to the client by `give`, or lets it wait behind its gate.
-    pub(super) fn hand(&self, mut pending: PendingRecord, give: impl Fn(PendingRecord) -> Enqueued) -> Enqueued {
+    pub(super) fn enqueue(&self, mut pending: PendingRecord, produce: impl Fn(PendingRecord) -> Enqueued) -> Enqueued {
         let mut gates = self.lock();
         let (topic, partition) = (&pending.envelope.topic, pending.partition);
         let partitions = match gates.get_mut(topic) {
@@ -63,7 +63,7 @@ impl FirstRecordGates {
             None => gates.entry(topic.clone()).or_default(),
         };
         match partitions.get_mut(&partition) {
-            Some(Gate::Open) => give(pending),
+            Some(Gate::Open) => produce(pending),
             Some(Gate::Shut(behind)) if behind.len() >= BEHIND => Enqueued::Full(Box::new(pending)),
             Some(Gate::Shut(behind)) => {
                 behind.push_back(pending);
@@ -71,7 +71,7 @@ impl FirstRecordGates {
             }
             None => {
                 pending.entry.opens = Some(TopicPartition { topic: topic.clone(), partition });
-                let handed = give(pending);
+                let handed = produce(pending);
                 if matches!(handed, Enqueued::Taken) {
                     partitions.insert(partition, Gate::Shut(VecDeque::new()));
                 }
@@ -82,14 +82,14 @@ impl FirstRecordGates {
 
     /// The first record of this partition is stored: lets out what waits, and opens the gate once
     /// nothing does. False if the client had no room for all of it.
-    pub(super) fn open(&self, at: &TopicPartition, give: impl Fn(PendingRecord) -> Enqueued) -> bool {
+    pub(super) fn open(&self, at: &TopicPartition, produce: impl Fn(PendingRecord) -> Enqueued) -> bool {
         let mut gates = self.lock();
         let Some(gate) = gates.get_mut(&at.topic).and_then(|partitions| partitions.get_mut(&at.partition)) else {
             return true;
         };
         if let Gate::Shut(behind) = gate {
             while let Some(pending) = behind.pop_front() {
-                if let Enqueued::Full(pending) = give(pending) {
+                if let Enqueued::Full(pending) = produce(pending) {
                     behind.push_front(*pending);
                     return false;
                 }

@@ -19,12 +19,12 @@
 //!                                                what is queued or under way is given up
 //! ```
 
+mod classify;
 mod delivery_reports;
 mod first_records;
 mod producer;
-mod verdict;
 
-use crate::Shared;
+use crate::KafkaShared;
 use delivery_reports::OpenBatch;
 use first_records::{Enqueued, PendingRecord};
 use malote_core::{BoxFuture, Envelope, Publisher, Report, Reports, TransportError, partition};
@@ -41,7 +41,7 @@ const STRIDE: usize = 128;
 const LOOK_AGAIN: Duration = Duration::from_millis(5);
 
 pub(crate) struct KafkaPublisher {
-    shared: Arc<Shared>,
+    shared: Arc<KafkaShared>,
     producer: ProducerHandle,
     /// Topics that were not there. They stay so for this publisher even if somebody makes them: later
     /// records must not be stored before the ones that had no topic.
@@ -50,13 +50,13 @@ pub(crate) struct KafkaPublisher {
 }
 
 impl KafkaPublisher {
-    pub(crate) fn start(shared: Arc<Shared>) -> Result<Self, TransportError> {
+    pub(crate) fn start(shared: Arc<KafkaShared>) -> Result<Self, TransportError> {
         let producer = ProducerHandle::start(&shared)?;
         Ok(Self { shared, producer, missing: HashSet::new(), looked: Instant::now() })
     }
 
     async fn take(&mut self, batch: Vec<Envelope>) -> Result<Reports, TransportError> {
-        self.gather_speed().await?;
+        self.restore_batching().await?;
         if let Some(why) = self.producer.state.reports.ended() {
             return Err(TransportError::transient("sending to Kafka", why));
         }
@@ -68,7 +68,7 @@ impl KafkaPublisher {
     }
 
     /// Once all suspects have their reports, goes on with requests of the usual size.
-    async fn gather_speed(&mut self) -> Result<(), TransportError> {
+    async fn restore_batching(&mut self) -> Result<(), TransportError> {
         let reports = &self.producer.state.reports;
         if self.producer.is_past_suspects() {
             reports.wait(|| reports.open_records() == 0 || reports.is_ended()).await;
@@ -105,8 +105,8 @@ impl KafkaPublisher {
             let Some(envelope) = batch[at].take() else { continue };
             if self.missing.contains(&envelope.topic) {
                 let why = format!("there is no topic {:?}, or it is not ready", envelope.topic);
-                self.producer.state.reports.tell(&open_batch.entry(at), Report::Unknown(why));
-            } else if !self.hand(envelope, partition, at, open_batch).await {
+                self.producer.state.reports.notify(&open_batch.entry(at), Report::Unknown(why));
+            } else if !self.enqueue(envelope, partition, at, open_batch).await {
                 return;
             }
             if handed % STRIDE == STRIDE - 1 {
@@ -116,13 +116,13 @@ impl KafkaPublisher {
     }
 
     /// Hands one record over, waiting for room. False once the publisher has ended.
-    async fn hand(&self, envelope: Envelope, partition: i32, at: usize, open_batch: &OpenBatch) -> bool {
+    async fn enqueue(&self, envelope: Envelope, partition: i32, at: usize, open_batch: &OpenBatch) -> bool {
         let mut pending = PendingRecord { partition, envelope, entry: Box::new(open_batch.entry(at)) };
         let reports = &self.producer.state.reports;
         loop {
             let reported = reports.reported();
             open_batch.away(at);
-            pending = match self.producer.state.hand(pending) {
+            pending = match self.producer.state.enqueue(pending) {
                 Enqueued::Taken | Enqueued::Refused => return true,
                 Enqueued::Full(pending) => *pending,
                 Enqueued::Ended => {

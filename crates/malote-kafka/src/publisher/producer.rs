@@ -1,11 +1,11 @@
 //! One producer of the client and the thread that hears from it.
 
 use super::{
-    delivery_reports::{DeliveryReports, Entry},
+    classify::SendFailure,
+    delivery_reports::{DeliveryReports, RecordTag},
     first_records::{Enqueued, FirstRecordGates, PendingRecord, TopicPartition},
-    verdict::Verdict,
 };
-use crate::{Shared, log::LogLimiter};
+use crate::{KafkaShared, log::LogLimiter};
 use malote_core::{Envelope, Report, TransportError, wire};
 use rdkafka::{
     ClientContext,
@@ -39,11 +39,11 @@ pub(super) struct ProducerState {
     /// Partitions whose gate could not be opened yet, for want of room.
     half_open: Mutex<Vec<TopicPartition>>,
     /// Weak, so that the thread takes the client down, which may take a while.
-    producer: OnceLock<Weak<BaseProducer<Context>>>,
+    producer: OnceLock<Weak<BaseProducer<DeliveryContext>>>,
 }
 
 impl ProducerHandle {
-    pub(super) fn start(shared: &Shared) -> Result<Self, TransportError> {
+    pub(super) fn start(shared: &KafkaShared) -> Result<Self, TransportError> {
         let singly = shared.suspects.load(Ordering::SeqCst);
         let state = Arc::new(ProducerState {
             reports: DeliveryReports::new(shared.suspects.clone()),
@@ -51,9 +51,9 @@ impl ProducerHandle {
             half_open: Mutex::default(),
             producer: OnceLock::new(),
         });
-        let context = Context { state: state.clone(), alone: singly > 0, limiter: LogLimiter::default() };
+        let context = DeliveryContext { state: state.clone(), alone: singly > 0, limiter: LogLimiter::default() };
         let failed = |e: &dyn std::fmt::Display| TransportError::lasting("starting a Kafka producer", e.to_string());
-        let producer: BaseProducer<Context> = shared
+        let producer: BaseProducer<DeliveryContext> = shared
             .config
             .producer(singly > 0)
             .create_with_context(context)
@@ -86,7 +86,7 @@ impl Drop for ProducerHandle {
     }
 }
 
-fn serve(producer: Arc<BaseProducer<Context>>, state: &ProducerState, limit: Duration) {
+fn serve(producer: Arc<BaseProducer<DeliveryContext>>, state: &ProducerState, limit: Duration) {
     let reports = &state.reports;
     while !reports.is_ended() {
         producer.poll(TICK);
@@ -103,16 +103,16 @@ fn serve(producer: Arc<BaseProducer<Context>>, state: &ProducerState, limit: Dur
 }
 
 impl ProducerState {
-    fn producer(&self) -> Option<Arc<BaseProducer<Context>>> {
+    fn producer(&self) -> Option<Arc<BaseProducer<DeliveryContext>>> {
         self.producer.get().and_then(Weak::upgrade)
     }
 
     /// Hands a record to the client, or lets it wait behind its gate.
-    pub(super) fn hand(&self, pending: PendingRecord) -> Enqueued {
-        self.gates.hand(pending, |pending| self.give(pending))
+    pub(super) fn enqueue(&self, pending: PendingRecord) -> Enqueued {
+        self.gates.enqueue(pending, |pending| self.produce(pending))
     }
 
-    fn give(&self, pending: PendingRecord) -> Enqueued {
+    fn produce(&self, pending: PendingRecord) -> Enqueued {
         let Some(producer) = self.producer() else { return Enqueued::Ended };
         let PendingRecord { partition, envelope, entry } = pending;
         let mut out = BaseRecord::with_opaque_to(&envelope.topic, entry).partition(partition);
@@ -131,9 +131,9 @@ impl ProducerState {
             return Enqueued::Full(Box::new(PendingRecord { partition, envelope, entry }));
         }
         // the client looked at this very record, so a refusal is certain
-        let verdict = Verdict::of(&error, true);
-        if let Verdict::Refused(why) = verdict {
-            self.reports.tell(&entry, Report::Refused(why));
+        let verdict = SendFailure::of(&error, true);
+        if let SendFailure::Refused(why) = verdict {
+            self.reports.notify(&entry, Report::Refused(why));
             return Enqueued::Refused;
         }
         self.reports.failed(&entry, verdict);
@@ -141,7 +141,7 @@ impl ProducerState {
     }
 
     fn open(&self, at: TopicPartition) {
-        if !self.gates.open(&at, |pending| self.give(pending)) {
+        if !self.gates.open(&at, |pending| self.produce(pending)) {
             self.half_open.lock().unwrap_or_else(PoisonError::into_inner).push(at);
         }
     }
@@ -163,38 +163,38 @@ fn headers(envelope: &Envelope) -> Option<OwnedHeaders> {
 }
 
 /// Takes the client's calls.
-pub(super) struct Context {
+pub(super) struct DeliveryContext {
     state: Arc<ProducerState>,
     /// Whether each record has a request of its own.
     alone: bool,
     limiter: LogLimiter,
 }
 
-impl ProducerContext for Context {
-    type DeliveryOpaque = Box<Entry>;
+impl ProducerContext for DeliveryContext {
+    type DeliveryOpaque = Box<RecordTag>;
 
-    fn delivery(&self, result: &DeliveryResult<'_>, mut entry: Box<Entry>) {
+    fn delivery(&self, result: &DeliveryResult<'_>, mut entry: Box<RecordTag>) {
         match result {
             Ok(_) => {
-                self.state.reports.tell(&entry, Report::Stored);
+                self.state.reports.notify(&entry, Report::Stored);
                 if let Some(at) = entry.opens.take() {
                     self.state.open(at);
                 }
             }
             Err((error, _)) => {
-                self.state.reports.failed(&entry, Verdict::of(error, self.alone || entry.opens.is_some()))
+                self.state.reports.failed(&entry, SendFailure::of(error, self.alone || entry.opens.is_some()))
             }
         }
     }
 }
 
-impl ClientContext for Context {
+impl ClientContext for DeliveryContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        self.limiter.client_says(level, facility, text);
+        self.limiter.on_log(level, facility, text);
     }
 
     fn error(&self, error: KafkaError, why: &str) {
-        self.limiter.client_errs(&error, why);
+        self.limiter.on_error(&error, why);
         let fatal = [RDKafkaErrorCode::Fatal, RDKafkaErrorCode::GaplessGuarantee];
         if error.rdkafka_error_code().is_some_and(|code| fatal.contains(&code)) {
             self.state.reports.end(why);

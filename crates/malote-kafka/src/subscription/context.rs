@@ -1,6 +1,6 @@
 //! What the client calls while it is polled: partitions come and go, commits succeed or fail.
 
-use super::shared::{Ledger, TopicPartition};
+use super::shared::{SharedState, TopicPartition};
 use crate::log::LogLimiter;
 use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
@@ -18,23 +18,23 @@ use std::{
 };
 
 /// The queues of the partitions that are assigned.
-pub(super) type Queues = HashMap<TopicPartition, Arc<PartitionQueue<Context>>>;
+pub(super) type PartitionQueues = HashMap<TopicPartition, Arc<PartitionQueue<GroupContext>>>;
 
-pub(super) struct Context {
+pub(super) struct GroupContext {
     pub(super) group: String,
-    pub(super) ledger: Arc<Ledger>,
+    pub(super) ledger: Arc<SharedState>,
     pub(super) limiter: LogLimiter,
     /// The consumer that this is the context of.
-    pub(super) consumer: OnceLock<Weak<BaseConsumer<Context>>>,
-    queues: Mutex<Queues>,
+    pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
+    queues: Mutex<PartitionQueues>,
     /// How often the group has given it a share, be it none.
     shares: AtomicU32,
     thread: Thread,
 }
 
-impl Context {
+impl GroupContext {
     /// `thread` is woken when a partition has records.
-    pub(super) fn new(group: String, ledger: Arc<Ledger>, thread: Thread) -> Self {
+    pub(super) fn new(group: String, ledger: Arc<SharedState>, thread: Thread) -> Self {
         let (limiter, consumer, queues, shares) = Default::default();
         Self { group, ledger, limiter, consumer, queues, shares, thread }
     }
@@ -43,7 +43,7 @@ impl Context {
         self.shares.load(Relaxed)
     }
 
-    pub(super) fn queues(&self) -> MutexGuard<'_, Queues> {
+    pub(super) fn queues(&self) -> MutexGuard<'_, PartitionQueues> {
         self.queues.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -90,7 +90,7 @@ pub(super) fn offsets(due: &[(TopicPartition, i64)]) -> TopicPartitionList {
     list
 }
 
-impl ConsumerContext for Context {
+impl ConsumerContext for GroupContext {
     fn pre_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         match rebalance {
             Rebalance::Assign(list) => self.assigned(list),
@@ -111,13 +111,13 @@ impl ConsumerContext for Context {
     }
 }
 
-impl ClientContext for Context {
+impl ClientContext for GroupContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        self.limiter.client_says(level, facility, text);
+        self.limiter.on_log(level, facility, text);
     }
 
     fn error(&self, error: KafkaError, why: &str) {
-        self.limiter.client_errs(&error, why);
+        self.limiter.on_error(&error, why);
         let lasting = [
             RDKafkaErrorCode::Fatal,
             RDKafkaErrorCode::FencedInstanceId,

@@ -10,12 +10,12 @@
 //! instead would throw those away and read them again.
 
 use super::{
-    context::{Context, offsets},
-    missing,
-    shared::Ledger,
-    unowned::Unowned,
+    context::{GroupContext, offsets},
+    lost_records,
+    shared::SharedState,
+    unassigned::UnassignedWatch,
 };
-use malote_core::{Delivery, Place, RawRecord};
+use malote_core::{Delivery, RawRecord, RecordOffset};
 use rdkafka::{
     ClientConfig, Message,
     consumer::{BaseConsumer, CommitMode, Consumer},
@@ -41,19 +41,19 @@ const STRIDE: usize = 200;
 const EVENTS: usize = 16;
 
 /// A handle on the thread. Dropped, it lets the thread leave the group by itself.
-pub(super) struct Member {
+pub(super) struct MemberThread {
     thread: Thread,
     stop: Arc<AtomicBool>,
     gone: oneshot::Receiver<()>,
 }
 
-impl Member {
+impl MemberThread {
     pub(super) async fn start(
         config: ClientConfig,
         topics: Vec<String>,
-        ledger: Arc<Ledger>,
+        ledger: Arc<SharedState>,
         commit_every: Duration,
-        unowned: Option<Unowned>,
+        unowned: Option<UnassignedWatch>,
     ) -> Result<Self, String> {
         let stop = Arc::new(AtomicBool::new(false));
         let (ready, is_ready) = oneshot::channel();
@@ -88,20 +88,20 @@ impl Member {
     }
 }
 
-impl Drop for Member {
+impl Drop for MemberThread {
     fn drop(&mut self) {
         self.stop.store(true, SeqCst);
         self.wake();
     }
 }
 
-type Client = Arc<BaseConsumer<Context>>;
+type GroupClient = Arc<BaseConsumer<GroupContext>>;
 
-fn join(config: &ClientConfig, topics: &[String], ledger: Arc<Ledger>) -> Result<Client, String> {
+fn join(config: &ClientConfig, topics: &[String], ledger: Arc<SharedState>) -> Result<GroupClient, String> {
     let group = config.get("group.id").unwrap_or_default().to_owned();
-    let context = Context::new(group, ledger, thread::current());
+    let context = GroupContext::new(group, ledger, thread::current());
     let refused = |e: KafkaError| crate::config::refused(e).to_string();
-    let mut consumer: BaseConsumer<Context> = config.create_with_context(context).map_err(refused)?;
+    let mut consumer: BaseConsumer<GroupContext> = config.create_with_context(context).map_err(refused)?;
     let me = thread::current();
     consumer.set_nonempty_callback(move || me.unpark());
     let consumer = Arc::new(consumer);
@@ -112,7 +112,7 @@ fn join(config: &ClientConfig, topics: &[String], ledger: Arc<Ledger>) -> Result
     Ok(consumer)
 }
 
-fn serve(consumer: Client, stop: &AtomicBool, commit_every: Duration, mut unowned: Option<Unowned>) {
+fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut unowned: Option<UnassignedWatch>) {
     let (mut committed, mut turn) = (Instant::now(), 0);
     while !stop.load(SeqCst) {
         for _ in 0..EVENTS {
@@ -139,7 +139,7 @@ fn serve(consumer: Client, stop: &AtomicBool, commit_every: Duration, mut unowne
 
 /// Moves records from the partitions' queues to the buffer while there is room; says whether there
 /// may be more. The partition that found none has the first turn when there is room again.
-fn read(consumer: &Client, turn: &mut usize) -> bool {
+fn read(consumer: &GroupClient, turn: &mut usize) -> bool {
     let ledger = &consumer.context().ledger;
     let queues = consumer.context().queues();
     let open = queues.iter().filter(|(at, _)| !ledger.is_held(at));
@@ -166,13 +166,13 @@ fn read(consumer: &Client, turn: &mut usize) -> bool {
     more
 }
 
-fn receive(consumer: &Client, polled: KafkaResult<BorrowedMessage<'_>>) {
+fn receive(consumer: &GroupClient, polled: KafkaResult<BorrowedMessage<'_>>) {
     let context = consumer.context();
     match polled {
         // one of a former assignment finds no place and is dropped
         Ok(message) => {
             let delivery = delivery(&message);
-            missing::tell(consumer, &context.group, &context.ledger, &delivery);
+            lost_records::warn(consumer, &context.group, &context.ledger, &delivery);
             context.ledger.push(delivery);
         }
         Err(KafkaError::MessageConsumptionFatal(code)) => context.ledger.fail(code.to_string()),
@@ -180,7 +180,7 @@ fn receive(consumer: &Client, polled: KafkaResult<BorrowedMessage<'_>>) {
     }
 }
 
-fn commit(consumer: &Client, mode: CommitMode) {
+fn commit(consumer: &GroupClient, mode: CommitMode) {
     let context = consumer.context();
     let due = context.ledger.due();
     if due.is_empty() {
@@ -199,7 +199,7 @@ fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
-    let place = Place {
+    let place = RecordOffset {
         topic: message.topic().to_owned(),
         partition: message.partition(),
         offset: message.offset(),

@@ -5,41 +5,41 @@
 //! client's own queues, which are bounded too, and the broker is asked for no more.
 
 mod context;
+mod lost_records;
 mod member;
-mod missing;
 mod read_ahead;
 mod shared;
-mod unowned;
+mod unassigned;
 
 pub(crate) use read_ahead::ReadAhead;
 
-use crate::Shared;
-use malote_core::{BoxFuture, Delivery, Place, Subscription, TransportError};
-use member::Member;
-use read_ahead::Taken;
-use shared::Ledger;
+use crate::KafkaShared;
+use malote_core::{BoxFuture, Delivery, RecordOffset, Subscription, TransportError};
+use member::MemberThread;
+use read_ahead::Reservation;
+use shared::SharedState;
 use std::{sync::Arc, time::Duration};
-use unowned::Unowned;
+use unassigned::UnassignedWatch;
 
 /// How long leaving the group in good order may take.
 const FAREWELL: Duration = Duration::from_secs(10);
 
 pub(crate) struct KafkaSubscription {
-    ledger: Arc<Ledger>,
-    member: Member,
-    _read_ahead: Taken,
+    ledger: Arc<SharedState>,
+    member: MemberThread,
+    _read_ahead: Reservation,
 }
 
 impl KafkaSubscription {
-    pub(crate) async fn join(shared: &Shared, group: &str, topics: &[String]) -> Result<Self, TransportError> {
-        let ledger = Arc::new(Ledger::new(shared.assignments.clone()));
+    pub(crate) async fn join(shared: &KafkaShared, group: &str, topics: &[String]) -> Result<Self, TransportError> {
+        let ledger = Arc::new(SharedState::new(shared.assignments.clone()));
         let partitions =
             topics.iter().map(|topic| shared.topics.count(topic).unwrap_or(shared.config.partitions)).sum();
         let read_ahead = shared.read_ahead.take();
         let config = shared.config.consumer(group, read_ahead.of_each(partitions));
         let named = config.get("group.instance.id").is_some();
-        let unowned = named.then(|| Unowned::new(shared.topics.admin(), topics.to_vec()));
-        let member = Member::start(config, topics.to_vec(), ledger.clone(), shared.config.commit_every, unowned)
+        let unowned = named.then(|| UnassignedWatch::new(shared.topics.admin(), topics.to_vec()));
+        let member = MemberThread::start(config, topics.to_vec(), ledger.clone(), shared.config.commit_every, unowned)
             .await
             .map_err(|e| TransportError::lasting(format!("joining the group {group:?}"), e))?;
         Ok(Self { ledger, member, _read_ahead: read_ahead })
@@ -62,7 +62,7 @@ impl Subscription for KafkaSubscription {
         self.member.wake();
     }
 
-    fn acknowledge<'a>(&'a mut self, handled: &'a [Place]) -> BoxFuture<'a, Result<(), TransportError>> {
+    fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
         // the member's thread commits them with its next look
         self.ledger.acknowledge(handled);
         Box::pin(std::future::ready(Ok(())))

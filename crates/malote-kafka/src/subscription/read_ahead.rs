@@ -22,7 +22,7 @@ impl Default for ReadAhead {
 }
 
 /// What one member has taken, until it is dropped.
-pub(super) struct Taken {
+pub(super) struct Reservation {
     free: ReadAhead,
     kib: u32,
 }
@@ -34,21 +34,21 @@ impl ReadAhead {
         OF_PROCESS.clone()
     }
 
-    pub(super) fn take(&self) -> Taken {
+    pub(super) fn take(&self) -> Reservation {
         let half = |free: u32| free / 2;
         let free = self.0.fetch_update(SeqCst, SeqCst, |free| Some(free - half(free))).unwrap_or_default();
-        Taken { free: self.clone(), kib: half(free) }
+        Reservation { free: self.clone(), kib: half(free) }
     }
 }
 
-impl Taken {
+impl Reservation {
     /// The share of each partition, in KiB.
     pub(super) fn of_each(&self, partitions: u32) -> u32 {
         self.kib / partitions.max(1)
     }
 }
 
-impl Drop for Taken {
+impl Drop for Reservation {
     fn drop(&mut self) {
         self.free.0.fetch_add(self.kib, SeqCst);
     }
@@ -61,7 +61,7 @@ mod tests {
     #[test]
     fn all_members_together_stay_within_the_bound() {
         let free = ReadAhead::default();
-        let members: Vec<Taken> = (0..40).map(|_| free.take()).collect();
+        let members: Vec<Reservation> = (0..40).map(|_| free.take()).collect();
         let all: u32 = members.iter().map(|taken| taken.of_each(100) * 100).sum();
         assert!((MOST / 2..=MOST).contains(&all), "{all}");
         assert_eq!(members[0].of_each(6), MOST / 2 / 6);

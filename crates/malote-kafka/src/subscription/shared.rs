@@ -1,6 +1,6 @@
 //! What the member's thread and the consumer share: records that wait, and how far each partition is.
 
-use malote_core::{Delivery, Place, TransportError};
+use malote_core::{Delivery, RecordOffset, TransportError};
 use std::{
     collections::{HashMap, HashSet, VecDeque},
     sync::{
@@ -17,27 +17,27 @@ const BYTES: usize = 8 << 20;
 
 pub(super) type TopicPartition = (String, i32);
 
-pub(super) struct Ledger {
-    books: Mutex<Books>,
+pub(super) struct SharedState {
+    locked: Mutex<Partitions>,
     arrived: Notify,
     /// Shared by all subscriptions of a transport, so that no two assignments have one number.
     assignments: Arc<AtomicU64>,
 }
 
 #[derive(Default)]
-struct Books {
+struct Partitions {
     buffer: VecDeque<Delivery>,
     bytes: usize,
     /// Partitions of which nothing is given.
     held: HashSet<TopicPartition>,
     /// What waits of those, in records and bytes.
     aside: (usize, usize),
-    assigned: HashMap<TopicPartition, Progress>,
+    assigned: HashMap<TopicPartition, PartitionProgress>,
     failed: Option<String>,
 }
 
 /// How far a partition is under its present assignment.
-struct Progress {
+struct PartitionProgress {
     assignment: u64,
     /// The offset after the last one acknowledged.
     acknowledged: Option<i64>,
@@ -47,67 +47,69 @@ struct Progress {
     met: bool,
 }
 
-impl Ledger {
+impl SharedState {
     pub(super) fn new(assignments: Arc<AtomicU64>) -> Self {
-        Self { books: Mutex::default(), arrived: Notify::new(), assignments }
+        Self { locked: Mutex::default(), arrived: Notify::new(), assignments }
     }
 
-    fn books(&self) -> MutexGuard<'_, Books> {
-        self.books.lock().unwrap_or_else(PoisonError::into_inner)
+    fn locked(&self) -> MutexGuard<'_, Partitions> {
+        self.locked.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The partition is this member's from now on.
     pub(super) fn assign(&self, at: TopicPartition) {
         let assignment = self.assignments.fetch_add(1, Ordering::Relaxed) + 1;
-        self.books().assigned.insert(at, Progress { assignment, acknowledged: None, committed: None, met: false });
+        self.locked()
+            .assigned
+            .insert(at, PartitionProgress { assignment, acknowledged: None, committed: None, met: false });
     }
 
     /// The partition is no longer this member's: what waits of it is dropped, what is acknowledged
     /// later is ignored. Gives the offset that is still to be committed.
     pub(super) fn revoke(&self, at: &TopicPartition) -> Option<i64> {
-        let mut books = self.books();
-        let progress = books.assigned.remove(at);
-        books.buffer.retain(|delivery| !is_of(&delivery.place, at));
-        books.bytes = books.buffer.iter().map(size).sum();
-        books.put_aside();
+        let mut locked = self.locked();
+        let progress = locked.assigned.remove(at);
+        locked.buffer.retain(|delivery| !is_of(&delivery.place, at));
+        locked.bytes = locked.buffer.iter().map(size).sum();
+        locked.put_aside();
         progress.and_then(|progress| progress.due())
     }
 
     /// Whether no record of the partition has come under its present assignment; one has from now on.
     pub(super) fn is_first(&self, at: &TopicPartition) -> bool {
-        self.books().assigned.get_mut(at).is_some_and(|progress| !std::mem::replace(&mut progress.met, true))
+        self.locked().assigned.get_mut(at).is_some_and(|progress| !std::mem::replace(&mut progress.met, true))
     }
 
     /// Takes in a record. False if it is not of a present assignment.
     pub(super) fn push(&self, mut delivery: Delivery) -> bool {
-        let mut books = self.books();
+        let mut locked = self.locked();
         let at = (delivery.place.topic.clone(), delivery.place.partition);
-        let Some(progress) = books.assigned.get(&at) else { return false };
+        let Some(progress) = locked.assigned.get(&at) else { return false };
         delivery.place.assignment = progress.assignment;
         let size = size(&delivery);
-        books.bytes += size;
-        books.buffer.push_back(delivery);
-        if books.held.contains(&at) {
-            books.aside = (books.aside.0 + 1, books.aside.1 + size);
+        locked.bytes += size;
+        locked.buffer.push_back(delivery);
+        if locked.held.contains(&at) {
+            locked.aside = (locked.aside.0 + 1, locked.aside.1 + size);
         }
-        drop(books);
+        drop(locked);
         self.arrived.notify_one();
         true
     }
 
     pub(super) fn is_full(&self) -> bool {
-        self.books().is_full()
+        self.locked().is_full()
     }
 
     /// Gives nothing of these, and again of all others.
     pub(super) fn hold(&self, partitions: &[TopicPartition]) {
-        let mut books = self.books();
-        books.held = partitions.iter().cloned().collect();
-        books.put_aside();
+        let mut locked = self.locked();
+        locked.held = partitions.iter().cloned().collect();
+        locked.put_aside();
     }
 
     pub(super) fn is_held(&self, at: &TopicPartition) -> bool {
-        self.books().held.contains(at)
+        self.locked().held.contains(at)
     }
 
     /// Waits for records; says whether a full buffer has room again.
@@ -121,33 +123,33 @@ impl Ledger {
     }
 
     fn try_take(&self, most: usize) -> Result<Option<(Vec<Delivery>, bool)>, TransportError> {
-        let mut books = self.books();
-        if books.buffer.len() == books.aside.0 {
-            return match &books.failed {
+        let mut locked = self.locked();
+        if locked.buffer.len() == locked.aside.0 {
+            return match &locked.failed {
                 Some(why) => Err(TransportError::lasting("receiving from Kafka", why.clone())),
                 None => Ok(None),
             };
         }
-        let was_full = books.is_full();
-        let taken = books.drain(most);
-        books.bytes -= taken.iter().map(size).sum::<usize>();
-        if books.buffer.len() > books.aside.0 {
+        let was_full = locked.is_full();
+        let taken = locked.drain(most);
+        locked.bytes -= taken.iter().map(size).sum::<usize>();
+        if locked.buffer.len() > locked.aside.0 {
             self.arrived.notify_one();
         }
-        Ok(Some((taken, was_full && !books.is_full())))
+        Ok(Some((taken, was_full && !locked.is_full())))
     }
 
     /// The member can receive nothing any more; told when what waits has been taken.
     pub(super) fn fail(&self, why: String) {
-        self.books().failed.get_or_insert(why);
+        self.locked().failed.get_or_insert(why);
         self.arrived.notify_one();
     }
 
     /// Takes in what was handled, if it was delivered under the present assignment.
-    pub(super) fn acknowledge(&self, handled: &[Place]) {
-        let mut books = self.books();
+    pub(super) fn acknowledge(&self, handled: &[RecordOffset]) {
+        let mut locked = self.locked();
         for place in handled {
-            let Some(progress) = books.assigned.get_mut(&(place.topic.clone(), place.partition)) else { continue };
+            let Some(progress) = locked.assigned.get_mut(&(place.topic.clone(), place.partition)) else { continue };
             if progress.assignment == place.assignment {
                 progress.acknowledged = progress.acknowledged.max(Some(place.offset + 1));
             }
@@ -156,8 +158,8 @@ impl Ledger {
 
     /// What is acknowledged and not committed yet; counts as committed from now on.
     pub(super) fn due(&self) -> Vec<(TopicPartition, i64)> {
-        let mut books = self.books();
-        let due = books.assigned.iter_mut().filter_map(|(at, progress)| {
+        let mut locked = self.locked();
+        let due = locked.assigned.iter_mut().filter_map(|(at, progress)| {
             let offset = progress.due()?;
             progress.committed = Some(offset);
             Some((at.clone(), offset))
@@ -167,16 +169,16 @@ impl Ledger {
 
     /// The commit of these failed: they are due again.
     pub(super) fn undo(&self, failed: impl Iterator<Item = TopicPartition>) {
-        let mut books = self.books();
+        let mut locked = self.locked();
         for at in failed {
-            if let Some(progress) = books.assigned.get_mut(&at) {
+            if let Some(progress) = locked.assigned.get_mut(&at) {
                 progress.committed = None;
             }
         }
     }
 }
 
-impl Books {
+impl Partitions {
     fn is_full(&self) -> bool {
         let (records, bytes) = self.aside;
         self.buffer.len() - records >= RECORDS || self.bytes - bytes >= BYTES
@@ -204,17 +206,17 @@ impl Books {
     }
 }
 
-impl Progress {
+impl PartitionProgress {
     fn due(&self) -> Option<i64> {
         self.acknowledged.filter(|_| self.acknowledged > self.committed)
     }
 }
 
-fn is_held(held: &HashSet<TopicPartition>, place: &Place) -> bool {
+fn is_held(held: &HashSet<TopicPartition>, place: &RecordOffset) -> bool {
     held.iter().any(|at| is_of(place, at))
 }
 
-fn is_of(place: &Place, at: &TopicPartition) -> bool {
+fn is_of(place: &RecordOffset, at: &TopicPartition) -> bool {
     place.partition == at.1 && place.topic == at.0
 }
 
@@ -230,14 +232,14 @@ mod tests {
     use super::*;
     use malote_core::RawRecord;
 
-    fn ledger() -> Ledger {
-        let ledger = Ledger::new(Arc::default());
+    fn ledger() -> SharedState {
+        let ledger = SharedState::new(Arc::default());
         ledger.assign(("t".into(), 0));
         ledger
     }
 
     fn delivery(offset: i64) -> Delivery {
-        let place = Place { topic: "t".into(), partition: 0, offset, assignment: 0 };
+        let place = RecordOffset { topic: "t".into(), partition: 0, offset, assignment: 0 };
         Delivery { place, record: RawRecord::default() }
     }
 
@@ -261,7 +263,7 @@ mod tests {
     #[tokio::test]
     async fn a_record_of_no_assignment_has_no_place() {
         let ledger = ledger();
-        let stray = Place { partition: 1, ..delivery(0).place };
+        let stray = RecordOffset { partition: 1, ..delivery(0).place };
         assert!(!ledger.push(Delivery { place: stray, ..delivery(0) }));
     }
 

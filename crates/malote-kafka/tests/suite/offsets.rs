@@ -1,10 +1,11 @@
 //! Where a group begins, and that it never goes back or forward past anything, on a real broker.
 
-#[path = "../../../malote-sqlite/tests/suite/told.rs"]
-mod told;
+#[path = "../../../malote-sqlite/tests/suite/log_capture.rs"]
+mod log_capture;
 
 use crate::common::*;
-use malote_core::{Delivery, Place, TopicRetention, Transport};
+use log_capture::LogCapture;
+use malote_core::{Delivery, RecordOffset, TopicRetention, Transport};
 use malote_kafka::Kafka;
 use malote_testkit::servers;
 use rdkafka::{
@@ -14,7 +15,6 @@ use rdkafka::{
     consumer::{BaseConsumer, Consumer},
 };
 use std::{collections::BTreeSet, time::Duration};
-use told::Told;
 
 fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
     ClientConfig::new().set("bootstrap.servers", bootstrap).create().unwrap()
@@ -29,7 +29,7 @@ async fn filled(kafka: &Kafka, count: usize) -> String {
     topic
 }
 
-fn places<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<Place> {
+fn places<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<RecordOffset> {
     deliveries.into_iter().map(|delivery| delivery.place.clone()).collect()
 }
 
@@ -121,7 +121,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
     }
     admin(&bootstrap).delete_records(&until, &AdminOptions::new()).await.unwrap();
 
-    let told = Told::listen();
+    let log_capture = LogCapture::listen();
     let left: BTreeSet<usize> = all.iter().filter(|delivery| delivery.place.offset >= 33).map(number).collect();
     for group in [&group, &unique("later")] {
         let mut member = kafka.subscribe(group, std::slice::from_ref(&topic)).await.unwrap();
@@ -130,7 +130,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
         member.acknowledge(&places(&rest)).await.unwrap();
         member.close().await;
     }
-    let mut lines = told.lines();
+    let mut lines = log_capture.lines();
     lines.sort();
     let expected: Vec<String> = (0..3).map(|partition| format!("{group} {topic} {partition} 20 32")).collect();
     assert_eq!(lines, expected, "the new group has missed nothing");

@@ -2,7 +2,7 @@
 //! broker.
 
 use crate::common::*;
-use malote_core::{Delivery, Place, Subscription, Transport};
+use malote_core::{Delivery, RecordOffset, Subscription, Transport};
 use malote_kafka::{Builder, Kafka};
 use malote_testkit::servers;
 use rdkafka::{
@@ -34,7 +34,7 @@ async fn filled(kafka: &Kafka, count: usize) -> String {
     topic
 }
 
-fn places(deliveries: &[Delivery]) -> Vec<Place> {
+fn places(deliveries: &[Delivery]) -> Vec<RecordOffset> {
     deliveries.iter().map(|delivery| delivery.place.clone()).collect()
 }
 

@@ -25,16 +25,16 @@ pub use layout::{Adoption, Layout, Mark, Topic};
 
 use crate::{Postgres, store::Inner};
 use malote_core::{
-    By, ClaimSource, ClaimedRow, ClaimedRows, DeadLetter, Except, ReadRow, Standing, StoreError,
+    ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, DeadLetter, GivenUpBy, ReadRow, StoreError, TableStatus,
     inspect::{LeaderProcess, Status},
 };
-use row::Common;
+use row::RowDefaults;
 use sqlx::{Postgres as Db, Row};
 use std::sync::{
     Arc,
     atomic::{AtomicBool, Ordering},
 };
-use table::{Statements, Table};
+use table::{Table, TableStatements};
 
 const CLAIMING: &str = "claiming rows of an adopted table";
 
@@ -46,8 +46,8 @@ pub struct Adopted {
     name: Arc<str>,
     /// For a statement that looks for the table.
     quoted: Arc<str>,
-    sql: Statements,
-    common: Common,
+    sql: TableStatements,
+    common: RowDefaults,
     one_at_a_time: bool,
     deletes: bool,
     /// Whether there is a place for the process's name.
@@ -87,14 +87,14 @@ impl Adopted {
         let keeps_dead: bool = about.try_get("keeps_dead").map_err(failed)?;
         let names_process: bool = about.try_get("names_process").map_err(failed)?;
         let database: String = about.try_get("database").map_err(failed)?;
-        let by = By::Relay(table.name()).to_string();
+        let by = GivenUpBy::Relay(table.name()).to_string();
         let sql = table.statements(&inner, &types, keeps_dead.then_some(&*by));
         let (prefix, topic) = match layout.topic {
             Topic::Column(column) => (String::new(), column),
             Topic::Prefixed(prefix, column) => (prefix, column),
         };
         let usual = || format!("{}/{}/{}", escaped(&database), layout.schema, layout.table);
-        let common = Common {
+        let common = RowDefaults {
             source: adoption.source.unwrap_or_else(usual),
             kind: layout.kind,
             topic,
@@ -119,7 +119,7 @@ impl Adopted {
     }
 
     /// No rows when it is another relay's turn.
-    async fn lock(&self, most: u32, except: &Except) -> Result<(Claimed, Option<Vec<ReadRow>>), sqlx::Error> {
+    async fn lock(&self, most: u32, except: &ClaimExclusions) -> Result<(Claimed, Option<Vec<ReadRow>>), sqlx::Error> {
         let mut tx = self.inner.begin().await?;
         let turn =
             self.inner.sql.take_turn.query().bind(&*self.name).bind(self.one_at_a_time).fetch_one(&mut *tx).await?;
@@ -155,12 +155,12 @@ impl Adopted {
     }
 
     /// How the table stands, and how many rows were ever inserted and deleted.
-    async fn look(&self) -> Result<(Standing, (i64, i64)), sqlx::Error> {
-        let mut session = self.inner.look_around().await?;
+    async fn look(&self) -> Result<(TableStatus, (i64, i64)), sqlx::Error> {
+        let mut session = self.inner.inspection_session().await?;
         let counted = i64::try_from(Status::COUNTED).unwrap_or(i64::MAX);
         let row = self.sql.standing.query().bind(counted + 1).bind(&*self.quoted).fetch_one(&mut *session).await?;
         session.done().await?;
-        let standing = Standing {
+        let standing = TableStatus {
             pending: row.try_get::<i64, _>("pending")?.cast_unsigned(),
             oldest_seconds: row.try_get("oldest_seconds")?,
             dead: row.try_get::<i64, _>("dead")?.cast_unsigned(),
@@ -196,7 +196,7 @@ impl ClaimSource for Adopted {
     type Claimed = Claimed;
 
     async fn claim(&self, most: u32, except: &[String]) -> Result<(Claimed, Vec<ClaimedRow>), StoreError> {
-        let except = Except { ids: except.to_vec(), topics: Vec::new() };
+        let except = ClaimExclusions { ids: except.to_vec(), topics: Vec::new() };
         let locked = self.lock(most, &except).await;
         let (mut claimed, rows) = locked.map_err(|error| self.inner.failed(CLAIMING, error))?;
         // a row that cannot be read stays where it is
@@ -219,7 +219,7 @@ impl ClaimSource for Adopted {
         &self.name
     }
 
-    async fn claim_each(&self, most: u32, except: &Except) -> Result<ClaimedRows<Claimed>, StoreError> {
+    async fn claim_each(&self, most: u32, except: &ClaimExclusions) -> Result<ClaimedRows<Claimed>, StoreError> {
         let locked = self.lock(most, except).await;
         let (claimed, rows) = locked.map_err(|error| self.inner.failed(CLAIMING, error))?;
         Ok(rows.map(|rows| (claimed, rows)))
@@ -247,7 +247,7 @@ impl ClaimSource for Adopted {
         said.map_err(|error| self.inner.failed("writing down who publishes an adopted table", error))
     }
 
-    async fn standing(&self) -> Result<Option<Standing>, StoreError> {
+    async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {
         let looked = async {
             self.forget().await?;
             self.look().await
@@ -255,7 +255,7 @@ impl ClaimSource for Adopted {
         let looked = looked.await.map_err(|error| self.inner.failed("looking at an adopted table", error));
         let (standing, counts) = looked?;
         let warning = self.warning(standing.pending, counts);
-        Ok(Some(Standing { warning, ..standing }))
+        Ok(Some(TableStatus { warning, ..standing }))
     }
 }
 

@@ -50,7 +50,7 @@ impl Payload {
 
 /// What all rows of a table have in common.
 #[derive(Clone)]
-pub(super) struct Common {
+pub(super) struct RowDefaults {
     pub(super) source: String,
     /// The columns that no row can do without.
     pub(super) kind: String,
@@ -61,7 +61,7 @@ pub(super) struct Common {
     pub(super) media_type: Option<String>,
 }
 
-impl Common {
+impl RowDefaults {
     /// Whatever a row holds must not stop the others of its batch.
     pub(super) fn read(&self, row: &PgRow) -> Result<ReadRow, sqlx::Error> {
         let id: String = row.try_get("id")?;

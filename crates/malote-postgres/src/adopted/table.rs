@@ -1,13 +1,13 @@
 //! The statements for a table of somebody else's, made from its layout and its catalogue.
 
 use super::{Layout, Mark, Topic, row::Payload};
-use crate::{Problem, name::Name, sql::Statement, store::Inner};
+use crate::{Problem, identifier::Identifier, sql::Statement, store::Inner};
 use malote_core::Read;
 use sqlx::{PgConnection, Row};
 
 /// What is done with the table.
 #[derive(Clone)]
-pub(super) struct Statements {
+pub(super) struct TableStatements {
     pub(super) claim: Statement,
     pub(super) mark: Statement,
     pub(super) standing: Statement,
@@ -17,19 +17,19 @@ pub(super) struct Statements {
 
 /// The names of a layout, checked, and quoted for a statement.
 pub(super) struct Table {
-    schema: Name,
-    table: Name,
-    id: Name,
-    kind: Name,
-    topic: Name,
-    key: Name,
-    payload: Name,
-    order: Option<Name>,
-    mark: Option<Name>,
+    schema: Identifier,
+    table: Identifier,
+    id: Identifier,
+    kind: Identifier,
+    topic: Identifier,
+    key: Identifier,
+    payload: Identifier,
+    order: Option<Identifier>,
+    mark: Option<Identifier>,
 }
 
 /// What the catalogue says of the columns in use.
-pub(super) struct Types {
+pub(super) struct ColumnTypes {
     id: String,
     pub(super) payload: Payload,
     order: Option<String>,
@@ -40,11 +40,11 @@ pub(super) struct Types {
 
 impl Table {
     pub(super) fn of(layout: &Layout) -> Result<Self, Problem> {
-        let column = |name: &str| Name::new("the column", name);
+        let column = |name: &str| Identifier::new("the column", name);
         let (Topic::Column(topic) | Topic::Prefixed(_, topic)) = &layout.topic;
         Ok(Self {
-            schema: Name::new("the schema", &layout.schema)?,
-            table: Name::new("the table", &layout.table)?,
+            schema: Identifier::new("the schema", &layout.schema)?,
+            table: Identifier::new("the table", &layout.table)?,
             id: column(&layout.id)?,
             kind: column(&layout.kind)?,
             topic: column(topic)?,
@@ -66,7 +66,10 @@ impl Table {
     }
 
     /// Looks for the columns.
-    pub(super) async fn look(&self, connection: &mut PgConnection) -> Result<Result<Types, Problem>, sqlx::Error> {
+    pub(super) async fn look(
+        &self,
+        connection: &mut PgConnection,
+    ) -> Result<Result<ColumnTypes, Problem>, sqlx::Error> {
         let query = sqlx::query(include_str!("../../sql/columns.sql")).bind(self.schema.as_str());
         let rows = query.bind(self.table.as_str()).fetch_all(connection).await?;
         let columns: Vec<(String, String)> =
@@ -75,15 +78,16 @@ impl Table {
         Ok(self.types(&columns, view))
     }
 
-    fn types(&self, columns: &[(String, String)], view: bool) -> Result<Types, Problem> {
+    fn types(&self, columns: &[(String, String)], view: bool) -> Result<ColumnTypes, Problem> {
         if columns.is_empty() {
             return Err(Problem::Table(self.name()));
         }
-        let kind =
-            |name: &Name| columns.iter().find(|(column, _)| column == name.as_str()).map(|(_, kind)| kind.clone());
+        let kind = |name: &Identifier| {
+            columns.iter().find(|(column, _)| column == name.as_str()).map(|(_, kind)| kind.clone())
+        };
         let all = [&self.id, &self.kind, &self.topic, &self.key, &self.payload].into_iter();
         let missing = all.chain(&self.order).chain(&self.mark).filter(|name| kind(name).is_none());
-        let mut missing: Vec<&str> = missing.map(Name::as_str).collect();
+        let mut missing: Vec<&str> = missing.map(Identifier::as_str).collect();
         // a type may be the topic, too
         missing.dedup();
         let (Some(id), Some(payload), true) = (kind(&self.id), kind(&self.payload), missing.is_empty()) else {
@@ -99,11 +103,11 @@ impl Table {
                 "the column that says which rows are published has to be a time or a boolean",
             ));
         }
-        Ok(Types { id, payload, order: self.order.as_ref().and_then(kind), mark, view })
+        Ok(ColumnTypes { id, payload, order: self.order.as_ref().and_then(kind), mark, view })
     }
 
     /// The statements; `by` is whose dead letters are kept, where they can be.
-    pub(super) fn statements(&self, inner: &Inner, types: &Types, by: Option<&str>) -> Statements {
+    pub(super) fn statements(&self, inner: &Inner, types: &ColumnTypes, by: Option<&str>) -> TableStatements {
         // made of names that were checked, so there is nothing in it that ends a literal
         let by = by.map(|by| format!("'{by}'"));
         let (schema, id) = (inner.schema.quoted(), self.id.quoted());
@@ -135,11 +139,11 @@ impl Table {
             ("SKIPPED", ours("skipped")),
             ("DEAD", ours("dead")),
             ("BY", by.clone().unwrap_or_default()),
-            ("MARK", self.mark.as_ref().map(Name::quoted).unwrap_or_default()),
+            ("MARK", self.mark.as_ref().map(Identifier::quoted).unwrap_or_default()),
             ("DONE", if types.is_flag() { "true".into() } else { "clock_timestamp()".into() }),
         ];
         let statement = |text| Statement::of(text, &words);
-        Statements {
+        TableStatements {
             claim: statement(include_str!("../../sql/claim_rows.sql")),
             mark: statement(match self.mark {
                 Some(_) => include_str!("../../sql/mark_rows.sql"),
@@ -151,13 +155,13 @@ impl Table {
     }
 
     /// What is so of a row that is not published.
-    fn waiting(&self, types: &Types) -> String {
+    fn waiting(&self, types: &ColumnTypes) -> String {
         let Some(mark) = &self.mark else { return String::new() };
         format!("AND t.{} IS {}", mark.quoted(), if types.is_flag() { "NOT TRUE" } else { "NULL" })
     }
 
     /// When a row was written, where it says so.
-    fn time(&self, types: &Types) -> String {
+    fn time(&self, types: &ColumnTypes) -> String {
         let is_time = |kind: &String| kind.starts_with("timestamp") || kind == "date";
         let column = self.order.as_ref().filter(|_| types.order.as_ref().is_some_and(is_time));
         column.map_or("NULL::timestamptz".into(), |column| {
@@ -168,13 +172,13 @@ impl Table {
     }
 
     /// Rows of one transaction have the same `now()`; then the places that they were put in tell, as a rule.
-    fn order(&self, types: &Types) -> String {
+    fn order(&self, types: &ColumnTypes) -> String {
         let place = if types.view { "" } else { ", t.ctid" };
         self.order.as_ref().map_or(String::new(), |column| format!("ORDER BY t.{}{place}", column.quoted()))
     }
 }
 
-impl Types {
+impl ColumnTypes {
     /// Whether published rows have a flag instead of a time.
     fn is_flag(&self) -> bool {
         self.mark.as_deref() == Some("boolean")

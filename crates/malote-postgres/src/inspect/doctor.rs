@@ -1,6 +1,6 @@
 //! What is wrong with the server, its settings, and the way to it.
 
-use super::doctor_tables::Looked;
+use super::doctor_tables::CheckResult;
 use crate::{connect::shares_backend, store::Inner};
 use malote_core::inspect::{Finding, Grade};
 use sqlx::{ConnectOptions, Connection, Row, postgres::PgRow};
@@ -35,7 +35,7 @@ impl Inner {
                 return found;
             }
         }
-        let looks: [(&str, Looked<'_>); 6] = [
+        let looks: [(&str, CheckResult<'_>); 6] = [
             ("pooler", Box::pin(self.look_for_pooler())),
             ("tables", Box::pin(self.look_at_tables())),
             ("partitions", Box::pin(self.look_at_partitions())),

@@ -6,7 +6,7 @@ use malote_core::{BoxFuture, inspect::Finding};
 use sqlx::Row;
 
 /// A look at one thing.
-pub(super) type Looked<'a> = BoxFuture<'a, Result<Vec<Finding>, sqlx::Error>>;
+pub(super) type CheckResult<'a> = BoxFuture<'a, Result<Vec<Finding>, sqlx::Error>>;
 
 /// An older transaction than this keeps vacuum from its work.
 const OLD_SECONDS: f64 = 300.0;

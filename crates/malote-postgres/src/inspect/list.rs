@@ -36,7 +36,7 @@ impl Inner {
     }
 
     pub(super) async fn list_refused(&self, positions: &[i64]) -> Result<Vec<i64>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let rows = self.sql.refused.query().bind(positions).fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(|row| row.try_get("seq")).collect()
@@ -59,7 +59,7 @@ impl Inner {
 
     /// What begins with a text, of the names that `of` stands for in the statement.
     pub(super) async fn complete(&self, of: &str, beginning: &str, most: u32) -> Result<Vec<String>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let query = self.sql.complete.query().bind(of).bind(text(beginning)).bind(i64::from(most));
         let rows = query.fetch_all(&mut *session).await?;
         session.done().await?;

@@ -22,8 +22,8 @@ use crate::{
 use malote_core::{
     DeadLetter, StoreError,
     inspect::{
-        Act, Acted, Asked, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
-        FlowStatus, HandledRow, Inspect, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
+        Act, Acted, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow, FlowStatus,
+        HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
         RequestRow, Rows, ScheduledRow, Status, TableRelay, UnhandledType,
     },
     rows::FromRow,
@@ -33,172 +33,188 @@ use sqlx::{Executor, Postgres as Db, Row, postgres::PgArguments, query::Query};
 use uuid::Uuid;
 
 impl Inspect for Postgres {
-    fn tables(&self) -> Asked<'_, (i64, i64)> {
+    fn tables(&self) -> InspectFuture<'_, (i64, i64)> {
         Box::pin(async move {
-            let version = self.told("looking for malote's tables", self.inner.version().await)?;
+            let version = self.with_context("looking for malote's tables", self.inner.version().await)?;
             Ok((version, migrate::KNOWN))
         })
     }
-    fn status(&self) -> Asked<'_, Status> {
-        Box::pin(async move { self.told("asking how everything stands", self.inner.status().await) })
+    fn status(&self) -> InspectFuture<'_, Status> {
+        Box::pin(async move { self.with_context("asking how everything stands", self.inner.status().await) })
     }
-    fn relays(&self) -> Asked<'_, Vec<RelayStatus>> {
-        Box::pin(async move { self.told("asking who publishes", self.inner.relays().await) })
+    fn relays(&self) -> InspectFuture<'_, Vec<RelayStatus>> {
+        Box::pin(async move { self.with_context("asking who publishes", self.inner.relays().await) })
     }
-    fn backlogs(&self) -> Asked<'_, Vec<Backlog>> {
-        Box::pin(async move { self.told("asking what waits to be handled", self.inner.backlogs().await) })
+    fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
+        Box::pin(async move { self.with_context("asking what waits to be handled", self.inner.backlogs().await) })
     }
-    fn flows(&self) -> Asked<'_, Vec<FlowStatus>> {
-        Box::pin(async move { self.told("asking how flows stand", self.inner.flows().await) })
+    fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
+        Box::pin(async move { self.with_context("asking how flows stand", self.inner.flows().await) })
     }
-    fn stuck_flows(&self, most: u32) -> Asked<'_, Vec<FlowRow>> {
-        Box::pin(async move { self.told("listing flows that stand still", self.inner.stuck_flows(most).await) })
+    fn stuck_flows(&self, most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
+        Box::pin(async move { self.with_context("listing flows that stand still", self.inner.stuck_flows(most).await) })
     }
-    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>> {
-        Box::pin(async move { self.told("listing the outbox", self.inner.list_outbox(filter, 0, most).await) })
+    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
+        Box::pin(async move { self.with_context("listing the outbox", self.inner.list_outbox(filter, 0, most).await) })
     }
-    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>> {
-        Box::pin(async move { self.told("listing the outbox", self.inner.list_newest(filter, most).await) })
+    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
+        Box::pin(async move { self.with_context("listing the outbox", self.inner.list_newest(filter, most).await) })
     }
-    fn refused<'a>(&'a self, positions: &'a [i64]) -> Asked<'a, Vec<i64>> {
+    fn refused<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
+        Box::pin(async move {
+            self.with_context("looking for rows that were refused", self.inner.list_refused(positions).await)
+        })
+    }
+    fn payloads<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
+        Box::pin(async move { self.with_context("reading what events say", self.inner.payloads(positions).await) })
+    }
+    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>> {
         Box::pin(
-            async move { self.told("looking for rows that were refused", self.inner.list_refused(positions).await) },
+            async move { self.with_context("listing parked messages", self.inner.list_parked(filter, most).await) },
         )
     }
-    fn payloads<'a>(&'a self, positions: &'a [i64]) -> Asked<'a, Vec<PayloadRow>> {
-        Box::pin(async move { self.told("reading what events say", self.inner.payloads(positions).await) })
-    }
-    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<ParkedRow>> {
-        Box::pin(async move { self.told("listing parked messages", self.inner.list_parked(filter, most).await) })
-    }
-    fn unhandled(&self) -> Asked<'_, Vec<UnhandledType>> {
+    fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
         let most = Status::COUNTED.cast_signed() + 1;
-        Box::pin(async move { self.told("looking for what waits for a handler", self.inner.unhandled(most).await) })
+        Box::pin(
+            async move { self.with_context("looking for what waits for a handler", self.inner.unhandled(most).await) },
+        )
     }
-    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         self.dead_above(filter, 0, most)
     }
-    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> Asked<'a, Vec<DeadRow>> {
-        Box::pin(async move { self.told("listing dead letters", self.inner.list_dead(filter, above, most).await) })
+    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
+        Box::pin(
+            async move { self.with_context("listing dead letters", self.inner.list_dead(filter, above, most).await) },
+        )
     }
-    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>> {
-        Box::pin(async move { self.told("listing dead letters", self.inner.list_latest_dead(filter, most).await) })
+    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
+        Box::pin(
+            async move { self.with_context("listing dead letters", self.inner.list_latest_dead(filter, most).await) },
+        )
     }
-    fn complete<'a>(&'a self, rows: Rows, named: Named, beginning: &'a str, most: u32) -> Asked<'a, Vec<String>> {
+    fn complete<'a>(
+        &'a self,
+        rows: Rows,
+        named: Named,
+        beginning: &'a str,
+        most: u32,
+    ) -> InspectFuture<'a, Vec<String>> {
         let names = self.inner.complete(rows.by(named), beginning, most);
-        Box::pin(async move { self.told("looking for what begins so", names.await) })
+        Box::pin(async move { self.with_context("looking for what begins so", names.await) })
     }
-    fn dead_letter(&self, id: i64) -> Asked<'_, Option<(DeadRow, DeadLetter)>> {
-        Box::pin(async move { self.told("looking at a dead letter", self.inner.dead_letter(id).await) })
+    fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>> {
+        Box::pin(async move { self.with_context("looking at a dead letter", self.inner.dead_letter(id).await) })
     }
-    fn scheduled(&self, most: u32) -> Asked<'_, Vec<ScheduledRow>> {
-        Box::pin(async move { self.told("listing what is scheduled", self.inner.scheduled(most).await) })
+    fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>> {
+        Box::pin(async move { self.with_context("listing what is scheduled", self.inner.scheduled(most).await) })
     }
-    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> Asked<'a, Vec<ScheduledRow>> {
-        Box::pin(async move { self.told("looking for timers", self.inner.scheduled_of(ids).await) })
+    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>> {
+        Box::pin(async move { self.with_context("looking for timers", self.inner.scheduled_of(ids).await) })
     }
-    fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> Asked<'a, Vec<ScheduledRow>> {
-        Box::pin(async move { self.told("looking for deadlines", self.inner.scheduled_for(keys, most).await) })
+    fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
+        Box::pin(async move { self.with_context("looking for deadlines", self.inner.scheduled_for(keys, most).await) })
     }
-    fn handled<'a>(&'a self, events: &'a [Uuid]) -> Asked<'a, Vec<HandledRow>> {
-        Box::pin(async move { self.told("asking what was handled", self.inner.handled(events).await) })
+    fn handled<'a>(&'a self, events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
+        Box::pin(async move { self.with_context("asking what was handled", self.inner.handled(events).await) })
     }
-    fn requests<'a>(&'a self, key: &'a str) -> Asked<'a, Vec<RequestRow>> {
-        Box::pin(async move { self.told("looking for a request", self.inner.requests(key).await) })
+    fn requests<'a>(&'a self, key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
+        Box::pin(async move { self.with_context("looking for a request", self.inner.requests(key).await) })
     }
-    fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(async move { self.told("asking how attempts went", self.inner.failed_attempts(parked).await) })
+    fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
+        Box::pin(async move { self.with_context("asking how attempts went", self.inner.failed_attempts(parked).await) })
     }
-    fn recovered<'a>(&'a self, what: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(async move { self.told("asking how attempts went", self.inner.recovered(what).await) })
+    fn recovered<'a>(&'a self, what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
+        Box::pin(async move { self.with_context("asking how attempts went", self.inner.recovered(what).await) })
     }
-    fn audit(&self, most: u32) -> Asked<'_, Vec<AuditRow>> {
+    fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>> {
         Box::pin(async move { self.audit_of(&AuditFilter::default(), most).await })
     }
-    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> Asked<'a, Vec<AuditRow>> {
-        Box::pin(async move { self.told("listing acts", self.inner.list_audit(filter, most).await) })
+    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> InspectFuture<'a, Vec<AuditRow>> {
+        Box::pin(async move { self.with_context("listing acts", self.inner.list_audit(filter, most).await) })
     }
-    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>> {
-        Box::pin(async move { self.told("listing sagas", self.inner.list_sagas(filter, most).await) })
+    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
+        Box::pin(async move { self.with_context("listing sagas", self.inner.list_sagas(filter, most).await) })
     }
-    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>> {
-        Box::pin(async move { self.told("listing sagas", self.inner.list_latest_sagas(filter, most).await) })
+    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
+        Box::pin(async move { self.with_context("listing sagas", self.inner.list_latest_sagas(filter, most).await) })
     }
-    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> Asked<'_, Vec<Uuid>> {
-        Box::pin(async move { self.told("finding sagas", self.inner.find_sagas(first, last, most).await) })
+    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> InspectFuture<'_, Vec<Uuid>> {
+        Box::pin(async move { self.with_context("finding sagas", self.inner.find_sagas(first, last, most).await) })
     }
-    fn saga(&self, id: Uuid) -> Asked<'_, Option<Stored>> {
-        Box::pin(async move { self.told("reading a saga", self.inner.show_saga(id).await) })
+    fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>> {
+        Box::pin(async move { self.with_context("reading a saga", self.inner.show_saga(id).await) })
     }
-    fn saga_log(&self, id: Uuid) -> Asked<'_, Vec<LogRow>> {
-        Box::pin(async move { self.told("reading the history of a saga", self.inner.list_saga_log(id).await) })
+    fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>> {
+        Box::pin(async move { self.with_context("reading the history of a saga", self.inner.list_saga_log(id).await) })
     }
-    fn saga_definitions(&self) -> Asked<'_, Vec<Outline>> {
-        Box::pin(async move { self.told("listing definitions of sagas", self.inner.list_saga_definitions().await) })
+    fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>> {
+        Box::pin(
+            async move { self.with_context("listing definitions of sagas", self.inner.list_saga_definitions().await) },
+        )
     }
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> Asked<'a, i64> {
+    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
         Box::pin(async move { self.inner.ask_deed(act, saga, deed).await })
     }
-    fn open_deeds(&self, saga: Uuid) -> Asked<'_, Vec<OpenAction>> {
-        Box::pin(async move { self.told("listing acts on a saga", self.inner.list_open_acts(saga).await) })
+    fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
+        Box::pin(async move { self.with_context("listing acts on a saga", self.inner.list_open_acts(saga).await) })
     }
-    fn deed_outcome(&self, id: i64) -> Asked<'_, Option<ActionOutcome>> {
-        Box::pin(async move { self.told("asking what came of an act", self.inner.deed_outcome(id).await) })
+    fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>> {
+        Box::pin(async move { self.with_context("asking what came of an act", self.inner.deed_outcome(id).await) })
     }
-    fn settings<'a>(&'a self, prefix: &'a str) -> Asked<'a, Vec<(String, i64)>> {
+    fn settings<'a>(&'a self, prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
         let settings = self.inner.list_settings(prefix);
-        Box::pin(async move { self.told("reading what processes say of themselves", settings.await) })
+        Box::pin(async move { self.with_context("reading what processes say of themselves", settings.await) })
     }
-    fn table_relays(&self) -> Asked<'_, Vec<TableRelay>> {
-        Box::pin(async move { self.told("asking who publishes other tables", self.inner.table_relays().await) })
+    fn table_relays(&self) -> InspectFuture<'_, Vec<TableRelay>> {
+        Box::pin(async move { self.with_context("asking who publishes other tables", self.inner.table_relays().await) })
     }
-    fn doctor(&self) -> Asked<'_, Vec<Finding>> {
+    fn doctor(&self) -> InspectFuture<'_, Vec<Finding>> {
         Box::pin(async move { Ok(self.inner.doctor().await) })
     }
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> Asked<'a, Acted> {
+    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             act.check("redriving dead letters")?;
             self.inner.redrive(act, filter, how).await
         })
     }
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted> {
+    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             let doing = "discarding dead letters";
             act.check(doing)?;
-            self.told(doing, self.inner.discard(act, filter, dry).await)
+            self.with_context(doing, self.inner.discard(act, filter, dry).await)
         })
     }
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted> {
+    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             let doing = "making parked messages due";
             act.check(doing)?;
-            self.told(doing, self.inner.retry_now(act, filter, dry).await)
+            self.with_context(doing, self.inner.retry_now(act, filter, dry).await)
         })
     }
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> Asked<'a, Acted> {
+    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             act.check("sending rows of the outbox again")?;
             self.inner.replay(act, filter, how).await
         })
     }
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> Asked<'a, Acted> {
+    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             let doing = "erasing a key";
             act.check(doing)?;
-            self.told(doing, self.inner.erase(act, key, dry).await)
+            self.with_context(doing, self.inner.erase(act, key, dry).await)
         })
     }
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> Asked<'a, ()> {
+    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()> {
         Box::pin(async move {
             let doing = "writing an act down";
             act.check(doing)?;
-            self.told(doing, self.inner.note_alone(act, name, target, outcome).await)
+            self.with_context(doing, self.inner.note_alone(act, name, target, outcome).await)
         })
     }
 }
 
 impl Postgres {
-    fn told<T>(&self, doing: &str, asked: Result<T, sqlx::Error>) -> Result<T, StoreError> {
+    fn with_context<T>(&self, doing: &str, asked: Result<T, sqlx::Error>) -> Result<T, StoreError> {
         asked.map_err(|error| self.inner.failed(doing, error))
     }
 }
@@ -220,25 +236,25 @@ impl Inner {
     }
 
     /// A transaction to look around in.
-    pub(crate) async fn look_around(&self) -> Result<Session, sqlx::Error> {
+    pub(crate) async fn inspection_session(&self) -> Result<Session, sqlx::Error> {
         let mut tx = self.begin().await?;
         tx.execute(self.sql.look.text()).await?;
         Ok(Session::Within(tx))
     }
 
     /// What a statement finds that only reads.
-    pub(crate) async fn find<T: FromRow>(&self, query: Asking<'_>) -> Result<Vec<T>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+    pub(crate) async fn find<T: FromRow>(&self, query: PgQuery<'_>) -> Result<Vec<T>, sqlx::Error> {
+        let mut session = self.inspection_session().await?;
         let rows = query.fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(record::read).collect()
     }
 }
 
-type Asking<'q> = Query<'q, Db, PgArguments>;
+type PgQuery<'q> = Query<'q, Db, PgArguments>;
 
 /// Binds a filter as $1 to $9, and the most rows as $10.
-fn filtered<'q>(query: Asking<'q>, filter: &'q Filter, most: u32) -> Asking<'q> {
+fn filtered<'q>(query: PgQuery<'q>, filter: &'q Filter, most: u32) -> PgQuery<'q> {
     let words = |word: &'q Option<String>| word.as_deref().map(text);
     query
         .bind(filter.ids.as_deref())

@@ -44,7 +44,7 @@ impl Inner {
     }
 
     pub(super) async fn find_sagas(&self, first: Uuid, last: Uuid, most: u32) -> Result<Vec<Uuid>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let query = self.sql.find_sagas.query().bind(first).bind(last).bind(i64::from(most));
         let rows = query.fetch_all(&mut *session).await?;
         session.done().await?;
@@ -118,7 +118,7 @@ impl Inner {
 
     /// Definitions and versions of what has not ended.
     pub(crate) async fn sagas_under_way(&self) -> Result<Vec<(String, u32, u64)>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let counts = self.counted_sagas(&mut session, false, i64::MAX).await?;
         session.done().await?;
         Ok(SagaCount::by_version(counts))

@@ -13,7 +13,7 @@ const COUNTED: i64 = Status::COUNTED.cast_signed();
 
 impl Inner {
     pub(super) async fn status(&self) -> Result<Status, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let outbox = self.sql.status_outbox.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
         let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
         let consumers = self.sql.status_consumers.query().bind(COUNTED + 1).fetch_all(&mut *session).await?;
@@ -39,7 +39,7 @@ impl Inner {
     }
 
     pub(super) async fn relays(&self) -> Result<Vec<RelayStatus>, sqlx::Error> {
-        let mut session = self.look_around().await?;
+        let mut session = self.inspection_session().await?;
         let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
         session.done().await?;
         relays.iter().map(relay).collect()

@@ -16,12 +16,12 @@ use uuid::Uuid;
 
 impl Inner {
     pub(super) async fn insert_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, sqlx::Error> {
-        let made = written(&self.sql.insert_saga, instance)?;
+        let made = instance_query(&self.sql.insert_saga, instance)?;
         let made = made.bind(&instance.definition).bind(i64::from(instance.version));
         if made.execute(&mut **tx).await?.rows_affected() == 0 {
             return Ok(false);
         }
-        self.tell_saga(tx, instance.id, log).await.map(|()| true)
+        self.append_saga_log(tx, instance.id, log).await.map(|()| true)
     }
 
     pub(super) async fn load_saga(&self, tx: &mut Tx, id: Uuid) -> Result<Loaded, sqlx::Error> {
@@ -30,21 +30,21 @@ impl Inner {
     }
 
     pub(super) async fn save_saga(&self, tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, sqlx::Error> {
-        let saved = written(&self.sql.save_saga, instance)?;
+        let saved = instance_query(&self.sql.save_saga, instance)?;
         if saved.execute(&mut **tx).await?.rows_affected() == 0 {
             return Ok(false);
         }
-        self.tell_saga(tx, instance.id, log).await.map(|()| true)
+        self.append_saga_log(tx, instance.id, log).await.map(|()| true)
     }
 
     /// Adds to the history.
-    async fn tell_saga(&self, tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), sqlx::Error> {
+    async fn append_saga_log(&self, tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), sqlx::Error> {
         if log.is_empty() {
             return Ok(());
         }
         let trace = tx.sealer().cause.trace.as_ref().map(|trace| text(&trace.parent));
-        let told = told(&self.sql.tell_saga, id, trace, log)?;
-        told.execute(&mut **tx).await.map(drop)
+        let log_query = log_query(&self.sql.append_saga_log, id, trace, log)?;
+        log_query.execute(&mut **tx).await.map(drop)
     }
 
     pub(super) async fn define_sagas(&self, outlines: &[Outline]) -> Result<(), sqlx::Error> {
@@ -61,7 +61,7 @@ impl Inner {
 type Query<'q> = sqlx::query::Query<'q, sqlx::Postgres, sqlx::postgres::PgArguments>;
 
 /// What is written of an instance, new or changed.
-fn written<'q>(statement: &'q Statement, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
+fn instance_query<'q>(statement: &'q Statement, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
     Ok(statement
         .query()
         .bind(instance.id)
@@ -77,7 +77,7 @@ fn written<'q>(statement: &'q Statement, instance: &'q Stored) -> Result<Query<'
         .bind(instance.status.is_final()))
 }
 
-fn told<'q>(
+fn log_query<'q>(
     statement: &'q Statement,
     id: Uuid,
     trace: Option<String>,

@@ -1,7 +1,7 @@
 //! Tables of somebody else's: what their rows become, in which order, and for whom.
 
 use crate::common::open;
-use malote_core::{ClaimSource, Except, ReadRow, wire};
+use malote_core::{ClaimExclusions, ClaimSource, ReadRow, wire};
 use malote_postgres::{Adopted, Adoption, Layout, Mark, Postgres};
 use sqlx::{AssertSqlSafe, Executor};
 
@@ -11,7 +11,7 @@ async fn run(store: &Postgres, sql: &str) {
 
 /// All rows that can be claimed, which are free again afterwards.
 async fn rows(source: &Adopted) -> Vec<ReadRow> {
-    let (claimed, rows) = source.claim_each(1000, &Except::default()).await.unwrap().expect("our turn");
+    let (claimed, rows) = source.claim_each(1000, &ClaimExclusions::default()).await.unwrap().expect("our turn");
     source.mark(claimed, &[]).await.unwrap();
     rows
 }
@@ -74,7 +74,7 @@ async fn rows_are_marked_by_ids_of_any_type() {
         let insert = "INSERT INTO outbox SELECT 'a', 'b', '{}', now(), NULL, id::text::";
         run(&store, &format!("{insert}{kind} FROM (VALUES {ids}) AS v (id)")).await;
         let source = Adopted::open(&store, Layout::published_at("outbox")).await.unwrap();
-        let (claimed, rows) = source.claim_each(10, &Except::default()).await.unwrap().expect("our turn");
+        let (claimed, rows) = source.claim_each(10, &ClaimExclusions::default()).await.unwrap().expect("our turn");
         assert_eq!(rows.len(), 2, "{kind}");
         source.mark(claimed, &[0, 1]).await.unwrap();
         assert!(self::rows(&source).await.is_empty(), "{kind}: they are marked");
@@ -166,9 +166,9 @@ async fn one_relay_at_a_time_has_its_turn() {
     let layout = || Layout { order: Some("id".into()), ..Layout::debezium("outbox") };
     let (one, other) = (Adoption::of(layout()).one_at_a_time(), Adoption::of(layout()).one_at_a_time());
     let (one, other) = (one.open(&store).await.unwrap(), other.open(&store).await.unwrap());
-    let (claimed, found) = one.claim_each(2, &Except::default()).await.unwrap().expect("its turn");
+    let (claimed, found) = one.claim_each(2, &ClaimExclusions::default()).await.unwrap().expect("its turn");
     assert_eq!(found.len(), 2);
-    assert!(other.claim_each(2, &Except::default()).await.unwrap().is_none());
+    assert!(other.claim_each(2, &ClaimExclusions::default()).await.unwrap().is_none());
     one.mark(claimed, &[0, 1]).await.unwrap();
     assert_eq!(rows(&other).await.len(), 2);
 }

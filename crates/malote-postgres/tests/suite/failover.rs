@@ -2,7 +2,7 @@
 
 use crate::common::{changed, migrated, sealer, until};
 use malote_core::{
-    Class, ProcessId, Store, StoreError, Taken, TimerStore,
+    Class, LeaseOutcome, ProcessId, Store, StoreError, TimerStore,
     inspect::{Grade, Inspect},
     relay::Cursor,
 };
@@ -198,8 +198,8 @@ async fn ac_022_a_call_that_was_given_up_holds_nothing() {
         let start = Instant::now();
         let leader = loop {
             match other.take_lease("relay", ProcessId(Uuid::now_v7()), lease).await.unwrap() {
-                Taken::Mine { lease, .. } => break lease,
-                Taken::Theirs(left) => assert!(left <= lease, "held for {left:?}"),
+                LeaseOutcome::Mine { lease, .. } => break lease,
+                LeaseOutcome::Theirs(left) => assert!(left <= lease, "held for {left:?}"),
             }
             assert!(start.elapsed() < crate::common::PATIENCE, "nobody leads");
             tokio::time::sleep(Duration::from_millis(5)).await;

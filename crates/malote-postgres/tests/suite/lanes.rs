@@ -2,8 +2,8 @@
 
 use crate::common::{open, sealer};
 use malote_core::{
-    Attempted, By, DeadLetter, Ending, History, Lane, LaneState, Parked, ParkingStore, RetryState, Store, StoreError,
-    ToPark, Transaction,
+    AttemptOutcome, Attempted, DeadLetter, GivenUpBy, History, Lane, LaneState, Parked, ParkingStore, RetryState,
+    Store, StoreError, ToPark, Transaction,
     inspect::{Filter, Inspect},
 };
 use malote_postgres::{Postgres, Tx};
@@ -24,7 +24,7 @@ fn letter(key: &str, setback: Option<RetryState>) -> ToPark {
 }
 
 fn dead(key: &str) -> DeadLetter {
-    messages::letter(By::Consumer(CONSUMER.into()), &envelope(key), History::default(), 1, "no such account")
+    messages::letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope(key), History::default(), 1, "no such account")
 }
 
 /// Parks a message that failed in each of these lanes.
@@ -46,7 +46,12 @@ async fn claim(store: &Postgres, most: usize) -> Vec<Parked> {
 }
 
 /// What follows.
-async fn settle(store: &Postgres, attempt: &mut Tx, head: &Parked, ending: &Ending) -> Result<Vec<Parked>, StoreError> {
+async fn settle(
+    store: &Postgres,
+    attempt: &mut Tx,
+    head: &Parked,
+    ending: &AttemptOutcome,
+) -> Result<Vec<Parked>, StoreError> {
     let lane = Attempted { claimed: slice::from_ref(head), endings: slice::from_ref(ending), most: 1 };
     let next = store.settle(attempt, CONSUMER, &[lane]).await?;
     Ok(next.expect("the claim is not over").remove(0))
@@ -78,9 +83,9 @@ async fn ending_a_lane_waits_for_nobody() {
         assert_eq!(seen, [LaneState::Busy, LaneState::Busy]);
 
         let mut attempt = store.begin(sealer()).await.unwrap();
-        let again = Ending::Again(failed(Duration::ZERO));
+        let again = AttemptOutcome::Again(failed(Duration::ZERO));
         assert!(settle(&store, &mut attempt, &heads[0], &again).await.unwrap().is_empty());
-        assert!(settle(&store, &mut attempt, &heads[1], &Ending::Done).await.unwrap().is_empty());
+        assert!(settle(&store, &mut attempt, &heads[1], &AttemptOutcome::Done).await.unwrap().is_empty());
         let behind = [letter("a", None), letter("b", None)];
         store.park(&mut consumer, CONSUMER, &behind).await.unwrap();
         consumer.commit().await.unwrap();
@@ -104,7 +109,7 @@ async fn a_lane_that_was_left_empty_is_ended_by_a_claim() {
         store.lanes(&mut consumer, CONSUMER, &[lane("b")]).await.unwrap();
         let mut attempt = store.begin(sealer()).await.unwrap();
         for head in &heads {
-            assert!(settle(&store, &mut attempt, head, &Ending::Done).await.unwrap().is_empty());
+            assert!(settle(&store, &mut attempt, head, &AttemptOutcome::Done).await.unwrap().is_empty());
         }
         attempt.commit().await.unwrap();
         consumer.rollback().await.unwrap();
@@ -154,10 +159,10 @@ async fn nothing_goes_behind_what_ends_just_now() {
         let head = claim(&store, 1).await.remove(0);
         let mut attempt = store.begin(sealer()).await.unwrap();
         attempt.set_savepoint().await.unwrap();
-        let ending = Ending::Dead { dead: Box::new(dead("k")), hold: false };
+        let ending = AttemptOutcome::Dead { dead: Box::new(dead("k")), hold: false };
         let head = settle(&store, &mut attempt, &head, &ending).await.unwrap().remove(0);
         attempt.set_savepoint().await.unwrap();
-        assert!(settle(&store, &mut attempt, &head, &Ending::Done).await.unwrap().is_empty());
+        assert!(settle(&store, &mut attempt, &head, &AttemptOutcome::Done).await.unwrap().is_empty());
         assert_eq!(seen_after(&store, attempt).await, LaneState::Passing);
     })
     .await;
@@ -183,11 +188,11 @@ async fn passing(store: &Postgres, keys: &[&str]) -> (Tx, Vec<Parked>) {
 async fn counting(store: Postgres) {
     let (mut consumer, heads) = passing(&store, &["B", "a"]).await;
     let mut attempt = store.begin(sealer()).await.unwrap();
-    settle(&store, &mut attempt, &heads[0], &Ending::Done).await.unwrap();
+    settle(&store, &mut attempt, &heads[0], &AttemptOutcome::Done).await.unwrap();
     let lanes = [lane("a"), lane("B")];
     let (passed, settled) = tokio::join!(store.pass(&mut consumer, CONSUMER, &lanes), async {
         tokio::time::sleep(Duration::from_millis(300)).await;
-        let settled = settle(&store, &mut attempt, &heads[1], &Ending::Done).await;
+        let settled = settle(&store, &mut attempt, &heads[1], &AttemptOutcome::Done).await;
         attempt.commit().await.and(settled)
     });
     settled.unwrap();
@@ -311,7 +316,7 @@ async fn a_wait_lasts_of_which_nobody_heard() {
     park(&store, &["k"]).await;
     let head = claim(&store, 1).await.remove(0);
     let mut attempt = store.begin(sealer()).await.unwrap();
-    settle(&store, &mut attempt, &head, &Ending::Again(failed(LONG))).await.unwrap();
+    settle(&store, &mut attempt, &head, &AttemptOutcome::Again(failed(LONG))).await.unwrap();
     attempt.commit().await.unwrap();
     let mut back = store.begin(sealer()).await.unwrap();
     let lane = Attempted { claimed: slice::from_ref(&head), endings: &[], most: 0 };

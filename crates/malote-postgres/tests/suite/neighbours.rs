@@ -2,7 +2,7 @@
 
 use crate::common::{Relay, changed, migrated, open, sealer, until};
 use malote_core::{
-    Envelope, Message, ParkingStore, ProcessId, Saved, Store, Taken,
+    Envelope, LeaseOutcome, Message, ParkingStore, ProcessId, SaveOutcome, Store,
     inspect::{Act, Filter, Grade, Inspect, Replay},
     relay::CursorTracker,
 };
@@ -29,7 +29,9 @@ async fn ac_008_a_long_transaction_is_sent_once() {
         let mut tx = store.begin(sealer()).await.unwrap();
         tx.publish(changed("short", n)).await.unwrap();
         tx.commit().await.unwrap();
-        if let Taken::Mine { lease: taken, cursor, .. } = store.take_lease("relay", standby, lease).await.unwrap() {
+        if let LeaseOutcome::Mine { lease: taken, cursor, .. } =
+            store.take_lease("relay", standby, lease).await.unwrap()
+        {
             let (plan, sent) = (CursorTracker::resume(cursor), Vec::new());
             let mut other = Relay { store: store.clone(), plan, lease: taken, lasts: lease, sent };
             other.step().await;
@@ -37,7 +39,7 @@ async fn ac_008_a_long_transaction_is_sent_once() {
         }
         relay.step().await;
         let (ticket, cursor) = (relay.plan.ask_bound(), relay.plan.cursor());
-        if let Saved::Kept { bound } = store.save(&relay.lease, &cursor, lease).await.unwrap() {
+        if let SaveOutcome::Kept { bound } = store.save(&relay.lease, &cursor, lease).await.unwrap() {
             relay.plan.bound(ticket, bound);
         }
     };

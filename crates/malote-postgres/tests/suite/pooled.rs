@@ -1,7 +1,7 @@
 //! Behind a pooler in transaction mode: every promise is kept there, too.
 
 use crate::common::{changed, migrated, sealer};
-use malote_core::{ProcessId, Store, Taken, TimerStore, inspect::Inspect, relay::Cursor};
+use malote_core::{LeaseOutcome, ProcessId, Store, TimerStore, inspect::Inspect, relay::Cursor};
 use malote_postgres::Postgres;
 use malote_testkit::servers::{self, PgBouncer};
 use std::{sync::OnceLock, time::Duration};
@@ -52,8 +52,10 @@ async fn ac_033_no_lock_stays_on_a_server_connection() {
                 tx.commit().await.unwrap();
                 store.fire(5).await.unwrap();
                 store.upkeep(&Cursor::default()).await.unwrap();
-                led |=
-                    matches!(store.take_lease("relay", who, crate::common::LEASE).await.unwrap(), Taken::Mine { .. });
+                led |= matches!(
+                    store.take_lease("relay", who, crate::common::LEASE).await.unwrap(),
+                    LeaseOutcome::Mine { .. }
+                );
             }
             led
         });

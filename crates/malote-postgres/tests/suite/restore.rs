@@ -1,7 +1,7 @@
 //! A database that is dumped and restored elsewhere goes on where it was.
 
 use crate::common::{Relay, changed, migrated, sealer};
-use malote_core::{ProcessId, Store, Taken};
+use malote_core::{LeaseOutcome, ProcessId, Store};
 use malote_postgres::Postgres;
 use malote_testkit::servers;
 use std::{path::Path, process::Command};
@@ -68,7 +68,7 @@ async fn a_sequence_that_was_set_back_is_told() {
     sqlx::query("SELECT setval('malote.outbox_seq_seq', 1)").execute(store.pool()).await.unwrap();
     store.release_lease(&relay.lease).await.unwrap();
     let taken = store.take_lease("relay", ProcessId(Uuid::now_v7()), crate::common::LEASE).await.unwrap();
-    assert!(matches!(taken, Taken::Mine { cursor, last: 1, .. } if cursor.high == 3));
+    assert!(matches!(taken, LeaseOutcome::Mine { cursor, last: 1, .. } if cursor.high == 3));
 }
 
 async fn publish(store: &Postgres, n: i64) {

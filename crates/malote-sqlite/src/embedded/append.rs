@@ -1,22 +1,22 @@
 //! Topics, and what is appended to them.
 
-use super::{frame, log, queue::Job, writer::Open};
+use super::{frame, log, queue::Job, writer::LogTx};
 use bytes::Bytes;
 use malote_core::{RawRecord, Report, partition};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::oneshot;
 
 /// Topics by name.
-pub(super) type Topics = HashMap<String, Arc<Topic>>;
+pub(super) type TopicCache = HashMap<String, Arc<TopicIds>>;
 
 /// A topic's number, and those of its partitions in order.
-pub(super) struct Topic {
+pub(super) struct TopicIds {
     pub(super) id: i64,
     pub(super) partitions: Vec<i64>,
 }
 
 /// A record on its way in.
-pub(super) struct Record {
+pub(super) struct NewRecord {
     topic: String,
     headers: Vec<u8>,
     record: Arc<RawRecord>,
@@ -29,7 +29,7 @@ pub(super) struct Appended {
     pub(super) record: Arc<RawRecord>,
 }
 
-impl Record {
+impl NewRecord {
     pub(super) fn of(topic: &str, record: RawRecord) -> Self {
         Self { topic: topic.to_owned(), headers: frame::write(&record.headers), record: Arc::new(record) }
     }
@@ -42,20 +42,20 @@ impl Record {
 
 /// A batch of one publisher.
 pub(super) struct Append {
-    records: Vec<Record>,
+    records: Vec<NewRecord>,
     largest: usize,
     reports: Vec<Report>,
     reply: oneshot::Sender<Vec<Report>>,
 }
 
 impl Append {
-    pub(super) fn new(records: Vec<Record>, largest: usize, reply: oneshot::Sender<Vec<Report>>) -> Self {
+    pub(super) fn new(records: Vec<NewRecord>, largest: usize, reply: oneshot::Sender<Vec<Report>>) -> Self {
         Self { reports: Vec::with_capacity(records.len()), records, largest, reply }
     }
 }
 
 impl Job for Append {
-    fn run(&mut self, log: &mut Open<'_>) -> rusqlite::Result<()> {
+    fn run(&mut self, log: &mut LogTx<'_>) -> rusqlite::Result<()> {
         let places = self.records.iter().map(|record| place(log, record, self.largest));
         let places = places.collect::<rusqlite::Result<Vec<_>>>()?;
         let mut next = HashMap::new();
@@ -88,12 +88,12 @@ impl Job for Append {
     }
 
     fn size(&self) -> usize {
-        self.records.iter().map(Record::size).sum()
+        self.records.iter().map(NewRecord::size).sum()
     }
 }
 
 /// The partition of a record, or why the log does not take it.
-fn place(log: &mut Open<'_>, new: &Record, largest: usize) -> rusqlite::Result<Result<i64, String>> {
+fn place(log: &mut LogTx<'_>, new: &NewRecord, largest: usize) -> rusqlite::Result<Result<i64, String>> {
     let size = new.size();
     if size > largest {
         return Ok(Err(format!("the record has {size} bytes, the log takes {largest}")));
@@ -104,12 +104,12 @@ fn place(log: &mut Open<'_>, new: &Record, largest: usize) -> rusqlite::Result<R
 }
 
 /// Takes the next offsets of a partition, one for each record, and returns the first.
-fn take_offsets(log: &Open<'_>, partition: i64, records: i64) -> rusqlite::Result<i64> {
+fn take_offsets(log: &LogTx<'_>, partition: i64, records: i64) -> rusqlite::Result<i64> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/take_offsets.sql"))?;
     statement.query_row([partition, records], |row| row.get(0))
 }
 
-fn insert(log: &mut Open<'_>, new: &Record, partition: i64, offset: i64) -> rusqlite::Result<()> {
+fn insert(log: &mut LogTx<'_>, new: &NewRecord, partition: i64, offset: i64) -> rusqlite::Result<()> {
     let record = &new.record;
     log.run(
         include_str!("../../sql/embedded/insert.sql"),
@@ -120,7 +120,7 @@ fn insert(log: &mut Open<'_>, new: &Record, partition: i64, offset: i64) -> rusq
 }
 
 /// A topic, if there is one.
-pub(super) fn topic(log: &mut Open<'_>, name: &str) -> rusqlite::Result<Option<Arc<Topic>>> {
+pub(super) fn topic(log: &mut LogTx<'_>, name: &str) -> rusqlite::Result<Option<Arc<TopicIds>>> {
     if let Some(topic) = log.topics.get(name) {
         return Ok(Some(topic.clone()));
     }
@@ -128,13 +128,13 @@ pub(super) fn topic(log: &mut Open<'_>, name: &str) -> rusqlite::Result<Option<A
     let rows = statement.query_map([name], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let rows = rows.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let Some(&(id, _)) = rows.first() else { return Ok(None) };
-    let topic = Arc::new(Topic { id, partitions: rows.into_iter().map(|row| row.1).collect() });
+    let topic = Arc::new(TopicIds { id, partitions: rows.into_iter().map(|row| row.1).collect() });
     log.topics.insert(name.to_owned(), topic.clone());
     Ok(Some(topic))
 }
 
 /// A topic, made now if there is none.
-pub(super) fn ensure_topic(log: &mut Open<'_>, name: &str, partitions: u32) -> rusqlite::Result<Arc<Topic>> {
+pub(super) fn ensure_topic(log: &mut LogTx<'_>, name: &str, partitions: u32) -> rusqlite::Result<Arc<TopicIds>> {
     if let Some(topic) = topic(log, name)? {
         return Ok(topic);
     }
@@ -145,7 +145,7 @@ pub(super) fn ensure_topic(log: &mut Open<'_>, name: &str, partitions: u32) -> r
         log.run(include_str!("../../sql/embedded/create_partition.sql"), (id, number))?;
         numbers.push(log.connection.last_insert_rowid());
     }
-    let topic = Arc::new(Topic { id, partitions: numbers });
+    let topic = Arc::new(TopicIds { id, partitions: numbers });
     log.topics.insert(name.to_owned(), topic.clone());
     Ok(topic)
 }

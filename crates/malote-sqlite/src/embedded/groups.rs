@@ -11,10 +11,10 @@
 
 use super::{
     append,
-    assign::{self, Share},
-    writer::Open,
+    assign::{self, PartitionOwner},
+    writer::LogTx,
 };
-use malote_core::{PartitionLag, Waiting};
+use malote_core::{PartitionBacklog, PartitionLag};
 use rusqlite::{Connection, OptionalExtension};
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
@@ -28,7 +28,7 @@ pub(super) struct Membership {
 
 /// A partition that a member has, under an epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Held {
+pub(super) struct Assignment {
     pub(super) partition: i64,
     pub(super) epoch: i64,
 }
@@ -39,7 +39,7 @@ fn millis(duration: Duration) -> i64 {
 
 /// Adds a member to a group, and gives it what nobody has.
 pub(super) fn join(
-    log: &mut Open<'_>,
+    log: &mut LogTx<'_>,
     name: &str,
     topics: &[String],
     partitions: u32,
@@ -59,12 +59,12 @@ pub(super) fn join(
         log.run(include_str!("../../sql/embedded/join_topic.sql"), (member, topic.id))?;
         log.run(include_str!("../../sql/embedded/assign_topic.sql"), (group, topic.id))?;
     }
-    bury(log, &[group].into())?;
+    expire_members(log, &[group].into())?;
     rebalance(log, group)?;
     Ok(Membership { group, member })
 }
 
-fn find(log: &Open<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
+fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/group.sql"))?;
     statement.query_row([name], |row| row.get(0)).optional()
 }
@@ -87,31 +87,32 @@ pub(super) fn renew(
 }
 
 /// Takes out members of these groups whose lease is over.
-pub(super) fn bury(log: &mut Open<'_>, groups: &HashSet<i64>) -> rusqlite::Result<()> {
+pub(super) fn expire_members(log: &mut LogTx<'_>, groups: &HashSet<i64>) -> rusqlite::Result<()> {
     let groups = Value::from_iter(groups.iter().copied()).to_string();
     let groups = numbers(log, include_str!("../../sql/embedded/bury.sql"), [groups])?;
     groups.into_iter().try_for_each(|group| rebalance(log, group))
 }
 
 /// The first column of what a statement returns, each once.
-fn numbers(log: &Open<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlite::Result<HashSet<i64>> {
+fn numbers(log: &LogTx<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlite::Result<HashSet<i64>> {
     log.connection.prepare_cached(sql)?.query_map(values, |row| row.get(0))?.collect()
 }
 
 /// Takes a member out; what it had goes to the others at once.
-pub(super) fn leave(log: &mut Open<'_>, who: Membership) -> rusqlite::Result<()> {
+pub(super) fn leave(log: &mut LogTx<'_>, who: Membership) -> rusqlite::Result<()> {
     log.run(include_str!("../../sql/embedded/leave.sql"), [who.member])?;
     rebalance(log, who.group)
 }
 
 /// Decides who should have what, and gives what nobody has to those who should.
-fn rebalance(log: &mut Open<'_>, group: i64) -> rusqlite::Result<()> {
+fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/members.sql"))?;
     let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let readers = readers.collect::<rusqlite::Result<Vec<_>>>()?;
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/targets.sql"))?;
-    let shares = statement
-        .query_map([group], |row| Ok(Share { partition: row.get(0)?, topic: row.get(1)?, target: row.get(2)? }))?;
+    let shares = statement.query_map([group], |row| {
+        Ok(PartitionOwner { partition: row.get(0)?, topic: row.get(1)?, target: row.get(2)? })
+    })?;
     let shares = shares.collect::<rusqlite::Result<Vec<_>>>()?;
     for share in assign::assign(&readers, &shares).iter().filter(|share| !shares.contains(share)) {
         log.run(include_str!("../../sql/embedded/set_target.sql"), (group, share.partition, share.target))?;
@@ -121,51 +122,51 @@ fn rebalance(log: &mut Open<'_>, group: i64) -> rusqlite::Result<()> {
 }
 
 /// Gives partitions to those who should have them. Ones that are lost already are passed over.
-pub(super) fn hand_over(log: &mut Open<'_>, who: Membership, held: &[Held]) -> rusqlite::Result<()> {
-    for Held { partition, epoch } in held {
+pub(super) fn hand_over(log: &mut LogTx<'_>, who: Membership, held: &[Assignment]) -> rusqlite::Result<()> {
+    for Assignment { partition, epoch } in held {
         log.run(include_str!("../../sql/embedded/hand_over.sql"), (who.group, partition, who.member, epoch))?;
     }
     changed(log, who.group)
 }
 
-fn changed(log: &mut Open<'_>, group: i64) -> rusqlite::Result<()> {
+fn changed(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
     log.run(include_str!("../../sql/embedded/changed.sql"), [group])?;
     log.changed.groups.insert(group);
     Ok(())
 }
 
 /// Moves the group's position to the offset given with each partition, where the member still has it.
-pub(super) fn acknowledge(log: &Open<'_>, who: Membership, handled: &[(Held, i64)]) -> rusqlite::Result<()> {
-    for (Held { partition, epoch }, next) in handled {
+pub(super) fn acknowledge(log: &LogTx<'_>, who: Membership, handled: &[(Assignment, i64)]) -> rusqlite::Result<()> {
+    for (Assignment { partition, epoch }, next) in handled {
         log.run(include_str!("../../sql/embedded/acknowledge.sql"), (who.group, partition, who.member, epoch, next))?;
     }
     Ok(())
 }
 
 /// What a group has not acknowledged of these topics, a JSON array.
-pub(super) fn waiting(log: &Open<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<Waiting>> {
+pub(super) fn waiting(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<PartitionBacklog>> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/unread.sql"))?;
     let found = statement.query_map([name, topics], |row| {
         let (partition, offset, records) = (row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.cast_unsigned());
         let age = row.get::<_, Option<i64>>(3)?.map(|age| Duration::from_millis(age.max(0).cast_unsigned()));
-        Ok(Waiting { unread: PartitionLag { topic: row.get(4)?, partition, offset, records }, age })
+        Ok(PartitionBacklog { unread: PartitionLag { topic: row.get(4)?, partition, offset, records }, age })
     })?;
     found.collect()
 }
 
 /// Removes a group with its positions.
-pub(super) fn forget(log: &Open<'_>, name: &str) -> rusqlite::Result<bool> {
+pub(super) fn forget(log: &LogTx<'_>, name: &str) -> rusqlite::Result<bool> {
     Ok(log.run(include_str!("../../sql/embedded/forget_group.sql"), [name])? > 0)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::embedded::{Builder, members::Members, queue::Queue, writer};
+    use crate::embedded::{Builder, members::Members, queue::JobQueue, writer};
 
     const LONG: Duration = Duration::from_secs(600);
 
-    fn positions(log: &Open<'_>) -> Vec<(i64, i64, i64, i64)> {
+    fn positions(log: &LogTx<'_>) -> Vec<(i64, i64, i64, i64)> {
         let sql = "SELECT partition, owner, epoch, next FROM assignment ORDER BY partition";
         let mut statement = log.connection.prepare(sql).unwrap();
         let rows = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?))).unwrap();
@@ -174,8 +175,8 @@ mod tests {
 
     /// Does it in the writer's transaction.
     async fn within<T: Send + 'static>(
-        queue: &Queue,
-        work: impl FnMut(&mut Open<'_>) -> rusqlite::Result<T> + Send + 'static,
+        queue: &JobQueue,
+        work: impl FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> T {
         queue.ask(false, work).await.unwrap()
     }
@@ -186,21 +187,21 @@ mod tests {
         let path = folder.path().join("log.db");
         let queue = writer::start(&path, &Builder::default(), &Members::default()).unwrap();
         let topics = vec!["t".to_owned()];
-        let join = move |log: &mut Open<'_>| join(log, "g", &topics, 2, LONG);
+        let join = move |log: &mut LogTx<'_>| join(log, "g", &topics, 2, LONG);
         let first = within(&queue, join.clone()).await;
         let own: Vec<_> = within(&queue, |log| Ok(positions(log)))
             .await
             .into_iter()
             .map(|(partition, owner, epoch, _)| {
                 assert_eq!(owner, first.member);
-                (Held { partition, epoch }, 5)
+                (Assignment { partition, epoch }, 5)
             })
             .collect();
         let expire = "UPDATE member SET expires_at = 0";
         Connection::open(&path).unwrap().execute(expire, []).unwrap();
         let second = within(&queue, join).await;
         let all_of =
-            move |who: Membership, log: &Open<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
+            move |who: Membership, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "the second member took over");
         let late = own.clone();
         within(&queue, move |log| acknowledge(log, first, &late)).await;
@@ -220,7 +221,7 @@ mod tests {
         for (said, stands) in [(7, 7), (3, 7), (9, 9)] {
             within(&queue, move |log| {
                 let (partition, _, epoch, _) = positions(log)[0];
-                acknowledge(log, who, &[(Held { partition, epoch }, said)])
+                acknowledge(log, who, &[(Assignment { partition, epoch }, said)])
             })
             .await;
             assert_eq!(within(&queue, |log| Ok(positions(log)[0].3)).await, stands);

@@ -62,7 +62,7 @@ pub(super) fn open_reader(path: &Path) -> Result<Connection, TransportError> {
 
 fn prepare(connection: Connection) -> rusqlite::Result<Connection> {
     if tracing::enabled!(target: STATEMENTS, tracing::Level::DEBUG) {
-        connection.trace_v2(TraceEventCodes::SQLITE_TRACE_STMT, Some(tell));
+        connection.trace_v2(TraceEventCodes::SQLITE_TRACE_STMT, Some(trace_statement));
     }
     connection.busy_handler(Some(wait_for_lock))?;
     connection.pragma_update_and_check(None, "journal_mode", "wal", |_| Ok(()))?;
@@ -74,7 +74,7 @@ fn prepare(connection: Connection) -> rusqlite::Result<Connection> {
 }
 
 /// Statements without their values, as sqlx tells of those of a service's file.
-fn tell(event: TraceEvent<'_>) {
+fn trace_statement(event: TraceEvent<'_>) {
     if let TraceEvent::Stmt(_, statement) = event {
         tracing::debug!(target: STATEMENTS, "{statement}");
     }

@@ -9,10 +9,10 @@
 
 use super::{
     append::Appended,
-    groups::{Held, Membership},
+    groups::{Assignment, Membership},
 };
 use bytes::Bytes;
-use malote_core::{Delivery, Place, RawRecord, TransportError};
+use malote_core::{Delivery, RawRecord, RecordOffset, TransportError};
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
     ops::Bound,
@@ -31,13 +31,13 @@ pub(super) const AT_ONCE: usize = 256;
 pub(super) struct Member {
     pub(super) group: String,
     pub(super) topics: Vec<String>,
-    state: Mutex<State>,
+    state: Mutex<MemberState>,
     /// There is something for `next()`.
     pub(super) ready: Notify,
 }
 
 #[derive(Default)]
-pub(super) struct State {
+pub(super) struct MemberState {
     /// None before it has joined and after it has left.
     pub(super) who: Option<Membership>,
     owned: BTreeMap<i64, Owned>,
@@ -86,7 +86,7 @@ pub(super) struct Assigned {
 
 /// Records of a partition from one offset on.
 #[derive(Clone, Copy)]
-pub(super) struct Stretch {
+pub(super) struct ReadRange {
     pub(super) partition: i64,
     epoch: i64,
     pub(super) from: i64,
@@ -104,7 +104,7 @@ impl Member {
         Self { group, topics, state: Mutex::default(), ready: Notify::new() }
     }
 
-    pub(super) fn state(&self) -> MutexGuard<'_, State> {
+    pub(super) fn state(&self) -> MutexGuard<'_, MemberState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -124,15 +124,15 @@ impl Member {
     }
 
     /// Takes what was read from the file. There may be `more`.
-    pub(super) fn take_in(&self, stretch: Stretch, rows: Vec<(i64, RawRecord)>, more: bool) {
-        let any = self.state().take_in(stretch, rows, more);
+    pub(super) fn buffer_rows(&self, stretch: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) {
+        let any = self.state().buffer_rows(stretch, rows, more);
         if any {
             self.ready.notify_one();
         }
     }
 }
 
-impl State {
+impl MemberState {
     /// Takes what is next for the handler.
     pub(super) fn take(&mut self, most: usize) -> Vec<Delivery> {
         let (mut taken, mut paused) = (Vec::new(), VecDeque::new());
@@ -189,17 +189,17 @@ impl State {
     }
 
     /// What is to be read for it next.
-    pub(super) fn next_read(&mut self) -> Option<Stretch> {
+    pub(super) fn next_read(&mut self) -> Option<ReadRange> {
         let partition = self.wanted()?;
         self.turn = partition;
         let owned = self.owned.get_mut(&partition)?;
         // before it is read: what comes meanwhile is not seen by that read
         owned.behind = false;
-        Some(Stretch { partition, epoch: owned.epoch, from: owned.fetch })
+        Some(ReadRange { partition, epoch: owned.epoch, from: owned.fetch })
     }
 
     /// What was to be read could not be.
-    pub(super) fn put_back(&mut self, stretch: Stretch) {
+    pub(super) fn put_back(&mut self, stretch: ReadRange) {
         self.owned.get_mut(&stretch.partition).into_iter().for_each(|owned| owned.behind = true);
     }
 
@@ -211,8 +211,12 @@ impl State {
     fn push(&mut self, partition: i64, offset: i64, record: RawRecord) {
         let Some(owned) = self.owned.get_mut(&partition) else { return };
         owned.fetch = offset + 1;
-        let place =
-            Place { topic: owned.topic.clone(), partition: owned.number, offset, assignment: owned.epoch as u64 };
+        let place = RecordOffset {
+            topic: owned.topic.clone(),
+            partition: owned.number,
+            offset,
+            assignment: owned.epoch as u64,
+        };
         let size = size(&record);
         self.bytes += size;
         self.buffer.push_back(Buffered { partition, delivery: Delivery { place, record }, size });
@@ -234,7 +238,7 @@ impl State {
         any
     }
 
-    fn take_in(&mut self, stretch: Stretch, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
+    fn buffer_rows(&mut self, stretch: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
         let Some(owned) = self.owned.get_mut(&stretch.partition).filter(|owned| owned.epoch == stretch.epoch) else {
             return false;
         };
@@ -312,25 +316,25 @@ impl State {
     }
 
     /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
-    pub(super) fn given_up(&self, longest: Duration) -> Vec<Held> {
+    pub(super) fn given_up(&self, longest: Duration) -> Vec<Assignment> {
         let is_free = |owned: &Owned| {
             let done = owned.acknowledged >= owned.delivered;
             owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
         };
         let free = self.owned.iter().filter(|(_, owned)| is_free(owned));
-        free.map(|(partition, owned)| Held { partition: *partition, epoch: owned.epoch }).collect()
+        free.map(|(partition, owned)| Assignment { partition: *partition, epoch: owned.epoch }).collect()
     }
 
     /// The partitions of these places with the offsets behind them; places of partitions that are the
     /// member's no more, or not under that assignment, are passed over.
-    pub(super) fn handled(&self, places: &[Place]) -> Vec<(Held, i64)> {
-        let mut handled: HashMap<i64, (Held, i64)> = HashMap::new();
+    pub(super) fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
+        let mut handled: HashMap<i64, (Assignment, i64)> = HashMap::new();
         for place in places {
             let own = self.owned.iter().find(|(_, owned)| {
                 owned.number == place.partition && owned.topic == place.topic && owned.epoch as u64 == place.assignment
             });
             if let Some((&partition, owned)) = own {
-                let entry = handled.entry(partition).or_insert((Held { partition, epoch: owned.epoch }, 0));
+                let entry = handled.entry(partition).or_insert((Assignment { partition, epoch: owned.epoch }, 0));
                 entry.1 = entry.1.max(place.offset + 1);
             }
         }
@@ -338,7 +342,7 @@ impl State {
     }
 
     /// Takes note of what was acknowledged.
-    pub(super) fn acknowledged(&mut self, handled: &[(Held, i64)]) {
+    pub(super) fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
         for (held, next) in handled {
             if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
                 owned.acknowledged = owned.acknowledged.max(*next);
@@ -359,11 +363,11 @@ mod tests {
     /// A log in memory, with one member and the two threads that serve it.
     #[derive(Default)]
     struct Log {
-        member: State,
+        member: MemberState,
         /// How many records each partition has.
         ends: [i64; PARTITIONS as usize],
         /// What the reader has begun to read, with what it saw.
-        reading: Option<(Stretch, Rows)>,
+        reading: Option<(ReadRange, Rows)>,
         given: [Vec<i64>; PARTITIONS as usize],
     }
 
@@ -399,7 +403,7 @@ mod tests {
         fn end_read(&mut self) {
             if let Some((stretch, rows)) = self.reading.take() {
                 let more = rows.len() == AT_ONCE;
-                self.member.take_in(stretch, rows, more);
+                self.member.buffer_rows(stretch, rows, more);
             }
         }
 

@@ -6,10 +6,10 @@ use std::thread::Thread;
 
 /// The members of this process. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Members(Arc<Shared>);
+pub(super) struct Members(Arc<MemberList>);
 
 #[derive(Default)]
-struct Shared {
+struct MemberList {
     /// A subscription that is gone takes its member along.
     list: Mutex<Vec<Weak<Member>>>,
     /// The thread that reads for them.

@@ -21,11 +21,11 @@ mod append;
 mod assign;
 mod frame;
 mod groups;
+mod heartbeat;
 mod log;
+mod lost_records;
 mod member;
 mod members;
-mod missing;
-mod presence;
 mod queue;
 mod reader;
 mod retention;
@@ -33,19 +33,19 @@ mod subscription;
 mod writer;
 
 use malote_core::{
-    BoxFuture, Envelope, PartitionLag, Publisher, Report, Reports, Subscription, TopicRetention, Transport,
-    TransportError, Waiting, wire,
+    BoxFuture, Envelope, PartitionBacklog, PartitionLag, Publisher, Report, Reports, Subscription, TopicRetention,
+    Transport, TransportError, wire,
 };
 use std::{path::Path, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
 
 /// The embedded log. Clones share it.
 #[derive(Clone)]
-pub struct Embedded(Arc<Inner>);
+pub struct Embedded(Arc<LogInner>);
 
-struct Inner {
+struct LogInner {
     settings: Builder,
-    writer: queue::Queue,
+    writer: queue::JobQueue,
     members: members::Members,
 }
 
@@ -112,7 +112,7 @@ impl Builder {
         let opened = tokio::task::spawn_blocking(move || {
             let members = members::Members::default();
             let writer = writer::start(&path, &self, &members)?;
-            Ok(Embedded(Arc::new(Inner { settings: self, writer, members })))
+            Ok(Embedded(Arc::new(LogInner { settings: self, writer, members })))
         });
         opened.await.map_err(|stopped| TransportError::transient(doing, stopped))?
     }
@@ -176,24 +176,24 @@ impl Transport for Embedded {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Option<Vec<PartitionLag>>, TransportError>> {
-        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(Waiting::unread)) })
+        Box::pin(async move { Ok(self.waiting(group, topics).await?.map(PartitionBacklog::unread)) })
     }
 
     fn waiting<'a>(
         &'a self,
         group: &'a str,
         topics: &'a [String],
-    ) -> BoxFuture<'a, Result<Option<Vec<Waiting>>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionBacklog>>, TransportError>> {
         Box::pin(async move {
             let (name, topics) = (group.to_owned(), serde_json::json!(topics).to_string());
-            let look = move |log: &mut writer::Open<'_>| groups::waiting(log, &name, &topics);
+            let look = move |log: &mut writer::LogTx<'_>| groups::waiting(log, &name, &topics);
             let doing = |e| TransportError::transient(format!("asking what group {group:?} has not read"), e);
             self.0.writer.ask(false, look).await.map(Some).map_err(doing)
         })
     }
 
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
-        let publisher: Box<dyn Publisher> = Box::new(Way { log: self.clone() });
+        let publisher: Box<dyn Publisher> = Box::new(LogPublisher { log: self.clone() });
         Box::pin(async move { Ok(publisher) })
     }
 
@@ -207,15 +207,15 @@ impl Transport for Embedded {
 }
 
 /// A way in. The queue keeps the order of its calls.
-struct Way {
+struct LogPublisher {
     log: Embedded,
 }
 
-impl Publisher for Way {
+impl Publisher for LogPublisher {
     fn send(&mut self, batch: Vec<Envelope>) -> BoxFuture<'_, Result<Reports, TransportError>> {
         Box::pin(async move {
             let size = batch.len();
-            let records = batch.iter().map(|envelope| append::Record::of(&envelope.topic, wire::encode(envelope)));
+            let records = batch.iter().map(|envelope| append::NewRecord::of(&envelope.topic, wire::encode(envelope)));
             let (reply, reports) = oneshot::channel();
             let job = append::Append::new(records.collect(), self.log.0.settings.largest, reply);
             self.log.0.writer.hand_over(job).await.map_err(|e| TransportError::transient("publishing", e))?;

@@ -1,6 +1,6 @@
 //! What waits to be written, and who waits for it.
 
-use super::writer::Open;
+use super::writer::LogTx;
 use std::sync::{Arc, mpsc};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
@@ -10,7 +10,7 @@ pub(super) const MOST_JOBS: usize = 4096;
 /// Something to be done in a transaction of the writer's.
 pub(super) trait Job: Send {
     /// Does it. May be called again after a rollback.
-    fn run(&mut self, log: &mut Open<'_>) -> rusqlite::Result<()>;
+    fn run(&mut self, log: &mut LogTx<'_>) -> rusqlite::Result<()>;
     /// Tells whoever waits that it is committed, or why it is not.
     fn over(self: Box<Self>, committed: Result<(), &str>);
     /// Bytes it adds.
@@ -28,15 +28,15 @@ pub(super) trait Job: Send {
 }
 
 /// A job in the queue, with its place there.
-pub(super) struct Waiting {
+pub(super) struct QueuedJob {
     pub(super) job: Box<dyn Job>,
     _place: Option<OwnedSemaphorePermit>,
 }
 
 /// Where jobs are handed over. The writer ends when all queues are gone.
 #[derive(Clone)]
-pub(super) struct Queue {
-    jobs: mpsc::Sender<Waiting>,
+pub(super) struct JobQueue {
+    jobs: mpsc::Sender<QueuedJob>,
     places: Arc<Semaphore>,
     /// Ends with the writer, after its connection.
     running: watch::Receiver<()>,
@@ -53,8 +53,8 @@ pub(super) fn stopped<T>(_: T) -> NotWritten {
     NotWritten(STOPPED.into())
 }
 
-impl Queue {
-    pub(super) fn new(running: watch::Receiver<()>) -> (Self, mpsc::Receiver<Waiting>) {
+impl JobQueue {
+    pub(super) fn new(running: watch::Receiver<()>) -> (Self, mpsc::Receiver<QueuedJob>) {
         let (jobs, queue) = mpsc::channel();
         (Self { jobs, places: Arc::new(Semaphore::new(MOST_JOBS)), running }, queue)
     }
@@ -62,14 +62,14 @@ impl Queue {
     /// Waits for a place in the queue, not for the commit.
     pub(super) async fn hand_over(&self, job: impl Job + 'static) -> Result<(), NotWritten> {
         let place = self.places.clone().acquire_owned().await.map_err(stopped)?;
-        self.jobs.send(Waiting { job: Box::new(job), _place: Some(place) }).map_err(stopped)
+        self.jobs.send(QueuedJob { job: Box::new(job), _place: Some(place) }).map_err(stopped)
     }
 
     /// Has something done and waits for the commit.
     pub(super) async fn ask<T, W>(&self, durable: bool, work: W) -> Result<T, NotWritten>
     where
         T: Send + 'static,
-        W: FnMut(&mut Open<'_>) -> rusqlite::Result<T> + Send + 'static,
+        W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
     {
         self.ask_then(durable, work, |done| done).await
     }
@@ -78,11 +78,11 @@ impl Queue {
     pub(super) async fn ask_then<T, W, U, D>(&self, durable: bool, work: W, then: D) -> Result<U, NotWritten>
     where
         T: Send + 'static,
-        W: FnMut(&mut Open<'_>) -> rusqlite::Result<T> + Send + 'static,
+        W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
         U: Send + 'static,
         D: FnOnce(T) -> U + Send + 'static,
     {
-        let (job, answer) = Ask::new(durable, work, then);
+        let (job, answer) = Call::new(durable, work, then);
         self.hand_over(job).await?;
         answer.await.map_err(stopped)?
     }
@@ -90,11 +90,11 @@ impl Queue {
     /// Has something done for which nobody waits, or only later.
     pub(super) fn post<W>(&self, mut work: W) -> oneshot::Receiver<Result<(), NotWritten>>
     where
-        W: FnMut(&mut Open<'_>) -> rusqlite::Result<()> + Send + 'static,
+        W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<()> + Send + 'static,
     {
-        let (job, answer) = Ask::new(false, move |log: &mut Open<'_>| work(log), |()| ());
+        let (job, answer) = Call::new(false, move |log: &mut LogTx<'_>| work(log), |()| ());
         // a writer that has stopped tells by the answer
-        let _ = self.jobs.send(Waiting { job: Box::new(job), _place: None });
+        let _ = self.jobs.send(QueuedJob { job: Box::new(job), _place: None });
         answer
     }
 
@@ -117,7 +117,7 @@ impl Queue {
 struct Close;
 
 impl Job for Close {
-    fn run(&mut self, _: &mut Open<'_>) -> rusqlite::Result<()> {
+    fn run(&mut self, _: &mut LogTx<'_>) -> rusqlite::Result<()> {
         Ok(())
     }
     fn over(self: Box<Self>, _: Result<(), &str>) {}
@@ -127,7 +127,7 @@ impl Job for Close {
 }
 
 /// A job with an answer.
-pub(super) struct Ask<T, W, U, D> {
+pub(super) struct Call<T, W, U, D> {
     work: W,
     then: D,
     durable: bool,
@@ -135,21 +135,21 @@ pub(super) struct Ask<T, W, U, D> {
     reply: oneshot::Sender<Result<U, NotWritten>>,
 }
 
-impl<T, W, U, D> Ask<T, W, U, D> {
+impl<T, W, U, D> Call<T, W, U, D> {
     pub(super) fn new(durable: bool, work: W, then: D) -> (Self, oneshot::Receiver<Result<U, NotWritten>>) {
         let (reply, answer) = oneshot::channel();
         (Self { work, then, durable, result: None, reply }, answer)
     }
 }
 
-impl<T, W, U, D> Job for Ask<T, W, U, D>
+impl<T, W, U, D> Job for Call<T, W, U, D>
 where
     T: Send,
-    W: FnMut(&mut Open<'_>) -> rusqlite::Result<T> + Send,
+    W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send,
     U: Send,
     D: FnOnce(T) -> U + Send,
 {
-    fn run(&mut self, log: &mut Open<'_>) -> rusqlite::Result<()> {
+    fn run(&mut self, log: &mut LogTx<'_>) -> rusqlite::Result<()> {
         self.result = Some((self.work)(log)?);
         Ok(())
     }

@@ -2,10 +2,9 @@
 //! process wrote. Each has a stretch in turn.
 
 use super::{
-    frame, log,
-    member::{AT_ONCE, Stretch},
+    frame, log, lost_records,
+    member::{AT_ONCE, ReadRange},
     members::Members,
-    missing,
 };
 use bytes::Bytes;
 use malote_core::{RawRecord, TransportError};
@@ -26,12 +25,12 @@ const MOST_BYTES: usize = 4 << 20;
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Reads until it is dropped.
-pub(super) struct Reader {
+pub(super) struct LogReader {
     thread: Option<JoinHandle<()>>,
     ends: Arc<AtomicBool>,
 }
 
-impl Reader {
+impl LogReader {
     pub(super) fn start(path: &Path, members: &Members) -> Result<Self, TransportError> {
         let connection = log::open_reader(path)?;
         let ends = Arc::new(AtomicBool::new(false));
@@ -54,7 +53,7 @@ impl Reader {
     }
 }
 
-impl Drop for Reader {
+impl Drop for LogReader {
     /// Its connection is closed behind this.
     fn drop(&mut self) {
         self.ends.store(true, Ordering::Release);
@@ -75,9 +74,9 @@ fn read(connection: &Connection, members: &Members) -> bool {
         match records(connection, stretch) {
             Ok((rows, more)) => {
                 if let Some((topic, number)) = member.state().name(stretch.partition) {
-                    missing::tell(&member.group, topic, number, stretch.from, &rows);
+                    lost_records::warn(&member.group, topic, number, stretch.from, &rows);
                 }
-                member.take_in(stretch, rows, more);
+                member.buffer_rows(stretch, rows, more);
             }
             Err(error) => {
                 member.state().put_back(stretch);
@@ -90,9 +89,9 @@ fn read(connection: &Connection, members: &Members) -> bool {
 }
 
 /// The records of a stretch, and whether there may be more behind them.
-fn records(connection: &Connection, stretch: Stretch) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
+fn records(connection: &Connection, stretch: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch.sql"))?;
-    let Stretch { partition, from, .. } = stretch;
+    let ReadRange { partition, from, .. } = stretch;
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), AT_ONCE as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {

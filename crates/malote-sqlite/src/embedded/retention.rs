@@ -1,13 +1,13 @@
 //! Letting old records go: a bounded number at a time, and never one that a group still needs.
 
-use super::{log, writer::Open};
+use super::{log, writer::LogTx};
 use std::time::Duration;
 
 /// Records that are removed at once. After a full load there may be more.
 pub(super) const MOST: u64 = 1_000;
 
 /// Removes some records that are older than `keep` and that every group has acknowledged.
-pub(super) fn retain(open: &Open<'_>, keep: Duration) -> rusqlite::Result<u64> {
+pub(super) fn retain(open: &LogTx<'_>, keep: Duration) -> rusqlite::Result<u64> {
     let keep = i64::try_from(keep.as_millis()).unwrap_or(i64::MAX);
     let mut statement = open.connection.prepare_cached(include_str!("../../sql/embedded/floors.sql"))?;
     let floors = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;

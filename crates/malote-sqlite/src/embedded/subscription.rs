@@ -1,19 +1,19 @@
 //! A member of a group, as its user sees it.
 
-use super::{Inner, groups, member::Member, queue::NotWritten, writer::Open};
-use malote_core::{BoxFuture, Delivery, Place, Subscription, TransportError};
+use super::{LogInner, groups, member::Member, queue::NotWritten, writer::LogTx};
+use malote_core::{BoxFuture, Delivery, RecordOffset, Subscription, TransportError};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
 pub(super) async fn subscribe(
-    inner: Arc<Inner>,
+    inner: Arc<LogInner>,
     group: &str,
     topics: &[String],
 ) -> Result<Box<dyn Subscription>, TransportError> {
     let (member, joining) = (Arc::new(Member::new(group, topics)), inner.clone());
     let (partitions, lease) = (inner.settings.partitions, inner.settings.lease);
     let (name, topics) = (group.to_owned(), topics.to_vec());
-    let join = move |log: &mut Open<'_>| groups::join(log, &name, &topics, partitions, lease);
+    let join = move |log: &mut LogTx<'_>| groups::join(log, &name, &topics, partitions, lease);
     // made by the writer: if nobody waits for it any more, it leaves the group at once
     let joined = inner.writer.ask_then(true, join, move |who| {
         member.state().who = Some(who);
@@ -25,7 +25,7 @@ pub(super) async fn subscribe(
 }
 
 struct Subscriber {
-    inner: Arc<Inner>,
+    inner: Arc<LogInner>,
     member: Arc<Member>,
 }
 
@@ -61,7 +61,7 @@ impl Subscription for Subscriber {
         self.member.ready.notify_one();
     }
 
-    fn acknowledge<'a>(&'a mut self, handled: &'a [Place]) -> BoxFuture<'a, Result<(), TransportError>> {
+    fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
         Box::pin(async move {
             let (who, own) = {
                 let state = self.member.state();

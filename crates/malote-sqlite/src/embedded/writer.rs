@@ -5,19 +5,19 @@
 //! When something in a transaction fails it is rolled back and its members run one by one, so that one
 //! does not take the others along.
 //!
-//! Between commits it does what the members of this process need together (presence.rs).
+//! Between commits it does what the members of this process need together (heartbeat.rs).
 
 use super::{
     Builder,
-    append::{Appended, Topics},
+    append::{Appended, TopicCache},
+    heartbeat::Heartbeats,
     log,
     members::Members,
-    presence::Presence,
-    queue::{Ask, Job, MOST_JOBS, NotWritten, Queue, Waiting, stopped},
-    reader::Reader,
+    queue::{Call, Job, JobQueue, MOST_JOBS, NotWritten, QueuedJob, stopped},
+    reader::LogReader,
     retention,
 };
-use crate::disk::Wal;
+use crate::fsync::Wal;
 use malote_core::TransportError;
 use rusqlite::Connection;
 use std::{
@@ -37,10 +37,10 @@ const RETAIN_EVERY: Duration = Duration::from_secs(60);
 const RETAIN_SHARE: u32 = 4;
 
 /// The log inside a transaction of the writer's.
-pub(super) struct Open<'c> {
+pub(super) struct LogTx<'c> {
     pub(super) connection: &'c Connection,
     /// By name; only topics whose creation is committed, or is part of this transaction.
-    pub(super) topics: &'c mut Topics,
+    pub(super) topics: &'c mut TopicCache,
     pub(super) changed: Changed,
 }
 
@@ -52,21 +52,21 @@ pub(super) struct Changed {
     pub(super) groups: HashSet<i64>,
 }
 
-/// Opens the file and starts the thread. It ends when it is closed, or when the last [`Queue`] is gone
+/// Opens the file and starts the thread. It ends when it is closed, or when the last [`JobQueue`] is gone
 /// and the queue is empty.
-pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Result<Queue, TransportError> {
+pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Result<JobQueue, TransportError> {
     let connection = log::open(path)?;
-    crate::network::warn(path);
-    let reader = Reader::start(path, members)?;
+    crate::network_fs::warn(path);
+    let reader = LogReader::start(path, members)?;
     let (ends, running) = watch::channel(());
-    let (jobs, queue) = Queue::new(running);
-    let mut presence = Presence::new(settings, members);
-    let mut writer = Writer {
+    let (jobs, queue) = JobQueue::new(running);
+    let mut presence = Heartbeats::new(settings, members);
+    let mut writer = LogWriter {
         path: path.to_owned(),
         reader,
         connection: Some(connection),
         connections: 1,
-        topics: Topics::default(),
+        topics: TopicCache::default(),
         changed: Changed::default(),
         wal: Wal::of(path),
         retention: settings.keep,
@@ -85,13 +85,13 @@ pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Resul
 
 /// What waits now. Those who were told of the last commit are about to hand over their next job, so
 /// they are let run as long as that brings some.
-fn gather(first: Box<dyn Job>, queue: &Receiver<Waiting>) -> Vec<Box<dyn Job>> {
+fn gather(first: Box<dyn Job>, queue: &Receiver<QueuedJob>) -> Vec<Box<dyn Job>> {
     let mut size = first.size();
     let mut jobs = vec![first];
     loop {
         let before = jobs.len();
         while jobs.len() < MOST_JOBS && size < MOST_BYTES {
-            let Ok(Waiting { job, .. }) = queue.try_recv() else { break };
+            let Ok(QueuedJob { job, .. }) = queue.try_recv() else { break };
             size += job.size();
             jobs.push(job);
         }
@@ -102,15 +102,15 @@ fn gather(first: Box<dyn Job>, queue: &Receiver<Waiting>) -> Vec<Box<dyn Job>> {
     }
 }
 
-pub(super) struct Writer {
+pub(super) struct LogWriter {
     path: PathBuf,
     /// Dropped before the connection, which is the log's last one then.
-    pub(super) reader: Reader,
+    pub(super) reader: LogReader,
     /// None after a failure that a rollback did not mend.
     connection: Option<Connection>,
     /// How many there have been.
     connections: u32,
-    topics: Topics,
+    topics: TopicCache,
     /// What was committed, and the members have not been told.
     pub(super) changed: Changed,
     pub(super) wal: Wal,
@@ -121,11 +121,11 @@ pub(super) struct Writer {
     _ends: watch::Sender<()>,
 }
 
-impl Writer {
-    fn work(&mut self, queue: &Receiver<Waiting>, presence: &mut Presence) {
+impl LogWriter {
+    fn work(&mut self, queue: &Receiver<QueuedJob>, presence: &mut Heartbeats) {
         loop {
             match queue.recv_timeout(presence.pause()) {
-                Ok(Waiting { job, .. }) => {
+                Ok(QueuedJob { job, .. }) => {
                     let jobs = gather(job, queue);
                     let closes = jobs.iter().any(|job| job.closes());
                     self.commit(jobs);
@@ -136,7 +136,7 @@ impl Writer {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            presence.attend(self);
+            presence.tick(self);
             self.retain();
         }
     }
@@ -161,9 +161,9 @@ impl Writer {
     /// Does something itself, at once.
     pub(super) fn now<T: Send + 'static>(
         &mut self,
-        work: impl FnMut(&mut Open<'_>) -> rusqlite::Result<T> + Send + 'static,
+        work: impl FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> Result<T, NotWritten> {
-        let (job, mut answer) = Ask::new(false, work, |done| done);
+        let (job, mut answer) = Call::new(false, work, |done| done);
         self.commit(vec![Box::new(job)]);
         answer.try_recv().map_err(stopped)?
     }
@@ -201,7 +201,7 @@ impl Writer {
 
     fn transaction(&mut self, connection: &mut Connection, jobs: &mut [Box<dyn Job>]) -> rusqlite::Result<Changed> {
         connection.execute_batch("BEGIN IMMEDIATE")?;
-        let mut open = Open { connection, topics: &mut self.topics, changed: Changed::default() };
+        let mut open = LogTx { connection, topics: &mut self.topics, changed: Changed::default() };
         jobs.iter_mut().try_for_each(|job| job.run(&mut open))?;
         let changed = open.changed;
         connection.execute_batch("COMMIT")?;
@@ -229,7 +229,7 @@ impl Writer {
     }
 }
 
-impl Open<'_> {
+impl LogTx<'_> {
     /// Runs a statement; says how many rows it changed.
     pub(super) fn run(&self, sql: &str, values: impl rusqlite::Params) -> rusqlite::Result<usize> {
         self.connection.prepare_cached(sql)?.execute(values)

@@ -5,7 +5,7 @@
 //! all processes of the consumer share; a message that only waited for its turn takes nothing. A message over
 //! which a process may have died is claimed with no other such.
 
-use super::{Sqlite, Who, failed, record, relay::millis, timer::still_ahead};
+use super::{Sqlite, WriterKind, failed, record, relay::millis, timer::still_ahead};
 use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError};
 use serde_json::{Value, json};
 use sqlx::{Row, SqliteConnection, sqlite::SqliteRow};
@@ -30,7 +30,7 @@ pub(super) async fn claim_due(store: &Sqlite, consumer: &str, ask: &ClaimDue) ->
     if next.is_none_or(|wait| !wait.is_zero()) {
         return Ok(Due { next, ..Due::default() });
     }
-    let mut tx = store.lock_light(Who::Task).await?;
+    let mut tx = store.lock_light(WriterKind::Task).await?;
     let candidates = candidates(&mut tx, consumer, ask.most).await?;
     let (heads, lacking) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(&doing(), || ()).await?;
@@ -50,7 +50,7 @@ pub(super) async fn claim_unhandled(
     ask: &ClaimDue,
 ) -> Result<Due, StoreError> {
     // most looks find nothing, and need no lock for that
-    let (nothing, asked) = (&store.0.quiet.unhandled, json!([consumer, types, ask.most]).to_string());
+    let (nothing, asked) = (&store.0.poll_cache.unhandled, json!([consumer, types, ask.most]).to_string());
     if store.recall(nothing, &asked, |(), _| Some(())).await.is_some() {
         return Ok(Due::default());
     }
@@ -61,7 +61,7 @@ pub(super) async fn claim_unhandled(
         return Ok(Due::default());
     }
     drop(reader);
-    let mut tx = store.lock_light(Who::Task).await?;
+    let mut tx = store.lock_light(WriterKind::Task).await?;
     let candidates = unhandled(&mut tx, consumer, types, ask.most).await?;
     let (heads, _) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(DOING, || ()).await?;
@@ -120,7 +120,7 @@ async fn claim_some(
 }
 
 async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreError> {
-    let known = &store.0.quiet.lanes;
+    let known = &store.0.poll_cache.lanes;
     if let Some(next) = store.recall(known, consumer, still_ahead).await {
         return Ok(next);
     }

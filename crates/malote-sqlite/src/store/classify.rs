@@ -127,7 +127,7 @@ pub(super) fn of(error: &(dyn Error + Send + Sync + 'static)) -> Class {
 pub(super) fn failed(doing: impl Into<String>) -> impl FnOnce(sqlx::Error) -> StoreError {
     let doing = doing.into();
     move |source| match extended(&source) {
-        Some(super::ended::REFUSED) => super::ended::ended(&doing),
+        Some(super::tx_guard::REFUSED) => super::tx_guard::ended(&doing),
         _ => StoreError { doing, class: of_sqlx(&source), source: Box::new(source) },
     }
 }

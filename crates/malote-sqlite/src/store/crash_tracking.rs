@@ -3,7 +3,7 @@
 //! It is written in commits that do not wait for the disk. What is to be noticed is the death of a
 //! process; a power cut ends all of them, and then the worst is a message that is tried once more.
 
-use super::{Sqlite, Who, failed, record};
+use super::{Sqlite, WriterKind, failed, record};
 use malote_core::{ProcessId, StoreError};
 use serde_json::json;
 use sqlx::{Row, SqliteConnection, sqlite::SqliteRow};
@@ -17,7 +17,7 @@ pub(super) async fn take_custody(
 ) -> Result<Vec<bool>, StoreError> {
     let doing = || format!("taking {} partitions for {consumer:?}", partitions.len());
     let which = json!(partitions).to_string();
-    let mut tx = store.lock_light(Who::Task).await?;
+    let mut tx = store.lock_light(WriterKind::Task).await?;
     let left = sqlx::query(include_str!("../../sql/look_custody.sql"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
@@ -44,7 +44,7 @@ pub(super) async fn give_back(store: &Sqlite, consumer: &str, who: ProcessId) ->
         let give_back = sqlx::query(include_str!("../../sql/give_back.sql")).bind(record::text(consumer));
         give_back.bind(who.0.to_string())
     };
-    store.write(Who::Task, &doing, give_back).await.map(drop)
+    store.write(WriterKind::Task, &doing, give_back).await.map(drop)
 }
 
 pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
@@ -59,7 +59,7 @@ pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Res
 
 pub(super) async fn runs_begin(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("counting runs of {} messages", what.len());
-    let mut tx = store.lock_light(Who::Task).await?;
+    let mut tx = store.lock_light(WriterKind::Task).await?;
     let rows = sqlx::query(include_str!("../../sql/runs_begin.sql"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())

@@ -1,12 +1,12 @@
 //! Requests at the HTTP edge: claimed, then answered, each by its own owner only.
 
 use super::{
-    Sqlite, Tx, Who, failed,
-    gathering::{Asked, Gathered, Gathering},
+    Sqlite, Tx, WriterKind, failed,
+    group_commit::{GroupCommit, PendingWrite, WriteGroup},
     record::{self, Query},
     relay::millis,
 };
-use malote_core::{Answer, Claim, Class, IdempotencyStore, RequestKey, StoreError};
+use malote_core::{Claim, Class, IdempotencyStore, RequestKey, StoreError, StoredResponse};
 use sqlx::{AssertSqlSafe, Row as _, query};
 use std::{collections::HashSet, time::Duration};
 use uuid::Uuid;
@@ -19,12 +19,12 @@ const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 const TOGETHER: usize = 1_000;
 
 /// Requests that are to be claimed. Each client would else need two turns to write for a request, and one of them is short.
-pub(super) type Claiming = Gathering<Wanted, bool>;
+pub(super) type PendingClaims = GroupCommit<ClaimRequest, bool>;
 
 /// A request, its fingerprint, and who claims it for how long.
-type Wanted = (RequestKey, [u8; 32], Uuid, Duration);
+type ClaimRequest = (RequestKey, [u8; 32], Uuid, Duration);
 
-fn claim(wanted: &[&Wanted]) -> Query<'static> {
+fn claim(wanted: &[&ClaimRequest]) -> Query<'static> {
     let statement = CLAIM.replace(ROW, &vec![ROW; wanted.len()].join(", "));
     // what is seldom asked for again is not kept prepared
     let claim = query(AssertSqlSafe(statement)).persistent(wanted.len() == 1);
@@ -35,21 +35,21 @@ fn claim(wanted: &[&Wanted]) -> Query<'static> {
 }
 
 impl Sqlite {
-    async fn claim_all(self, requests: Gathered<Wanted, bool>) {
-        let turn = self.turn(Who::Request).await;
+    async fn claim_all(self, requests: WriteGroup<ClaimRequest, bool>) {
+        let permit = self.write_permit(WriterKind::Request).await;
         let requests = requests.take().await;
-        let won = match turn {
-            Ok(_turn) => self.insert_claims(&requests).await,
+        let won = match permit {
+            Ok(_permit) => self.insert_claims(&requests).await,
             Err(error) => Err(error),
         };
-        Asked::tell(requests, won);
+        PendingWrite::reply_all(requests, won);
     }
 
     /// Says of each request whether it was to be had. One that nobody waits for any more is not claimed: it may have been
     /// released already.
-    async fn insert_claims(&self, requests: &[Asked<Wanted, bool>]) -> Result<Vec<bool>, StoreError> {
+    async fn insert_claims(&self, requests: &[PendingWrite<ClaimRequest, bool>]) -> Result<Vec<bool>, StoreError> {
         let wanted = requests.iter().filter(|request| request.is_awaited()).map(|request| &request.what);
-        let wanted: Vec<&Wanted> = wanted.collect();
+        let wanted: Vec<&ClaimRequest> = wanted.collect();
         let mut won = HashSet::<String>::new();
         for wanted in wanted.chunks(TOGETHER) {
             let claimed = self.writer(|writer| Box::pin(claim(wanted).fetch_all(writer))).await;
@@ -59,7 +59,7 @@ impl Sqlite {
             }
             self.after_commit();
         }
-        Ok(requests.iter().map(|Asked { what: (.., owner, _), .. }| won.contains(&owner.to_string())).collect())
+        Ok(requests.iter().map(|PendingWrite { what: (.., owner, _), .. }| won.contains(&owner.to_string())).collect())
     }
 }
 
@@ -74,7 +74,7 @@ impl IdempotencyStore for Sqlite {
         let doing = CLAIMING;
         let wanted = (request.clone(), *fingerprint, owner, lease);
         // a claim ends with its process, and the answer is committed after it: nobody waits for the disk
-        if self.0.claiming.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
+        if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
             return Ok(Claim::Won);
         }
         let row = sqlx::query(include_str!("../../sql/claimed.sql"))
@@ -103,7 +103,7 @@ impl IdempotencyStore for Sqlite {
         tx: &mut Tx,
         request: &RequestKey,
         owner: Uuid,
-        answer: &Answer,
+        answer: &StoredResponse,
     ) -> Result<bool, StoreError> {
         let doing = "recording the answer to a request";
         let headers = serde_json::to_string(&answer.headers).map_err(|error| sqlx::Error::Encode(error.into()));
@@ -140,15 +140,15 @@ mod tests {
         let request = |key: usize| RequestKey { caller: "c".into(), scope: "POST /".into(), key: key.to_string() };
         let requests: Vec<_> = (0..100).map(request).collect();
         let claim = |request| store.claim(request, &[0; 32], Uuid::now_v7(), Duration::from_secs(60));
-        let writing = store.lock_light(Who::Request).await.unwrap();
+        let writing = store.lock_light(WriterKind::Request).await.unwrap();
         let mut claims: Vec<_> = requests.iter().map(|request| Box::pin(claim(request))).collect();
         for claim in &mut claims {
             assert!(poll!(claim).is_pending());
         }
-        while store.0.turns.waiting() == 0 {
+        while store.0.write_queue.waiting() == 0 {
             tokio::task::yield_now().await;
         }
-        assert_eq!(store.0.turns.waiting(), 1);
+        assert_eq!(store.0.write_queue.waiting(), 1);
         drop(claims.pop());
         writing.rollback("writing").await.unwrap();
         assert!(join_all(claims).await.into_iter().all(|claimed| claimed.unwrap() == Claim::Won));

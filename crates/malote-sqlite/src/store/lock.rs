@@ -15,9 +15,9 @@
 //! The connection goes from one to the next with the turn. A pool would ask it whether it is well each time, which costs
 //! as much as a statement.
 //!
-//! The lock is passed on as soon as a commit is written. Whoever asked for it waits for the disk, too (disk.rs).
+//! The lock is passed on as soon as a commit is written. Whoever asked for it waits for the disk, too (fsync.rs).
 
-use super::{Sqlite, Who, classify, failed, record::Query, turns::Turn, tx::commit_failed};
+use super::{Sqlite, WriterKind, classify, failed, record::Query, tx::commit_failed, write_queue::WritePermit};
 use malote_core::{BoxFuture, Class, StoreError, retry::Backoff};
 use sqlx::{Connection, SqlSafeStr, SqliteConnection, sqlite::SqliteTransactionManager};
 use sqlx_core::transaction::TransactionManager;
@@ -42,7 +42,7 @@ pub(super) type Writer = OwnedMutexGuard<Option<SqliteConnection>>;
 /// An open transaction that holds the write lock. Its fields are dropped in this order.
 pub(super) struct Locked {
     writer: Writer,
-    _turn: Turn,
+    _permit: WritePermit,
     store: Sqlite,
     /// Whether it is still to be ended.
     open: bool,
@@ -52,13 +52,13 @@ pub(super) struct Locked {
 
 impl Sqlite {
     /// Takes a turn, then the write lock.
-    pub(super) async fn lock(&self, who: Who) -> Result<Locked, StoreError> {
+    pub(super) async fn lock(&self, who: WriterKind) -> Result<Locked, StoreError> {
         self.lock_for(who, true).await
     }
 
     /// The same for a commit that need not wait for the disk: what it writes is there after the death
     /// of the process, and its loss in a power cut, which ends every process, does no harm.
-    pub(super) async fn lock_light(&self, who: Who) -> Result<Locked, StoreError> {
+    pub(super) async fn lock_light(&self, who: WriterKind) -> Result<Locked, StoreError> {
         self.lock_for(who, false).await
     }
 
@@ -66,7 +66,7 @@ impl Sqlite {
     /// changed.
     pub(super) async fn write(
         &self,
-        who: Who,
+        who: WriterKind,
         doing: &str,
         statement: impl Fn() -> Query<'static> + Send,
     ) -> Result<u64, StoreError> {
@@ -78,31 +78,31 @@ impl Sqlite {
     /// The same for what changes nothing that anybody looks for.
     pub(super) async fn write_uncounted(
         &self,
-        who: Who,
+        who: WriterKind,
         doing: &str,
         statement: impl Fn() -> Query<'static> + Send,
     ) -> Result<u64, StoreError> {
-        let _turn = self.turn(who).await?;
+        let _permit = self.write_permit(who).await?;
         let written = self.writer(move |writer| Box::pin(statement().execute(writer))).await;
         written.map(|(_, done)| done.rows_affected()).map_err(failed(doing))
     }
 
-    pub(super) async fn turn(&self, who: Who) -> Result<Turn, StoreError> {
-        self.0.turns.take(who).await.map_err(|closed| StoreError {
+    pub(super) async fn write_permit(&self, who: WriterKind) -> Result<WritePermit, StoreError> {
+        self.0.write_queue.take(who).await.map_err(|closed| StoreError {
             doing: BEGINNING.into(),
             class: Class::Transient,
             source: closed.into(),
         })
     }
 
-    async fn lock_for(&self, who: Who, durable: bool) -> Result<Locked, StoreError> {
-        let turn = self.turn(who).await?;
+    async fn lock_for(&self, who: WriterKind, durable: bool) -> Result<Locked, StoreError> {
+        let permit = self.write_permit(who).await?;
         let begin = || Some("BEGIN IMMEDIATE".into_sql_str());
         let begun = self.writer(|writer| Box::pin(SqliteTransactionManager::begin(writer, begin()))).await;
         let (writer, ()) = begun.map_err(failed(BEGINNING))?;
         tell!("BEGIN IMMEDIATE");
         self.0.writing.begun();
-        Ok(Locked { writer, _turn: turn, store: self.clone(), open: true, durable })
+        Ok(Locked { writer, _permit: permit, store: self.clone(), open: true, durable })
     }
 
     /// Opens the connection that writes, if there is none yet.
@@ -154,7 +154,7 @@ impl Sqlite {
         if writer.is_none() {
             let mut connection = SqliteConnection::connect_with(&self.0.options).await?;
             self.0.writing.clone().over(&mut connection).await?;
-            self.0.quiet.others.counted_anew();
+            self.0.poll_cache.others.counted_anew();
             **writer = Some(connection);
         }
         self.0.writing.over_now();

@@ -5,7 +5,7 @@
 //! killed leaves whole steps behind. A file that a newer version has brought further is left as it
 //! is; steps are written so that the version before can live with them.
 
-use super::{Sqlite, Who, failed};
+use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
 use sqlx::Executor;
 
@@ -37,7 +37,7 @@ pub(super) async fn migrate(store: &Sqlite) -> Result<u32, StoreError> {
 /// Takes the next step; false when there is none.
 async fn step(store: &Sqlite) -> Result<bool, StoreError> {
     let doing = "bringing malote's tables up to date";
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     let connection = &mut *tx;
     connection.execute(include_str!("../../sql/migrations.sql")).await.map_err(failed(doing))?;
     let done: i64 = sqlx::query_scalar("SELECT coalesce(max(number), 0) FROM malote_migration")

@@ -3,7 +3,7 @@
 //! SQLite lets one connection write at a time. A second writer is told "locked", and a reader that
 //! becomes a writer after somebody else has committed is told so for ever. None of this is the
 //! caller's business, so here it cannot happen: every transaction that can write takes the write lock
-//! at its start, those of one process take turns on one connection (turns.rs), and those of other
+//! at its start, those of one process take turns on one connection (write_queue.rs), and those of other
 //! processes are waited for.
 //!
 //! ```text
@@ -12,13 +12,12 @@
 //! ```
 
 mod claim;
+mod claim_release;
 mod classify;
 mod crash_tracking;
-mod dead;
-mod ended;
+mod dead_letters;
 mod flow;
-mod freeing;
-mod gathering;
+mod group_commit;
 mod idempotency;
 mod inbox;
 mod inspect;
@@ -27,8 +26,8 @@ mod migrate;
 mod outbox;
 mod parking;
 mod path;
+mod poll_cache;
 mod probe;
-mod quiet;
 mod record;
 mod relay;
 mod release;
@@ -37,20 +36,21 @@ mod saga;
 mod settings;
 mod settle;
 mod timer;
-mod turns;
 mod tx;
+mod tx_guard;
 mod wal;
+mod write_queue;
 
 pub use tx::Tx;
 
 use crate::{
-    disk::{Syncs, Wal},
-    network,
+    fsync::{GroupSync, Wal},
+    network_fs,
 };
 use classify::failed;
 use malote_core::{
-    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, ProcessId, Read,
-    Saved, Sealer, Store, StoreError, Taken,
+    Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, LeaseOutcome,
+    ProcessId, Read, SaveOutcome, Sealer, Store, StoreError,
     relay::{Cursor, Window},
 };
 use sqlx::{
@@ -68,7 +68,7 @@ use std::{
     time::Duration,
 };
 use tokio::sync::{Mutex, Notify};
-use turns::{Turns, Who};
+use write_queue::{WriteQueue, WriterKind};
 
 /// A service's own database: one SQLite file.
 #[derive(Clone)]
@@ -79,21 +79,21 @@ struct Inner {
     /// The one connection that writes, used in a turn only; how it is opened, and how its transaction stands.
     writer: Arc<Mutex<Option<SqliteConnection>>>,
     options: SqliteConnectOptions,
-    writing: ended::Watch,
-    turns: Turns,
-    claiming: idempotency::Claiming,
-    freeing: freeing::Freeing,
-    quiet: quiet::Quiet,
+    writing: tx_guard::TxGuard,
+    write_queue: WriteQueue,
+    pending_claims: idempotency::PendingClaims,
+    pending_releases: claim_release::PendingReleases,
+    poll_cache: poll_cache::PollCache,
     wal: Wal,
     readers: SqlitePool,
     appended: Notify,
     /// None where commits are not waited for.
-    syncs: Option<Syncs>,
+    syncs: Option<GroupSync>,
     /// Rows of the outbox up to this one are on the disk.
     on_disk: AtomicI64,
     lock_wait: Duration,
     keep_outbox: Duration,
-    folding: wal::Folding,
+    checkpoints: wal::Checkpoints,
     /// Of the flows that begin with what is published here.
     expectations: Expectations,
 }
@@ -181,27 +181,27 @@ impl Builder {
         let path = options.get_filename().to_owned();
         let reading = options.clone().busy_timeout(self.lock_wait).pragma("query_only", "on");
         let store = Sqlite(Arc::new(Inner {
-            syncs: self.sync_every_commit.then(|| Syncs::of(&path)),
+            syncs: self.sync_every_commit.then(|| GroupSync::of(&path)),
             on_disk: AtomicI64::new(0),
             wal: Wal::of(&path),
             path,
             writer: Arc::default(),
             options,
-            writing: ended::Watch::default(),
-            turns: Turns::default(),
-            claiming: idempotency::Claiming::default(),
-            freeing: freeing::Freeing::default(),
-            quiet: quiet::Quiet::default(),
+            writing: tx_guard::TxGuard::default(),
+            write_queue: WriteQueue::default(),
+            pending_claims: idempotency::PendingClaims::default(),
+            pending_releases: claim_release::PendingReleases::default(),
+            poll_cache: poll_cache::PollCache::default(),
             readers: whole.max_connections(self.readers).connect_lazy_with(reading),
             appended: Notify::new(),
             lock_wait: self.lock_wait,
             keep_outbox: self.keep_outbox,
-            folding: wal::Folding::default(),
+            checkpoints: wal::Checkpoints::default(),
             expectations: Expectations::default(),
         }));
         // the first connection makes the file and turns the WAL on
         store.connect().await.map_err(|e| StoreError { doing: doing(), ..e })?;
-        network::warn(&store.0.path);
+        network_fs::warn(&store.0.path);
         Ok(store)
     }
 }
@@ -258,7 +258,7 @@ impl Sqlite {
     /// Closes the connections after the transactions that are under way. What was written goes from
     /// the WAL into the file, and the WAL goes away, unless another process has the file open.
     pub async fn close(&self) {
-        let _turn = self.0.turns.take(Who::Request).await;
+        let _permit = self.0.write_queue.take(WriterKind::Request).await;
         self.0.readers.close().await;
         if let Some(writer) = self.0.writer.lock().await.take() {
             // what it could not do at the end, whoever opens the file next does
@@ -271,11 +271,11 @@ impl Store for Sqlite {
     type Tx = Tx;
 
     async fn begin(&self, sealer: Sealer) -> Result<Tx, StoreError> {
-        tx::begin(self, sealer, Who::Request).await
+        tx::begin(self, sealer, WriterKind::Request).await
     }
     async fn begin_bounded(&self, sealer: Sealer, _: Duration) -> Result<Tx, StoreError> {
         // nothing but the write lock is waited for, and that only here
-        tx::begin(self, sealer, Who::Task).await
+        tx::begin(self, sealer, WriterKind::Task).await
     }
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class {
         classify::of(error)
@@ -303,7 +303,7 @@ impl Store for Sqlite {
         inbox::seen(&self.0.readers, consumer, events).await
     }
     async fn set_aside(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        dead::give_up(tx, dead, false).await
+        dead_letters::give_up(tx, dead, false).await
     }
     fn expect(&self, expectation: Expectation) {
         self.0.expectations.add(expectation);
@@ -312,7 +312,7 @@ impl Store for Sqlite {
         let begun = tx.begun.clone();
         flow::end(tx, flows, &begun).await
     }
-    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<Taken, StoreError> {
+    async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, StoreError> {
         relay::take_lease(self, name, who, lasts).await
     }
     async fn release_lease(&self, lease: &Lease) -> Result<(), StoreError> {
@@ -327,7 +327,7 @@ impl Store for Sqlite {
         }
         Ok(read)
     }
-    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, StoreError> {
+    async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, StoreError> {
         relay::save(self, lease, cursor, lasts).await
     }
     async fn woken(&self) {

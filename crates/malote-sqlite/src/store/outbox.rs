@@ -1,6 +1,6 @@
 //! The outbox: appended to by transactions, read by position, emptied behind the relay.
 
-use super::{Sqlite, Who, failed, flow, record, relay::millis};
+use super::{Sqlite, WriterKind, failed, flow, record, relay::millis};
 use malote_core::{
     Class, Envelope, Read, Row, StoreError,
     relay::{Cursor, Ranges, Window},
@@ -67,7 +67,7 @@ fn to_rows(envelopes: &[Envelope]) -> (Vec<u8>, String) {
 pub(super) async fn read(store: &Sqlite, window: &Window) -> Result<Read, StoreError> {
     // one writer: whatever has a position and is not visible will never be
     let ended_below = u64::MAX;
-    let (nothing, above) = (&store.0.quiet.outbox, window.high.to_string());
+    let (nothing, above) = (&store.0.poll_cache.outbox, window.high.to_string());
     let is_tail = window.gaps.is_empty();
     if is_tail && store.recall(nothing, &above, |(), _| Some(())).await.is_some() {
         return Ok(Read { ended_below, rows: Vec::new(), cut: false });
@@ -99,7 +99,7 @@ pub(super) async fn upkeep(store: &Sqlite, cursor: &Cursor) -> Result<String, St
             let remove = query(include_str!("../../sql/remove_published.sql")).bind(cursor.floor());
             remove.bind(REMOVED_AT_ONCE).bind(millis(store.0.keep_outbox))
         };
-        let gone = store.write_uncounted(Who::Task, doing, remove).await?;
+        let gone = store.write_uncounted(WriterKind::Task, doing, remove).await?;
         removed += gone;
         if gone < REMOVED_AT_ONCE as u64 {
             break;
@@ -108,7 +108,7 @@ pub(super) async fn upkeep(store: &Sqlite, cursor: &Cursor) -> Result<String, St
     if removed > 0 {
         store.after_commit();
     }
-    store.fold().await?;
+    store.checkpoint().await?;
     Ok(format!("{removed} published rows removed"))
 }
 

@@ -1,6 +1,6 @@
 //! Lanes, and the messages that wait in them.
 
-use super::{Sqlite, Tx, claim, crash_tracking, dead, failed, inbox, record, relay::millis, release, settle};
+use super::{Sqlite, Tx, claim, crash_tracking, dead_letters, failed, inbox, record, relay::millis, release, settle};
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
     Release, StoreError, ToPark,
@@ -27,7 +27,7 @@ impl ParkingStore for Sqlite {
         self::park(tx, consumer, letters).await
     }
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        dead::give_up(tx, dead, true).await
+        dead_letters::give_up(tx, dead, true).await
     }
     async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
         self::pass(tx, consumer, lanes.iter()).await

@@ -11,7 +11,7 @@ use std::{
 /// write `sqlite:` before a path, so what is there as it is written is meant.
 pub(super) fn options(url_or_path: &str) -> Result<SqliteConnectOptions, sqlx::Error> {
     if !url_or_path.starts_with("sqlite:") {
-        return Ok(SqliteConnectOptions::new().filename(at_home(Path::new(url_or_path))));
+        return Ok(SqliteConnectOptions::new().filename(expand_home(Path::new(url_or_path))));
     }
     let written = url_or_path.trim_start_matches("sqlite://").trim_start_matches("sqlite:");
     if Path::new(written).is_file() {
@@ -21,7 +21,7 @@ pub(super) fn options(url_or_path: &str) -> Result<SqliteConnectOptions, sqlx::E
     let written = Path::new(written.split('?').next().unwrap_or_default());
     let decoded = options.get_filename().to_owned();
     let is_written = written.is_file() || (has_folder(written) && !has_folder(&decoded));
-    let path = if is_written && !decoded.is_file() { written.to_owned() } else { at_home(&decoded) };
+    let path = if is_written && !decoded.is_file() { written.to_owned() } else { expand_home(&decoded) };
     Ok(options.filename(path))
 }
 
@@ -30,7 +30,7 @@ fn has_folder(path: &Path) -> bool {
 }
 
 /// Where no shell has seen it, `~/` is still in the path.
-fn at_home(path: &Path) -> PathBuf {
+fn expand_home(path: &Path) -> PathBuf {
     match (path.strip_prefix("~"), env::home_dir()) {
         (Ok(rest), Some(home)) if !path.exists() => home.join(rest),
         _ => path.to_owned(),

@@ -19,14 +19,14 @@ pub(super) async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> 
         let holds = sqlx::query_scalar(include_str!("../../sql/holds_tables.sql")).fetch_one(&mut connection).await?;
         connection.close().await.map(|()| holds)
     };
-    look.await.map_err(|error| match no_file(&file).or_else(|| no_right(&error)) {
+    look.await.map_err(|error| match no_file(&file).or_else(|| permission_hint(&error)) {
         Some(why) => StoreError { doing: doing(), class: Class::Final, source: why.into() },
         None => failed(doing())(error),
     })
 }
 
 /// Beside a file with a write-ahead log SQLite has to write even to read it, unless somebody has it open.
-fn no_right(error: &sqlx::Error) -> Option<String> {
+fn permission_hint(error: &sqlx::Error) -> Option<String> {
     const READ_ONLY: i32 = 8;
     // the lowest byte is the kind, those above it say more
     let code = error.as_database_error()?.code()?.parse::<i32>().ok()? & 0xff;

@@ -1,7 +1,7 @@
 //! A relay's lease and cursor.
 
-use super::{Sqlite, Who, failed, outbox};
-use malote_core::{Lease, ProcessId, Saved, StoreError, Taken, relay::Cursor};
+use super::{Sqlite, WriterKind, failed, outbox};
+use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, relay::Cursor};
 use sqlx::Row;
 use std::time::Duration;
 
@@ -19,9 +19,9 @@ pub(super) async fn take_lease(
     name: &str,
     who: ProcessId,
     lasts: Duration,
-) -> Result<Taken, StoreError> {
+) -> Result<LeaseOutcome, StoreError> {
     let doing = || format!("taking the lease of relay {name:?}");
-    let mut tx = store.lock(Who::Task).await?;
+    let mut tx = store.lock(WriterKind::Task).await?;
     let taken = sqlx::query(include_str!("../../sql/take_lease.sql"))
         .bind(name)
         .bind(who.0.to_string())
@@ -36,7 +36,7 @@ pub(super) async fn take_lease(
             .await
             .map_err(failed(doing()))?;
         tx.rollback(&doing()).await?;
-        return Ok(Taken::Theirs(Duration::from_millis(left.unwrap_or(0).unsigned_abs())));
+        return Ok(LeaseOutcome::Theirs(Duration::from_millis(left.unwrap_or(0).unsigned_abs())));
     };
     let epoch = row.try_get("epoch").map_err(failed(doing()))?;
     let high = row.try_get("high").map_err(failed(doing()))?;
@@ -45,7 +45,7 @@ pub(super) async fn take_lease(
     sqlx::query(include_str!("../../sql/one_lease.sql")).bind(name).execute(&mut *tx).await.map_err(failed(doing()))?;
     tx.commit(&doing(), || ()).await?;
     let lease = Lease { name: name.to_owned(), who, epoch };
-    Ok(Taken::Mine { lease, cursor: Cursor { high, gaps: outbox::ranges_from_json(&gaps)? }, last })
+    Ok(LeaseOutcome::Mine { lease, cursor: Cursor { high, gaps: outbox::ranges_from_json(&gaps)? }, last })
 }
 
 pub(super) async fn release_lease(store: &Sqlite, lease: &Lease) -> Result<(), StoreError> {
@@ -54,10 +54,15 @@ pub(super) async fn release_lease(store: &Sqlite, lease: &Lease) -> Result<(), S
         let release = sqlx::query(include_str!("../../sql/release_lease.sql")).bind(&lease.name);
         release.bind(lease.who.0.to_string()).bind(lease.epoch)
     };
-    store.write(Who::Task, &doing, release).await.map(drop)
+    store.write(WriterKind::Task, &doing, release).await.map(drop)
 }
 
-pub(super) async fn save(store: &Sqlite, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<Saved, StoreError> {
+pub(super) async fn save(
+    store: &Sqlite,
+    lease: &Lease,
+    cursor: &Cursor,
+    lasts: Duration,
+) -> Result<SaveOutcome, StoreError> {
     let doing = format!("storing the cursor of relay {:?}", lease.name);
     // an older cursor sends some rows again, which the inbox knows: nobody waits for the disk
     let save = || {
@@ -69,10 +74,10 @@ pub(super) async fn save(store: &Sqlite, lease: &Lease, cursor: &Cursor, lasts: 
             .bind(outbox::ranges_to_json(&cursor.gaps))
             .bind(millis(lasts))
     };
-    let saved = store.write_uncounted(Who::Task, &doing, save).await?;
-    if store.0.quiet.cursor_moved(cursor) {
+    let saved = store.write_uncounted(WriterKind::Task, &doing, save).await?;
+    if store.0.poll_cache.cursor_moved(cursor) {
         store.after_commit();
     }
     // one writer: there is no transaction that could still fill a gap, so any bound will do
-    Ok(if saved == 1 { Saved::Kept { bound: 0 } } else { Saved::Fenced })
+    Ok(if saved == 1 { SaveOutcome::Kept { bound: 0 } } else { SaveOutcome::Fenced })
 }

@@ -1,6 +1,6 @@
 //! What each release of a consumer handles.
 
-use super::{Sqlite, Who, record, relay::millis};
+use super::{Sqlite, WriterKind, record, relay::millis};
 use malote_core::{Release, StoreError};
 use serde_json::json;
 
@@ -13,7 +13,7 @@ pub(super) async fn note(store: &Sqlite, consumer: &str, types: &[String]) -> Re
             .bind(json!(types).to_string())
             .bind(millis(Release::REMEMBERED))
     };
-    store.write(Who::Task, &doing, note).await.map(drop)
+    store.write(WriterKind::Task, &doing, note).await.map(drop)
 }
 
 pub(super) async fn all(store: &Sqlite, consumer: &str) -> Result<Vec<Release>, StoreError> {

@@ -1,7 +1,7 @@
 //! Letting old rows go, a bounded number at a time.
 
 use super::{
-    Sqlite, Who, dead, failed, record,
+    Sqlite, WriterKind, dead_letters, failed, record,
     relay::{millis, seconds},
     saga,
 };
@@ -9,21 +9,21 @@ use malote_core::{Prune, Pruned, RetentionStore, StoreError};
 use std::time::Duration;
 
 /// Which rows of a kind go, how many there are, and that they go: three uses of one file.
-struct Statements {
+struct PruneStatements {
     go: &'static str,
     count: &'static str,
 }
 
 macro_rules! statements {
     ($file:literal, $table:literal, $row:literal) => {
-        Statements {
+        PruneStatements {
             go: concat!("DELETE FROM ", $table, " WHERE ", $row, " IN (", include_str!($file), ")"),
             count: concat!("SELECT count(*) FROM (", include_str!($file), ")"),
         }
     };
 }
 
-fn statements(what: Prune) -> Result<Statements, StoreError> {
+fn statements(what: Prune) -> Result<PruneStatements, StoreError> {
     Ok(match what {
         Prune::Inbox(_) => statements!("../../sql/prune_inbox.sql", "malote_inbox", "(consumer, event_id, day)"),
         Prune::Answers(_) => statements!("../../sql/prune_answers.sql", "malote_idempotency", "rowid"),
@@ -60,9 +60,9 @@ impl RetentionStore for Sqlite {
             let count = count.unsigned_abs();
             return Ok(Pruned { rows: count.min(u64::from(most)), more: count > u64::from(most) });
         }
-        let mut tx = self.lock(Who::Task).await?;
+        let mut tx = self.lock(WriterKind::Task).await?;
         let rows = match what {
-            Prune::Dead(_) => dead::prune(&mut tx, keep, most).await?,
+            Prune::Dead(_) => dead_letters::prune(&mut tx, keep, most).await?,
             Prune::Sagas(_) => saga::leave_tombstones(&mut tx, keep, most).await?,
             _ => {
                 let go = sqlx::query(statements.go).bind(keep).bind(i64::from(most));
@@ -79,12 +79,12 @@ impl RetentionStore for Sqlite {
             let keep = sqlx::query(include_str!("../../sql/keep_backlog.sql")).bind(record::text(consumer));
             keep.bind(messages.cast_signed()).bind(millis(oldest))
         };
-        self.write(Who::Task, doing, keep).await.map(drop)
+        self.write(WriterKind::Task, doing, keep).await.map(drop)
     }
 
     async fn keep_replayable(&self, young: Duration) -> Result<(), StoreError> {
         let doing = "writing down what may be replayed";
         let keep = || sqlx::query(include_str!("../../sql/keep_replayable.sql")).bind(seconds(young));
-        self.write(Who::Task, doing, keep).await.map(drop)
+        self.write(WriterKind::Task, doing, keep).await.map(drop)
     }
 }

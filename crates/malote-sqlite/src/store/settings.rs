@@ -1,6 +1,6 @@
 //! What processes write down of themselves, for people to see.
 
-use super::{Sqlite, Who, failed};
+use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
 use serde_json::json;
 use sqlx::{Row, query};
@@ -8,7 +8,7 @@ use sqlx::{Row, query};
 pub(super) async fn keep(store: &Sqlite, prefix: &str, settings: &[(String, i64)]) -> Result<(), StoreError> {
     let doing = "writing down what a process says of itself";
     let settings = json!(settings).to_string();
-    let mut tx = store.lock_light(Who::Task).await?;
+    let mut tx = store.lock_light(WriterKind::Task).await?;
     let forget = query(include_str!("../../sql/forget_settings.sql")).bind(prefix).bind(&settings);
     forget.execute(&mut *tx).await.map_err(failed(doing))?;
     let keep = query(include_str!("../../sql/keep_settings.sql")).bind(&settings);

@@ -2,7 +2,7 @@
 
 use super::{
     claim::{self, Follows},
-    dead, failed, inbox, parking, record,
+    dead_letters, failed, inbox, parking, record,
     relay::millis,
 };
 use malote_core::{Admission, Attempted, Attempts, History, Lane, Parked, RetryState, StoreError};
@@ -20,7 +20,7 @@ pub(super) async fn settle(
     }
     let Attempts { done, again, dead, not_begun, go_on } = Attempts::of(lanes);
     let over: Vec<&Parked> = done.iter().copied().chain(dead.iter().map(|(_, message, ..)| *message)).collect();
-    if !change(tx, &over, include_str!("../../sql/settle_take.sql")).await? || !put_off(tx, &again).await? {
+    if !change(tx, &over, include_str!("../../sql/settle_take.sql")).await? || !postpone(tx, &again).await? {
         return Ok(None);
     }
     change(tx, &not_begun, include_str!("../../sql/settle_back.sql")).await?;
@@ -30,9 +30,9 @@ pub(super) async fn settle(
     parking::pass(tx, consumer, done.iter().map(|message| &message.lane)).await?;
     for (_, message, letter, hold) in dead {
         let letter = message.letter(letter);
-        dead::give_up(tx, &letter, hold).await?;
+        dead_letters::give_up(tx, &letter, hold).await?;
         if let Some(place) = message.redriven() {
-            dead::keep_place(tx, &letter, place).await?;
+            dead_letters::keep_place(tx, &letter, place).await?;
         }
     }
     let mut next = follow(tx, consumer, &go_on).await?;
@@ -93,7 +93,7 @@ async fn change(tx: &mut SqliteConnection, messages: &[&Parked], statement: &'st
 }
 
 /// Keeps heads for another attempt; false when one of them has gone.
-async fn put_off(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -> Result<bool, StoreError> {
+async fn postpone(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -> Result<bool, StoreError> {
     if heads.is_empty() {
         return Ok(true);
     }

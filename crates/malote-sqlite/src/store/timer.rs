@@ -1,6 +1,6 @@
 //! Envelopes that are not due yet, by the database's clock alone.
 
-use super::{Sqlite, Who, failed, flow, relay::millis};
+use super::{Sqlite, WriterKind, failed, flow, relay::millis};
 use chrono::{DateTime, Utc};
 use malote_core::{Class, Envelope, Fired, Schedule, StoreError, TimerStore, When, rows::Attributes};
 use serde_json::json;
@@ -50,7 +50,7 @@ impl TimerStore for Sqlite {
     }
 
     async fn due(&self) -> Result<Schedule, StoreError> {
-        let known = &self.0.quiet.schedule;
+        let known = &self.0.poll_cache.schedule;
         if let Some(schedule) = self.recall(known, "", not_due).await {
             return Ok(schedule);
         }
@@ -86,7 +86,7 @@ async fn fire(store: &Sqlite, until: Option<i64>, most: u32) -> Result<Fired, St
         return Ok(Fired { moved: 0, next });
     }
     let doing = "moving what is due to the outbox";
-    let mut tx = store.lock(Who::Task).await?;
+    let mut tx = store.lock(WriterKind::Task).await?;
     let moved = sqlx::query(include_str!("../../sql/fire.sql"))
         .bind(i64::from(most))
         .bind(until)

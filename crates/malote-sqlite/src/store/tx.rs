@@ -3,7 +3,7 @@
 //! Whoever gives up on a begin or drops a transaction leaves no transaction open behind; whoever gives
 //! up on a commit stops waiting for it, and it is done all the same.
 
-use super::{Sqlite, Who, classify, failed, lock::Locked};
+use super::{Sqlite, WriterKind, classify, failed, lock::Locked};
 use malote_core::{Class, Envelope, Event, InvalidEvent, Message, Sealer, StoreError, Transaction, When};
 use sqlx::{Executor, SqliteConnection};
 use std::{
@@ -34,7 +34,7 @@ pub struct Tx {
     only_by: Option<&'static str>,
 }
 
-pub(super) async fn begin(store: &Sqlite, sealer: Sealer, who: Who) -> Result<Tx, StoreError> {
+pub(super) async fn begin(store: &Sqlite, sealer: Sealer, who: WriterKind) -> Result<Tx, StoreError> {
     let locked = store.lock(who).await?;
     Ok(Tx {
         locked,
@@ -277,7 +277,7 @@ fn ended(error: StoreError) -> StoreError {
 pub(super) fn commit_failed(doing: &str, error: sqlx::Error) -> StoreError {
     // there was nothing to commit
     if classify::is_mistake(&error) {
-        return super::ended::ended(doing);
+        return super::tx_guard::ended(doing);
     }
     StoreError { doing: doing.to_owned(), class: classify::of_commit(&error), source: error.into() }
 }

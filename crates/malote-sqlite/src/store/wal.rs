@@ -5,7 +5,7 @@
 //! writes nothing, everything is folded into the file, readers that come then read the file alone, and
 //! once the last of the former readers is done the log is cut. That takes as long as one reader does.
 
-use super::{Sqlite, Who, failed};
+use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
 use std::{
     ffi::OsString,
@@ -26,18 +26,18 @@ const COMMITS: u64 = 64;
 
 /// When to look.
 #[derive(Debug, Default)]
-pub(super) struct Folding {
+pub(super) struct Checkpoints {
     commits: AtomicU64,
 }
 
 impl Sqlite {
     /// Size of the write-ahead log, in bytes; none when there is no such file now.
     pub(super) fn wal_bytes(&self) -> Option<u64> {
-        std::fs::metadata(self.beside("-wal")).ok().map(|file| file.len())
+        std::fs::metadata(self.sidecar_path("-wal")).ok().map(|file| file.len())
     }
 
     /// A file that SQLite keeps beside the database.
-    pub(super) fn beside(&self, suffix: &str) -> PathBuf {
+    pub(super) fn sidecar_path(&self, suffix: &str) -> PathBuf {
         let mut name = OsString::from(self.0.path.as_os_str());
         name.push(suffix);
         name.into()
@@ -45,19 +45,19 @@ impl Sqlite {
 
     /// How many transactions of this process have been committed.
     pub(super) fn commits(&self) -> u64 {
-        self.0.folding.commits.load(Ordering::Acquire)
+        self.0.checkpoints.commits.load(Ordering::Acquire)
     }
 
     /// Counts a commit. Looks at the size of the log now and then, and makes it small in a task of its own: a long
     /// series of commits may fill a disk between two rounds of upkeep.
     pub(super) fn after_commit(&self) {
-        if self.0.folding.commits.fetch_add(1, Ordering::Release) % COMMITS != COMMITS - 1 {
+        if self.0.checkpoints.commits.fetch_add(1, Ordering::Release) % COMMITS != COMMITS - 1 {
             return;
         }
         if self.wal_bytes().is_some_and(|bytes| bytes > LARGE) {
             let store = self.clone();
             tokio::spawn(async move {
-                if let Err(error) = store.fold().await {
+                if let Err(error) = store.checkpoint().await {
                     tracing::warn!(%error, file = %store.0.path.display(), "the write-ahead log stays large");
                 }
             });
@@ -65,9 +65,9 @@ impl Sqlite {
     }
 
     /// Folds the log into the file, and cuts it when it is large.
-    pub(super) async fn fold(&self) -> Result<(), StoreError> {
+    pub(super) async fn checkpoint(&self) -> Result<(), StoreError> {
         let doing = "folding the write-ahead log into the file";
-        let _turn = self.0.turns.take(Who::Task).await;
+        let _permit = self.0.write_queue.take(WriterKind::Task).await;
         // waits for nobody and makes nobody wait
         let fold = self.writer(|writer| Box::pin(sqlx::query("PRAGMA wal_checkpoint(PASSIVE)").execute(writer)));
         fold.await.map_err(failed(doing))?;

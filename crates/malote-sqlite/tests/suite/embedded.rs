@@ -1,6 +1,6 @@
 //! The embedded log among processes, and what it does when things go wrong.
 
-use crate::told::Told;
+use crate::log_capture::LogCapture;
 use malote_core::{Delivery, Envelope, Report, Subscription, Transport, wire};
 use malote_sqlite::{Embedded, embedded::Builder};
 use malote_testkit::child::{Other, say, told};
@@ -270,7 +270,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
     let connection = Connection::open(folder.path().join("log.db")).unwrap();
     connection.execute("DELETE FROM record WHERE at & 0xffffffffff < 33", []).unwrap();
 
-    let told = Told::listen();
+    let told = LogCapture::listen();
     let mut member = join(&log, "away", &[TOPIC]).await;
     let left = all(member.as_mut(), 17).await;
     assert_eq!(sorted(&left), numbers_as_text(33..50));

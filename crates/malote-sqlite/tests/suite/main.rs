@@ -4,18 +4,18 @@
 
 mod common;
 
-mod disk;
 mod embedded;
-mod ended;
+mod fsync;
 mod inspect;
+mod log_capture;
 mod migrating;
 mod outbox;
-mod quiet;
+mod parking;
+mod poll_cache;
 mod sagas;
 mod statements;
 mod store;
-mod told;
 mod transactions;
 mod transport;
-mod waiting;
+mod tx_guard;
 mod wal;

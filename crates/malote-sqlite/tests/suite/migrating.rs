@@ -3,7 +3,8 @@
 
 use crate::common::{LONG, envelope, open, sealer, somebody, store, window};
 use malote_core::{
-    Admission, Attempted, Claim, Ending, Envelope, IdempotencyStore, LaneState, ParkingStore, RequestKey, Store, Taken,
+    Admission, AttemptOutcome, Attempted, Claim, Envelope, IdempotencyStore, LaneState, LeaseOutcome, ParkingStore,
+    RequestKey, Store,
     inspect::{Filter, Inspect},
     wire,
 };
@@ -110,7 +111,7 @@ async fn a_file_of_the_first_version_loses_nothing() {
     let rows = store.read(&window(0, &[], 10)).await.unwrap().rows;
     assert_eq!(rows.iter().map(|row| row.seq).collect::<Vec<_>>(), [2]);
     assert!(
-        matches!(store.take_lease("payment", somebody(), LONG).await.unwrap(), Taken::Mine { last: 2, cursor, lease } if cursor.high == 1 && lease.epoch == 8)
+        matches!(store.take_lease("payment", somebody(), LONG).await.unwrap(), LeaseOutcome::Mine { last: 2, cursor, lease } if cursor.high == 1 && lease.epoch == 8)
     );
     let request = RequestKey { caller: "c".into(), scope: "POST /".into(), key: "1".into() };
     assert!(
@@ -171,7 +172,7 @@ async fn the_statements_of_the_first_version_still_work() {
     let head = head(&store).await;
     assert_eq!((head.lane.key.as_str(), head.admission), ("a key", Some(Admission::of(&events[0]))));
     let mut tx = store.begin(sealer()).await.unwrap();
-    let done = Attempted { claimed: slice::from_ref(&head), endings: &[Ending::Done], most: 1 };
+    let done = Attempted { claimed: slice::from_ref(&head), endings: &[AttemptOutcome::Done], most: 1 };
     assert!(store.settle(&mut tx, CONSUMER, &[done]).await.unwrap().unwrap()[0].is_empty());
     tx.commit().await.unwrap();
     let mut tx = store.begin(sealer()).await.unwrap();

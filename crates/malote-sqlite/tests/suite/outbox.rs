@@ -2,7 +2,7 @@
 
 use crate::common::{LONG, by_hand, envelope, open, open_with, sealer, somebody, store, window};
 use malote_core::{
-    Store, Taken, Transaction,
+    LeaseOutcome, Store, Transaction,
     relay::{Cursor, Ranges},
 };
 use malote_sqlite::Sqlite;
@@ -94,7 +94,7 @@ async fn upkeep_removes_what_every_relay_has_published_and_positions_never_come_
     let folder = TempDir::new().unwrap();
     let store = open_with(&folder, Sqlite::builder().keep_outbox(Duration::ZERO)).await;
     append(&store, &["x"; 10]).await;
-    let Taken::Mine { lease, .. } = store.take_lease("relay", somebody(), LONG).await.unwrap() else { panic!() };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("relay", somebody(), LONG).await.unwrap() else { panic!() };
     // the janitor's lease has come nowhere, and keeps nothing
     store.take_lease("janitor relay", somebody(), LONG).await.unwrap();
     let cursor = Cursor { high: 9, gaps: Ranges::from_iter([(4, 5)]) };
@@ -117,7 +117,7 @@ async fn published_rows_are_kept_for_their_time() {
     let folder = TempDir::new().unwrap();
     let store = open_with(&folder, Sqlite::builder().keep_outbox(Duration::from_secs(60))).await;
     append(&store, &["x"; 10]).await;
-    let Taken::Mine { lease, .. } = store.take_lease("relay", somebody(), LONG).await.unwrap() else { panic!() };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("relay", somebody(), LONG).await.unwrap() else { panic!() };
     let all = Cursor { high: 10, gaps: Ranges::new() };
     store.save(&lease, &all, LONG).await.unwrap();
     by_hand(&store, "UPDATE malote_outbox SET created_at = created_at - 60000 WHERE seq IN (1, 2, 4)").await;

@@ -6,8 +6,8 @@ use super::{
 };
 use chrono::{DateTime, TimeDelta, Utc};
 use malote_core::{
-    Budget, Claim, ClaimDue, Clock, IdempotencyStore, ProcessId, RequestKey, Sealer, ServiceStore, Taken, Transaction,
-    When,
+    Budget, Claim, ClaimDue, Clock, IdempotencyStore, LeaseOutcome, ProcessId, RequestKey, Sealer, ServiceStore,
+    Transaction, When,
 };
 use std::{
     sync::{
@@ -64,7 +64,7 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     let budget = Budget { per_second: 1.0, burst: 1.0 };
     let ask = ClaimDue { most: 10, suspect: true, holds: TEN_MINUTES, budget };
     let claim = || store.claim_due(CONSUMER, &ask);
-    assert!(matches!(lead("relay").await.unwrap(), Taken::Mine { .. }));
+    assert!(matches!(lead("relay").await.unwrap(), LeaseOutcome::Mine { .. }));
     assert_eq!(answer().await.unwrap(), Claim::Won);
 
     pass(ALMOST).await;
@@ -72,7 +72,7 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     assert!(fired.moved == 0 && is_rest(fired.next), "a timer fired early: {fired:?}");
     let due = claim().await.unwrap();
     assert!(due.heads.is_empty() && is_rest(due.next), "an attempt was made early: {due:?}");
-    assert!(matches!(lead("relay").await.unwrap(), Taken::Theirs(_)), "a lease was stolen");
+    assert!(matches!(lead("relay").await.unwrap(), LeaseOutcome::Theirs(_)), "a lease was stolen");
     assert!(matches!(answer().await.unwrap(), Claim::Running(_)), "a request was stolen");
 
     pass(REST + 1).await;
@@ -81,7 +81,7 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     assert!(heads.len() == 1 && heads[0].age >= TEN_MINUTES, "{heads:?}");
     assert_eq!(answer().await.unwrap(), Claim::Won);
     let taken = lead("relay").await.unwrap();
-    let Taken::Mine { lease, .. } = taken else { panic!("a lease that has ended is free: {taken:?}") };
+    let LeaseOutcome::Mine { lease, .. } = taken else { panic!("a lease that has ended is free: {taken:?}") };
 
     // the claim of the head, too, also when the clock is set back
     pass(ALMOST).await;
@@ -89,7 +89,7 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     store.release_lease(&lease).await.unwrap();
     pass(-HOUR).await;
     let renamed = lead("renamed").await.unwrap();
-    assert!(matches!(renamed, Taken::Mine { .. }), "one that was given back is free: {renamed:?}");
+    assert!(matches!(renamed, LeaseOutcome::Mine { .. }), "one that was given back is free: {renamed:?}");
     assert!(claim().await.unwrap().heads.is_empty());
     pass(HOUR + REST + 1).await;
     assert_eq!(claim().await.unwrap().heads.len(), 1);

@@ -5,8 +5,8 @@ use super::{
     store::{WallClock, message, sealer},
 };
 use malote_core::{
-    Admission, By, Class, Clock, DeadLetter, Ending, Envelope, FailureRecord, History, Lane, LaneState, Parked,
-    RetryState, ServiceStore, Store, ToPark, Transaction,
+    Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, Lane, LaneState,
+    Parked, RetryState, ServiceStore, Store, ToPark, Transaction,
     inspect::{Act, DeadRow, Filter, Redrive},
     wire,
 };
@@ -66,7 +66,7 @@ pub fn failed(history: &History, attempts: u32, why: &str) -> RetryState {
 }
 
 /// An event that was given up.
-pub fn letter(by: By, envelope: &Envelope, history: History, attempts: u32, why: &str) -> DeadLetter {
+pub fn letter(by: GivenUpBy, envelope: &Envelope, history: History, attempts: u32, why: &str) -> DeadLetter {
     DeadLetter {
         by,
         what: envelope.id.to_string(),
@@ -111,7 +111,7 @@ pub async fn dies<S: ServiceStore>(store: &S, envelope: &Envelope, why: &str) {
     history.push(FailureRecord::failed(WallClock.now(), 1, Class::Final, why));
     let mut tx = store.begin(sealer()).await.unwrap();
     assert!(admit(store, &mut tx, envelope).await);
-    let dead = letter(By::Consumer(CONSUMER.into()), envelope, history, 1, why);
+    let dead = letter(GivenUpBy::Consumer(CONSUMER.into()), envelope, history, 1, why);
     store.set_aside(&mut tx, &dead).await.unwrap();
     tx.commit().await.unwrap();
 }
@@ -139,9 +139,9 @@ pub async fn head<S: ServiceStore>(store: &S) -> Parked {
 pub async fn gives_up<S: ServiceStore>(store: &S, head: &Parked, why: &str, hold: bool) {
     let envelope = wire::decode(&head.lane.topic, &head.record).unwrap();
     let setback = failed(&head.history, head.attempts, why);
-    let by = By::Consumer(CONSUMER.into());
+    let by = GivenUpBy::Consumer(CONSUMER.into());
     let dead = Box::new(letter(by, &envelope, setback.history, head.attempts, why));
-    settle(store, head, Ending::Dead { dead, hold }).await;
+    settle(store, head, AttemptOutcome::Dead { dead, hold }).await;
 }
 
 /// The dead letters.
@@ -155,7 +155,7 @@ pub async fn handled<S: ServiceStore>(store: &S) -> Vec<String> {
     let mut heads = claim(store).await;
     while let Some(head) = heads.pop() {
         keys.push(head.what.clone());
-        heads.extend(settle(store, &head, Ending::Done).await.expect("nobody else claims it"));
+        heads.extend(settle(store, &head, AttemptOutcome::Done).await.expect("nobody else claims it"));
     }
     keys
 }

@@ -2,7 +2,7 @@
 //! operators see of it and do to it, [`transport`] for a transport.
 
 mod clock;
-mod custody;
+mod crash_tracking;
 pub mod inspect;
 pub mod messages;
 mod parking;

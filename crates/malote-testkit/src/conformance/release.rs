@@ -1,7 +1,7 @@
 //! What each release handles, and what waits for one that handles it.
 
 use super::parking::*;
-use malote_core::{Class, Ending, History, Parked, ParkingStore, Release, RetryState, ServiceStore, ToPark};
+use malote_core::{AttemptOutcome, Class, History, Parked, ParkingStore, Release, RetryState, ServiceStore, ToPark};
 use std::time::Duration;
 
 fn types(types: &[&str]) -> Vec<String> {
@@ -50,9 +50,9 @@ pub async fn what_nobody_handled_is_claimed_by_who_does<S: ServiceStore>(store: 
     let heads = take(&store, &["old", "new"]).await;
     assert_eq!(heads.iter().map(|head| (&*head.what, head.attempts)).collect::<Vec<_>>(), [("1", 1)]);
     assert!(take(&store, &["new"]).await.is_empty(), "somebody is at it");
-    let second = next(&store, &heads[0], Ending::Done).await;
+    let second = next(&store, &heads[0], AttemptOutcome::Done).await;
     assert_eq!(second.what, "2");
-    rest(&store, &second, Ending::Done).await;
+    rest(&store, &second, AttemptOutcome::Done).await;
     assert_eq!(store.unhandled().await.unwrap().len(), 1);
     assert!(store.unhandled().await.unwrap().iter().all(|of| of.consumer == CONSUMER && of.oldest_seconds < 600.0));
 }
@@ -65,10 +65,10 @@ pub async fn what_is_put_back_has_not_been_tried<S: ServiceStore>(store: S) {
     assert_eq!((lost.attempts, lost.begun), (2, 1));
     let head = one(&store).await;
     assert_eq!((head.attempts, head.begun), (2, 2));
-    rest(&store, &head, Ending::Again(unhandled(1, LONG))).await;
+    rest(&store, &head, AttemptOutcome::Again(unhandled(1, LONG))).await;
     let head = take(&store, &["new"]).await.remove(0);
     assert_eq!((head.attempts, head.begun, head.age), (2, 2, Duration::ZERO), "what it was suspected of, it still is");
-    rest(&store, &head, Ending::Done).await;
+    rest(&store, &head, AttemptOutcome::Done).await;
 }
 
 /// What a person puts in front of it has its own time.

@@ -6,8 +6,8 @@ use super::{
 };
 use chrono::{Days, NaiveDate};
 use malote_core::{
-    Admission, Answer, Claim, Clock, Ending, IdempotencyStore, LaneState, Prune, RequestKey, RetentionStore,
-    ServiceStore, Store, Transaction,
+    Admission, AttemptOutcome, Claim, Clock, IdempotencyStore, LaneState, Prune, RequestKey, RetentionStore,
+    ServiceStore, Store, StoredResponse, Transaction,
     inspect::{Act, Filter},
 };
 use std::time::{Duration, Instant};
@@ -55,7 +55,7 @@ pub async fn old_inbox_rows_go_when_they_are_done<S: ServiceStore>(store: S) {
     }
     park(&store, &waiting).await;
     let dead = one(&store).await;
-    let second = next(&store, &dead, Ending::Dead { dead: given_up(&dead), hold: false }).await;
+    let second = next(&store, &dead, AttemptOutcome::Dead { dead: given_up(&dead), hold: false }).await;
 
     let keep = Prune::Inbox(Duration::ZERO);
     assert_eq!(prune(&store, Prune::Inbox(Duration::from_secs(100 * 365 * 24 * 3600)), 10).await, 0);
@@ -66,7 +66,7 @@ pub async fn old_inbox_rows_go_when_they_are_done<S: ServiceStore>(store: S) {
     let both = [dead.admission.unwrap(), second.admission.unwrap()];
     assert_eq!(store.seen(CONSUMER, &both).await.unwrap(), [true, true], "nobody may handle them again");
 
-    settle(&store, &second, Ending::Done).await;
+    settle(&store, &second, AttemptOutcome::Done).await;
     assert_eq!(prune(&store, keep, 10).await, 1, "it is done now");
     assert_eq!(store.seen(CONSUMER, &both).await.unwrap(), [true, false]);
 }
@@ -86,7 +86,7 @@ pub async fn what_waited_is_kept_from_its_end_on<S: ServiceStore>(store: S) {
         assert!(Instant::now() < end, "nothing is old");
         tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
     }
-    rest(&store, &head, Ending::Done).await;
+    rest(&store, &head, AttemptOutcome::Done).await;
     while store.prune(keep, 10, false).await.unwrap().more {}
     assert_eq!(store.seen(CONSUMER, &done).await.unwrap(), [false]);
     assert_eq!(store.seen(CONSUMER, &waited).await.unwrap(), [true], "it was handled just now");
@@ -98,7 +98,7 @@ pub async fn old_dead_letters_go<S: ServiceStore>(store: S) {
         let key = format!("key {}", n % 3);
         park(&store, &[letter(&key, &n.to_string(), Some(failed(1, Duration::ZERO)))]).await;
         let head = one(&store).await;
-        settle(&store, &head, Ending::Dead { dead: given_up(&head), hold: n == 5 }).await;
+        settle(&store, &head, AttemptOutcome::Dead { dead: given_up(&head), hold: n == 5 }).await;
     }
     assert_eq!(prune(&store, Prune::Dead(LONG), 2).await, 0);
     assert_eq!(prune(&store, Prune::Dead(Duration::ZERO), 2).await, 5);
@@ -114,7 +114,7 @@ pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
         let request = RequestKey { caller: "c".into(), scope: "POST /".into(), key: n.to_string() };
         let owner = Uuid::now_v7();
         assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), Claim::Won);
-        let answer = Answer { status: 200, headers: Vec::new(), body: Default::default() };
+        let answer = StoredResponse { status: 200, headers: Vec::new(), body: Default::default() };
         let mut tx = store.begin(sealer()).await.unwrap();
         assert!(store.finish(&mut tx, &request, owner, &answer).await.unwrap());
         tx.commit().await.unwrap();

@@ -1,6 +1,6 @@
 //! Checks a saga's history: intents come before outcomes, each operation has one answer, nothing is missing.
 
-use malote_core::saga::{Answered, Direction, Entry, LegId, OperationId, Send, What};
+use malote_core::saga::{Answered, Direction, Entry, EntryKind, LegId, OperationId, Send};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
@@ -25,11 +25,13 @@ impl History {
             }
             let Some(operation) = entry.operation(saga) else { continue };
             match entry.what {
-                What::Asked if sends.next().map(|send| &send.address.operation) != Some(&operation) => {
+                EntryKind::Asked if sends.next().map(|send| &send.address.operation) != Some(&operation) => {
                     return broken("every intent in the history is sent", entry);
                 }
-                What::Asked => drop(self.asked.insert(operation)),
-                What::Done | What::Refused | What::Silent | What::Unreadable => self.outcome(entry, operation)?,
+                EntryKind::Asked => drop(self.asked.insert(operation)),
+                EntryKind::Done | EntryKind::Refused | EntryKind::Silent | EntryKind::Unreadable => {
+                    self.outcome(entry, operation)?
+                }
                 _ => {}
             }
         }
@@ -44,8 +46,8 @@ impl History {
             return broken("an outcome follows its intent", entry);
         }
         let answer = match entry.what {
-            What::Done => Answered::Done,
-            What::Refused => Answered::Refused,
+            EntryKind::Done => Answered::Done,
+            EntryKind::Refused => Answered::Refused,
             _ => return Ok(()),
         };
         if operation.direction == Direction::Do && !self.undo_asked(&operation.leg) {

@@ -9,7 +9,7 @@
 
 use super::{
     route::{RoutedMessage, Target},
-    savepoints::Member,
+    savepoints::BatchMember,
 };
 use malote_core::Store;
 use std::{collections::HashMap, hash::Hash};
@@ -66,16 +66,16 @@ fn runs<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) 
 
 /// How many messages from the first one of these on go to their handler together. `at` is its place in the transaction.
 pub(super) fn together<S: Store>(
-    members: &[Member<'_, S>],
+    members: &[BatchMember<'_, S>],
     at: usize,
     suspects: &Suspects,
-    is_run: impl Fn(&Member<'_, S>) -> bool,
+    is_run: impl Fn(&BatchMember<'_, S>) -> bool,
 ) -> usize {
-    let [Member { message: first, .. }, others @ ..] = members else { return 0 };
+    let [BatchMember { message: first, .. }, others @ ..] = members else { return 0 };
     if !first.is_in_batches() || first.has_failed() {
         return 1;
     }
-    let joins = |member: &&Member<'_, S>| {
+    let joins = |member: &&BatchMember<'_, S>| {
         let message = member.message;
         matches!(message.target, Target::Batch(..))
             && message.kind() == first.kind()

@@ -16,7 +16,7 @@
 //! only what was under way at a second death, too, has to run alone.
 
 use super::{Consumer, failure::ExecutionError, route::RoutedMessage};
-use malote_core::{Delivery, Envelope, Place, ServiceStore};
+use malote_core::{Delivery, Envelope, RecordOffset, ServiceStore};
 use std::{
     collections::{BTreeMap, HashMap},
     ops::ControlFlow,
@@ -56,7 +56,7 @@ impl HeldPartitions {
     }
 
     /// Whether this record, the next of its partition, may be what the last holder died over.
-    pub(super) fn is_suspect(&mut self, place: &Place) -> bool {
+    pub(super) fn is_suspect(&mut self, place: &RecordOffset) -> bool {
         let Some(held) = self.held.get_mut(&(place.topic.clone(), place.partition)) else { return false };
         if held.suspects > 0 && place.offset > held.last {
             held.suspects = held.suspects.saturating_sub(1);
@@ -83,7 +83,7 @@ impl<S: ServiceStore> Consumer<S> {
             // where one transaction writes at a time, many may have their turn before
             self.heartbeat.idle(taking).await.map_err(ExecutionError::from)
         };
-        let died = self.until_it_works(|| Box::pin(take())).await?;
+        let died = self.retry_store(|| Box::pin(take())).await?;
         if died.contains(&true) && !partitions.deaths_told {
             partitions.deaths_told = true;
             tracing::info!(service = %service.name, "a process had ended without a stop: what it had begun is handled with care");
@@ -105,7 +105,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (store, name) = (&self.service.store, &self.service.name);
         let refs: Vec<String> = suspects.iter().map(|message| message.message_ref()).collect();
         let runs = async || store.runs(name, &refs).await.map_err(ExecutionError::from);
-        let runs = self.until_it_works(|| Box::pin(runs())).await?;
+        let runs = self.retry_store(|| Box::pin(runs())).await?;
         for (message, begun) in suspects.iter_mut().zip(runs) {
             message.isolated = begun > 0;
         }
@@ -129,7 +129,7 @@ impl<S: ServiceStore> Consumer<S> {
             return ControlFlow::Continue(Vec::new());
         }
         let locked = async || self.service.store.locked(&self.service.name, events).await.map_err(ExecutionError::from);
-        self.until_it_works(|| Box::pin(locked())).await
+        self.retry_store(|| Box::pin(locked())).await
     }
 
     /// Waits until no other transaction has this any more, and takes nothing from anybody meanwhile, no connection either.
@@ -156,7 +156,7 @@ impl<S: ServiceStore> Consumer<S> {
         let refs: Vec<String> = suspects.iter().map(|message| message.message_ref()).collect();
         let count =
             async || self.service.store.runs_begin(&self.service.name, &refs).await.map_err(ExecutionError::from);
-        let begun = self.until_it_works(|| Box::pin(count())).await?;
+        let begun = self.retry_store(|| Box::pin(count())).await?;
         for (message, begun) in suspects.into_iter().zip(begun) {
             // of one that was not under way at a death, more than one run only means that an answer was lost
             message.attempt.begun = if message.isolated || message.is_effect() { begun } else { 1 };

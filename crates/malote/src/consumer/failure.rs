@@ -130,7 +130,7 @@ impl HandlerError {
     }
 
     /// Why a message is given up, if it is: `begun` runs of it have begun and not ended, the next one included.
-    pub(super) fn deadly(begun: u32) -> Option<Self> {
+    pub(super) fn after_crashes(begun: u32) -> Option<Self> {
         let why = || format!("the process died {} times while it handled this, or stood still", begun - 1);
         (begun > DEATHS).then(|| Self::of_class(Class::Final, &why()))
     }
@@ -152,7 +152,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) fn refusal(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         match &message.target {
             Target::Unreadable(why) => Some(HandlerError::of_class(Class::Final, why)),
-            _ => HandlerError::deadly(message.attempt.begun).or_else(|| self.lacks_handler(message)),
+            _ => HandlerError::after_crashes(message.attempt.begun).or_else(|| self.lacks_handler(message)),
         }
     }
 
@@ -241,7 +241,7 @@ impl<S: ServiceStore> Consumer<S> {
                 if isolation.failed() {
                     return ControlFlow::Continue(None);
                 }
-                return self.until_it_works(|| record(error.clone())).await.map_continue(Some);
+                return self.retry_store(|| record(error.clone())).await.map_continue(Some);
             }
             ExecutionError::Lost(error) if isolation.lost() => match record(error).await {
                 Ok(recorded) => return ControlFlow::Continue(Some(recorded)),
@@ -255,7 +255,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Does something with the store until it works; breaks when told to stop before.
-    pub(super) async fn until_it_works<'a, T>(
+    pub(super) async fn retry_store<'a, T>(
         &'a self,
         mut work: impl FnMut() -> BoxFuture<'a, Result<T, ExecutionError>>,
     ) -> ControlFlow<(), T> {

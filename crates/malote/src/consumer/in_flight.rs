@@ -10,7 +10,7 @@
 
 use super::{Consumer, progress::Progress, route::RoutedMessage};
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
-use malote_core::{BoxFuture, Lane, Place, ServiceStore, Store, isolation::Isolation};
+use malote_core::{BoxFuture, Lane, RecordOffset, ServiceStore, Store, isolation::Isolation};
 use std::{
     collections::{HashMap, hash_map::Entry},
     future::Future,
@@ -25,14 +25,14 @@ pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
     /// With what came since, and waits.
     lanes: HashMap<Lane, Vec<RoutedMessage<'c, S>>>,
-    steps: FuturesUnordered<BoxFuture<'c, Step<'c, S>>>,
+    steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
     pub(super) progress: Progress,
 }
 
 /// A step in a lane has ended.
-struct Step<'c, S: Store> {
+struct FinishedStep<'c, S: Store> {
     lane: Lane,
-    done: Vec<Place>,
+    done: Vec<RecordOffset>,
     left: Vec<RoutedMessage<'c, S>>,
     /// Whether the consumer was told to stop meanwhile.
     stopped: bool,
@@ -81,7 +81,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         self.steps.push(Box::pin(async move {
             let dealt = consumer.step(&mut run).await;
             let left = run.split_off(dealt.continue_value().unwrap_or(0));
-            Step {
+            FinishedStep {
                 lane,
                 done: run.into_iter().filter_map(|message| message.place).collect(),
                 left,
@@ -91,7 +91,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// What a step has dealt with is done, and what waits in its lane goes on.
-    fn ended(&mut self, Step { lane, done, mut left, stopped }: Step<'c, S>) {
+    fn ended(&mut self, FinishedStep { lane, done, mut left, stopped }: FinishedStep<'c, S>) {
         self.consumer.heartbeat.working();
         done.iter().for_each(|place| self.progress.done(place));
         left.extend(self.lanes.remove(&lane).unwrap_or_default());

@@ -4,7 +4,7 @@ use super::{
     Consumer, STATEMENT,
     failure::HandlerError,
     route::{RoutedMessage, Target},
-    savepoints::Member,
+    savepoints::BatchMember,
 };
 use crate::{
     any_handler::{HandleBatch, cause_of},
@@ -21,9 +21,9 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn invoke(
         &self,
         tx: &mut S::Tx,
-        members: &[Member<'_, S>],
+        members: &[BatchMember<'_, S>],
     ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
-        let Some(Member { message, .. }) = members.first() else { return Ok(Vec::new()) };
+        let Some(BatchMember { message, .. }) = members.first() else { return Ok(Vec::new()) };
         let events = match &message.target {
             Target::Batch(_, handler) => self.invoke_batch(tx, *handler, members).await,
             _ => self.invoke_one(tx, message).await.map(|events| vec![events]),
@@ -37,7 +37,7 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         tx: &mut S::Tx,
         handler: &dyn HandleBatch<S>,
-        members: &[Member<'_, S>],
+        members: &[BatchMember<'_, S>],
     ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
         let envelopes: Vec<&Envelope> = members.iter().filter_map(|member| member.message.envelope()).collect();
         let Some((first, others)) = envelopes.split_first() else { return Ok(Vec::new()) };

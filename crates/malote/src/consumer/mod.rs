@@ -47,7 +47,7 @@ pub(crate) use retry::Retrier;
 use crate::{Outbox, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
 use malote_core::{
-    Cause, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::Share, parallel::Parallel,
+    Cause, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize, parallel::Parallel,
 };
 use releases::Releases;
 use std::{
@@ -73,7 +73,7 @@ pub(crate) struct Consumer<S: Store> {
     places: Semaphore,
     /// Whoever deals with what may have killed a process has it.
     alone: Semaphore,
-    share: Mutex<Share>,
+    share: Mutex<TransactionSize>,
     parallel: Mutex<Parallel>,
     /// Whether a transaction met another one since this was asked last.
     met: AtomicBool,
@@ -90,7 +90,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Runs until stopped; an error of the transport ends it, and its supervisor starts it again.
     pub(crate) async fn run(&self) -> Result<(), TransportError> {
-        if self.introduce().await.is_break() {
+        if self.announce_release().await.is_break() {
             return Ok(());
         }
         let topics = self.service.flow().topics();
@@ -112,7 +112,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// How many messages share a transaction by now.
-    fn share(&self) -> MutexGuard<'_, Share> {
+    fn share(&self) -> MutexGuard<'_, TransactionSize> {
         self.share.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

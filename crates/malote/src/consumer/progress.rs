@@ -1,19 +1,19 @@
 //! How far each partition is: what may be acknowledged while records before it are still under way.
 
-use malote_core::Place;
+use malote_core::RecordOffset;
 use std::collections::{HashMap, VecDeque};
 
 /// What was taken of each partition, by topic and number, from the oldest record that is not done.
 #[derive(Default)]
-pub(super) struct Progress(HashMap<(String, i32), Taken>);
+pub(super) struct Progress(HashMap<(String, i32), PartitionRecords>);
 
-struct Taken {
+struct PartitionRecords {
     assignment: u64,
     /// In order of their offsets.
-    records: VecDeque<Record>,
+    records: VecDeque<TrackedRecord>,
 }
 
-struct Record {
+struct TrackedRecord {
     offset: i64,
     done: bool,
 }
@@ -21,19 +21,19 @@ struct Record {
 impl Progress {
     /// A record was taken. What was taken of its partition under another assignment is forgotten: whoever
     /// has it now gets those records again.
-    pub(super) fn take(&mut self, place: &Place) {
+    pub(super) fn take(&mut self, place: &RecordOffset) {
         let at = (place.topic.clone(), place.partition);
         let assignment = place.assignment;
-        let taken = self.0.entry(at).or_insert_with(|| Taken { assignment, records: VecDeque::new() });
+        let taken = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
         let follows = taken.records.back().is_none_or(|last| last.offset < place.offset);
         if taken.assignment != assignment || !follows {
-            *taken = Taken { assignment, records: VecDeque::new() };
+            *taken = PartitionRecords { assignment, records: VecDeque::new() };
         }
-        taken.records.push_back(Record { offset: place.offset, done: false });
+        taken.records.push_back(TrackedRecord { offset: place.offset, done: false });
     }
 
     /// A record is done; one of a former assignment is nobody's affair any more.
-    pub(super) fn done(&mut self, place: &Place) {
+    pub(super) fn done(&mut self, place: &RecordOffset) {
         let Some(taken) = self.0.get_mut(&(place.topic.clone(), place.partition)) else { return };
         if taken.assignment == place.assignment
             && let Ok(at) = taken.records.binary_search_by_key(&place.offset, |record| record.offset)
@@ -43,17 +43,17 @@ impl Progress {
     }
 
     /// The last place of each partition up to which everything is done.
-    pub(super) fn settled(&self) -> Vec<Place> {
+    pub(super) fn settled(&self) -> Vec<RecordOffset> {
         let settled = self.0.iter().filter_map(|((topic, partition), taken)| {
             let last = taken.records.iter().take_while(|record| record.done).last();
             let (topic, assignment) = (topic.clone(), taken.assignment);
-            Some(Place { topic, partition: *partition, offset: last?.offset, assignment })
+            Some(RecordOffset { topic, partition: *partition, offset: last?.offset, assignment })
         });
         settled.collect()
     }
 
     /// The same, and from now on these records are not open any more.
-    pub(super) fn take_settled(&mut self) -> Vec<Place> {
+    pub(super) fn take_settled(&mut self) -> Vec<RecordOffset> {
         let settled = self.settled();
         for taken in self.0.values_mut() {
             while taken.records.pop_front_if(|record| record.done).is_some() {}
@@ -89,8 +89,8 @@ mod tests {
     use super::*;
     use std::collections::{BTreeMap, BTreeSet};
 
-    fn place(partition: i32, offset: i64, assignment: u64) -> Place {
-        Place { topic: "t".into(), partition, offset, assignment }
+    fn place(partition: i32, offset: i64, assignment: u64) -> RecordOffset {
+        RecordOffset { topic: "t".into(), partition, offset, assignment }
     }
 
     fn settled(progress: &mut Progress) -> BTreeMap<i32, i64> {

@@ -6,7 +6,7 @@
 use super::{Consumer, crash_tracking::HeldPartitions, in_flight::InFlight, route::RoutedBatch};
 use crate::telemetry::metrics::messaging;
 use futures::StreamExt;
-use malote_core::{Class, Delivery, Place, ServiceStore, Subscription, TransportError};
+use malote_core::{Class, Delivery, RecordOffset, ServiceStore, Subscription, TransportError};
 use std::{
     future::Future,
     ops::ControlFlow,
@@ -122,7 +122,7 @@ impl<S: ServiceStore> Consumer<S> {
     async fn beside<T>(
         &self,
         subscription: &mut dyn Subscription,
-        done: &[Place],
+        done: &[RecordOffset],
         acknowledged: &mut Instant,
         work: impl Future<Output = T>,
     ) -> Result<T, TransportError> {
@@ -140,7 +140,11 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Acknowledges what is done, and notes how long that took.
-    async fn acknowledge(&self, subscription: &mut dyn Subscription, done: &[Place]) -> Result<(), TransportError> {
+    async fn acknowledge(
+        &self,
+        subscription: &mut dyn Subscription,
+        done: &[RecordOffset],
+    ) -> Result<(), TransportError> {
         if done.is_empty() {
             return Ok(());
         }

@@ -71,10 +71,10 @@ fn is_due(last: &mut Option<Instant>, every: Duration) -> bool {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Says what this process handles, and waits until those of other releases know. Breaks when told to stop before.
-    pub(super) async fn introduce(&self) -> ControlFlow<()> {
-        self.until_it_works(|| Box::pin(self.say_what_it_handles())).await?;
-        self.until_it_works(|| Box::pin(self.look_for_releases())).await?;
-        self.say_how_it_retries().await;
+    pub(super) async fn announce_release(&self) -> ControlFlow<()> {
+        self.retry_store(|| Box::pin(self.record_release())).await?;
+        self.retry_store(|| Box::pin(self.look_for_releases())).await?;
+        self.record_retry_limits().await;
         let (own, mut age, mut others) = (Release::id(&self.service.types()), KNOWN, false);
         for release in &self.releases.known().releases {
             match Release::id(&release.types) == own {
@@ -89,12 +89,12 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
-    async fn say_what_it_handles(&self) -> Result<(), ExecutionError> {
+    async fn record_release(&self) -> Result<(), ExecutionError> {
         Ok(self.service.store.note_release(&self.service.name, &self.service.types()).await?)
     }
 
     /// For people who look; nothing depends on it.
-    async fn say_how_it_retries(&self) {
+    async fn record_retry_limits(&self) {
         let (name, limits) = (&self.service.name, self.service.retry_limits());
         if let Err(error) = self.service.store.keep_settings(&RetryLimits::prefix_of(name), &limits).await {
             tracing::debug!(service = %name, "how often it retries could not be written down: {}", chain(&error));
@@ -138,7 +138,7 @@ impl<S: ServiceStore> Consumer<S> {
             (is_due(&mut known.looked, LOOK), is_due(&mut known.said, SAID))
         };
         if say {
-            self.say_what_it_handles().await?;
+            self.record_release().await?;
         }
         if !look {
             return Ok(None);

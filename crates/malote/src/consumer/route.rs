@@ -7,8 +7,9 @@ use crate::{
     service::{Entry, Service},
 };
 use malote_core::{
-    Admission, Admitted, By, DeadLetter, Delivery, Envelope, History, Identity, Lane, Parked, Place, RawRecord,
-    RetryState, ServiceStore, Store, ToPark, cut_reason, inbox::is_sealed, inspect::ONLY_FOR, saga::Address, wire,
+    Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
+    RecordOffset, RetryState, ServiceStore, Store, ToPark, cut_reason, inbox::is_sealed, inspect::ONLY_FOR,
+    saga::Address, wire,
 };
 use std::{
     ops::ControlFlow,
@@ -20,14 +21,14 @@ use std::{
 pub(super) struct RoutedBatch<'s, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
     /// Where the records lay that are other consumers' affair.
-    pub(super) ignored: Vec<Place>,
+    pub(super) ignored: Vec<RecordOffset>,
 }
 
 /// A record, and what it is for.
 pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) target: Target<'s, S>,
     /// Where it lay in its topic; none for one that was parked.
-    pub(super) place: Option<Place>,
+    pub(super) place: Option<RecordOffset>,
     /// Names it where it has no id: its place, in words.
     name: String,
     /// Where it waits when it fails, and what comes behind it.
@@ -38,7 +39,7 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) isolated: bool,
     /// Whether the last holder of its partition still has it in an open transaction.
     pub(super) locked: bool,
-    pub(super) attempt: Attempt,
+    pub(super) attempt: AttemptInfo,
     /// What the call of an effect came to, until a transaction takes it to write it down.
     call_result: Mutex<Option<Note<S>>>,
     admission: Option<Admission>,
@@ -58,7 +59,7 @@ pub(super) enum Target<'s, S: Store> {
 }
 
 /// Which attempt at a message is the next one, and what came before.
-pub(super) struct Attempt {
+pub(super) struct AttemptInfo {
     /// From 1.
     pub(super) number: u32,
     /// How many runs have begun and not ended, this one included; 0 where they are not counted.
@@ -86,7 +87,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
         }
         if messages.iter().any(|message| message.unhandled().is_some()) {
-            self.until_it_works(|| Box::pin(self.look_for_releases())).await?;
+            self.retry_store(|| Box::pin(self.look_for_releases())).await?;
             let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
             ignored.extend(others.into_iter().filter_map(|message| message.place));
             messages = ours;
@@ -109,14 +110,14 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         // an unreadable record has a lane to itself
         let key = target.envelope().map_or_else(|| name.clone(), |envelope| service.lane_key(envelope));
         let lane = Lane { topic: place.topic.clone(), key };
-        let attempt = Attempt { number: 1, begun: 0, age: Duration::ZERO, history: History::default() };
+        let attempt = AttemptInfo { number: 1, begun: 0, age: Duration::ZERO, history: History::default() };
         Some(Self::new(target, Some(place), name, lane, attempt, None, record))
     }
 
     /// Finds what a parked message is for.
     pub(super) fn parked(service: &'s Service<S>, parked: &Parked) -> Self {
         let Parked { attempts: number, begun, age, .. } = *parked;
-        let attempt = Attempt { number, begun, age, history: parked.history.clone() };
+        let attempt = AttemptInfo { number, begun, age, history: parked.history.clone() };
         let target = Target::of(service, &parked.lane.topic, &parked.record);
         let (name, lane, record) = (parked.what.clone(), parked.lane.clone(), parked.record.clone());
         Self::new(target, None, name, lane, attempt, parked.admission, record)
@@ -124,10 +125,10 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
 
     fn new(
         target: Target<'s, S>,
-        place: Option<Place>,
+        place: Option<RecordOffset>,
         name: String,
         lane: Lane,
-        attempt: Attempt,
+        attempt: AttemptInfo,
         admission: Option<Admission>,
         record: RawRecord,
     ) -> Self {
@@ -202,7 +203,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     ) -> DeadLetter {
         let envelope = self.envelope();
         DeadLetter {
-            by: By::Consumer(service.to_owned()),
+            by: GivenUpBy::Consumer(service.to_owned()),
             what: self.named(admitted),
             admission: admitted.map(|admitted| admitted.row).or(self.admission),
             kind: self.kind().map(str::to_owned),

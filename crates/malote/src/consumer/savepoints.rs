@@ -25,7 +25,7 @@ const LONGEST: usize = 64;
 
 /// Messages that run in one transaction.
 pub(super) struct Sequence<'m, S: Store> {
-    pub(super) members: Vec<Member<'m, S>>,
+    pub(super) members: Vec<BatchMember<'m, S>>,
     /// The lanes that are not free.
     pub(super) lanes: HashMap<Lane, LaneState>,
     /// Whether one that fails is undone by itself. Otherwise the whole transaction fails with it, which costs nothing as
@@ -38,7 +38,7 @@ pub(super) struct Sequence<'m, S: Store> {
 }
 
 /// A message, and how it stands to the inbox, where that was asked.
-pub(super) struct Member<'m, S: Store> {
+pub(super) struct BatchMember<'m, S: Store> {
     pub(super) message: &'m RoutedMessage<'m, S>,
     pub(super) admitted: Option<Admitted>,
 }
@@ -79,7 +79,7 @@ impl<S: ServiceStore> Consumer<S> {
         // where the savepoint is, where the next one is due, and how far it is from there to the one after
         let (mut savepoint, mut due, mut length) = (0, 0, SHORTEST);
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
-        while let Some(member @ Member { message, .. }) = members.get(outcomes.len()) {
+        while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
             let n = outcomes.len();
             let known = failed.take_if(|(at, _)| *at == n).map(|(_, error)| error);
             if n > 0 && known.is_none() && failed.is_none() && until.is_some_and(|until| Instant::now() > until) {
@@ -97,7 +97,8 @@ impl<S: ServiceStore> Consumer<S> {
                 outcomes.push(outcome);
                 continue;
             }
-            let is_run = |member: &Member<'_, S>| self.without_running(member, None, waits(member.message)).is_none();
+            let is_run =
+                |member: &BatchMember<'_, S>| self.without_running(member, None, waits(member.message)).is_none();
             let until_failed = failed.as_ref().map_or(members.len(), |(at, _)| *at);
             let together = batches::together(&members[n..until_failed], n, &suspects, is_run);
             // an effect has the transaction to itself, and nothing to keep from it
@@ -127,12 +128,12 @@ impl<S: ServiceStore> Consumer<S> {
     /// What comes of a message that is not run: its lane waits, or how it fails is known.
     fn without_running(
         &self,
-        Member { message, admitted }: &Member<'_, S>,
+        BatchMember { message, admitted }: &BatchMember<'_, S>,
         known: Option<HandlerError>,
         waits: bool,
     ) -> Option<MessageOutcome> {
         // a call that has been made is written down in any case, and what kills the process is not kept for later
-        let is_over = message.call_result().is_some() || HandlerError::deadly(message.attempt.begun).is_some();
+        let is_over = message.call_result().is_some() || HandlerError::after_crashes(message.attempt.begun).is_some();
         if waits && known.is_none() && !is_over {
             return Some(MessageOutcome::Behind);
         }

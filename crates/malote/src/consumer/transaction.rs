@@ -14,11 +14,11 @@ use super::{
     Consumer,
     failure::{ExecutionError, FailureAction, HandlerError},
     route::RoutedMessage,
-    savepoints::{Member, MessageOutcome, Sequence},
+    savepoints::{BatchMember, MessageOutcome, Sequence},
 };
 use malote_core::{
     BoxFuture, Class, DeadLetter, Envelope, FlowKey, Lane, LaneState, ServiceStore, ToPark, Transaction,
-    isolation::{Isolation, NextPart, Share},
+    isolation::{Isolation, NextPart, TransactionSize},
 };
 use std::{
     collections::{BTreeSet, HashMap},
@@ -114,7 +114,7 @@ impl<S: ServiceStore> Consumer<S> {
         };
         // it is rolled back when its last statement has ended, which nobody waits for
         let Ok(ran) = tokio::time::timeout(patience, work).await else {
-            *self.share() = Share(1);
+            *self.share() = TransactionSize(1);
             let why = "its handlers are slower than those before them".into();
             return Err(ExecutionError::Store(Class::Conflict, why));
         };
@@ -143,7 +143,7 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         tx: &mut S::Tx,
         messages: &'m [RoutedMessage<'m, S>],
-    ) -> Result<Vec<Member<'m, S>>, ExecutionError> {
+    ) -> Result<Vec<BatchMember<'m, S>>, ExecutionError> {
         let events: Vec<&Envelope> = messages.iter().filter_map(RoutedMessage::envelope).collect();
         let mut admitted = match events.is_empty() {
             true => Vec::new(),
@@ -152,9 +152,9 @@ impl<S: ServiceStore> Consumer<S> {
         .into_iter();
         let members = messages.iter().map(|message| {
             let admitted = message.envelope().and_then(|_| admitted.next());
-            Member { message, admitted }
+            BatchMember { message, admitted }
         });
-        let is_new = |member: &Member<'_, S>| member.admitted.is_none_or(|admitted| admitted.new);
+        let is_new = |member: &BatchMember<'_, S>| member.admitted.is_none_or(|admitted| admitted.new);
         Ok(members.filter(is_new).collect())
     }
 
@@ -178,7 +178,7 @@ impl<S: ServiceStore> Consumer<S> {
     fn writes_of(&self, tx: &mut S::Tx, sequence: Sequence<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
         let Sequence { members, mut lanes, .. } = sequence;
         let mut writes = Writes::default();
-        for (Member { message, admitted }, outcome) in members.into_iter().zip(outcomes) {
+        for (BatchMember { message, admitted }, outcome) in members.into_iter().zip(outcomes) {
             match outcome {
                 MessageOutcome::Handled(events) => {
                     writes.events.extend(events);

@@ -1,6 +1,6 @@
 //! The transaction of an HTTP request: its changes, its events and its answer commit together.
 
-use super::{Idempotency, Problem, answer::Whole, name};
+use super::{Idempotency, Problem, fingerprint, stored_response::BufferedResponse};
 use axum::{
     extract::FromRequestParts,
     response::{IntoResponse, Response},
@@ -16,7 +16,7 @@ use uuid::Uuid;
 ///
 /// An extractor for handlers behind an [`Idempotency`] layer. It begins the transaction in which
 /// the request does its work, and ends it together with the answer.
-pub struct Attempt<S: IdempotencyStore>(Arc<Claimed<S>>);
+pub struct Attempt<S: IdempotencyStore>(Arc<WonClaim<S>>);
 
 impl<S: IdempotencyStore> Attempt<S> {
     /// Begins the request's transaction. What it publishes belongs to the trace of the current span. Only
@@ -40,7 +40,7 @@ impl<S: IdempotencyStore> Attempt<S> {
             drop(tx);
             return response;
         }
-        match Whole::of(response, self.0.edge.limits.work_time).await {
+        match BufferedResponse::of(response, self.0.edge.limits.work_time).await {
             Ok(whole) => self.0.commit(tx, whole).await.as_response(),
             Err(problem) => problem.into_response(),
         }
@@ -59,7 +59,7 @@ impl<S: IdempotencyStore> Attempt<S> {
     /// What a provider outside is given, so that it too recognises a repeat: the same for every
     /// attempt at this request.
     pub fn operation(&self) -> IdempotencyKey {
-        name::operation(&self.0.edge.service, &self.0.request)
+        fingerprint::operation(&self.0.edge.service, &self.0.request)
     }
 }
 
@@ -68,7 +68,7 @@ impl<S: IdempotencyStore, R: Sync> FromRequestParts<R> for Attempt<S> {
 
     async fn from_request_parts(parts: &mut Parts, _: &R) -> Result<Self, Problem> {
         // removed, so that one request has one attempt
-        parts.extensions.remove::<Ticket<S>>().map(|ticket| Self(ticket.0)).ok_or_else(|| {
+        parts.extensions.remove::<ClaimHandle<S>>().map(|ticket| Self(ticket.0)).ok_or_else(|| {
             tracing::error!(
                 path = parts.uri.path(),
                 "a handler asks for an Attempt, but no Idempotency layer over the same kind of store lies before it"
@@ -79,9 +79,9 @@ impl<S: IdempotencyStore, R: Sync> FromRequestParts<R> for Attempt<S> {
 }
 
 /// Carries the claim from the layer to the handler.
-pub(super) struct Ticket<S: IdempotencyStore>(pub(super) Arc<Claimed<S>>);
+pub(super) struct ClaimHandle<S: IdempotencyStore>(pub(super) Arc<WonClaim<S>>);
 
-impl<S: IdempotencyStore> Clone for Ticket<S> {
+impl<S: IdempotencyStore> Clone for ClaimHandle<S> {
     fn clone(&self) -> Self {
         Self(self.0.clone())
     }
@@ -97,7 +97,7 @@ pub(super) enum Stage {
     /// On its way.
     Committing,
     /// It took effect.
-    Committed(Whole),
+    Committed(BufferedResponse),
     /// It took none: the claim was no longer ours.
     Lost,
     /// It took none: the store refused.
@@ -135,14 +135,14 @@ pub(super) fn unknown() -> Problem {
 }
 
 /// A claim that was won, and what has become of it.
-pub(super) struct Claimed<S: IdempotencyStore> {
+pub(super) struct WonClaim<S: IdempotencyStore> {
     pub(super) edge: Arc<Idempotency<S>>,
     pub(super) request: RequestKey,
     pub(super) owner: Uuid,
     stage: watch::Sender<Stage>,
 }
 
-impl<S: IdempotencyStore> Claimed<S> {
+impl<S: IdempotencyStore> WonClaim<S> {
     pub(super) fn new(edge: Arc<Idempotency<S>>, request: RequestKey, owner: Uuid) -> Self {
         Self { edge, request, owner, stage: watch::Sender::new(Stage::Open) }
     }
@@ -160,7 +160,7 @@ impl<S: IdempotencyStore> Claimed<S> {
     }
 
     /// Writes the answer and commits, in a task of its own.
-    pub(super) async fn commit(self: &Arc<Self>, tx: S::Tx, whole: Whole) -> Stage {
+    pub(super) async fn commit(self: &Arc<Self>, tx: S::Tx, whole: BufferedResponse) -> Stage {
         let begins = self.stage.send_if_modified(|stage| {
             let open = matches!(stage, Stage::Open);
             if open {
@@ -192,7 +192,7 @@ impl<S: IdempotencyStore> Claimed<S> {
     }
 
     /// Writes the answer and commits, here and now.
-    pub(super) async fn finish(&self, mut tx: S::Tx, whole: Whole) -> Stage {
+    pub(super) async fn finish(&self, mut tx: S::Tx, whole: BufferedResponse) -> Stage {
         let store = self.edge.outbox.store();
         match store.finish(&mut tx, &self.request, self.owner, &whole.to_answer()).await {
             Ok(true) => {

@@ -1,6 +1,6 @@
 //! What the edge asks of the store, each within a time: a database that does not answer holds no client.
 
-use super::{Problem, work::Work};
+use super::{Problem, execution::Execution};
 use malote_core::{Claim, Class, IdempotencyStore, StoreError, chain, retry::Backoff};
 use tokio::time::timeout;
 use uuid::Uuid;
@@ -8,7 +8,7 @@ use uuid::Uuid;
 /// How often a claim is tried that met another transaction.
 const TRIES: u32 = 5;
 
-impl<S: IdempotencyStore> Work<S> {
+impl<S: IdempotencyStore> Execution<S> {
     /// Claims the request for `owner`, when it is its turn.
     pub(super) async fn claim(&self, owner: Uuid) -> Result<Claim, Problem> {
         let time = self.edge.limits.work_time;

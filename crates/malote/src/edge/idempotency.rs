@@ -1,6 +1,6 @@
 //! The layer's settings.
 
-use super::{Problem, buffer, claim_queue::ClaimQueue, name, service::IdempotencyService};
+use super::{Problem, buffer, claim_queue::ClaimQueue, fingerprint, service::IdempotencyService};
 use crate::Outbox;
 use http::request::Parts;
 use malote_core::IdempotencyStore;
@@ -20,7 +20,7 @@ pub struct Idempotency<S> {
     pub(super) limits: Limits,
     pub(super) claims: ClaimQueue,
     pub(super) caller: Arc<Caller>,
-    pub(super) aliases: name::Aliases,
+    pub(super) aliases: fingerprint::Aliases,
     #[cfg(feature = "redis")]
     pub(super) redis: Option<super::Redis>,
 }
@@ -58,7 +58,7 @@ impl Default for Limits {
     "the idempotency limits contradict each other: the lease is {lease:?} and must be at least twice the work time, \
      {work_time:?}, or a slow request loses its key while it still runs"
 )]
-pub struct Unsound {
+pub struct InvalidLimits {
     /// The lease asked for.
     pub lease: Duration,
     /// The work time asked for.
@@ -74,16 +74,16 @@ impl<S: IdempotencyStore> Idempotency<S> {
             limits: Limits::default(),
             claims: ClaimQueue::default(),
             caller: Arc::new(|_| Ok("anonymous".into())),
-            aliases: name::Aliases::new(),
+            aliases: fingerprint::Aliases::new(),
             #[cfg(feature = "redis")]
             redis: None,
         }
     }
 
     /// Other limits.
-    pub fn limits(mut self, limits: Limits) -> Result<Self, Unsound> {
+    pub fn limits(mut self, limits: Limits) -> Result<Self, InvalidLimits> {
         if limits.lease < 2 * limits.work_time {
-            return Err(Unsound { lease: limits.lease, work_time: limits.work_time });
+            return Err(InvalidLimits { lease: limits.lease, work_time: limits.work_time });
         }
         self.limits = limits;
         Ok(self)

@@ -45,30 +45,34 @@
 //! Handlers say no with a [`Problem`]; a lasting no (4xx) is kept and repeated like any answer. A
 //! handler must not answer with success unless it has committed: that is a 500.
 
-mod answer;
 mod attempt;
 mod buffer;
 mod claim_queue;
 mod claims;
+mod execution;
+mod fingerprint;
 mod idempotency;
 mod json;
 mod key;
-mod name;
 mod operations;
 mod problem;
 #[cfg(feature = "redis")]
 mod redis;
 mod serve;
 mod service;
+mod stored_response;
 mod trace;
-mod work;
 
 #[cfg(feature = "redis")]
 pub use self::redis::{Redis, RedisUrl};
 pub use attempt::Attempt;
-pub use idempotency::{Idempotency, Limits, Unsound};
+pub use idempotency::{Idempotency, InvalidLimits, Limits};
 pub use json::Body;
 pub use operations::operations;
 pub use problem::Problem;
 pub use serve::{Server, serve, with_fallbacks};
 pub use service::IdempotencyService;
+
+/// The former name of [`InvalidLimits`].
+#[deprecated(note = "is called `InvalidLimits`")]
+pub type Unsound = InvalidLimits;

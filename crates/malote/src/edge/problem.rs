@@ -21,30 +21,30 @@ use std::{borrow::Cow, error::Error, fmt, sync::Arc, time::Duration};
 ///     .with("account", "alice");
 /// ```
 #[derive(Clone)]
-pub struct Problem(Box<Parts>);
+pub struct Problem(Box<ProblemFields>);
 
 /// Boxed, so that a `Result` with a problem is small.
 #[derive(Clone)]
-struct Parts {
+struct ProblemFields {
     status: StatusCode,
     kind: Cow<'static, str>,
     title: Option<Cow<'static, str>>,
     detail: Cow<'static, str>,
     members: Map<String, Value>,
     headers: HeaderMap,
-    source: Option<Fault>,
+    source: Option<ErrorCause>,
 }
 
 /// The error behind a 5xx answer, left in the response's extensions: the [`Idempotency`](super::Idempotency)
 /// layer knows the store and can tell what will pass from what will not.
 #[derive(Clone)]
-pub(super) struct Fault(pub(super) Arc<dyn Error + Send + Sync>);
+pub(super) struct ErrorCause(pub(super) Arc<dyn Error + Send + Sync>);
 
 impl Problem {
     /// A problem that its status names well enough (`type` is `about:blank`); `detail` says to a
     /// person what is wrong with this request and what would help.
     pub fn new(status: StatusCode, detail: impl Into<Cow<'static, str>>) -> Self {
-        Self(Box::new(Parts {
+        Self(Box::new(ProblemFields {
             status,
             kind: "about:blank".into(),
             title: None,
@@ -124,7 +124,7 @@ impl Problem {
     }
 
     fn caused_by(mut self, error: Arc<dyn Error + Send + Sync>) -> Self {
-        self.0.source = Some(Fault(error));
+        self.0.source = Some(ErrorCause(error));
         self
     }
 }
@@ -139,8 +139,8 @@ impl<E: Error + Send + Sync + 'static> From<E> for Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let Parts { status, kind, title, detail, mut members, headers, source } = *self.0;
-        if let Some(Fault(error)) = &source {
+        let ProblemFields { status, kind, title, detail, mut members, headers, source } = *self.0;
+        if let Some(ErrorCause(error)) = &source {
             tracing::error!(status = status.as_u16(), error = chain(error.as_ref()), "a request failed");
         }
         let title = title.unwrap_or(status.canonical_reason().unwrap_or("Error").into());

@@ -5,9 +5,9 @@
 //! runs, whether a key was used for another) is asked of the database. So Redis may be empty, slow
 //! or gone at any moment: what that costs is a question to the database.
 
-use super::name;
+use super::fingerprint;
 use bytes::{Buf, BufMut, Bytes};
-use malote_core::{Answer, RequestKey};
+use malote_core::{RequestKey, StoredResponse};
 use redis::{
     AsyncCommands, Client, RedisResult,
     aio::{ConnectionManager, ConnectionManagerConfig},
@@ -57,18 +57,29 @@ impl Redis {
     }
 
     /// The answer to a request, if there is a copy whose fingerprint fits.
-    pub(super) async fn get(&self, service: &str, request: &RequestKey, fingerprint: &[u8; 32]) -> Option<Answer> {
+    pub(super) async fn get(
+        &self,
+        service: &str,
+        request: &RequestKey,
+        fingerprint: &[u8; 32],
+    ) -> Option<StoredResponse> {
         let mut redis = self.manager.clone();
-        let name = name::copy(service, request);
+        let name = fingerprint::copy(service, request);
         let copy: Option<Vec<u8>> = self.within(async move { redis.get(name).await }).await?;
         decode(copy?.into(), fingerprint)
     }
 
     /// Puts a copy of an answer there.
-    pub(super) async fn put(&self, service: &str, request: &RequestKey, fingerprint: &[u8; 32], answer: &Answer) {
+    pub(super) async fn put(
+        &self,
+        service: &str,
+        request: &RequestKey,
+        fingerprint: &[u8; 32],
+        answer: &StoredResponse,
+    ) {
         let Some(copy) = encode(answer, fingerprint) else { return };
         let mut redis = self.manager.clone();
-        let name = name::copy(service, request);
+        let name = fingerprint::copy(service, request);
         let seconds = COPY_TIME.as_secs();
         self.within(async move { redis.set_ex::<_, _, ()>(name, copy, seconds).await }).await;
     }
@@ -105,7 +116,7 @@ impl Redis {
 }
 
 /// Layout, fingerprint, status, length of the headers, headers as JSON, body.
-fn encode(answer: &Answer, fingerprint: &[u8; 32]) -> Option<Vec<u8>> {
+fn encode(answer: &StoredResponse, fingerprint: &[u8; 32]) -> Option<Vec<u8>> {
     let headers = serde_json::to_vec(&answer.headers).ok()?;
     let mut copy = Vec::with_capacity(39 + headers.len() + answer.body.len());
     copy.put_u8(LAYOUT);
@@ -118,7 +129,7 @@ fn encode(answer: &Answer, fingerprint: &[u8; 32]) -> Option<Vec<u8>> {
 }
 
 /// `None` for another request's copy, and for whatever else may lie there.
-fn decode(mut copy: Bytes, fingerprint: &[u8; 32]) -> Option<Answer> {
+fn decode(mut copy: Bytes, fingerprint: &[u8; 32]) -> Option<StoredResponse> {
     let layout = copy.try_get_u8().ok()?;
     let mut stored = [0; 32];
     copy.try_copy_to_slice(&mut stored).ok()?;
@@ -131,7 +142,7 @@ fn decode(mut copy: Bytes, fingerprint: &[u8; 32]) -> Option<Answer> {
         return None;
     }
     let headers = serde_json::from_slice(&copy.split_to(length)).ok()?;
-    Some(Answer { status, headers, body: copy })
+    Some(StoredResponse { status, headers, body: copy })
 }
 
 #[cfg(test)]
@@ -140,7 +151,7 @@ mod tests {
 
     #[test]
     fn a_copy_is_read_back_whole_and_only_for_its_own_request() {
-        let answer = Answer {
+        let answer = StoredResponse {
             status: 202,
             headers: vec![("location".into(), "/payment/1".into())],
             body: Bytes::from_static(b"{}\0\xff"),
@@ -151,7 +162,7 @@ mod tests {
         for cut in 0..39 {
             assert_eq!(decode(copy.slice(..cut), &[7; 32]), None, "cut at {cut}");
         }
-        let large = Answer { body: vec![0; MAX_COPY_BYTES].into(), ..answer };
+        let large = StoredResponse { body: vec![0; MAX_COPY_BYTES].into(), ..answer };
         assert_eq!(encode(&large, &[7; 32]), None);
     }
 

@@ -2,11 +2,11 @@
 
 use super::{
     Idempotency, Problem,
-    attempt::Ticket,
+    attempt::ClaimHandle,
     buffer::{self, Buffered},
-    key, name,
-    serve::Works,
-    work::Work,
+    execution::Execution,
+    fingerprint, key,
+    serve::DetachedTasks,
 };
 use axum::{body::Body, extract::Request, response::IntoResponse, response::Response};
 use futures::{FutureExt, future::BoxFuture};
@@ -74,27 +74,27 @@ where
 async fn read<S: IdempotencyStore>(
     edge: Arc<Idempotency<S>>,
     request: Request,
-) -> Result<(Work<S>, Works, Request), Problem> {
+) -> Result<(Execution<S>, DetachedTasks, Request), Problem> {
     let (mut parts, body) = request.into_parts();
     let key = key::of(&parts.headers)?;
     let caller = (edge.caller)(&parts)?;
     let body = buffer::whole(body, edge.limits.body_bytes, edge.limits.body_time).await?;
-    let works = parts.extensions.get::<Works>().cloned().unwrap_or_default();
-    let request = name::request(&parts, &edge.aliases, &caller, key);
-    let work = Work { request, fingerprint: name::fingerprint(&parts, &edge.aliases, &body), edge };
+    let works = parts.extensions.get::<DetachedTasks>().cloned().unwrap_or_default();
+    let request = fingerprint::request(&parts, &edge.aliases, &caller, key);
+    let work = Execution { request, fingerprint: fingerprint::fingerprint(&parts, &edge.aliases, &body), edge };
     parts.extensions.insert(Buffered);
     Ok((work, works, Request::from_parts(parts, Body::from(body))))
 }
 
 /// Runs the work to its end, whether or not the client stays for it.
-async fn run<S, I>(work: Work<S>, works: Works, inner: I, request: Request) -> Response
+async fn run<S, I>(work: Execution<S>, works: DetachedTasks, inner: I, request: Request) -> Response
 where
     S: IdempotencyStore,
     I: Service<Request, Error = Infallible> + Clone + Send + 'static,
     I::Response: IntoResponse,
     I::Future: Send,
 {
-    let handler = move |ticket: Ticket<S>| {
+    let handler = move |ticket: ClaimHandle<S>| {
         let mut request = request;
         request.extensions_mut().insert(ticket);
         async move { inner.oneshot(request).await.map_or_else(|never| match never {}, IntoResponse::into_response) }

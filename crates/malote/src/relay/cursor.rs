@@ -5,7 +5,7 @@ use super::{
     store_task::{STORE_ANSWERS, StoreTask, in_time},
 };
 use malote_core::{
-    Lease, Saved, Store, StoreError,
+    Lease, SaveOutcome, Store, StoreError,
     relay::{Cursor, SendScheduler, Ticket},
 };
 use std::time::Duration;
@@ -35,7 +35,7 @@ pub(super) struct Save {
     ticket: Ticket,
     cursor: Cursor,
     asked: Instant,
-    outcome: Result<Saved, StoreError>,
+    outcome: Result<SaveOutcome, StoreError>,
 }
 
 impl StoredCursor {
@@ -93,14 +93,14 @@ impl StoredCursor {
     }
 
     /// Takes in what came of a save.
-    pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<Saved, StoreError> {
+    pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<SaveOutcome, StoreError> {
         let Save { ticket, cursor, asked, outcome } = save;
         match &outcome {
-            Ok(Saved::Kept { bound }) => {
+            Ok(SaveOutcome::Kept { bound }) => {
                 scheduler.bound(ticket, *bound);
                 (self.stored, self.ours_until) = (cursor, asked + self.lasts);
             }
-            Ok(Saved::Fenced) | Err(_) => scheduler.unasked(ticket),
+            Ok(SaveOutcome::Fenced) | Err(_) => scheduler.unasked(ticket),
         }
         outcome
     }

@@ -1,7 +1,7 @@
 //! What a relay does while it holds the lease.
 //!
 //! ```text
-//!   reads.rs ──▶ rows by lane ──▶ topic_senders.rs, sender.rs ──▶ reports ──▶ cursor.rs
+//!   reads.rs ──▶ rows by sender ──▶ topic_senders.rs, sender.rs ──▶ reports ──▶ cursor.rs
 //!                                                                    └──▶ dead_letters.rs
 //! ```
 
@@ -10,18 +10,18 @@ use super::{
     cursor::StoredCursor,
     dead_letters::DeadLetters,
     reads::{READ_ROWS, Reads, SHORTEST_POLL, has_tail},
-    sender::{Settled, Told, What},
+    sender::{SenderEvent, SenderMessage, Settled},
     topic_senders::{SendContext, TopicSenders},
     upkeep::{self, Upkeep},
 };
 use malote_core::{
-    Lease, Read, Row, Saved, Store,
+    Lease, Read, Row, SaveOutcome, Store,
     relay::{Cursor, SendScheduler, Window},
 };
 use std::{collections::BTreeMap, pin::pin};
 use tokio::{sync::mpsc, time::Instant};
 
-/// A lane's share: reads whose rows may be under way in it.
+/// A sender's share: reads whose rows may be under way in it.
 const READS: usize = 3;
 
 /// How a lease came to its end.
@@ -37,9 +37,9 @@ struct Leader<'r, S: Store> {
     relay: &'r Relay<S>,
     /// What may go out, and what has.
     scheduler: SendScheduler,
-    lanes: TopicSenders<'r>,
+    senders: TopicSenders<'r>,
     reads: Reads,
-    /// Rows that were read and wait for the certainty that the lease is ours, by lane.
+    /// Rows that were read and wait for the certainty that the lease is ours, by sender.
     ready: BTreeMap<usize, Vec<Row>>,
     cursor: StoredCursor,
     dead_letters: DeadLetters,
@@ -59,16 +59,16 @@ impl<S: Store> Relay<S> {
             counts: self.counts.clone(),
             declared: (!settings.only_relay).then(|| service.flow().emitted_topics().into_iter().collect()),
         };
-        let (lanes, told) = TopicSenders::new(context, &self.heartbeat, settings.backoff);
-        let mut scheduler = SendScheduler::resume(cursor.clone(), settings.sending.lanes, READS * READ_ROWS);
-        // what is declared has its lane from the start, so that it is not held up by what is not
+        let (senders, events) = TopicSenders::new(context, &self.heartbeat, settings.backoff);
+        let mut scheduler = SendScheduler::resume(cursor.clone(), settings.sending.senders, READS * READ_ROWS);
+        // what is declared has its sender from the start, so that it is not held up by what is not
         for topic in service.flow().emitted_topics() {
-            scheduler.lane(&topic);
+            scheduler.sender(&topic);
         }
         let leader = Leader {
             relay: self,
             scheduler,
-            lanes,
+            senders,
             reads: Reads::new(settings.idle_poll, settings.sending.again),
             ready: BTreeMap::new(),
             cursor: StoredCursor::new(cursor, lease, settings.lease, asked),
@@ -76,19 +76,19 @@ impl<S: Store> Relay<S> {
             upkeep: Upkeep::new(),
             leave: None,
         };
-        leader.run(told).await
+        leader.run(events).await
     }
 }
 
 impl<S: Store> Leader<'_, S> {
-    async fn run(mut self, mut told: mpsc::UnboundedReceiver<Told>) -> Result<End, RelayError> {
+    async fn run(mut self, mut events: mpsc::UnboundedReceiver<SenderMessage>) -> Result<End, RelayError> {
         let relay = self.relay;
         let store = &relay.service.store;
         let mut woken = pin!(store.woken());
         loop {
             relay.heartbeat.advanced();
             let now = Instant::now();
-            self.open_lanes(now);
+            self.open_senders(now);
             self.hand_over(now);
             if self.cursor.is_ours(now) {
                 self.dead_letters.write(relay);
@@ -96,10 +96,10 @@ impl<S: Store> Leader<'_, S> {
                 // what it found before it stood still is the next one's business
                 relay.heartbeat.failing("the database does not answer, and the relay's lease may be another's by now");
             }
-            let drained = self.is_drained(now) && told.is_empty();
+            let drained = self.is_drained(now) && events.is_empty();
             self.cursor.save_if_due(now, drained, &mut self.scheduler, store);
             if drained && self.cursor.saving.is_none() {
-                self.lanes.cut_off().await;
+                self.senders.cut_off().await;
                 return Ok(End::Stopped);
             }
             self.read_and_keep_up(now);
@@ -107,10 +107,10 @@ impl<S: Store> Leader<'_, S> {
             tokio::select! {
                 biased;
                 () = self.relay.stop.cancelled(), if self.leave.is_none() => self.leave(),
-                done = self.upkeep.running.answer() => upkeep::tell(&self.relay.service.name, done),
+                done = self.upkeep.running.answer() => upkeep::report(&self.relay.service.name, done),
                 save = self.cursor.saving.answer() => {
-                    if self.cursor.was_saved(save, &mut self.scheduler)? == Saved::Fenced {
-                        self.lanes.cut_off().await;
+                    if self.cursor.was_saved(save, &mut self.scheduler)? == SaveOutcome::Fenced {
+                        self.senders.cut_off().await;
                         return Ok(End::Fenced);
                     }
                 }
@@ -119,7 +119,7 @@ impl<S: Store> Leader<'_, S> {
                     self.scheduler.set_aside(&written?);
                     self.cursor.dirty = true;
                 }
-                Some(Told { lane, what }) = told.recv() => self.hear(lane, what),
+                Some(SenderMessage { sender, what }) = events.recv() => self.on_sender_event(sender, what),
                 () = &mut woken => {
                     woken.set(store.woken());
                     self.reads.wake(&self.scheduler);
@@ -135,20 +135,20 @@ impl<S: Store> Leader<'_, S> {
             self.ready.clear();
         }
         if self.cursor.is_ours(now) {
-            for (lane, rows) in std::mem::take(&mut self.ready) {
-                self.lanes.send(lane, rows);
+            for (sender, rows) in std::mem::take(&mut self.ready) {
+                self.senders.send(sender, rows);
             }
         }
     }
 
-    fn open_lanes(&mut self, now: Instant) {
-        while let Some(lane) = self.lanes.opens(now) {
-            self.scheduler.open(lane);
+    fn open_senders(&mut self, now: Instant) {
+        while let Some(sender) = self.senders.opens(now) {
+            self.scheduler.open(sender);
         }
         if self.reads.next <= now && !self.scheduler.has_room(self.reads.limit()) {
             let slow: Vec<usize> =
-                self.scheduler.waited_for().filter(|lane| self.lanes.waits_until(*lane) <= now).collect();
-            slow.into_iter().for_each(|lane| self.scheduler.is_slow(lane));
+                self.scheduler.waited_for().filter(|sender| self.senders.waits_until(*sender) <= now).collect();
+            slow.into_iter().for_each(|sender| self.scheduler.is_slow(sender));
         }
     }
 
@@ -169,12 +169,12 @@ impl<S: Store> Leader<'_, S> {
     /// Takes nothing new from here on.
     fn leave(&mut self) {
         self.leave = Some(Instant::now() + self.relay.heartbeat.time_to_finish());
-        self.lanes.close();
+        self.senders.close();
     }
 
     /// Whether all that was under way is done with, or has to be left to whoever leads next.
     fn is_drained(&mut self, now: Instant) -> bool {
-        let over = self.lanes.are_over() && self.dead_letters.are_written();
+        let over = self.senders.are_over() && self.dead_letters.are_written();
         self.leave.is_some_and(|leave| over || now >= leave)
     }
 
@@ -191,7 +191,7 @@ impl<S: Store> Leader<'_, S> {
         if let Some(leave) = self.leave {
             return if leave > now { next.min(leave) } else { next };
         }
-        next = self.lanes.next_opening().map_or(next, |opens| next.min(opens));
+        next = self.senders.next_opening().map_or(next, |opens| next.min(opens));
         if self.may_read() {
             next = next.min(self.next_tail(now));
             if self.scheduler.waits_for_budget() {
@@ -207,49 +207,49 @@ impl<S: Store> Leader<'_, S> {
             return self.reads.next;
         }
         // those that keep up are waited for a little
-        let patience = self.scheduler.waited_for().map(|lane| self.lanes.waits_until(lane)).min();
+        let patience = self.scheduler.waited_for().map(|sender| self.senders.waits_until(sender)).min();
         let look = self.reads.next_look();
         patience.map_or(look, |until| until.max(now + SHORTEST_POLL)).min(look)
     }
 
-    /// Takes in a read: sorts its rows by lane, and sets aside what cannot be read.
+    /// Takes in a read: sorts its rows by sender, and sets aside what cannot be read.
     fn sort(&mut self, window: &Window, read: Read) {
         let gaps = self.scheduler.gaps();
-        let mut lane = |row: &Row| row.envelope.as_ref().ok().map(|envelope| self.scheduler.lane(&envelope.topic));
-        let lanes: Vec<(i64, Option<usize>)> = read.rows.iter().map(|row| (row.seq, lane(row))).collect();
-        let sorted = self.scheduler.observe(read.ended_below, &lanes, window);
+        let mut sender = |row: &Row| row.envelope.as_ref().ok().map(|envelope| self.scheduler.sender(&envelope.topic));
+        let senders: Vec<(i64, Option<usize>)> = read.rows.iter().map(|row| (row.seq, sender(row))).collect();
+        let sorted = self.scheduler.observe(read.ended_below, &senders, window);
         self.cursor.dirty |= !read.rows.is_empty() || self.scheduler.gaps() != gaps;
         self.reads.was_read(&read.rows, window, sorted.again, &self.scheduler);
         self.scheduler.resize(READS * self.reads.limit());
         self.relay.counts.sent_again(sorted.again);
         if has_tail(window) && read.rows.is_empty() {
-            self.lanes.works();
+            self.senders.works();
         }
-        for ((row, (_, lane)), _) in read.rows.into_iter().zip(lanes).zip(sorted.go).filter(|row| row.1) {
-            match (lane, &row.envelope) {
-                (Some(lane), _) => self.ready.entry(lane).or_default().push(row),
+        for ((row, (_, sender)), _) in read.rows.into_iter().zip(senders).zip(sorted.go).filter(|row| row.1) {
+            match (sender, &row.envelope) {
+                (Some(sender), _) => self.ready.entry(sender).or_default().push(row),
                 (None, Err(why)) => self.dead_letters.waiting.push((row.seq, why.clone())),
                 (None, _) => {}
             }
         }
     }
 
-    /// Takes in what a lane tells.
-    fn hear(&mut self, lane: usize, what: What) {
+    /// Takes in what a sender tells.
+    fn on_sender_event(&mut self, sender: usize, what: SenderEvent) {
         self.cursor.dirty = true;
         match what {
-            What::Settled(Settled { stored, refused, .. }) => {
-                self.lanes.moved(lane, stored.len() + refused.len());
-                self.scheduler.stored(lane, &stored);
-                self.scheduler.refused(lane, &refused.iter().map(|(seq, _)| *seq).collect::<Vec<_>>());
+            SenderEvent::Settled(Settled { stored, refused, .. }) => {
+                self.senders.moved(sender, stored.len() + refused.len());
+                self.scheduler.stored(sender, &stored);
+                self.scheduler.refused(sender, &refused.iter().map(|(seq, _)| *seq).collect::<Vec<_>>());
                 self.dead_letters.waiting.extend(refused);
             }
-            What::Ended(None) => self.lanes.ended(lane, None),
-            What::Ended(Some(why)) => {
-                self.lanes.ended(lane, Some(why));
+            SenderEvent::Ended(None) => self.senders.ended(sender, None),
+            SenderEvent::Ended(Some(why)) => {
+                self.senders.ended(sender, Some(why));
                 // what was read and waits for the lease goes back with the rest: it may not go out before that
-                self.ready.remove(&lane);
-                self.scheduler.doubt(lane);
+                self.ready.remove(&sender);
+                self.scheduler.doubt(sender);
             }
         }
     }

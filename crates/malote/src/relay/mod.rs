@@ -1,37 +1,39 @@
 //! From the outbox to the transport, in order, at least once.
 //!
 //! ```text
-//!                              ┌──▶ lane of topic a ──┐
-//!   take the lease ──▶ read ──▶┤──▶ lane of topic b ──├──▶ reports ──▶ save the cursor ─┐
+//!                              ┌──▶ sender of topic a ┐
+//!   take the lease ──▶ read ──▶┤──▶ sender of topic b ├──▶ reports ──▶ save the cursor ─┐
 //!        ▲              ▲      └──▶ …                 ┘    (in doubt: read again)       │
 //!        │              └─── next rows are read while these are sent ───────────────────┘
 //!        └── lost it (fenced), or the lease is another's
 //! ```
 //!
 //! One relay is active per outbox, whatever they are called; the others stand by and take over when its lease ends. What to
-//! read, what is settled, which gap may be forgotten and what has to wait for its lane is decided by
+//! read, what is settled, which gap may be forgotten and what has to wait for its sender is decided by
 //! [`malote_core::relay::SendScheduler`].
 
 mod claim;
-mod counts;
+mod counters;
 mod cursor;
 mod dead_letters;
 mod leader;
 mod reads;
 mod sender;
 mod settings;
-#[cfg(all(test, feature = "sqlite"))]
-mod silent_store;
 mod store_task;
+#[cfg(all(test, feature = "sqlite"))]
+mod tests;
 mod topic_senders;
 mod upkeep;
 
 use crate::{Outbox, service::Service, supervise::Heartbeat};
 pub use claim::ClaimRelay;
-use counts::Counts;
+use counters::Counters;
 use leader::End;
-use malote_core::{Cause, Failure, Lease, ProcessId, Store, StoreError, Taken, TransportError, inspect::LeaderProcess};
-pub(crate) use settings::Sending;
+use malote_core::{
+    Cause, Failure, Lease, LeaseOutcome, ProcessId, Store, StoreError, TransportError, inspect::LeaderProcess,
+};
+pub(crate) use settings::RelaySettings;
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -42,7 +44,7 @@ pub(crate) struct Relay<S: Store> {
     who: ProcessId,
     heartbeat: Heartbeat,
     stop: CancellationToken,
-    counts: Counts,
+    counts: Counters,
 }
 
 /// Why a relay cannot go on.
@@ -66,7 +68,7 @@ pub(crate) enum RelayError {
 impl<S: Store> Relay<S> {
     pub(crate) fn new(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let counts = Counts::of(service.name.clone(), outbox.sealer(Cause::default()).clock);
+        let counts = Counters::of(service.name.clone(), outbox.sealer(Cause::default()).clock);
         Self { service, outbox, who, heartbeat, stop, counts }
     }
 
@@ -77,21 +79,21 @@ impl<S: Store> Relay<S> {
             self.heartbeat.advanced();
             let asked = tokio::time::Instant::now();
             match self.service.store.take_lease(&self.service.name, self.who, settings.lease).await? {
-                Taken::Theirs(left) => {
+                LeaseOutcome::Theirs(left) => {
                     self.heartbeat.standby();
                     self.counts.leads(false);
                     self.pause(left.clamp(Duration::from_millis(50), settings.lease / 2)).await;
                 }
-                Taken::Mine { cursor, last, .. } if last < cursor.high => {
+                LeaseOutcome::Mine { cursor, last, .. } if last < cursor.high => {
                     return Err(RelayError::PositionsWentBack { last, high: cursor.high });
                 }
-                Taken::Mine { lease, cursor, .. } => {
+                LeaseOutcome::Mine { lease, cursor, .. } => {
                     let (service, epoch, high) = (&self.service.name, lease.epoch, cursor.high);
                     tracing::info!(%service, epoch, high, "this process now publishes the outbox");
                     self.counts.leads(true);
                     let ended = tokio::select! {
                         ended = self.lead(&lease, cursor, asked) => ended,
-                        never = self.say_who_leads(&lease) => match never {},
+                        never = self.record_leader(&lease) => match never {},
                     };
                     self.counts.leads(false);
                     match ended {
@@ -114,7 +116,7 @@ impl<S: Store> Relay<S> {
     }
 
     /// For people who look: nothing depends on it, and nothing waits for it.
-    async fn say_who_leads(&self, lease: &Lease) -> Infallible {
+    async fn record_leader(&self, lease: &Lease) -> Infallible {
         let process = LeaderProcess { only_relay: self.service.settings.only_relay, ..this_process() };
         let said = self.service.store.keep_settings(LeaderProcess::PREFIX, &process.settings(lease.epoch)).await;
         if let Err(error) = said {

@@ -3,7 +3,7 @@
 use super::store_task::{STORE_ANSWERS, StoreTask, in_time};
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,
-    relay::{Budget, SendScheduler, Window},
+    relay::{ResendBudget, SendScheduler, Window},
 };
 use std::time::Duration;
 use tokio::time::Instant;
@@ -24,14 +24,14 @@ pub(super) struct Reads {
     pub(super) next: Instant,
     /// When it was read last, with room for its rows or without.
     last: Instant,
-    pace: Pace,
+    pace: PollInterval,
     resends: Resends,
     /// Average size of a row.
     row_bytes: usize,
 }
 
 /// How soon the tail is read again.
-struct Pace {
+struct PollInterval {
     poll: Duration,
     longest: Duration,
     /// A sign of new rows came after the last read began, which may not have seen them.
@@ -44,7 +44,7 @@ struct Pace {
 
 /// What may be sent a second time.
 struct Resends {
-    budget: Budget,
+    budget: ResendBudget,
     began: Instant,
 }
 
@@ -56,8 +56,14 @@ impl Reads {
             reading: StoreTask::none(),
             next: now,
             last: now,
-            pace: Pace { poll: SHORTEST_POLL, longest: idle, woken: false, announced: false, unannounced: None },
-            resends: Resends { budget: Budget::new(again, Duration::ZERO), began: now },
+            pace: PollInterval {
+                poll: SHORTEST_POLL,
+                longest: idle,
+                woken: false,
+                announced: false,
+                unannounced: None,
+            },
+            resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
             row_bytes: 1024,
         }
     }
@@ -124,7 +130,7 @@ impl Reads {
     }
 }
 
-impl Pace {
+impl PollInterval {
     /// How long to wait after a read that found `count` rows. Rows that nobody has announced set the pace: more of them
     /// will come so, and what is late in a gap, too.
     fn after(&mut self, count: usize, scheduler: &SendScheduler) -> Duration {

@@ -1,15 +1,15 @@
 //! Hands rows over to the transport in order, without waiting for their reports.
 
 use super::{
-    counts::Counts,
-    topic_senders::{SendContext, Teller},
+    counters::Counters,
+    topic_senders::{Reporter, SendContext},
 };
 use crate::telemetry::{Sending, metrics::messaging};
 use chrono::{DateTime, Utc};
 use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{
-    Admission, BoxFuture, By, Class, DeadLetter, Envelope, Failure, History, Publisher, RawRecord, Report, Reports,
-    Row, Transport, TransportError, cut_reason, wire,
+    Admission, BoxFuture, Class, DeadLetter, Envelope, Failure, GivenUpBy, History, Publisher, RawRecord, Report,
+    Reports, Row, Transport, TransportError, cut_reason, wire,
 };
 use std::{collections::BTreeSet, pin::pin, sync::Arc, time::Duration};
 use tokio::{
@@ -30,13 +30,13 @@ pub(super) struct Settled {
     pub doubt: Option<String>,
 }
 
-/// What a lane tells.
-pub(super) struct Told {
-    pub lane: usize,
-    pub what: What,
+/// What a sender tells.
+pub(super) struct SenderMessage {
+    pub sender: usize,
+    pub what: SenderEvent,
 }
 
-pub(super) enum What {
+pub(super) enum SenderEvent {
     /// All reports of a batch are there.
     Settled(Settled),
     /// It has ended, in doubt if there is a reason: rows that were not settled will have no report.
@@ -47,20 +47,20 @@ pub(super) enum What {
 /// reports are there. Ends when `rows` ends and nothing is under way; or, after the first doubt, when
 /// nothing is under way any more, with the reason. What it has not taken by then is read again.
 pub(super) async fn send_all(
-    lane: usize,
+    sender: usize,
     context: Arc<SendContext>,
     rows: mpsc::UnboundedReceiver<Vec<Row>>,
-    told: mpsc::UnboundedSender<Told>,
+    events: mpsc::UnboundedSender<SenderMessage>,
 ) {
-    let mut teller = Teller::new(lane, told);
-    let doubt = send_until_doubt(&context, rows, &mut teller).await;
-    teller.tell(What::Ended(doubt));
+    let mut reporter = Reporter::new(sender, events);
+    let doubt = send_until_doubt(&context, rows, &mut reporter).await;
+    reporter.report(SenderEvent::Ended(doubt));
 }
 
 async fn send_until_doubt(
     context: &SendContext,
     mut rows: mpsc::UnboundedReceiver<Vec<Row>>,
-    teller: &mut Teller,
+    reporter: &mut Reporter,
 ) -> Option<String> {
     let silent = || format!("no answer from the transport for {:?}", context.deadline);
     let mut publisher = match tokio::time::timeout(context.deadline, context.transport.publisher()).await {
@@ -76,7 +76,7 @@ async fn send_until_doubt(
             biased;
             Some(settled) = under_way.next() => {
                 answered = Instant::now();
-                open &= tell(teller, settled, &mut doubt);
+                open &= report(reporter, settled, &mut doubt);
                 continue;
             }
             () = tokio::time::sleep_until(answered + context.deadline), if !under_way.is_empty() => {
@@ -98,7 +98,7 @@ async fn send_until_doubt(
                 handed = &mut handing => break handed,
                 Some(settled) = under_way.next() => {
                     answered = Instant::now();
-                    open &= tell(teller, settled, &mut doubt);
+                    open &= report(reporter, settled, &mut doubt);
                 }
                 () = tokio::time::sleep_until(answered + context.deadline) => return doubt.or_else(|| Some(silent())),
             }
@@ -115,12 +115,12 @@ async fn send_until_doubt(
 }
 
 /// Tells of a batch; false when it leaves a doubt.
-fn tell(teller: &mut Teller, settled: Settled, doubt: &mut Option<String>) -> bool {
+fn report(reporter: &mut Reporter, settled: Settled, doubt: &mut Option<String>) -> bool {
     let clear = settled.doubt.is_none();
     if doubt.is_none() {
         doubt.clone_from(&settled.doubt);
     }
-    teller.tell(What::Settled(settled));
+    reporter.report(SenderEvent::Settled(settled));
     clear
 }
 
@@ -137,7 +137,7 @@ async fn hand_over(
     let (mut places, mut spans) = (Vec::with_capacity(most), Vec::with_capacity(most));
     let mut batch = Vec::with_capacity(most);
     for row in rows {
-        // those that cannot be read are not handed to a lane
+        // those that cannot be read are not handed to a sender
         if let Ok(mut envelope) = row.envelope {
             envelope.sequence = Some(row.seq);
             spans.push(Sending::begin(&mut envelope, system));
@@ -180,7 +180,7 @@ pub(super) async fn ensure<'r>(
 
 /// Waits for the reports of rows, each known by its position and time.
 async fn settle(
-    counts: Counts,
+    counts: Counters,
     places: Vec<(i64, DateTime<Utc>)>,
     mut spans: Vec<Sending>,
     reports: Reports,
@@ -209,7 +209,7 @@ async fn settle(
 
 pub(super) fn refusal(relay: &str, envelope: &Envelope, why: &str) -> DeadLetter {
     DeadLetter {
-        by: By::Relay(relay.to_owned()),
+        by: GivenUpBy::Relay(relay.to_owned()),
         what: envelope.id.to_string(),
         admission: Some(Admission::of(envelope)),
         kind: Some(envelope.kind.clone()),
@@ -230,7 +230,7 @@ pub(super) fn refusal(relay: &str, envelope: &Envelope, why: &str) -> DeadLetter
 /// What is set aside of a row that cannot be read.
 pub(super) fn unreadable(relay: &str, seq: i64, why: &str) -> DeadLetter {
     DeadLetter {
-        by: By::Relay(relay.to_owned()),
+        by: GivenUpBy::Relay(relay.to_owned()),
         what: format!("outbox row {seq}"),
         admission: None,
         kind: None,

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 /// How a relay sends.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Sending {
+pub(crate) struct RelaySettings {
     /// Most destinations that are kept apart.
-    pub lanes: usize,
+    pub senders: usize,
     /// How long to wait for the transport's answer.
     pub deadline: Duration,
     /// Most rows a second that are sent a second time.
@@ -17,9 +17,9 @@ pub(crate) struct Sending {
     pub upkeep: Duration,
 }
 
-impl Default for Sending {
+impl Default for RelaySettings {
     fn default() -> Self {
-        Self { lanes: 8, deadline: Duration::from_secs(60), again: 2_000, upkeep: Duration::from_secs(10) }
+        Self { senders: 8, deadline: Duration::from_secs(60), again: 2_000, upkeep: Duration::from_secs(10) }
     }
 }
 
@@ -27,9 +27,15 @@ impl Default for Sending {
 impl<S: Store> Service<S> {
     /// How many topics have a publisher and a share of the rows under way to themselves, so that
     /// one that does not answer holds up no other (8 by default). More topics than that share.
-    pub fn lanes(mut self, most: usize) -> Self {
-        self.settings.sending.lanes = most.max(1);
+    pub fn senders(mut self, most: usize) -> Self {
+        self.settings.sending.senders = most.max(1);
         self
+    }
+
+    /// The former name of [`senders`](Self::senders).
+    #[deprecated(note = "is called `senders`")]
+    pub fn lanes(self, most: usize) -> Self {
+        self.senders(most)
     }
 
     /// How long the transport may give no answer to what was sent, before it is sent again by

@@ -1,10 +1,10 @@
-//! The ways out, one for each lane: a publisher, a task that uses it, and how it fares.
+//! The ways out, one for each sender: a publisher, a task that uses it, and how it fares.
 //!
-//! A lane's first doubt ends its task and with it the publisher. What had no report is sent again by
+//! A sender's first doubt ends its task and with it the publisher. What had no report is sent again by
 //! a new one, after a pause that grows while nothing is stored.
 
-use super::counts::Counts;
-use super::sender::{Told, What, send_all};
+use super::counters::Counters;
+use super::sender::{SenderEvent, SenderMessage, send_all};
 use crate::supervise::Heartbeat;
 use malote_core::{Row, Transport, retry::Backoff};
 use std::{
@@ -15,17 +15,17 @@ use std::{
 };
 use tokio::{sync::mpsc, task::JoinSet, time::Instant};
 
-/// What all lanes of a relay share.
+/// What all senders of a relay share.
 pub(super) struct SendContext {
     pub service: Arc<str>,
     pub transport: Arc<dyn Transport>,
     pub deadline: Duration,
-    pub counts: Counts,
+    pub counts: Counters,
     /// Topics that are made when something is to be sent to them and they are not there; all, where nobody has declared any.
     pub declared: Option<BTreeSet<String>>,
 }
 
-/// How long the others wait for a lane that moves nothing.
+/// How long the others wait for a sender that moves nothing.
 const PATIENCE: Duration = Duration::from_millis(200);
 
 pub(super) struct TopicSenders<'b> {
@@ -33,8 +33,8 @@ pub(super) struct TopicSenders<'b> {
     heartbeat: &'b Heartbeat,
     backoff: Backoff,
     tasks: JoinSet<()>,
-    told: mpsc::UnboundedSender<Told>,
-    lanes: BTreeMap<usize, TopicSender>,
+    events: mpsc::UnboundedSender<SenderMessage>,
+    senders: BTreeMap<usize, TopicSender>,
 }
 
 struct TopicSender {
@@ -57,87 +57,87 @@ impl<'b> TopicSenders<'b> {
         context: SendContext,
         heartbeat: &'b Heartbeat,
         backoff: Backoff,
-    ) -> (Self, mpsc::UnboundedReceiver<Told>) {
-        let (told, hears) = mpsc::unbounded_channel();
+    ) -> (Self, mpsc::UnboundedReceiver<SenderMessage>) {
+        let (events, receiver) = mpsc::unbounded_channel();
         (
             Self {
                 context: Arc::new(context),
                 heartbeat,
                 backoff,
                 tasks: JoinSet::new(),
-                told,
-                lanes: BTreeMap::new(),
+                events,
+                senders: BTreeMap::new(),
             },
-            hears,
+            receiver,
         )
     }
 
-    /// Hands rows to a lane; starts its task if it has none.
+    /// Hands rows to a sender; starts its task if it has none.
     pub(super) fn send(&mut self, number: usize, rows: Vec<Row>) {
-        let lane = self.lanes.entry(number).or_insert_with(TopicSender::new);
-        if lane.under_way == 0 {
-            lane.moved = Instant::now();
+        let sender = self.senders.entry(number).or_insert_with(TopicSender::new);
+        if sender.under_way == 0 {
+            sender.moved = Instant::now();
         }
-        lane.under_way += rows.len();
-        let to = lane.rows.get_or_insert_with(|| {
+        sender.under_way += rows.len();
+        let to = sender.rows.get_or_insert_with(|| {
             let (to, from) = mpsc::unbounded_channel();
-            self.tasks.spawn(send_all(number, self.context.clone(), from, self.told.clone()));
+            self.tasks.spawn(send_all(number, self.context.clone(), from, self.events.clone()));
             to
         });
         // one that has just ended has said so: what it did not take is sent again
         let _ = to.send(rows);
     }
 
-    /// Takes note of rows of a lane that are stored, or refused for good.
+    /// Takes note of rows of a sender that are stored, or refused for good.
     pub(super) fn moved(&mut self, number: usize, rows: usize) {
-        let Some(lane) = self.lanes.get_mut(&number).filter(|_| rows > 0) else { return };
-        lane.under_way = lane.under_way.saturating_sub(rows);
-        (lane.moved, lane.doubts, lane.trouble) = (Instant::now(), 0, None);
+        let Some(sender) = self.senders.get_mut(&number).filter(|_| rows > 0) else { return };
+        sender.under_way = sender.under_way.saturating_sub(rows);
+        (sender.moved, sender.doubts, sender.trouble) = (Instant::now(), 0, None);
         self.works();
     }
 
-    /// The part counts as working when no lane is in trouble.
+    /// The part counts as working when no sender is in trouble.
     pub(super) fn works(&self) {
-        if self.lanes.values().all(|lane| lane.trouble.is_none()) {
+        if self.senders.values().all(|sender| sender.trouble.is_none()) {
             self.heartbeat.working();
         }
     }
 
-    /// The task of a lane has ended, in doubt if a reason is given. Then it opens again later.
+    /// The task of a sender has ended, in doubt if a reason is given. Then it opens again later.
     pub(super) fn ended(&mut self, number: usize, why: Option<String>) {
-        let Some(lane) = self.lanes.get_mut(&number) else { return };
-        (lane.rows, lane.under_way) = (None, 0);
+        let Some(sender) = self.senders.get_mut(&number) else { return };
+        (sender.rows, sender.under_way) = (None, 0);
         if let Some(why) = why {
-            lane.doubts += 1;
-            let wait = self.backoff.wait(lane.doubts, fastrand::f64());
+            sender.doubts += 1;
+            let wait = self.backoff.wait(sender.doubts, fastrand::f64());
             tracing::warn!(service = %self.context.service, "sending failed; what is not confirmed is sent again in {wait:.1?}: {why}");
-            lane.opens = Some(Instant::now() + wait);
-            lane.trouble = Some(why.clone());
+            sender.opens = Some(Instant::now() + wait);
+            sender.trouble = Some(why.clone());
             self.heartbeat.failing(why);
         }
     }
 
-    /// A lane whose pause is over, once.
+    /// A sender whose pause is over, once.
     pub(super) fn opens(&mut self, now: Instant) -> Option<usize> {
-        let over = |lane: &TopicSender| lane.opens.is_some_and(|at| at <= now);
-        let (number, lane) = self.lanes.iter_mut().find(|(_, lane)| over(lane))?;
-        lane.opens = None;
+        let over = |sender: &TopicSender| sender.opens.is_some_and(|at| at <= now);
+        let (number, sender) = self.senders.iter_mut().find(|(_, sender)| over(sender))?;
+        sender.opens = None;
         Some(*number)
     }
 
     /// When the next pause is over.
     pub(super) fn next_opening(&self) -> Option<Instant> {
-        self.lanes.values().filter_map(|lane| lane.opens).min()
+        self.senders.values().filter_map(|sender| sender.opens).min()
     }
 
-    /// Until when the others wait for this lane.
+    /// Until when the others wait for this sender.
     pub(super) fn waits_until(&self, number: usize) -> Instant {
-        self.lanes.get(&number).map_or_else(Instant::now, |lane| lane.moved + PATIENCE)
+        self.senders.get(&number).map_or_else(Instant::now, |sender| sender.moved + PATIENCE)
     }
 
     /// Takes nothing new; each task ends when what it has is reported.
     pub(super) fn close(&mut self) {
-        self.lanes.values_mut().for_each(|lane| lane.rows = None);
+        self.senders.values_mut().for_each(|sender| sender.rows = None);
     }
 
     /// Whether no task is left. A panic of one is the relay's.
@@ -164,29 +164,29 @@ impl TopicSender {
     }
 }
 
-/// Says of which lane it is, also when its task panics.
-pub(super) struct Teller {
-    lane: usize,
-    told: mpsc::UnboundedSender<Told>,
+/// Says of which sender it is, also when its task panics.
+pub(super) struct Reporter {
+    sender: usize,
+    events: mpsc::UnboundedSender<SenderMessage>,
     ended: bool,
 }
 
-impl Teller {
-    pub(super) fn new(lane: usize, told: mpsc::UnboundedSender<Told>) -> Self {
-        Self { lane, told, ended: false }
+impl Reporter {
+    pub(super) fn new(sender: usize, events: mpsc::UnboundedSender<SenderMessage>) -> Self {
+        Self { sender, events, ended: false }
     }
 
-    pub(super) fn tell(&mut self, what: What) {
-        self.ended |= matches!(what, What::Ended(_));
+    pub(super) fn report(&mut self, what: SenderEvent) {
+        self.ended |= matches!(what, SenderEvent::Ended(_));
         // nobody listens any more when the lease is lost; then nothing is to be told
-        let _ = self.told.send(Told { lane: self.lane, what });
+        let _ = self.events.send(SenderMessage { sender: self.sender, what });
     }
 }
 
-impl Drop for Teller {
+impl Drop for Reporter {
     fn drop(&mut self) {
         if !self.ended {
-            self.tell(What::Ended(None));
+            self.report(SenderEvent::Ended(None));
         }
     }
 }

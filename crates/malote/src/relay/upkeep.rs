@@ -31,13 +31,13 @@ impl Upkeep {
     /// Behind the cursor that is stored.
     pub(super) fn begin<S: Store>(&mut self, relay: &Relay<S>, stored: &Cursor, scheduler: &SendScheduler) {
         self.next = Instant::now() + relay.service.settings.sending.upkeep;
-        self.tell_gaps(relay, scheduler);
+        self.log_gaps(relay, scheduler);
         let (store, cursor) = (relay.service.store.clone(), stored.clone());
         self.running.begin(async move { in_time("upkeep", ENDS, store.upkeep(&cursor)).await });
     }
 
     /// Says who holds gaps open, when some stay or when there are too many.
-    fn tell_gaps<S: Store>(&mut self, relay: &Relay<S>, scheduler: &SendScheduler) {
+    fn log_gaps<S: Store>(&mut self, relay: &Relay<S>, scheduler: &SendScheduler) {
         let (parts, full) = (scheduler.gap_parts(), is_full(scheduler));
         if parts == 0 {
             self.gaps_since = None;
@@ -67,7 +67,7 @@ impl Upkeep {
 }
 
 /// Logs how it went.
-pub(super) fn tell(service: &str, done: Result<String, StoreError>) {
+pub(super) fn report(service: &str, done: Result<String, StoreError>) {
     match done {
         Ok(done) if !done.is_empty() => tracing::debug!(%service, "outbox maintenance: {done}"),
         Ok(_) => {}

@@ -91,7 +91,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     Ok((_, turn)) => {
                         self.save(&mut tx, &instance, &turn.log).await?;
                         tx.append(turn.out).await?;
-                        ActionOutcome { denied: false, says: stands(&instance) }
+                        ActionOutcome { denied: false, says: summary(&instance) }
                     }
                 }
             }
@@ -104,7 +104,7 @@ impl<S: ServiceStore> Coordinator<S> {
 }
 
 /// How an instance stands, in a line.
-fn stands(instance: &Stored) -> String {
+fn summary(instance: &Stored) -> String {
     let mut says = instance.status.as_str().to_owned();
     let waits: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
     if !waits.is_empty() {

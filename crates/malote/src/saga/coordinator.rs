@@ -11,7 +11,7 @@
 
 use super::{
     HandleCommand,
-    incoming::{To, read},
+    incoming::{Recipient, read},
     local::Locals,
     notice, seal,
     versions::UnknownVersions,
@@ -19,7 +19,9 @@ use super::{
 use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
-    saga::{Decision, Entry, Input, Loaded, Machine, Outline, Reception, Send, Stored, Timer, Verdict, What, timer_id},
+    saga::{
+        Decision, Entry, EntryKind, Input, Loaded, Machine, Outline, Reception, Send, Stored, Timer, Verdict, timer_id,
+    },
     topology::{Contracts, Reaction, Route},
 };
 use std::{
@@ -181,7 +183,7 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     /// An answer, a timer or a notice has come for an instance.
-    async fn receive(&self, tx: &mut S::Tx, to: To, input: Input) -> Outcome<Vec<Envelope>> {
+    async fn receive(&self, tx: &mut S::Tx, to: Recipient, input: Input) -> Outcome<Vec<Envelope>> {
         let versions = self.versions(&to.definition);
         let loaded = self.store().load_saga(tx, to.saga).await.map_err(|error| to.unread(error))?;
         let mut instance = match (to.reception(&versions, &loaded), loaded) {
@@ -233,7 +235,7 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             for send in sends {
                 match send.local {
-                    true => inputs.push_back(self.do_here(tx, send, locals).await?),
+                    true => inputs.push_back(self.run_local(tx, send, locals).await?),
                     false => turn.out.push(asked(tx, send, &mut log)?),
                 }
             }
@@ -278,7 +280,7 @@ fn asked<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<E
     let operation = send.address.operation.clone();
     let envelope = seal(tx, send.message, send.address.headers())?;
     let intent = |entry: &&mut Entry| {
-        entry.what == What::Asked
+        entry.what == EntryKind::Asked
             && entry.envelope.is_none()
             && entry.operation(operation.saga).is_some_and(|of| of == operation)
     };

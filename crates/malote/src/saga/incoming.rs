@@ -17,7 +17,7 @@ const ANSWERED: Duration = Duration::from_secs(1);
 const LACKING: Duration = Duration::from_secs(5);
 
 /// To which instance something is addressed.
-pub(super) struct To {
+pub(super) struct Recipient {
     pub definition: String,
     pub version: u32,
     pub saga: Uuid,
@@ -28,7 +28,7 @@ pub(super) struct To {
     pub given_up: Option<String>,
 }
 
-impl To {
+impl Recipient {
     pub fn early(&self) -> Failure {
         let Self { definition, saga, .. } = self;
         Failure::defer(
@@ -78,7 +78,7 @@ impl To {
 }
 
 /// What has come, and for whom.
-pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(To, Input)>> {
+pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(Recipient, Input)>> {
     if envelope.kind == timers.name {
         let fired: FiredTimer = opened(envelope)?;
         return Ok(Some((timer_of(envelope)?, Input::Deadline(fired.timer))));
@@ -98,15 +98,15 @@ pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(T
     };
     let (definition, version, saga) = (address.definition.clone(), address.version, address.operation.saga);
     let (sent, given_up) = (envelope.time, find(envelope, LAST));
-    Ok(Some((To { definition, version, saga, address: Some(address), sent, given_up }, input)))
+    Ok(Some((Recipient { definition, version, saga, address: Some(address), sent, given_up }, input)))
 }
 
-fn timer_of(envelope: &Envelope) -> Outcome<To> {
+fn timer_of(envelope: &Envelope) -> Outcome<Recipient> {
     let need = |name: &str| {
         find(envelope, name).ok_or_else(|| Failure::reject(format!("a timer without the attribute {name}")))
     };
     let number = |name: &str| Failure::reject(format!("the attribute {name} of a timer cannot be read"));
-    Ok(To {
+    Ok(Recipient {
         definition: need(DEFINITION)?,
         version: need(VERSION)?.parse().map_err(|_| number(VERSION))?,
         saga: need(INSTANCE)?.parse().map_err(|_| number(INSTANCE))?,

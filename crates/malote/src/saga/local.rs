@@ -28,7 +28,7 @@ pub(super) enum Locals<'w> {
 
 impl<S: ServiceStore> Coordinator<S> {
     /// A local step: its answer, or that there will be none.
-    pub(super) async fn do_here(&self, tx: &mut S::Tx, send: Send, locals: Locals<'_>) -> Outcome<Input> {
+    pub(super) async fn run_local(&self, tx: &mut S::Tx, send: Send, locals: Locals<'_>) -> Outcome<Input> {
         let Some(handler) = self.locals.get(&send.message.kind) else {
             return Err(Failure::retry(format!(
                 "{} has no handler for the local command {}",

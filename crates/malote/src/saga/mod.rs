@@ -28,10 +28,13 @@ pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
 
 use coordinator::Coordinator;
+// the former name of `EntryKind`
+#[doc(no_inline)]
+pub use malote_core::saga::What;
 pub use malote_core::saga::{
-    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, Group, Instance, Leg,
-    LegId, LogRow, Machine, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow, Status, Step,
-    StepKind, StepOutline, StepState, Stored, UnreadableState, What, compensation, compensation_each, each, step,
+    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, EntryKind, Group, Instance,
+    Leg, LegId, LogRow, Machine, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow, Status,
+    Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each, each, step,
 };
 #[allow(deprecated, reason = "their former names")]
 pub use malote_core::saga::{Deed, DeedOutcome};

@@ -1,7 +1,7 @@
 //! An answer that has come counts before the deadline, also where it is parked: the saga's side failed over it, or
 //! it waits behind another of its saga.
 
-use super::{coordinator::Coordinator, incoming::To, lane_key_of};
+use super::{coordinator::Coordinator, incoming::Recipient, lane_key_of};
 use malote_core::{
     Lane, LaneState, Outcome, ServiceStore,
     deadlines::LAG,
@@ -16,7 +16,7 @@ impl<S: ServiceStore> Coordinator<S> {
         tx: &mut S::Tx,
         machine: &dyn Machine,
         instance: &Stored,
-        (to, timer): (&To, &str),
+        (to, timer): (&Recipient, &str),
     ) -> Outcome {
         let fired = (self.outbox.clock().now() - to.sent).to_std().unwrap_or_default();
         if to.given_up.is_some() || fired > LAG {

@@ -29,7 +29,7 @@ impl UnknownVersions {
         unknown_versions.insert((instance.definition.clone(), instance.version), (Instant::now(), why));
     }
 
-    fn told(&self) -> Vec<String> {
+    fn descriptions(&self) -> Vec<String> {
         let mut unknown_versions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         unknown_versions.retain(|_, (met, _)| met.elapsed() < TOLD);
         let says = |((definition, version), (_, why)): (&(String, u32), &(Instant, String))| {
@@ -74,7 +74,7 @@ impl<S: ServiceStore> Coordinator<S> {
     /// Which versions are under way without code for them here: one that is behind what this process has
     /// was taken away too early, or changed; one that is ahead is the next release's.
     pub(super) async fn lacking(&self) -> Result<(Vec<String>, Vec<String>), StoreError> {
-        let (mut behind, mut ahead) = (self.unknown_versions.told(), Vec::new());
+        let (mut behind, mut ahead) = (self.unknown_versions.descriptions(), Vec::new());
         for (definition, version, count) in self.outbox.store().sagas_under_way().await? {
             let Some(newest) = self.newest(&definition) else { continue };
             if self.machine(&definition, version).is_some() {

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{Event, Outcome, Retention, Runtime, RuntimeError, Service, State, Transaction, retry::Policy, with};
-use malote_core::{Class, PartitionLag, TransportError, Waiting, chain};
+use malote_core::{Class, PartitionBacklog, PartitionLag, TransportError, chain};
 use malote_testkit::faults::Faulty;
 use std::{
     sync::Arc,
@@ -139,7 +139,7 @@ async fn while_the_broker_is_away_nothing_stands_still<S: TestStore>() {
             false if before.iter().filter(|told| **told).count() > 1 => Ok(Some(Vec::new())),
             false => {
                 let unread = PartitionLag { topic: topics[0].clone(), partition: 0, offset: 7, records: 1 };
-                Ok(Some(vec![Waiting { unread, age: None }]))
+                Ok(Some(vec![PartitionBacklog { unread, age: None }]))
             }
         };
         told.add(answer.is_ok());

@@ -31,7 +31,7 @@ use malote::{
     IdempotencyKey, Outbox, Outcome, Service, StoreError, Transport,
     edge::{Attempt, Body, Problem},
     inspect::{Act, Inspect},
-    saga::{Answer, SagaAction, Sagas, Stored, What},
+    saga::{Answer, EntryKind, SagaAction, Sagas, Stored},
     with,
 };
 use std::sync::Arc;
@@ -224,7 +224,7 @@ impl Edge {
         let Some((amount, status, reason, created_at, changed_at)) = row else { return Ok(None) };
         // before the saga itself: whoever asks again must see a later time where more has changed
         let history = self.db.saga_log(id).await?;
-        let changes = history.iter().filter(|line| line.entry.what != What::Ignored).map(|line| line.at);
+        let changes = history.iter().filter(|line| line.entry.what != EntryKind::Ignored).map(|line| line.at);
         let changed_at = changes.fold(changed_at, DateTime::max);
         let lines: Vec<(String, i64)> =
             sqlx::query_as("SELECT sku, quantity FROM order_lines WHERE order_id = $1 ORDER BY sku")

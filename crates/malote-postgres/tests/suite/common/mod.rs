@@ -2,7 +2,7 @@
 #![allow(dead_code, unused_imports, missing_docs)]
 
 use malote_core::{
-    Event, Lease, ProcessId, Read, Saved, Store, Taken,
+    Event, Lease, LeaseOutcome, ProcessId, Read, SaveOutcome, Store,
     relay::{Cursor, CursorTracker, Observation},
 };
 use malote_postgres::Postgres;
@@ -99,10 +99,10 @@ impl Relay {
         let deadline = Instant::now() + PATIENCE;
         loop {
             match store.take_lease("relay", who, lasts).await.unwrap() {
-                Taken::Mine { lease, cursor, .. } => {
+                LeaseOutcome::Mine { lease, cursor, .. } => {
                     return Self { store: store.clone(), plan: CursorTracker::resume(cursor), lease, lasts, sent };
                 }
-                Taken::Theirs(left) => tokio::time::sleep(left.min(Duration::from_millis(20))).await,
+                LeaseOutcome::Theirs(left) => tokio::time::sleep(left.min(Duration::from_millis(20))).await,
             }
             assert!(Instant::now() < deadline, "the lease never ended");
         }
@@ -135,8 +135,8 @@ impl Relay {
         let ticket = self.plan.ask_bound();
         let cursor = self.plan.cursor();
         match self.store.save(&self.lease, &cursor, self.lasts).await.unwrap() {
-            Saved::Kept { bound } => self.plan.bound(ticket, bound),
-            Saved::Fenced => panic!("fenced"),
+            SaveOutcome::Kept { bound } => self.plan.bound(ticket, bound),
+            SaveOutcome::Fenced => panic!("fenced"),
         }
         cursor
     }

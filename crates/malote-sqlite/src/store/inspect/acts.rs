@@ -4,7 +4,7 @@
 //! Each step is whole: rows and audit, or neither. A dry run does the same and rolls it back.
 
 use super::{
-    super::{Sqlite, Who, dead, failed, lock::Locked, settle},
+    super::{Sqlite, WriterKind, dead_letters, failed, lock::Locked, settle},
     list,
 };
 use malote_core::{
@@ -40,7 +40,7 @@ pub(super) async fn note_alone(
     outcome: &str,
 ) -> Result<(), StoreError> {
     act.check("writing an act down")?;
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     note(&mut tx, act, name, target, outcome).await?;
     end(tx, false, || ()).await
 }
@@ -57,10 +57,10 @@ pub(super) async fn discard(store: &Sqlite, act: &Act, filter: &Filter, dry: boo
     loop {
         let rows = list::dead(store, filter, above, STEP).await?;
         let Some(last) = rows.last().map(|row| row.id) else { break };
-        let mut tx = store.lock(Who::Request).await?;
+        let mut tx = store.lock(WriterKind::Request).await?;
         for row in rows {
-            let Some(letter) = dead::letter(&mut tx, row.id).await? else { continue };
-            dead::discard(&mut tx, &letter).await?;
+            let Some(letter) = dead_letters::letter(&mut tx, row.id).await? else { continue };
+            dead_letters::discard(&mut tx, &letter).await?;
             if let Some(consumer) = letter.dead.by.consumer() {
                 settle::keep_failed_attempts(&mut tx, consumer, iter::once(letter.dead.failed_attempts())).await?;
             }
@@ -85,7 +85,7 @@ pub(super) async fn retry_now(store: &Sqlite, act: &Act, filter: &Filter, dry: b
     let mut all = Acted::default();
     let lanes: Vec<_> = lanes.into_iter().collect();
     for lanes in lanes.chunks(STEP as usize) {
-        let mut tx = store.lock(Who::Request).await?;
+        let mut tx = store.lock(WriterKind::Request).await?;
         let done = query(include_str!("../../../sql/retry_now.sql"))
             .bind(json!(lanes).to_string())
             .execute(&mut *tx)
@@ -101,7 +101,7 @@ pub(super) async fn retry_now(store: &Sqlite, act: &Act, filter: &Filter, dry: b
 
 pub(super) async fn erase(store: &Sqlite, act: &Act, key: &str, dry: bool) -> Result<Acted, StoreError> {
     act.check("erasing a key")?;
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     let dead = erase_by(&mut tx, include_str!("../../../sql/erase_dead.sql"), key).await?;
     erase_by(&mut tx, include_str!("../../../sql/erase_inbox.sql"), key).await?;
     let parked = erase_by(&mut tx, include_str!("../../../sql/erase_parked.sql"), key).await?;

@@ -1,10 +1,10 @@
 //! What is wrong with the file, its settings, and malote's tables in it.
 
 use super::{
-    super::{Sqlite, Who, migrate},
+    super::{Sqlite, WriterKind, migrate},
     status,
 };
-use crate::network;
+use crate::network_fs;
 use malote_core::{
     Class, StoreError,
     inspect::{Finding, Grade},
@@ -47,7 +47,7 @@ fn file(store: &Sqlite) -> Finding {
         Ok(file) if file.permissions().readonly() => {
             found(Grade::Fault, "file", format!("{} is read-only: give this user the right to write", path.display()))
         }
-        Ok(file) => match network::fault(path) {
+        Ok(file) => match network_fs::fault(path) {
             Some((grade, why)) => found(grade, "file", format!("{} lies on {why}", path.display())),
             None => found(Grade::Fine, "file", format!("{}, {} bytes", path.display(), file.len())),
         },
@@ -130,7 +130,7 @@ async fn clock(reader: &mut SqliteConnection) -> Finding {
 
 /// Takes the write lock and gives it back: whether it may, and whether somebody keeps it.
 async fn lock(store: &Sqlite) -> Finding {
-    match timeout(LONG, store.lock(Who::Request)).await {
+    match timeout(LONG, store.lock(WriterKind::Request)).await {
         Ok(Ok(tx)) => match tx.rollback("giving the write lock back").await {
             Ok(()) => found(Grade::Fine, "write lock", "free"),
             Err(error) => found(Grade::Fault, "write lock", error.to_string()),
@@ -139,7 +139,7 @@ async fn lock(store: &Sqlite) -> Finding {
             found(Grade::Fault, "write lock", format!("{error}: this user may not write"))
         }
         _ => {
-            let who = holder(&store.beside("-shm")).map_or(String::new(), |pid| format!(" by process {pid}"));
+            let who = holder(&store.sidecar_path("-shm")).map_or(String::new(), |pid| format!(" by process {pid}"));
             let says = format!("held for more than {} s{who}: nothing can be written meanwhile", LONG.as_secs());
             found(Grade::Warning, "write lock", says)
         }

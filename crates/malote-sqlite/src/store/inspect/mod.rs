@@ -13,12 +13,12 @@ mod status;
 pub(super) use acts::note;
 pub(super) use saga::sagas_under_way;
 
-use super::{Sqlite, dead, failed, migrate, saga::stored, settings};
+use super::{Sqlite, dead_letters, failed, migrate, saga::stored, settings};
 use malote_core::{
     DeadLetter,
     inspect::{
-        Act, Acted, Asked, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
-        FlowStatus, HandledRow, Inspect, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
+        Act, Acted, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow, FlowStatus,
+        HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
         RequestRow, Rows, ScheduledRow, Status, UnhandledType,
     },
     saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
@@ -26,142 +26,148 @@ use malote_core::{
 use uuid::Uuid;
 
 impl Inspect for Sqlite {
-    fn tables(&self) -> Asked<'_, (i64, i64)> {
+    fn tables(&self) -> InspectFuture<'_, (i64, i64)> {
         Box::pin(async move {
             let doing = "looking for malote's tables";
             let mut reader = self.reader(doing).await?;
             Ok((status::version(&mut reader).await.map_err(failed(doing))?, migrate::KNOWN))
         })
     }
-    fn status(&self) -> Asked<'_, Status> {
+    fn status(&self) -> InspectFuture<'_, Status> {
         Box::pin(status::status(self))
     }
-    fn relays(&self) -> Asked<'_, Vec<RelayStatus>> {
+    fn relays(&self) -> InspectFuture<'_, Vec<RelayStatus>> {
         Box::pin(status::relays(self))
     }
-    fn backlogs(&self) -> Asked<'_, Vec<Backlog>> {
+    fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
         Box::pin(status::backlogs(self))
     }
-    fn flows(&self) -> Asked<'_, Vec<FlowStatus>> {
+    fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
         Box::pin(status::flows(self))
     }
-    fn stuck_flows(&self, most: u32) -> Asked<'_, Vec<FlowRow>> {
+    fn stuck_flows(&self, most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
         Box::pin(status::stuck_flows(self, most))
     }
-    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>> {
+    fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         Box::pin(list::outbox(self, filter, 0, most))
     }
-    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<OutboxRow>> {
+    fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         Box::pin(list::newest(self, filter, most))
     }
-    fn refused<'a>(&'a self, positions: &'a [i64]) -> Asked<'a, Vec<i64>> {
+    fn refused<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
         Box::pin(list::refused(self, positions))
     }
-    fn payloads<'a>(&'a self, positions: &'a [i64]) -> Asked<'a, Vec<PayloadRow>> {
+    fn payloads<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
         Box::pin(flow::payloads(self, positions))
     }
-    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<ParkedRow>> {
+    fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>> {
         Box::pin(list::parked(self, filter, most))
     }
-    fn unhandled(&self) -> Asked<'_, Vec<UnhandledType>> {
+    fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
         Box::pin(status::unhandled(self))
     }
-    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(list::dead(self, filter, 0, most))
     }
-    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(list::dead(self, filter, above, most))
     }
-    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> Asked<'a, Vec<DeadRow>> {
+    fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(list::latest_dead(self, filter, most))
     }
-    fn complete<'a>(&'a self, rows: Rows, named: Named, beginning: &'a str, most: u32) -> Asked<'a, Vec<String>> {
+    fn complete<'a>(
+        &'a self,
+        rows: Rows,
+        named: Named,
+        beginning: &'a str,
+        most: u32,
+    ) -> InspectFuture<'a, Vec<String>> {
         Box::pin(list::complete(self, rows.by(named), beginning, most))
     }
-    fn dead_letter(&self, id: i64) -> Asked<'_, Option<(DeadRow, DeadLetter)>> {
+    fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>> {
         Box::pin(async move {
             let only = Filter { ids: Some(vec![id]), ..Filter::default() };
             let Some(row) = list::dead(self, &only, 0, 1).await?.pop() else { return Ok(None) };
             let mut reader = self.reader("reading a dead letter").await?;
-            Ok(dead::letter(&mut reader, id).await?.map(|letter| (row, letter.dead)))
+            Ok(dead_letters::letter(&mut reader, id).await?.map(|letter| (row, letter.dead)))
         })
     }
-    fn scheduled(&self, most: u32) -> Asked<'_, Vec<ScheduledRow>> {
+    fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>> {
         Box::pin(flow::scheduled(self, most))
     }
-    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> Asked<'a, Vec<ScheduledRow>> {
+    fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>> {
         Box::pin(flow::scheduled_of(self, ids))
     }
-    fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> Asked<'a, Vec<ScheduledRow>> {
+    fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
         Box::pin(flow::scheduled_for(self, keys, most))
     }
-    fn handled<'a>(&'a self, events: &'a [Uuid]) -> Asked<'a, Vec<HandledRow>> {
+    fn handled<'a>(&'a self, events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
         Box::pin(flow::handled(self, events))
     }
-    fn requests<'a>(&'a self, key: &'a str) -> Asked<'a, Vec<RequestRow>> {
+    fn requests<'a>(&'a self, key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
         Box::pin(flow::requests(self, key))
     }
-    fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
+    fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(flow::failed_attempts(self, parked))
     }
-    fn recovered<'a>(&'a self, what: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
+    fn recovered<'a>(&'a self, what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(flow::recovered(self, what))
     }
-    fn audit(&self, most: u32) -> Asked<'_, Vec<AuditRow>> {
+    fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>> {
         Box::pin(async move { list::audit(self, &AuditFilter::default(), most).await })
     }
-    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> Asked<'a, Vec<AuditRow>> {
+    fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> InspectFuture<'a, Vec<AuditRow>> {
         Box::pin(list::audit(self, filter, most))
     }
-    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>> {
+    fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
         Box::pin(saga::sagas(self, filter, most))
     }
-    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> Asked<'a, Vec<SagaRow>> {
+    fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
         Box::pin(saga::latest_sagas(self, filter, most))
     }
-    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> Asked<'_, Vec<Uuid>> {
+    fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> InspectFuture<'_, Vec<Uuid>> {
         Box::pin(saga::ids(self, first, last, most))
     }
-    fn saga(&self, id: Uuid) -> Asked<'_, Option<Stored>> {
+    fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>> {
         Box::pin(async move { stored(&mut *self.reader("reading a saga").await?, id).await })
     }
-    fn saga_log(&self, id: Uuid) -> Asked<'_, Vec<LogRow>> {
+    fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>> {
         Box::pin(saga::log(self, id))
     }
-    fn saga_definitions(&self) -> Asked<'_, Vec<Outline>> {
+    fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>> {
         Box::pin(saga::definitions(self))
     }
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> Asked<'a, i64> {
+    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
         Box::pin(saga::ask(self, act, saga, deed))
     }
-    fn open_deeds(&self, saga: Uuid) -> Asked<'_, Vec<OpenAction>> {
+    fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
         Box::pin(saga::open_deeds(self, saga))
     }
-    fn deed_outcome(&self, id: i64) -> Asked<'_, Option<ActionOutcome>> {
+    fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>> {
         Box::pin(saga::outcome(self, id))
     }
-    fn settings<'a>(&'a self, prefix: &'a str) -> Asked<'a, Vec<(String, i64)>> {
+    fn settings<'a>(&'a self, prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
         Box::pin(settings::list(self, prefix))
     }
-    fn doctor(&self) -> Asked<'_, Vec<Finding>> {
+    fn doctor(&self) -> InspectFuture<'_, Vec<Finding>> {
         Box::pin(doctor::doctor(self))
     }
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> Asked<'a, Acted> {
+    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
         Box::pin(redrive::redrive(self, act, filter, how))
     }
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted> {
+    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::discard(self, act, filter, dry))
     }
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> Asked<'a, Acted> {
+    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::retry_now(self, act, filter, dry))
     }
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> Asked<'a, Acted> {
+    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
         Box::pin(replay::replay(self, act, filter, how))
     }
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> Asked<'a, Acted> {
+    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::erase(self, act, key, dry))
     }
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> Asked<'a, ()> {
+    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()> {
         Box::pin(acts::note_alone(self, act, name, target, outcome))
     }
 }

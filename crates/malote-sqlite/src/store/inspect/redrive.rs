@@ -4,7 +4,7 @@
 //! goes back to the outbox. What happened to it comes along, so that a second failure shows both.
 
 use super::{
-    super::{Sqlite, Who, dead, failed, inbox, outbox, record, relay::millis, settle},
+    super::{Sqlite, WriterKind, dead_letters, failed, inbox, outbox, record, relay::millis, settle},
     acts, list,
 };
 use malote_core::{
@@ -27,10 +27,10 @@ pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Red
         let mut rows = list::dead(store, filter, above, acts::STEP).await?;
         rows.retain(|row| row.id <= last);
         let Some(newest) = rows.last().map(|row| row.id) else { break };
-        let mut tx = store.lock(Who::Request).await?;
+        let mut tx = store.lock(WriterKind::Request).await?;
         let mut sent = false;
         for row in rows {
-            let Some(letter) = dead::letter(&mut tx, row.id).await? else { continue };
+            let Some(letter) = dead_letters::letter(&mut tx, row.id).await? else { continue };
             let redriven = match letter.dead.by.consumer() {
                 Some(consumer) => park_again(&mut tx, act, consumer, &letter, how, &mut lanes).await?,
                 None => send_again(&mut tx, &letter).await?,
@@ -64,7 +64,7 @@ async fn send_again(tx: &mut SqliteConnection, letter: &Letter) -> Result<Redriv
         Err(refused) => return Ok(refused),
     };
     outbox::append(tx, &[envelope], None).await?;
-    dead::remove(tx, letter, 0).await?;
+    dead_letters::remove(tx, letter, 0).await?;
     Ok(Redriven::Sent)
 }
 
@@ -111,7 +111,7 @@ async fn park_again(
         settle::wait(tx, &name, vec![json!([topic, key, wait])]).await?;
     }
     inbox::mark(tx, consumer, admission.as_slice(), inbox::PARKED).await?;
-    dead::remove(tx, letter, wait).await?;
+    dead_letters::remove(tx, letter, wait).await?;
     Ok(Redriven::Parked { next: lane.next })
 }
 

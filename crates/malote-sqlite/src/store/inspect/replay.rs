@@ -2,7 +2,7 @@
 //! whoever has handled them already passes over them.
 
 use super::{
-    super::{Sqlite, Who, failed, outbox, relay::seconds},
+    super::{Sqlite, WriterKind, failed, outbox, relay::seconds},
     acts, list,
 };
 use chrono::{DateTime, Utc};
@@ -40,7 +40,7 @@ pub(super) async fn replay(store: &Sqlite, act: &Act, filter: &Filter, how: Repl
 
 /// One step: the copies and their row in `audit`, or neither.
 async fn copy(store: &Sqlite, act: &Act, target: &str, events: &[Envelope]) -> Result<(), StoreError> {
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     outbox::append(&mut tx, events, None).await?;
     acts::note(&mut tx, act, "replay", target, &Replaying::outcome(events)).await?;
     let waking = store.clone();

@@ -1,6 +1,6 @@
 //! Sagas, for people. What they ask to be done is written down here, and done by a coordinator of the service.
 
-use super::super::{Sqlite, Who, failed, record, relay::millis};
+use super::super::{Sqlite, WriterKind, failed, record, relay::millis};
 use malote_core::{
     Class, StoreError, cut_reason,
     inspect::Act,
@@ -63,7 +63,7 @@ pub(super) async fn ask(store: &Sqlite, act: &Act, saga: Uuid, deed: &SagaAction
     let doing = || format!("asking to {} saga {saga}", deed.as_str());
     act.check(&doing())?;
     let text = serde_json::to_string(deed).map_err(|error| sqlx::Error::Encode(error.into()));
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     let asked: Option<i64> = query_scalar(include_str!("../../../sql/ask_deed.sql"))
         .bind(saga.to_string())
         .bind(text.map_err(failed(doing()))?)

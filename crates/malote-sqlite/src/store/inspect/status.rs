@@ -16,7 +16,7 @@ const COUNTED: i64 = Status::COUNTED.cast_signed();
 const DOING: &str = "looking how everything stands";
 
 pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
-    let known = &store.0.quiet.status;
+    let known = &store.0.poll_cache.status;
     let status = match store.recall(known, "", still_quiet).await {
         Some(status) => status,
         None => {
@@ -124,7 +124,7 @@ async fn consumers(reader: &mut SqliteConnection) -> Result<Vec<ConsumerStatus>,
 /// The types of which messages wait for a process that handles them.
 pub(super) async fn unhandled(store: &Sqlite) -> Result<Vec<UnhandledType>, StoreError> {
     let doing = "looking for what waits for a handler";
-    let nothing = &store.0.quiet.types;
+    let nothing = &store.0.poll_cache.types;
     if store.recall(nothing, "", |(), _| Some(())).await.is_some() {
         return Ok(Vec::new());
     }

@@ -8,7 +8,7 @@ use malote_core::{
 use sqlx::query;
 
 pub(super) async fn open(store: &Sqlite, after: i64, most: u32) -> Result<Vec<i64>, StoreError> {
-    let nothing = &store.0.quiet.acts;
+    let nothing = &store.0.poll_cache.acts;
     if after == 0 && store.recall(nothing, "", |(), _| Some(())).await.is_some() {
         return Ok(Vec::new());
     }

@@ -1,7 +1,7 @@
 //! Instances with their history, and the definitions that there is code for.
 
 use super::super::{
-    Sqlite, Tx, Who, failed,
+    Sqlite, Tx, WriterKind, failed,
     record::{self, text},
 };
 use malote_core::{
@@ -15,13 +15,14 @@ use uuid::Uuid;
 
 pub(super) async fn insert(tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
     let doing = || format!("writing the new saga {}", instance.id);
-    let made = written(query(include_str!("../../../sql/insert_saga.sql")), instance).map_err(failed(doing()))?;
+    let made =
+        instance_query(query(include_str!("../../../sql/insert_saga.sql")), instance).map_err(failed(doing()))?;
     let made = made.bind(&instance.definition).bind(instance.version);
     let made = made.execute(&mut **tx).await.map_err(failed(doing()))?;
     if made.rows_affected() == 0 {
         return Ok(false);
     }
-    tell(tx, instance.id, log).await.map(|()| true)
+    append_log(tx, instance.id, log).await.map(|()| true)
 }
 
 pub(super) async fn load(connection: &mut SqliteConnection, id: Uuid) -> Result<Loaded, StoreError> {
@@ -36,23 +37,23 @@ pub(super) async fn load(connection: &mut SqliteConnection, id: Uuid) -> Result<
 
 pub(super) async fn save(tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
     let doing = || format!("writing saga {}", instance.id);
-    let saved = written(query(include_str!("../../../sql/save_saga.sql")), instance).map_err(failed(doing()))?;
+    let saved = instance_query(query(include_str!("../../../sql/save_saga.sql")), instance).map_err(failed(doing()))?;
     let saved = saved.execute(&mut **tx).await.map_err(failed(doing()))?;
     if saved.rows_affected() == 0 {
         return Ok(false);
     }
-    tell(tx, instance.id, log).await.map(|()| true)
+    append_log(tx, instance.id, log).await.map(|()| true)
 }
 
 /// Adds to the history.
-async fn tell(tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), StoreError> {
+async fn append_log(tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), StoreError> {
     if log.is_empty() {
         return Ok(());
     }
     let doing = || format!("writing the history of saga {id}");
-    let entries = log.iter().map(told).collect::<Result<Vec<Value>, _>>().map_err(failed(doing()))?;
+    let entries = log.iter().map(log_row).collect::<Result<Vec<Value>, _>>().map_err(failed(doing()))?;
     let trace = tx.sealer().cause.trace.as_ref().map(|trace| trace.parent.clone());
-    query(include_str!("../../../sql/tell_saga.sql"))
+    query(include_str!("../../../sql/append_saga_log.sql"))
         .bind(id.to_string())
         .bind(trace)
         .bind(Value::Array(entries).to_string())
@@ -62,7 +63,7 @@ async fn tell(tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), StoreError> {
     Ok(())
 }
 
-fn told(entry: &Entry) -> Result<Value, sqlx::Error> {
+fn log_row(entry: &Entry) -> Result<Value, sqlx::Error> {
     Ok(json!({
         "n": entry.n,
         "what": name(&entry.what)?,
@@ -77,7 +78,7 @@ fn told(entry: &Entry) -> Result<Value, sqlx::Error> {
 
 pub(super) async fn define(store: &Sqlite, outlines: &[Outline]) -> Result<(), StoreError> {
     let doing = "writing down which sagas there is code for";
-    let mut tx = store.lock(Who::Request).await?;
+    let mut tx = store.lock(WriterKind::Request).await?;
     for outline in outlines {
         let text = serde_json::to_string(outline).map_err(unwritable).map_err(failed(doing))?;
         query(include_str!("../../../sql/define_sagas.sql"))
@@ -118,7 +119,7 @@ pub(in super::super) async fn leave_tombstones(
 type Query<'q> = sqlx::query::Query<'q, sqlx::Sqlite, SqliteArguments>;
 
 /// What is written of an instance, new or changed.
-fn written<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
+fn instance_query<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
     let steps: Vec<String> = instance.waiting().iter().map(|leg| text(&leg.to_string())).collect();
     Ok(statement
         .bind(instance.id.to_string())

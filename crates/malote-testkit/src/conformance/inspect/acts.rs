@@ -9,8 +9,8 @@ use crate::conformance::{
     store::{WallClock, commit, sealer},
 };
 use malote_core::{
-    Admission, By, Class, Clock, DeadLetter, Ending, Envelope, History, LaneState, ProcessId, RawRecord, ServiceStore,
-    Taken, Transaction,
+    Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, GivenUpBy, History, LaneState, LeaseOutcome,
+    ProcessId, RawRecord, ServiceStore, Transaction,
     inspect::{Act, AuditFilter, Filter, ONLY_FOR, Redrive, Replay},
     relay::{Cursor, Ranges, Window},
     wire,
@@ -40,7 +40,7 @@ pub async fn ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history<S: Se
     let whys: Vec<(&str, &str)> = last.history.entries().iter().map(|e| (e.what.as_str(), e.why.as_str())).collect();
     let redriven = ("redriven", "ana: the bank is back");
     assert_eq!(whys, [("final", "first"), redriven, ("transient", "second"), redriven]);
-    rest(&store, &last, Ending::Done).await;
+    rest(&store, &last, AttemptOutcome::Done).await;
     let mut tx = store.begin(sealer()).await.unwrap();
     assert!(!admit(&store, &mut tx, &envelope).await, "what was handled is not handled again");
     assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(&envelope)]).await.unwrap(), [LaneState::Free]);
@@ -130,7 +130,7 @@ pub async fn a_redrive_is_spread_over_time<S: ServiceStore>(store: S) {
 /// To the outbox, under their own id; what cannot be read cannot be sent.
 pub async fn letters_of_a_relay_are_sent_again<S: ServiceStore>(store: S) {
     let envelope = envelope("k");
-    let by = By::Relay("ledger".into());
+    let by = GivenUpBy::Relay("ledger".into());
     let unreadable = DeadLetter {
         what: "outbox row 7".into(),
         record: RawRecord::default(),
@@ -247,7 +247,9 @@ pub async fn what_was_published_is_sent_again_under_its_id<S: ServiceStore>(stor
     tx.append(old.clone()).await.unwrap();
     tx.commit().await.unwrap();
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
     let cursor = Cursor { high: 3, gaps: [(2, 2)].into_iter().collect() };
     store.save(&lease, &cursor, LONG).await.unwrap();
     let plain = Replay { dry: false, topic: None, consumer: None, most: 100, although_forgotten: false };
@@ -286,7 +288,9 @@ pub async fn what_consumers_may_have_forgotten_is_not_sent_again_unasked<S: Serv
     tx.append(events.to_vec()).await.unwrap();
     tx.commit().await.unwrap();
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
     store.save(&lease, &Cursor { high: 4, gaps: Ranges::new() }, LONG).await.unwrap();
     let replay = async |although_forgotten: bool| {
         let how = Replay { dry: true, topic: None, consumer: None, most: 100, although_forgotten };
@@ -305,7 +309,7 @@ pub async fn what_consumers_may_have_forgotten_is_not_sent_again_unasked<S: Serv
 
 /// What a saga asks for waits in a lane of its own within its key.
 pub async fn an_act_is_found_by_the_key_of_the_event_and_of_its_lane<S: ServiceStore>(store: S) {
-    let dead = letter(By::Consumer(CONSUMER.into()), &envelope("k"), History::default(), 1, "never");
+    let dead = letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope("k"), History::default(), 1, "never");
     let mut tx = store.begin(sealer()).await.unwrap();
     store.set_aside(&mut tx, &DeadLetter { key: Some("k (saga 7)".into()), ..dead }).await.unwrap();
     tx.commit().await.unwrap();
@@ -327,7 +331,7 @@ pub async fn an_erased_key_is_nowhere<S: ServiceStore>(store: S) {
     let record =
         RawRecord { key: Some("maria@example.org".into()), headers: Vec::new(), payload: Some("Maria".into()) };
     let unreadable =
-        letter(By::Consumer(CONSUMER.into()), &envelope("maria@example.org"), History::default(), 1, "no event");
+        letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope("maria@example.org"), History::default(), 1, "no event");
     let unreadable = DeadLetter { admission: None, key: None, record, ..unreadable };
     let mut tx = store.begin(sealer()).await.unwrap();
     store.set_aside(&mut tx, &unreadable).await.unwrap();
@@ -378,7 +382,9 @@ pub async fn an_act_without_a_name_or_a_reason_is_refused<S: ServiceStore>(store
 pub async fn a_dry_run_changes_nothing<S: ServiceStore>(store: S) {
     commit(&store, &["a"]).await;
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
     store.save(&lease, &Cursor { high: 1, gaps: Ranges::new() }, LONG).await.unwrap();
     dies(&store, &envelope("k"), "never").await;
     waits(&store, &envelope("l"), LONG).await;

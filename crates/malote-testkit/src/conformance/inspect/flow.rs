@@ -5,7 +5,9 @@ use crate::conformance::{
     retention::prune,
     store::{commit, message, sealer},
 };
-use malote_core::{Answer, Claim, IdempotencyStore, Prune, RequestKey, ServiceStore, Transaction, inspect::Filter};
+use malote_core::{
+    Claim, IdempotencyStore, Prune, RequestKey, ServiceStore, StoredResponse, Transaction, inspect::Filter,
+};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -72,7 +74,7 @@ pub async fn a_request_is_found_by_its_key<S: ServiceStore + IdempotencyStore>(s
         let own = format!("order-{caller}");
         assert!(store.requests(key).await.unwrap().iter().all(|row| !row.names.contains(&own)), "it has no answer yet");
         let headers = vec![("location".into(), format!("/orders/{own}"))];
-        let answer = Answer { status: 201, headers, body: r#"{"payment": "payment-7"}"#.into() };
+        let answer = StoredResponse { status: 201, headers, body: r#"{"payment": "payment-7"}"#.into() };
         let mut tx = store.begin(sealer()).await.unwrap();
         assert!(store.finish(&mut tx, &request, owner, &answer).await.unwrap());
         tx.commit().await.unwrap();

@@ -16,7 +16,8 @@ use super::{
 };
 use bytes::Bytes;
 use malote_core::{
-    Admission, By, Clock, DeadLetter, History, LaneState, ProcessId, RawRecord, ServiceStore, Taken, Transaction,
+    Admission, Clock, DeadLetter, GivenUpBy, History, LaneState, LeaseOutcome, ProcessId, RawRecord, ServiceStore,
+    Transaction,
     inspect::{Filter, Grade, Named, Rows, Status},
     relay::{Cursor, Ranges},
     wire,
@@ -92,7 +93,9 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     assert_eq!((status.consumers[0].dead, status.consumers[0].oldest_parked_seconds), (1, None));
     commit(&store, &["a", "b", "c"]).await;
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
     let cursor = Cursor { high: 2, gaps: [(1, 1)].into_iter().collect() };
     store.save(&lease, &cursor, LONG).await.unwrap();
     // a lease like another, and no relay that is far behind
@@ -104,7 +107,7 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.schedule(Duration::ZERO.into(), envelope("m")).await.unwrap();
     tx.schedule(LONG.into(), envelope("m")).await.unwrap();
-    let refused = letter(By::Relay("ledger".into()), &envelope("n"), History::default(), 1, "too large");
+    let refused = letter(GivenUpBy::Relay("ledger".into()), &envelope("n"), History::default(), 1, "too large");
     store.set_aside(&mut tx, &refused).await.unwrap();
     tx.commit().await.unwrap();
 
@@ -141,7 +144,9 @@ async fn until_late<S: ServiceStore>(store: &S) -> Status {
 pub async fn outbox_rows_are_found<S: ServiceStore>(store: S) {
     commit(&store, &["a", "b", "a"]).await;
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
     store.save(&lease, &Cursor { high: 2, gaps: Ranges::new() }, LONG).await.unwrap();
     let found = |filter: Filter| {
         let store = store.clone();
@@ -211,8 +216,10 @@ pub async fn what_a_process_says_of_itself_replaces_what_was_said_before<S: Serv
 pub async fn what_was_refused_is_not_published<S: ServiceStore>(store: S) {
     commit(&store, &["a", "b", "c", "d"]).await;
     let who = ProcessId(Uuid::now_v7());
-    let Taken::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else { panic!("not free") };
-    let refused = letter(By::Relay("ledger".into()), &envelope("a"), History::default(), 1, "too large");
+    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
+        panic!("not free")
+    };
+    let refused = letter(GivenUpBy::Relay("ledger".into()), &envelope("a"), History::default(), 1, "too large");
     let refused = DeadLetter { offset: Some(1), ..refused };
     let unreadable = DeadLetter {
         what: "outbox row 2".into(),
@@ -253,7 +260,7 @@ pub async fn dead_letters_are_found_with_their_record<S: ServiceStore>(store: S)
         correlation_id: None,
         trace: None,
         record: RawRecord { key: None, headers: Vec::new(), payload: Some(Bytes::from_static(b"\0\xff")) },
-        ..letter(By::Consumer(CONSUMER.into()), &envelope, History::default(), 1, "not a CloudEvent")
+        ..letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope, History::default(), 1, "not a CloudEvent")
     };
     let mut tx = store.begin(sealer()).await.unwrap();
     store.set_aside(&mut tx, &unreadable).await.unwrap();

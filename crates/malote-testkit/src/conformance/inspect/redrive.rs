@@ -5,7 +5,7 @@ use crate::conformance::{
     parking::settle,
 };
 use malote_core::{
-    Ending, Envelope, LaneState, RetryState, ServiceStore,
+    AttemptOutcome, Envelope, LaneState, RetryState, ServiceStore,
     inspect::{Filter, Redrive},
 };
 use std::time::Duration;
@@ -48,7 +48,7 @@ pub async fn ac_047_a_message_that_is_being_handled_counts_as_newer<S: ServiceSt
     assert_eq!(redrive(&store, number, AT_ONCE).await, (0, true));
     assert_eq!(redrive(&store, number, Redrive { dry: true, ..although }).await, (1, false));
     let again = RetryState { wait: LONG, ..failed(&newer.history, newer.attempts, "still away") };
-    settle(&store, &newer, Ending::Again(again)).await;
+    settle(&store, &newer, AttemptOutcome::Again(again)).await;
     assert_eq!(redrive(&store, number, AT_ONCE).await, (1, false));
     assert_eq!(parked(&store, &all()).await, ids(&sent));
     assert_eq!(head(&store).await.what, sent[0].id.to_string());

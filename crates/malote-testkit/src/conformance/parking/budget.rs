@@ -4,7 +4,7 @@ use crate::conformance::{
     parking::{CONSUMER, LONG, ask, claim, failed, letter, next, one, park, rest},
     store::PATIENCE,
 };
-use malote_core::{Budget, ClaimDue, Ending, ServiceStore, ToPark};
+use malote_core::{AttemptOutcome, Budget, ClaimDue, ServiceStore, ToPark};
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
@@ -19,7 +19,7 @@ pub async fn the_longest_overdue_comes_first<S: ServiceStore>(store: S) {
     for _ in 0..10 {
         let head = one(&store).await;
         order.push(head.what.clone());
-        rest(&store, &head, Ending::Again(failed(1, LONG))).await;
+        rest(&store, &head, AttemptOutcome::Again(failed(1, LONG))).await;
     }
     assert_eq!(order, ["9", "8", "7", "6", "5", "4", "3", "2", "1", "0"]);
 
@@ -31,7 +31,7 @@ pub async fn the_longest_overdue_comes_first<S: ServiceStore>(store: S) {
         let heads = claim(&store, &ask(5, LONG)).await;
         let found = heads.iter().any(|head| head.what == "fresh");
         for head in heads {
-            rest(&store, &head, Ending::Again(failed(1, Duration::ZERO))).await;
+            rest(&store, &head, AttemptOutcome::Again(failed(1, Duration::ZERO))).await;
         }
         if found {
             break;
@@ -85,7 +85,7 @@ pub async fn what_only_waited_takes_nothing_of_the_budget<S: ServiceStore>(store
     let budget = Budget { per_second: 1e-6, burst: 1.0 };
     let mut head = claim(&store, &ClaimDue { budget, ..ask(10, LONG) }).await.remove(0);
     for n in 0..20 {
-        head = next(&store, &head, Ending::Done).await;
+        head = next(&store, &head, AttemptOutcome::Done).await;
         assert_eq!((head.what, head.attempts), (n.to_string(), 1));
         head.what = n.to_string();
     }

@@ -11,8 +11,8 @@ use super::store::{PATIENCE, sealer};
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
-    Admission, Attempted, Budget, By, ClaimDue, Class, DeadLetter, Due, Ending, FailureRecord, History, Lane,
-    LaneState, Parked, ParkingStore, RawRecord, RetryState, ServiceStore, ToPark, Transaction,
+    Admission, AttemptOutcome, Attempted, Budget, ClaimDue, Class, DeadLetter, Due, FailureRecord, GivenUpBy, History,
+    Lane, LaneState, Parked, ParkingStore, RawRecord, RetryState, ServiceStore, ToPark, Transaction,
     inspect::{Act, Filter},
 };
 use std::{
@@ -60,7 +60,7 @@ pub(super) fn failed(attempts: u32, wait: Duration) -> RetryState {
 /// What comes of a head that is given up.
 pub(super) fn given_up(head: &Parked) -> Box<DeadLetter> {
     Box::new(DeadLetter {
-        by: By::Consumer(head.consumer.clone()),
+        by: GivenUpBy::Consumer(head.consumer.clone()),
         what: head.what.clone(),
         admission: head.admission,
         kind: Some("thing.happened.v1".into()),
@@ -113,7 +113,7 @@ pub(super) async fn one<S: ParkingStore>(store: &S) -> Parked {
 }
 
 /// Ends an attempt at a head; what follows, at most one, and nothing where the claim was over.
-pub(super) async fn settle<S: ParkingStore>(store: &S, head: &Parked, ending: Ending) -> Option<Vec<Parked>> {
+pub(super) async fn settle<S: ParkingStore>(store: &S, head: &Parked, ending: AttemptOutcome) -> Option<Vec<Parked>> {
     settle_all(store, &[Attempted { claimed: slice::from_ref(head), endings: &[ending], most: 1 }]).await?.pop()
 }
 
@@ -128,14 +128,14 @@ pub(super) async fn settle_all<S: ParkingStore>(store: &S, lanes: &[Attempted<'_
 }
 
 /// Settles, and expects another head.
-pub(super) async fn next<S: ParkingStore>(store: &S, head: &Parked, ending: Ending) -> Parked {
+pub(super) async fn next<S: ParkingStore>(store: &S, head: &Parked, ending: AttemptOutcome) -> Parked {
     match settle(store, head, ending).await {
         Some(mut next) if next.len() == 1 => next.remove(0),
         other => panic!("another is expected at the head, not {other:?}"),
     }
 }
 
-pub(super) async fn rest<S: ParkingStore>(store: &S, head: &Parked, ending: Ending) {
+pub(super) async fn rest<S: ParkingStore>(store: &S, head: &Parked, ending: AttemptOutcome) {
     let settled = settle(store, head, ending).await;
     assert!(settled.as_ref().is_some_and(Vec::is_empty), "{settled:?}");
 }
@@ -171,12 +171,12 @@ pub async fn a_lane_keeps_its_order<S: ServiceStore>(store: S) {
     park(&store, &[letter("a", "3", None), letter("b", "x", Some(failed(1, LONG))), letter("a", "4", None)]).await;
     let head = one(&store).await;
     assert_eq!((head.what.as_str(), head.attempts), ("1", 2));
-    let second = next(&store, &head, Ending::Done).await;
+    let second = next(&store, &head, AttemptOutcome::Done).await;
     assert_eq!((second.what.as_str(), second.attempts, second.age), ("2", 1, Duration::ZERO));
-    let third = next(&store, &second, Ending::Done).await;
-    let fourth = next(&store, &third, Ending::Done).await;
+    let third = next(&store, &second, AttemptOutcome::Done).await;
+    let fourth = next(&store, &third, AttemptOutcome::Done).await;
     assert_eq!([third.what.as_str(), fourth.what.as_str()], ["3", "4"]);
-    rest(&store, &fourth, Ending::Done).await;
+    rest(&store, &fourth, AttemptOutcome::Done).await;
     assert_eq!(states(&store, CONSUMER, &["a", "b"]).await, [LaneState::Free, LaneState::Busy]);
     assert!(store.status().await.unwrap().consumers.iter().all(|c| c.parked_keys == 1 && c.parked_messages == 1));
 }
@@ -203,7 +203,7 @@ pub async fn what_is_parked_survives_byte_for_byte<S: ServiceStore>(store: S) {
         assert_eq!((&head.lane, head.consumer.as_str(), &head.what), (&sent.lane, CONSUMER, &sent.what));
         assert_eq!((head.attempts, head.admission, head.record == sent.record), (8, None, true));
         assert_eq!(head.history, failed(7, Duration::ZERO).history);
-        rest(&store, &head, Ending::Done).await;
+        rest(&store, &head, AttemptOutcome::Done).await;
     }
 }
 
@@ -227,8 +227,8 @@ pub async fn two_of_one_key_that_come_again_are_known<S: ServiceStore>(store: S)
     tx.commit().await.unwrap();
     assert_eq!(store.parked(&Filter::default(), 100).await.unwrap().len(), 2);
     let head = one(&store).await;
-    let second = next(&store, &head, Ending::Done).await;
-    rest(&store, &second, Ending::Done).await;
+    let second = next(&store, &head, AttemptOutcome::Done).await;
+    rest(&store, &second, AttemptOutcome::Done).await;
     assert_eq!(store.seen(CONSUMER, &events).await.unwrap(), [true, true]);
 }
 
@@ -250,15 +250,15 @@ pub async fn a_claim_that_is_over_changes_nothing<S: ServiceStore>(store: S) {
     let old = claim(&store, &ask(1, SHORT)).await.remove(0);
     let new = one(&store).await;
     assert_eq!((old.n, &old.what), (new.n, &new.what));
-    let dead = |hold| Ending::Dead { dead: given_up(&old), hold };
-    for ending in [Ending::Done, Ending::Again(failed(9, Duration::ZERO)), dead(false), dead(true)] {
+    let dead = |hold| AttemptOutcome::Dead { dead: given_up(&old), hold };
+    for ending in [AttemptOutcome::Done, AttemptOutcome::Again(failed(9, Duration::ZERO)), dead(false), dead(true)] {
         assert!(settle(&store, &old, ending).await.is_none());
     }
     assert!(store.dead(&Filter::default(), 10).await.unwrap().is_empty());
-    let second = next(&store, &new, Ending::Done).await;
-    assert!(settle(&store, &old, Ending::Done).await.is_none(), "nor what comes after it");
-    rest(&store, &second, Ending::Done).await;
-    assert!(settle(&store, &second, Ending::Done).await.is_none(), "nor twice");
+    let second = next(&store, &new, AttemptOutcome::Done).await;
+    assert!(settle(&store, &old, AttemptOutcome::Done).await.is_none(), "nor what comes after it");
+    rest(&store, &second, AttemptOutcome::Done).await;
+    assert!(settle(&store, &second, AttemptOutcome::Done).await.is_none(), "nor twice");
 }
 
 /// What the attempt did and the head's leaving are one.
@@ -266,7 +266,7 @@ pub async fn a_settling_that_is_rolled_back_leaves_the_head<S: ServiceStore>(sto
     park(&store, &[letter("a", "1", Some(failed(1, Duration::ZERO)))]).await;
     let head = claim(&store, &ask(1, SHORT)).await.remove(0);
     let mut tx = store.begin(sealer()).await.unwrap();
-    let lane = Attempted { claimed: &[head], endings: &[Ending::Done], most: 1 };
+    let lane = Attempted { claimed: &[head], endings: &[AttemptOutcome::Done], most: 1 };
     assert!(store.settle(&mut tx, CONSUMER, &[lane]).await.unwrap().is_some());
     tx.rollback().await.unwrap();
     assert_eq!(one(&store).await.what, "1");
@@ -277,13 +277,13 @@ pub async fn a_head_is_put_off<S: ServiceStore>(store: S) {
     park(&store, &[letter("a", "1", Some(failed(1, Duration::ZERO))), letter("a", "2", None)]).await;
     let head = one(&store).await;
     let (wait, from) = (Duration::from_millis(150), Instant::now());
-    rest(&store, &head, Ending::Again(failed(2, wait))).await;
+    rest(&store, &head, AttemptOutcome::Again(failed(2, wait))).await;
     let head = one(&store).await;
     assert!(from.elapsed() >= wait, "it was tried after {:?}", from.elapsed());
     assert_eq!((head.what.as_str(), head.attempts), ("1", 3));
     assert_eq!(head.history, failed(2, wait).history);
     assert!(head.age >= wait, "its first failure was {:?} ago", head.age);
-    rest(&store, &head, Ending::Again(failed(3, LONG))).await;
+    rest(&store, &head, AttemptOutcome::Again(failed(3, LONG))).await;
     let wait = nothing_is_due(&store).await.next.unwrap();
     assert!(wait > LONG / 2 && wait <= LONG, "{wait:?}");
 }
@@ -292,9 +292,9 @@ pub async fn a_head_is_put_off<S: ServiceStore>(store: S) {
 pub async fn after_a_dead_letter_the_key_goes_on<S: ServiceStore>(store: S) {
     park(&store, &[letter("a", "1", Some(failed(1, Duration::ZERO))), letter("a", "2", None)]).await;
     let head = one(&store).await;
-    let second = next(&store, &head, Ending::Dead { dead: given_up(&head), hold: false }).await;
+    let second = next(&store, &head, AttemptOutcome::Dead { dead: given_up(&head), hold: false }).await;
     assert_eq!(second.what, "2");
-    rest(&store, &second, Ending::Done).await;
+    rest(&store, &second, AttemptOutcome::Done).await;
     assert_eq!(states(&store, CONSUMER, &["a", "b"]).await, [LaneState::Passing, LaneState::Free]);
     let mut tx = store.begin(sealer()).await.unwrap();
     store.pass(&mut tx, CONSUMER, &[lane("a"), lane("b"), lane("a")]).await.unwrap();
@@ -305,7 +305,10 @@ pub async fn after_a_dead_letter_the_key_goes_on<S: ServiceStore>(store: S) {
     assert_eq!(rows.len(), 1);
     let (row, dead) = store.dead_letter(rows[0].id).await.unwrap().expect("it is there");
     assert_eq!((row.what.as_str(), row.attempts, row.newer, row.holds_key), ("1", 2, 3, false));
-    assert_eq!((dead.by, dead.key, dead.admission), (By::Consumer(CONSUMER.into()), Some("a".into()), head.admission));
+    assert_eq!(
+        (dead.by, dead.key, dead.admission),
+        (GivenUpBy::Consumer(CONSUMER.into()), Some("a".into()), head.admission)
+    );
     assert_eq!(
         (dead.history, dead.class, dead.correlation_id),
         (head.history, Class::Transient, Some("conversation".into()))
@@ -318,7 +321,7 @@ pub async fn after_a_dead_letter_the_key_goes_on<S: ServiceStore>(store: S) {
 pub async fn a_key_may_stay_held<S: ServiceStore>(store: S) {
     park(&store, &[letter("a", "1", Some(failed(1, Duration::ZERO))), letter("a", "2", None)]).await;
     let head = one(&store).await;
-    rest(&store, &head, Ending::Dead { dead: given_up(&head), hold: true }).await;
+    rest(&store, &head, AttemptOutcome::Dead { dead: given_up(&head), hold: true }).await;
     assert_eq!(states(&store, CONSUMER, &["a"]).await, [LaneState::Busy]);
     park(&store, &[letter("a", "3", None)]).await;
     assert_eq!(nothing_is_due(&store).await.next, None);
@@ -386,23 +389,23 @@ pub async fn what_goes_behind_a_running_head_is_not_lost<S: ServiceStore>(store:
     park(&store, &[letter("a", "1", Some(failed(1, Duration::ZERO)))]).await;
     let head = one(&store).await;
     park(&store, &[letter("a", "2", None)]).await;
-    let second = next(&store, &head, Ending::Done).await;
+    let second = next(&store, &head, AttemptOutcome::Done).await;
     assert_eq!(second.what, "2");
-    rest(&store, &second, Ending::Done).await;
+    rest(&store, &second, AttemptOutcome::Done).await;
 
     for round in 0..40 {
         let key = format!("race {round}");
         park(&store, &[letter(&key, &format!("{round} head"), Some(failed(1, Duration::ZERO)))]).await;
         let head = one(&store).await;
         let coming = tokio::spawn(come(store.clone(), key.clone(), format!("{round} behind")));
-        let settled = settle(&store, &head, Ending::Done).await;
+        let settled = settle(&store, &head, AttemptOutcome::Done).await;
         let parked = coming.await.unwrap();
         match settled {
-            Some(next) if !next.is_empty() => rest(&store, &next[0], Ending::Done).await,
+            Some(next) if !next.is_empty() => rest(&store, &next[0], AttemptOutcome::Done).await,
             _ if parked => {
                 let found = one(&store).await;
                 assert_eq!(found.lane.key, key);
-                rest(&store, &found, Ending::Done).await;
+                rest(&store, &found, AttemptOutcome::Done).await;
             }
             _ => {}
         }

@@ -4,7 +4,7 @@ use crate::conformance::parking::{
     CONSUMER, LONG, SHORT, ask, claim, failed, given_up, letter, nothing_is_due, one, park, record, rest, settle_all,
     states,
 };
-use malote_core::{Attempted, Ending, LaneState, Parked, RawRecord, ServiceStore, ToPark, inspect::Filter};
+use malote_core::{AttemptOutcome, Attempted, LaneState, Parked, RawRecord, ServiceStore, ToPark, inspect::Filter};
 use std::{slice, time::Duration};
 
 /// Parks messages of one key, of which the first has failed and is due.
@@ -18,7 +18,7 @@ async fn park_all<S: ServiceStore>(store: &S, what: &[&str]) {
 async fn follow<S: ServiceStore>(
     store: &S,
     claimed: &[Parked],
-    endings: &[Ending],
+    endings: &[AttemptOutcome],
     most: u32,
 ) -> (Vec<Parked>, Vec<(String, u32)>) {
     let settled = settle_all(store, &[Attempted { claimed, endings, most }]).await;
@@ -36,20 +36,21 @@ fn named(of: &[(&str, u32)]) -> Vec<(String, u32)> {
 pub async fn what_only_waited_follows_together<S: ServiceStore>(store: S) {
     park_all(&store, &["1", "2", "3", "4", "5", "6"]).await;
     let head = one(&store).await;
-    let (next, told) = follow(&store, &[head], &[Ending::Done], 3).await;
+    let (next, told) = follow(&store, &[head], &[AttemptOutcome::Done], 3).await;
     assert_eq!(told, named(&[("2", 1), ("3", 1), ("4", 1)]));
-    let (next, told) = follow(&store, &next, &[Ending::Done, Ending::Done], 10).await;
+    let (next, told) = follow(&store, &next, &[AttemptOutcome::Done, AttemptOutcome::Done], 10).await;
     assert_eq!(told, named(&[("4", 1), ("5", 1), ("6", 1)]));
     let admissions: Vec<_> = next.iter().filter_map(|next| next.admission).collect();
     assert_eq!(store.seen(CONSUMER, &admissions).await.unwrap(), [true; 3]);
 
-    let (_, told) = follow(&store, &next, &[Ending::Done, Ending::Again(failed(1, Duration::ZERO))], 10).await;
+    let (_, told) =
+        follow(&store, &next, &[AttemptOutcome::Done, AttemptOutcome::Again(failed(1, Duration::ZERO))], 10).await;
     assert!(told.is_empty(), "the lane waits for the next attempt");
     let head = one(&store).await;
     assert_eq!((head.what.as_str(), head.attempts, head.begun), ("5", 2, 1));
-    let (next, told) = follow(&store, &[head], &[Ending::Done], 10).await;
+    let (next, told) = follow(&store, &[head], &[AttemptOutcome::Done], 10).await;
     assert_eq!(told, named(&[("6", 1)]));
-    assert!(follow(&store, &next, &[Ending::Done], 10).await.1.is_empty());
+    assert!(follow(&store, &next, &[AttemptOutcome::Done], 10).await.1.is_empty());
     assert_eq!(nothing_is_due(&store).await.next, None, "the lane has gone");
 }
 
@@ -60,7 +61,7 @@ pub async fn a_lane_is_given_back<S: ServiceStore>(store: S) {
     assert!(follow(&store, &[head], &[], 0).await.1.is_empty());
     let head = one(&store).await;
     assert_eq!((head.what.as_str(), head.attempts, head.begun, &head.history), ("1", 2, 1, &failed(1, SHORT).history));
-    let (next, _) = follow(&store, &[head], &[Ending::Done], 10).await;
+    let (next, _) = follow(&store, &[head], &[AttemptOutcome::Done], 10).await;
     assert!(follow(&store, &next, &[], 0).await.1.is_empty());
     let head = one(&store).await;
     assert_eq!((head.what.as_str(), head.attempts, head.begun), ("2", 1, 1));
@@ -73,8 +74,8 @@ pub async fn a_lane_is_given_back_after_its_message_has_gone<S: ServiceStore>(st
     park_all(&store, &["1", "2"]).await;
     let head = one(&store).await;
     let claimed = slice::from_ref(&head);
-    assert_eq!(follow(&store, claimed, &[Ending::Done], 1).await.1, named(&[("2", 1)]));
-    let again = Attempted { claimed, endings: &[Ending::Done], most: 1 };
+    assert_eq!(follow(&store, claimed, &[AttemptOutcome::Done], 1).await.1, named(&[("2", 1)]));
+    let again = Attempted { claimed, endings: &[AttemptOutcome::Done], most: 1 };
     assert!(settle_all(&store, &[again]).await.is_none(), "it is done once");
     assert!(follow(&store, claimed, &[], 0).await.1.is_empty());
     assert_eq!(one(&store).await.what, "2");
@@ -84,7 +85,7 @@ pub async fn a_lane_is_given_back_after_its_message_has_gone<S: ServiceStore>(st
 pub async fn a_held_lane_is_not_given_back<S: ServiceStore>(store: S) {
     park_all(&store, &["1", "2"]).await;
     let head = one(&store).await;
-    let ending = Ending::Dead { dead: given_up(&head), hold: true };
+    let ending = AttemptOutcome::Dead { dead: given_up(&head), hold: true };
     let claimed = slice::from_ref(&head);
     assert!(follow(&store, claimed, &[ending], 1).await.1.is_empty());
     settle_all(&store, &[Attempted { claimed, endings: &[], most: 0 }]).await;
@@ -95,7 +96,7 @@ pub async fn a_held_lane_is_not_given_back<S: ServiceStore>(store: S) {
 pub async fn a_new_lane_is_not_given_back_by_who_had_the_old_one<S: ServiceStore>(store: S) {
     park_all(&store, &["1"]).await;
     let old = one(&store).await;
-    assert!(follow(&store, slice::from_ref(&old), &[Ending::Done], 1).await.1.is_empty());
+    assert!(follow(&store, slice::from_ref(&old), &[AttemptOutcome::Done], 1).await.1.is_empty());
     park_all(&store, &["2"]).await;
     let new = one(&store).await;
     let back = settle_all(&store, &[Attempted { claimed: slice::from_ref(&old), endings: &[], most: 0 }]).await;
@@ -111,7 +112,7 @@ pub async fn no_more_follow_than_memory_is_for<S: ServiceStore>(store: S) {
     park(&store, &behind).await;
     let mut claimed = vec![one(&store).await];
     for what in ["2", "3", "4"] {
-        let (next, told) = follow(&store, &claimed, &[Ending::Done], 10).await;
+        let (next, told) = follow(&store, &claimed, &[AttemptOutcome::Done], 10).await;
         assert_eq!(told, named(&[(what, 1)]));
         claimed = next;
     }
@@ -122,24 +123,24 @@ pub async fn no_more_follow_than_memory_is_for<S: ServiceStore>(store: S) {
 pub async fn those_of_a_dead_process_follow_one_by_one<S: ServiceStore>(store: S) {
     park_all(&store, &["1", "2", "3", "4"]).await;
     let head = claim(&store, &ask(1, SHORT)).await.remove(0);
-    let (_, told) = follow(&store, &[head], &[Ending::Done], 3).await;
+    let (_, told) = follow(&store, &[head], &[AttemptOutcome::Done], 3).await;
     assert_eq!(told.len(), 3);
     park(&store, &[letter("a", "5", None), letter("a", "6", None)]).await;
 
     let suspect = one(&store).await;
     assert_eq!((suspect.what.as_str(), suspect.begun), ("2", 2));
-    let (next, told) = follow(&store, &[suspect], &[Ending::Done], 10).await;
+    let (next, told) = follow(&store, &[suspect], &[AttemptOutcome::Done], 10).await;
     assert_eq!(told, named(&[("3", 2)]));
-    let (_, told) = follow(&store, &next, &[Ending::Again(failed(1, Duration::ZERO))], 10).await;
+    let (_, told) = follow(&store, &next, &[AttemptOutcome::Again(failed(1, Duration::ZERO))], 10).await;
     assert!(told.is_empty());
 
     let innocent = one(&store).await;
     assert_eq!((innocent.what.as_str(), innocent.begun), ("3", 1));
-    let (_, told) = follow(&store, &[innocent], &[Ending::Done], 10).await;
+    let (_, told) = follow(&store, &[innocent], &[AttemptOutcome::Done], 10).await;
     assert!(told.is_empty(), "{told:?}");
     let suspect = one(&store).await;
     assert_eq!((suspect.what.as_str(), suspect.begun), ("4", 2));
-    let (_, told) = follow(&store, &[suspect], &[Ending::Done], 10).await;
+    let (_, told) = follow(&store, &[suspect], &[AttemptOutcome::Done], 10).await;
     assert_eq!(told, named(&[("5", 1), ("6", 1)]));
     nothing_is_due(&store).await;
 }
@@ -155,9 +156,10 @@ pub async fn lanes_are_settled_together<S: ServiceStore>(store: S) {
     }
     let mut heads = claim(&store, &ask(10, LONG)).await;
     heads.sort_by(|a, b| a.lane.cmp(&b.lane));
-    let dead = |head: usize, hold| vec![Ending::Dead { dead: given_up(&heads[head]), hold }];
-    let again = vec![Ending::Again(failed(2, LONG))];
-    let endings = [again, Vec::new(), dead(2, false), vec![Ending::Done], dead(4, true), vec![Ending::Done]];
+    let dead = |head: usize, hold| vec![AttemptOutcome::Dead { dead: given_up(&heads[head]), hold }];
+    let again = vec![AttemptOutcome::Again(failed(2, LONG))];
+    let endings =
+        [again, Vec::new(), dead(2, false), vec![AttemptOutcome::Done], dead(4, true), vec![AttemptOutcome::Done]];
     let next = settle_all(&store, &attempted(&heads, &endings)).await.expect("no claim is over");
     let next: Vec<Vec<&str>> =
         next.iter().map(|lane| lane.iter().map(|message| message.what.as_str()).collect()).collect();
@@ -178,12 +180,12 @@ pub async fn a_claim_that_is_over_takes_the_others_along<S: ServiceStore>(store:
     }
     let old = claim(&store, &ask(2, SHORT)).await;
     let new = one(&store).await;
-    let endings = [Ending::Done, Ending::Done].map(|done| vec![done]);
+    let endings = [AttemptOutcome::Done, AttemptOutcome::Done].map(|done| vec![done]);
     assert!(settle_all(&store, &attempted(&old, &endings)).await.is_none());
     let other = one(&store).await;
     assert_ne!(other.lane, new.lane, "the other one is still there");
     for head in [new, other] {
-        rest(&store, &head, Ending::Done).await;
+        rest(&store, &head, AttemptOutcome::Done).await;
     }
 }
 
@@ -192,7 +194,7 @@ fn of(key: &str, letter: ToPark) -> ToPark {
     ToPark { what: format!("{key} {}", letter.what), ..letter }
 }
 
-fn attempted<'a>(heads: &'a [Parked], endings: &'a [Vec<Ending>]) -> Vec<Attempted<'a>> {
+fn attempted<'a>(heads: &'a [Parked], endings: &'a [Vec<AttemptOutcome>]) -> Vec<Attempted<'a>> {
     let each = heads.iter().zip(endings);
     each.map(|(head, endings)| Attempted {
         claimed: slice::from_ref(head),

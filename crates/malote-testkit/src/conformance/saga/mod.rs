@@ -14,8 +14,8 @@ use chrono::TimeDelta;
 use malote_core::{
     Clock, Prune, Sealer, ServiceStore, TraceContext, Transaction,
     saga::{
-        Answered, Asking, Direction, Entry, Leg, LegId, Loaded, LogRow, SagaFilter, Sent, Status, StepState, Stored,
-        What,
+        Answered, Direction, Entry, EntryKind, Leg, LegId, Loaded, LogRow, SagaFilter, Sent, Status, StepRequest,
+        StepState, Stored,
     },
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -45,17 +45,17 @@ pub(super) fn instance(definition: &str, version: u32, status: Status) -> Stored
 }
 
 /// A line of a history.
-pub(super) fn entry(n: u64, what: What) -> Entry {
+pub(super) fn entry(n: u64, what: EntryKind) -> Entry {
     Entry { n, what, leg: None, direction: None, attempt: None, envelope: None, reason: None, actor: None }
 }
 
 pub(super) fn leg(id: &str, state: StepState) -> Leg {
-    Leg { id: LegId::from(id.to_owned()), state, doing: Asking::default(), undoing: None }
+    Leg { id: LegId::from(id.to_owned()), state, doing: StepRequest::default(), undoing: None }
 }
 
 pub(super) async fn insert<S: ServiceStore>(store: &S, instance: &Stored) -> bool {
     let mut tx = store.begin(sealer()).await.unwrap();
-    let log: Vec<Entry> = (1..=instance.entries).map(|n| entry(n, What::Started)).collect();
+    let log: Vec<Entry> = (1..=instance.entries).map(|n| entry(n, EntryKind::Started)).collect();
     let made = store.insert_saga(&mut tx, instance, &log).await.unwrap();
     tx.commit().await.unwrap();
     made
@@ -76,7 +76,7 @@ async fn present<S: ServiceStore>(store: &S, id: Uuid) -> Stored {
 }
 
 /// Changes it in a transaction of its own, with one more entry.
-async fn save<S: ServiceStore>(store: &S, mut instance: Stored, what: What) -> bool {
+async fn save<S: ServiceStore>(store: &S, mut instance: Stored, what: EntryKind) -> bool {
     let mut tx = store.begin(sealer()).await.unwrap();
     instance.entries += 1;
     let saved = store.save_saga(&mut tx, &instance, &[entry(instance.entries, what)]).await.unwrap();
@@ -91,7 +91,7 @@ async fn save<S: ServiceStore>(store: &S, mut instance: Stored, what: What) -> b
 /// Brings it to a status.
 pub(super) async fn bring<S: ServiceStore>(store: &S, id: Uuid, status: Status) {
     let instance = Stored { status, ..present(store, id).await };
-    assert!(save(store, instance, What::Done).await);
+    assert!(save(store, instance, EntryKind::Done).await);
 }
 
 /// With every field that an instance has.
@@ -102,7 +102,7 @@ fn rich() -> Stored {
         key: "order 7".into(),
         payload: r#"{"amount": 1.10, "name": "\u0000 Ågot \ud83d\udd11"}"#.into(),
     };
-    let doing = Asking {
+    let doing = StepRequest {
         attempt: 2,
         asks: 5,
         failures: 1,
@@ -111,7 +111,7 @@ fn rich() -> Stored {
         timer: Some("do:5:deadline:reserve#porto".into()),
         sent: Some(sent),
     };
-    let undoing = Some(Asking { attempt: 1, ..doing.clone() });
+    let undoing = Some(StepRequest { attempt: 1, ..doing.clone() });
     let reserve = Leg { undoing, doing, ..leg("reserve#a:b \0", StepState::UndoResting { reason: "no".into() }) };
     Stored {
         version: u32::MAX,
@@ -131,7 +131,7 @@ pub async fn an_instance_survives_as_it_was<S: ServiceStore>(store: S) {
     let mut saga = rich();
     let full = Entry {
         n: 2,
-        what: What::TurnedBack,
+        what: EntryKind::TurnedBack,
         leg: Some(LegId::from("reserve#porto".to_owned())),
         direction: Some(Direction::Undo),
         attempt: Some(u32::MAX),
@@ -143,7 +143,7 @@ pub async fn an_instance_survives_as_it_was<S: ServiceStore>(store: S) {
     let traced = Sealer { cause: cause(parent), ..sealer() };
     let before = WallClock.now() - TimeDelta::milliseconds(2);
     let mut tx = store.begin(traced).await.unwrap();
-    assert!(store.insert_saga(&mut tx, &saga, &[entry(1, What::LeftOut), full.clone()]).await.unwrap());
+    assert!(store.insert_saga(&mut tx, &saga, &[entry(1, EntryKind::LeftOut), full.clone()]).await.unwrap());
     tx.commit().await.unwrap();
     assert_eq!(present(&store, saga.id).await, saga);
     assert_eq!(store.saga(saga.id).await.unwrap().as_ref(), Some(&saga));
@@ -152,15 +152,18 @@ pub async fn an_instance_survives_as_it_was<S: ServiceStore>(store: S) {
     assert!(told.iter().all(|row| row.at >= before && row.at <= WallClock.now() + TimeDelta::milliseconds(2)));
     let plain = |row: &LogRow| (row.trace.clone(), row.entry.clone());
     let trace = Some(parent.to_owned());
-    assert_eq!(told.iter().map(plain).collect::<Vec<_>>(), [(trace.clone(), entry(1, What::LeftOut)), (trace, full)]);
+    assert_eq!(
+        told.iter().map(plain).collect::<Vec<_>>(),
+        [(trace.clone(), entry(1, EntryKind::LeftOut)), (trace, full)]
+    );
 
     (saga.state, saga.reason, saga.heading) = ("null".into(), None, Direction::Do);
     saga.legs.truncate(1);
-    assert!(save(&store, saga.clone(), What::Stuck).await);
+    assert!(save(&store, saga.clone(), EntryKind::Stuck).await);
     (saga.revision, saga.entries) = (1, 3);
     assert_eq!(present(&store, saga.id).await, saga);
     let last = store.saga_log(saga.id).await.unwrap().pop().unwrap();
-    assert_eq!((last.trace, last.entry), (None, entry(3, What::Stuck)));
+    assert_eq!((last.trace, last.entry), (None, entry(3, EntryKind::Stuck)));
 }
 
 fn cause(parent: &str) -> malote_core::Cause {
@@ -172,15 +175,15 @@ fn cause(parent: &str) -> malote_core::Cause {
 pub async fn a_saga_that_is_rolled_back_is_not_there<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Running);
     let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(store.insert_saga(&mut tx, &saga, &[entry(1, What::Started)]).await.unwrap());
+    assert!(store.insert_saga(&mut tx, &saga, &[entry(1, EntryKind::Started)]).await.unwrap());
     tx.rollback().await.unwrap();
     assert_eq!(load(&store, saga.id).await, Loaded::Absent);
     assert_eq!(store.saga_log(saga.id).await.unwrap(), []);
-    assert!(!save(&store, saga.clone(), What::Done).await, "there is nothing to change");
+    assert!(!save(&store, saga.clone(), EntryKind::Done).await, "there is nothing to change");
     assert!(insert(&store, &saga).await);
     let mut tx = store.begin(sealer()).await.unwrap();
     let changed = Stored { status: Status::Stuck, entries: 2, ..saga.clone() };
-    assert!(store.save_saga(&mut tx, &changed, &[entry(2, What::Stuck)]).await.unwrap());
+    assert!(store.save_saga(&mut tx, &changed, &[entry(2, EntryKind::Stuck)]).await.unwrap());
     tx.rollback().await.unwrap();
     assert_eq!(present(&store, saga.id).await, saga);
     assert_eq!(store.saga_log(saga.id).await.unwrap().len(), 1);
@@ -202,7 +205,7 @@ pub async fn ac_053_of_all_that_read_a_revision_one_writes<S: ServiceStore>(stor
             mine.state = n.to_string();
             racers.spawn(async move {
                 start.wait().await;
-                save(&store, mine, if n % 2 == 0 { What::Completed } else { What::Asked }).await.then_some(n)
+                save(&store, mine, if n % 2 == 0 { EntryKind::Completed } else { EntryKind::Asked }).await.then_some(n)
             });
         }
         let all = timeout(PATIENCE, racers.join_all()).await.expect("nobody waits for ever");
@@ -217,7 +220,7 @@ pub async fn ac_053_of_all_that_read_a_revision_one_writes<S: ServiceStore>(stor
     }
     let told = store.saga_log(saga.id).await.unwrap();
     assert_eq!(told.iter().map(|row| row.entry.n).collect::<Vec<_>>(), (1..=11).collect::<Vec<_>>());
-    let ends: Vec<bool> = told[1..].iter().map(|row| row.entry.what == What::Completed).collect();
+    let ends: Vec<bool> = told[1..].iter().map(|row| row.entry.what == EntryKind::Completed).collect();
     assert_eq!(ends, winners.iter().map(|n| n % 2 == 0).collect::<Vec<_>>());
 }
 
@@ -236,7 +239,10 @@ pub async fn those_who_change_a_saga_take_turns<S: ServiceStore>(store: S) {
                 };
                 it.state = (it.state.parse::<u32>().unwrap() + 1).to_string();
                 it.entries += 1;
-                assert!(store.save_saga(&mut tx, &it, &[entry(it.entries, What::Asked)]).await.unwrap(), "in vain");
+                assert!(
+                    store.save_saga(&mut tx, &it, &[entry(it.entries, EntryKind::Asked)]).await.unwrap(),
+                    "in vain"
+                );
                 tx.commit().await.unwrap();
             }
         });
@@ -271,7 +277,7 @@ pub async fn ac_056_a_late_start_meets_the_tombstone<S: ServiceStore>(store: S) 
 
     assert_eq!(load(&store, saga.id).await, Loaded::Tombstone(Status::Completed));
     assert!(!insert(&store, &saga).await, "it has been there");
-    assert!(!save(&store, ended, What::Done).await, "nobody wakes it");
+    assert!(!save(&store, ended, EntryKind::Done).await, "nobody wakes it");
     assert_eq!(load(&store, saga.id).await, Loaded::Tombstone(Status::Completed));
     assert_eq!(store.saga(saga.id).await.unwrap(), None);
     assert_eq!(store.saga_log(saga.id).await.unwrap(), []);

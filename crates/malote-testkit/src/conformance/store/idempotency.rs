@@ -2,7 +2,7 @@
 
 use crate::conformance::store::{PATIENCE, sealer};
 use bytes::Bytes;
-use malote_core::{Answer, Claim, IdempotencyStore, Prune, RequestKey, RetentionStore, Transaction};
+use malote_core::{Claim, IdempotencyStore, Prune, RequestKey, RetentionStore, StoredResponse, Transaction};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
@@ -14,8 +14,8 @@ fn request(caller: &str, scope: &str, key: &str) -> RequestKey {
     RequestKey { caller: caller.into(), scope: scope.into(), key: key.into() }
 }
 
-fn answer(status: u16) -> Answer {
-    Answer {
+fn answer(status: u16) -> StoredResponse {
+    StoredResponse {
         status,
         headers: vec![
             ("location".into(), "/payment/\"1\"".into()),

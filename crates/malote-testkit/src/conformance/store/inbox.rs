@@ -4,7 +4,7 @@ use crate::conformance::store::{PATIENCE, sealer};
 use bytes::Bytes;
 use chrono::{Days, NaiveDate};
 use malote_core::{
-    Admission, By, Class, DeadLetter, FailureRecord, History, RawRecord, Store, StoreError, Transaction,
+    Admission, Class, DeadLetter, FailureRecord, GivenUpBy, History, RawRecord, Store, StoreError, Transaction,
 };
 use tokio::time::timeout;
 use uuid::Uuid;
@@ -80,7 +80,7 @@ pub async fn whatever_is_set_aside_is_kept<S: Store>(store: S) {
     let mut history = History::default();
     history.push(FailureRecord::failed(chrono::DateTime::UNIX_EPOCH, 1, Class::Final, "\0\u{1f511}"));
     let worst = DeadLetter {
-        by: By::Consumer("\0ledger".into()),
+        by: GivenUpBy::Consumer("\0ledger".into()),
         what: "payments/3/\0 17".into(),
         admission: None,
         kind: Some("\0".into()),

@@ -3,15 +3,15 @@
 //! Each function is one promise of [`malote_core::Store`]; it takes a fresh, migrated store. An
 //! adapter runs them all as tests of their own by [`store_conformance!`](crate::store_conformance).
 
+mod fairness;
 mod idempotency;
 mod identity;
 mod inbox;
 mod outbox;
 mod relay;
-mod turns;
 
-pub use self::{idempotency::*, identity::*, inbox::*, outbox::*, relay::*, turns::*};
-pub use super::{clock::*, custody::*, parking::*, release::*, retention::*, saga::*, timer::*};
+pub use self::{fairness::*, idempotency::*, identity::*, inbox::*, outbox::*, relay::*};
+pub use super::{clock::*, crash_tracking::*, parking::*, release::*, retention::*, saga::*, timer::*};
 
 use chrono::{DateTime, Utc};
 use malote_core::{Clock, Envelope, Message, Sealer, Store, Transaction};

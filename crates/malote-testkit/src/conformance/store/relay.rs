@@ -2,7 +2,7 @@
 
 use crate::conformance::store::{PATIENCE, append, commit, message, sealer};
 use malote_core::{
-    Lease, ProcessId, Saved, ServiceStore, Store, Taken, Transaction,
+    Lease, LeaseOutcome, ProcessId, SaveOutcome, ServiceStore, Store, Transaction,
     relay::{Cursor, Ranges, Window},
 };
 use std::time::{Duration, Instant};
@@ -21,8 +21,8 @@ fn cursor(high: i64, gaps: &[(i64, i64)]) -> Cursor {
 
 async fn take<S: Store>(store: &S, who: ProcessId, lasts: Duration) -> Option<(Lease, Cursor)> {
     match store.take_lease("relay", who, lasts).await.unwrap() {
-        Taken::Mine { lease, cursor, .. } => Some((lease, cursor)),
-        Taken::Theirs(left) => {
+        LeaseOutcome::Mine { lease, cursor, .. } => Some((lease, cursor)),
+        LeaseOutcome::Theirs(left) => {
             assert!(!left.is_zero() && left <= LONG, "{left:?}");
             None
         }
@@ -51,13 +51,13 @@ pub async fn ac_001_a_lease_has_one_holder_and_fences_the_last<S: Store>(store: 
     assert_eq!(take(&store, first, SHORT).await.expect("renewed").0, old);
 
     let kept = store.save(&old, &cursor(3, &[(2, 2)]), SHORT).await.unwrap();
-    assert!(matches!(kept, Saved::Kept { .. }));
+    assert!(matches!(kept, SaveOutcome::Kept { .. }));
     let (new, taken_up) = await_lease(&store, second).await;
     assert!(new.epoch > old.epoch);
     assert_eq!(taken_up, cursor(3, &[(2, 2)]));
 
     // the first wakes up and knows of nothing
-    assert_eq!(store.save(&old, &cursor(9, &[]), LONG).await.unwrap(), Saved::Fenced);
+    assert_eq!(store.save(&old, &cursor(9, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
     store.release_lease(&old).await.unwrap();
     assert!(take(&store, first, LONG).await.is_none(), "releasing an old lease releases nothing");
     let (again, untouched) = take(&store, second, SHORT).await.expect("still the second's");
@@ -66,8 +66,8 @@ pub async fn ac_001_a_lease_has_one_holder_and_fences_the_last<S: Store>(store: 
     // the first comes back, and its own old number is as good as a stranger's
     let (newest, _) = await_lease(&store, first).await;
     assert!(newest.epoch > new.epoch);
-    assert_eq!(store.save(&old, &cursor(9, &[]), LONG).await.unwrap(), Saved::Fenced);
-    assert_eq!(store.save(&new, &cursor(9, &[]), LONG).await.unwrap(), Saved::Fenced);
+    assert_eq!(store.save(&old, &cursor(9, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
+    assert_eq!(store.save(&new, &cursor(9, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
 }
 
 /// A process that comes back under the same name is another, and waits like any other.
@@ -79,7 +79,7 @@ pub async fn ac_006_the_same_name_is_another_incarnation<S: Store>(store: S) {
     let (after, stored) = await_lease(&store, somebody()).await;
     assert_ne!(after.who, before.who);
     assert_eq!(stored, cursor(1, &[]));
-    assert_eq!(store.save(&before, &cursor(7, &[]), LONG).await.unwrap(), Saved::Fenced);
+    assert_eq!(store.save(&before, &cursor(7, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
 }
 
 /// And whoever gave it back holds it no longer.
@@ -87,7 +87,7 @@ pub async fn a_lease_that_is_given_back_is_free_at_once<S: Store>(store: S) {
     let (first, second) = (somebody(), somebody());
     let (lease, _) = take(&store, first, LONG).await.unwrap();
     store.release_lease(&lease).await.unwrap();
-    assert_eq!(store.save(&lease, &cursor(9, &[]), LONG).await.unwrap(), Saved::Fenced);
+    assert_eq!(store.save(&lease, &cursor(9, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
     let (next, stored) = take(&store, second, LONG).await.expect("free at once");
     assert!(next.epoch > lease.epoch);
     assert_eq!(stored, Cursor::default());
@@ -102,7 +102,7 @@ pub async fn a_cursor_survives<S: Store>(store: S) {
         store.save(&lease, &stored, LONG).await.unwrap();
         assert_eq!(take(&store, who, LONG).await.unwrap().1, stored);
     }
-    let last = |taken| if let Taken::Mine { last, .. } = taken { last } else { unreachable!("it is ours") };
+    let last = |taken| if let LeaseOutcome::Mine { last, .. } = taken { last } else { unreachable!("it is ours") };
     assert_eq!(last(store.take_lease("relay", who, LONG).await.unwrap()), 0);
     commit(&store, &["a", "b", "c"]).await;
     assert_eq!(last(store.take_lease("relay", who, LONG).await.unwrap()), 3);
@@ -121,12 +121,12 @@ pub async fn a_bound_is_reached_when_everyone_before_has_ended<S: Store>(store: 
         let saving =
             tokio::time::timeout(Duration::from_millis(300), store.save(&lease, &Cursor::default(), LONG)).await;
         if let Ok(saved) = saving {
-            let Saved::Kept { bound } = saved.unwrap() else { panic!("fenced") };
+            let SaveOutcome::Kept { bound } = saved.unwrap() else { panic!("fenced") };
             bounds.push(bound);
             assert!(store.read(&window).await.unwrap().ended_below < bound, "the writer has not ended");
         }
         tx.commit().await.unwrap();
-        let Saved::Kept { bound } = store.save(&lease, &Cursor::default(), LONG).await.unwrap() else {
+        let SaveOutcome::Kept { bound } = store.save(&lease, &Cursor::default(), LONG).await.unwrap() else {
             panic!("fenced")
         };
         bounds.push(bound);
@@ -165,7 +165,7 @@ pub async fn a_relay_of_a_new_name_goes_on_where_the_last_has_come<S: ServiceSto
     store.release_lease(&old).await.unwrap();
     store.take_lease("janitor renamed", somebody(), LONG).await.unwrap();
     let taken = store.take_lease("renamed", somebody(), LONG).await.unwrap();
-    let Taken::Mine { lease, cursor: taken_up, .. } = taken else { panic!("{taken:?}") };
+    let LeaseOutcome::Mine { lease, cursor: taken_up, .. } = taken else { panic!("{taken:?}") };
     assert_eq!(taken_up, cursor(3, &[(2, 2)]));
     store.save(&lease, &cursor(4, &[]), LONG).await.unwrap();
     let outbox = store.status().await.unwrap().outbox;
@@ -178,8 +178,8 @@ pub async fn relays_that_begin_together_never_lead_together<S: Store>(store: S) 
     for round in 0..50 {
         let asked = futures::join!(store.take_lease("one", one, LONG), store.take_lease("other", other, LONG));
         let leases = [asked.0.unwrap(), asked.1.unwrap()].into_iter().filter_map(|taken| match taken {
-            Taken::Mine { lease, .. } => Some(lease),
-            Taken::Theirs(_) => None,
+            LeaseOutcome::Mine { lease, .. } => Some(lease),
+            LeaseOutcome::Theirs(_) => None,
         });
         let leases: Vec<Lease> = leases.collect();
         assert!(leases.len() < 2, "round {round}: {leases:?}");
@@ -196,15 +196,15 @@ pub async fn an_outbox_has_one_lease_whatever_its_relays_are_called<S: ServiceSt
     // they may be in one process, too
     for who in [one, other] {
         let asked = store.take_lease("other", who, LONG).await.unwrap();
-        assert!(matches!(asked, Taken::Theirs(left) if !left.is_zero() && left <= LONG), "{asked:?}");
+        assert!(matches!(asked, LeaseOutcome::Theirs(left) if !left.is_zero() && left <= LONG), "{asked:?}");
     }
-    assert!(matches!(store.take_lease("janitor relay", other, LONG).await.unwrap(), Taken::Mine { .. }));
+    assert!(matches!(store.take_lease("janitor relay", other, LONG).await.unwrap(), LeaseOutcome::Mine { .. }));
     // the second time there is a gap less, and nothing else that would tell who has come further
     for (name, next) in [("other", cursor(3, &[(1, 2)])), ("relay", cursor(3, &[(2, 2)])), ("other", cursor(3, &[]))] {
-        assert!(matches!(store.save(&lease, &next, LONG).await.unwrap(), Saved::Kept { .. }));
+        assert!(matches!(store.save(&lease, &next, LONG).await.unwrap(), SaveOutcome::Kept { .. }));
         store.release_lease(&lease).await.unwrap();
         let taken = store.take_lease(name, other, LONG).await.unwrap();
-        let Taken::Mine { lease: new, cursor: taken_up, .. } = taken else { panic!("{taken:?}") };
+        let LeaseOutcome::Mine { lease: new, cursor: taken_up, .. } = taken else { panic!("{taken:?}") };
         assert_eq!(taken_up, next);
         lease = new;
     }

@@ -2,7 +2,7 @@
 
 use crate::conformance::transport::*;
 use futures::FutureExt;
-use malote_core::{Delivery, Place, Subscription, Transport};
+use malote_core::{Delivery, RecordOffset, Subscription, Transport};
 use std::{
     collections::{HashMap, HashSet},
     time::{Duration, Instant},
@@ -201,7 +201,7 @@ pub async fn an_acknowledgement_from_before_changes_nothing(bench: &impl Bench) 
     ensure(&transport, &[&topic]).await;
     publish(&transport, numbers(&topic, 0..20)).await;
     let mut member = join(&transport, &group, &[&topic]).await;
-    let before: Vec<Place> = take(member.as_mut(), 20, &features).await.into_iter().map(|d| d.place).collect();
+    let before: Vec<RecordOffset> = take(member.as_mut(), 20, &features).await.into_iter().map(|d| d.place).collect();
     member.close().await;
     let mut member = join(&transport, &group, &[&topic]).await;
     take(member.as_mut(), 20, &features).await;

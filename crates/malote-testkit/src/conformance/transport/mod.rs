@@ -11,7 +11,7 @@ pub use self::{groups::*, records::*};
 
 use chrono::{DateTime, Utc};
 use malote_core::{
-    Clock, Delivery, Envelope, Message, Place, Publisher, Report, Sealer, Subscription, Transport, wire,
+    Clock, Delivery, Envelope, Message, Publisher, RecordOffset, Report, Sealer, Subscription, Transport, wire,
 };
 use std::{
     collections::BTreeMap,
@@ -75,7 +75,7 @@ pub struct Features {
     pub too_large: usize,
     /// Publishing to a topic that does not exist is answered soon, and not by making it.
     pub knows_missing_topics: bool,
-    /// `Place::assignment` differs between one member and the next, so that one may not use the
+    /// `RecordOffset::assignment` differs between one member and the next, so that one may not use the
     /// places of the other.
     pub fences_between_members: bool,
 }
@@ -156,7 +156,7 @@ pub async fn take(member: &mut dyn Subscription, count: usize, features: &Featur
 
 /// Acknowledges records.
 pub async fn acknowledge(member: &mut dyn Subscription, deliveries: &[Delivery]) {
-    let places: Vec<Place> = deliveries.iter().map(|d| d.place.clone()).collect();
+    let places: Vec<RecordOffset> = deliveries.iter().map(|d| d.place.clone()).collect();
     member.acknowledge(&places).await.expect("acknowledged");
 }
 

@@ -12,10 +12,10 @@
 use super::{Retrier, lanes::ClaimedLane};
 use crate::consumer::{
     failure::{ExecutionError, FailureAction, HandlerError},
-    savepoints::{Member, MessageOutcome, Sequence},
+    savepoints::{BatchMember, MessageOutcome, Sequence},
 };
 use malote_core::{
-    Attempted, BoxFuture, Class, Ending, Parked, ServiceStore, Transaction,
+    AttemptOutcome, Attempted, BoxFuture, Class, Parked, ServiceStore, Transaction,
     isolation::{Isolation, NextPart},
 };
 use std::{
@@ -159,7 +159,7 @@ impl<S: ServiceStore> Retrier<S> {
             Scope::Failed(error) => (1, Some(error.clone())),
         };
         let messages = lanes.iter().flat_map(|lane| lane.messages.iter().take(each));
-        let members = messages.map(|message| Member { message, admitted: None }).collect();
+        let members = messages.map(|message| BatchMember { message, admitted: None }).collect();
         let until = Some(rounds.begun + SHARED);
         let sequence = Sequence { members, lanes: HashMap::new(), isolate: true, failed, until };
         let mut outcomes = self.consumer.run_messages(tx, &sequence).await?.into_iter();
@@ -172,12 +172,12 @@ impl<S: ServiceStore> Retrier<S> {
                     MessageOutcome::Handled(emitted) => {
                         events.extend(emitted);
                         ended.extend(self.consumer.ended_by(message));
-                        Some(Ending::Done)
+                        Some(AttemptOutcome::Done)
                     }
-                    MessageOutcome::Failed(FailureAction::Retry(failed)) => Some(Ending::Again(failed)),
+                    MessageOutcome::Failed(FailureAction::Retry(failed)) => Some(AttemptOutcome::Again(failed)),
                     MessageOutcome::Failed(FailureAction::DeadLetter { dead, hold }) => {
                         events.extend(self.consumer.saga_notice(tx, message, &dead));
-                        Some(Ending::Dead { dead, hold })
+                        Some(AttemptOutcome::Dead { dead, hold })
                     }
                 });
             }
@@ -196,7 +196,7 @@ impl<S: ServiceStore> Retrier<S> {
         });
         let attempted: Vec<Attempted<'_>> = attempted.collect();
         let settled = self.consumer.service.store.settle(tx, &self.consumer.service.name, &attempted).await;
-        let handled = endings.iter().flatten().filter(|ending| matches!(ending, Ending::Done)).count() as u64;
+        let handled = endings.iter().flatten().filter(|ending| matches!(ending, AttemptOutcome::Done)).count() as u64;
         let next = settled.map_err(ExecutionError::after_handler)?;
         Ok(next.map(|next| Tried { next, handled, took: Duration::ZERO }))
     }
@@ -226,7 +226,7 @@ impl<S: ServiceStore> Retrier<S> {
             }
             Ok(is_back)
         };
-        match self.consumer.until_it_works(|| Box::pin(back())).await {
+        match self.consumer.retry_store(|| Box::pin(back())).await {
             ControlFlow::Continue(is_back) => is_back,
             ControlFlow::Break(()) => {
                 tracing::warn!(service = %service.name, "{} keys are not handed back before their claims end", lanes.len());

@@ -9,7 +9,7 @@ use crate::{
     service::Service,
 };
 use futures::{StreamExt, stream::FuturesUnordered};
-use malote_core::{Attempted, BoxFuture, Ending, Parked, ServiceStore, Store, isolation::Share};
+use malote_core::{AttemptOutcome, Attempted, BoxFuture, Parked, ServiceStore, Store, isolation::TransactionSize};
 use std::{future::Future, ops::ControlFlow, slice};
 use tokio::sync::SemaphorePermit;
 
@@ -32,7 +32,7 @@ impl<'s, S: Store> ClaimedLane<'s, S> {
     }
 
     /// How the first of them came out; at most `most` are to follow.
-    pub(super) fn attempted<'t>(&'t self, endings: &'t [Ending], most: u32) -> Attempted<'t> {
+    pub(super) fn attempted<'t>(&'t self, endings: &'t [AttemptOutcome], most: u32) -> Attempted<'t> {
         Attempted { claimed: &self.claimed, endings, most }
     }
 
@@ -110,14 +110,14 @@ impl<S: ServiceStore> Retrier<S> {
         let share = *self.consumer.share();
         *self.consumer.share() = match others.len() {
             0 => share.after(lanes.len(), took),
-            others => Share(next.len().max(others / 2).max(1)),
+            others => TransactionSize(next.len().max(others / 2).max(1)),
         };
-        self.begin_apart(others, tasks);
+        self.begin_isolated(others, tasks);
         self.begin_effects(next.into_iter(), tasks)
     }
 
     /// Each goes on for itself, as many as may; the rest is handed back, and claimed again.
-    fn begin_apart<'r>(&'r self, lanes: Vec<ClaimedLane<'r, S>>, tasks: &mut LaneTasks<'r>) {
+    fn begin_isolated<'r>(&'r self, lanes: Vec<ClaimedLane<'r, S>>, tasks: &mut LaneTasks<'r>) {
         let mut rest = Vec::new();
         for lane in lanes {
             match self.places.try_acquire() {

@@ -93,7 +93,7 @@ impl<S: ServiceStore> Retrier<S> {
                 let ask =
                     ClaimDue { most: most as u32, suspect: alone.is_some(), holds, budget: service.settings.budget };
                 let claim = || Box::pin(self.claim(&ask)) as BoxFuture<'_, Result<Due, ExecutionError>>;
-                let ControlFlow::Continue(due) = tasks.meanwhile(self.consumer.until_it_works(claim)).await else {
+                let ControlFlow::Continue(due) = tasks.meanwhile(self.consumer.retry_store(claim)).await else {
                     break;
                 };
                 heartbeat.working();

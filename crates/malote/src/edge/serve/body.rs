@@ -14,12 +14,12 @@ use tokio::time::Sleep;
 
 /// Ends with an error when its time is over. Time counts from the request's header, so a client
 /// that sends a byte now and then gains nothing.
-pub(super) struct Timely {
+pub(super) struct DeadlineBody {
     body: Incoming,
     end: Option<(Pin<Box<Sleep>>, Duration)>,
 }
 
-impl Timely {
+impl DeadlineBody {
     pub(super) fn new(body: Incoming, time: Duration) -> Self {
         let empty = body.is_end_stream();
         let end = (!empty).then(|| (Box::pin(tokio::time::sleep(time)), time));
@@ -27,7 +27,7 @@ impl Timely {
     }
 }
 
-impl Body for Timely {
+impl Body for DeadlineBody {
     type Data = Bytes;
     type Error = Box<dyn Error + Send + Sync>;
 

@@ -16,7 +16,7 @@ use tokio::{
 
 /// Fails a write for which the peer makes no room for `time`: its buffers are full and it does not
 /// read. Without that, its connection, and the answer waiting for it, would stay for ever.
-pub(super) struct Impatient<T> {
+pub(super) struct WriteTimeout<T> {
     stream: T,
     time: Duration,
     /// What is sent in place of something that was taken already.
@@ -25,7 +25,7 @@ pub(super) struct Impatient<T> {
     waiting: Option<Pin<Box<Sleep>>>,
 }
 
-impl<T> Impatient<T> {
+impl<T> WriteTimeout<T> {
     pub(super) fn new(stream: T, time: Duration) -> Self {
         Self { stream, time, instead: Bytes::new(), waiting: None }
     }
@@ -43,13 +43,13 @@ impl<T> Impatient<T> {
     }
 }
 
-impl<T: AsyncRead + Unpin> AsyncRead for Impatient<T> {
+impl<T: AsyncRead + Unpin> AsyncRead for WriteTimeout<T> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<Result<()>> {
         Pin::new(&mut self.stream).poll_read(cx, buffer)
     }
 }
 
-impl<T: AsyncWrite + Unpin> Impatient<T> {
+impl<T: AsyncWrite + Unpin> WriteTimeout<T> {
     /// Sends what is sent in place of something else.
     fn drain(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
         while !self.instead.is_empty() {
@@ -71,7 +71,7 @@ impl<T: AsyncWrite + Unpin> Impatient<T> {
     }
 }
 
-impl<T: AsyncWrite + Unpin> AsyncWrite for Impatient<T> {
+impl<T: AsyncWrite + Unpin> AsyncWrite for WriteTimeout<T> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<Result<usize>> {
         ready!(self.drain(cx))?;
         if self.replaces(bytes) {

@@ -5,14 +5,14 @@
 //! taking of the answer; and it stops in order within a grace time.
 
 mod body;
+mod capacity;
 mod io;
-mod places;
 mod refusal;
 
 use self::{
-    body::Timely,
+    body::DeadlineBody,
+    capacity::{Capacity, Connection, Request, TrackedBody},
     io::Impatient,
-    places::{Answer, Connection, Places, Request},
 };
 use axum::{
     Router,
@@ -89,14 +89,14 @@ impl Default for Server {
 
 /// Where work is counted that goes on without its client, so that the server can wait for it.
 #[derive(Clone, Default)]
-pub(super) struct Works(pub(super) TaskTracker);
+pub(super) struct DetachedTasks(pub(super) TaskTracker);
 
 /// What all connections share.
-struct Shared {
+struct ServerState {
     server: Server,
     router: Router,
-    works: Works,
-    places: Arc<Places>,
+    works: DetachedTasks,
+    capacity: Arc<Capacity>,
     stop: CancellationToken,
     cut: CancellationToken,
 }
@@ -108,8 +108,15 @@ impl Server {
         let cut = CancellationToken::new();
         // on the routes, not around the router: the span is named after the route
         let router = router.layer(axum::middleware::from_fn(super::trace::request));
-        let places = Places::new(self.connections);
-        let shared = Arc::new(Shared { server: self, router, works: Works::default(), places, stop, cut: cut.clone() });
+        let capacity = Capacity::new(self.connections);
+        let shared = Arc::new(ServerState {
+            server: self,
+            router,
+            works: DetachedTasks::default(),
+            capacity,
+            stop,
+            cut: cut.clone(),
+        });
         let connections = TaskTracker::new();
         while let Some((stream, peer, room)) = next(&listener, &shared).await {
             connections.spawn(connection(stream, peer, room, shared.clone()));
@@ -131,16 +138,16 @@ impl Server {
 }
 
 /// The next connection, or nothing after `stop`.
-async fn next(listener: &TcpListener, shared: &Shared) -> Option<(TcpStream, SocketAddr, OwnedSemaphorePermit)> {
+async fn next(listener: &TcpListener, shared: &ServerState) -> Option<(TcpStream, SocketAddr, OwnedSemaphorePermit)> {
     let accept = async {
-        let room = shared.places.room().await?;
+        let room = shared.capacity.room().await?;
         loop {
             match listener.accept().await {
                 Ok((stream, peer)) => return Some((stream, peer, room)),
                 // the client gave up before it was accepted, or there are too many open files: both pass
                 Err(error) => {
                     tracing::warn!(%error, "a connection could not be accepted");
-                    shared.places.close_longest_silent();
+                    shared.capacity.close_longest_idle();
                     tokio::time::sleep(ACCEPT_PAUSE).await;
                 }
             }
@@ -153,12 +160,12 @@ async fn next(listener: &TcpListener, shared: &Shared) -> Option<(TcpStream, Soc
     }
 }
 
-async fn connection(stream: TcpStream, peer: SocketAddr, _room: OwnedSemaphorePermit, shared: Arc<Shared>) {
+async fn connection(stream: TcpStream, peer: SocketAddr, _room: OwnedSemaphorePermit, shared: Arc<ServerState>) {
     let (server, makes_room) = (shared.server, CancellationToken::new());
-    let connection = Connection::new(shared.places.clone(), makes_room.clone());
+    let connection = Connection::new(shared.capacity.clone(), makes_room.clone());
     // an answer is one write; waiting for more would only delay it
     let _ = stream.set_nodelay(true);
-    let io = TokioIo::new(Impatient::new(stream, server.write_time));
+    let io = TokioIo::new(WriteTimeout::new(stream, server.write_time));
     let service = hyper::service::service_fn({
         let shared = shared.clone();
         let connection = connection.clone();
@@ -170,7 +177,7 @@ async fn connection(stream: TcpStream, peer: SocketAddr, _room: OwnedSemaphorePe
     let served = tokio::select! {
         served = serving.as_mut() => served,
         leave = async { tokio::select! {
-            () = makes_room.cancelled() => !connection.has_spoken(),
+            () = makes_room.cancelled() => !connection.has_had_request(),
             () = shared.stop.cancelled() => false,
         } } => match leave {
             true => Ok(()),
@@ -193,21 +200,22 @@ async fn answer(
     http: http::Request<Incoming>,
     peer: SocketAddr,
     request: Request,
-    shared: Arc<Shared>,
+    shared: Arc<ServerState>,
 ) -> std::result::Result<Response, Infallible> {
     let place = match operations::PATHS.contains(&http.uri().path()) {
         true => None,
-        false => match shared.places.place().await {
+        false => match shared.capacity.place().await {
             Some(place) => Some(place),
             None => return Ok(full()),
         },
     };
     let time = shared.server.body_time;
-    let mut http = http.map(|body| Body::new(Timely::new(body, time)));
+    let mut http = http.map(|body| Body::new(DeadlineBody::new(body, time)));
     http.extensions_mut().insert(shared.works.clone());
     http.extensions_mut().insert(ConnectInfo(peer));
-    let answer = shared.router.clone().call(http).await.map(|answer| refusal::worded(answer.into_response()))?;
-    Ok(answer.map(|body| Body::new(Answer { body, _place: place, _request: request })))
+    let answer =
+        shared.router.clone().call(http).await.map(|answer| refusal::with_problem_body(answer.into_response()))?;
+    Ok(answer.map(|body| Body::new(TrackedBody { body, _place: place, _request: request })))
 }
 
 /// Nothing was done, and nothing is kept: the connection goes, too.

@@ -2,7 +2,7 @@
 //!
 //! hyper refuses a head that it cannot read with a bare status and offers no place to add to that. So
 //! its refusal is recognised on its way out: no other answer leaves with one of these statuses and
-//! without a body, for [`worded`] gives it one.
+//! without a body, for [`with_problem_body`] gives it one.
 
 use crate::edge::Problem;
 use axum::{
@@ -43,7 +43,7 @@ pub(super) fn in_place_of(head: &[u8]) -> Option<Bytes> {
 }
 
 /// A bare refusal of a handler's gets a body, too.
-pub(super) fn worded(response: Response) -> Response {
+pub(super) fn with_problem_body(response: Response) -> Response {
     let status = response.status();
     let bare = response.body().size_hint().exact() == Some(0);
     if bare && REFUSALS.iter().any(|(refusal, _)| *refusal == status) {

@@ -11,12 +11,12 @@ const EVERY: Duration = Duration::from_secs(10);
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// This process, as far as it has had its turn.
-pub(super) struct Leader {
+pub(super) struct LeaderRecord {
     process: LeaderProcess,
     said: Option<Instant>,
 }
 
-impl Leader {
+impl LeaderRecord {
     pub(super) fn new() -> Self {
         Self { process: this_process(), said: None }
     }
@@ -28,18 +28,18 @@ impl Leader {
         }
         if self.said.is_none_or(|said| said.elapsed() > EVERY) {
             self.said = Some(Instant::now());
-            self.say(source, true).await;
+            self.record(source, true).await;
         }
     }
 
     /// It stops, and another one goes on.
     pub(super) async fn leaves<C: ClaimSource>(&self, source: &C) {
         if self.said.is_some() {
-            self.say(source, false).await;
+            self.record(source, false).await;
         }
     }
 
-    async fn say<C: ClaimSource>(&self, source: &C, leads: bool) {
+    async fn record<C: ClaimSource>(&self, source: &C, leads: bool) {
         if let Ok(Err(error)) = timeout(PATIENCE, source.say_who_publishes(&self.process, leads)).await {
             tracing::debug!("who publishes the table could not be written down: {}", Failure::from(error));
         }

@@ -20,16 +20,16 @@ mod refused;
 mod watch;
 
 use super::{
-    counts::Counts,
+    counters::Counters,
     sender::{refusal, unreadable},
 };
 use crate::{SystemClock, supervise::Heartbeat};
-use leader::Leader;
+use leader::LeaderRecord;
 use malote_core::{
-    ClaimSource, DeadLetter, Envelope, Except, Failure, ReadRow, Report, StoreError, Transport, retry::Backoff,
+    ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, Report, StoreError, Transport, retry::Backoff,
 };
 use producers::Producers;
-use refused::{Next, Refused};
+use refused::{AfterRefusal, RefusedRows};
 use std::{future::Future, sync::Arc, time::Duration};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -50,7 +50,7 @@ pub struct ClaimRelay<C: ClaimSource> {
 }
 
 /// What one look at the table came to.
-enum Looked {
+enum PollOutcome {
     /// Rows are out of the way, published or given up for now.
     Moved,
     /// There was nothing to do.
@@ -119,27 +119,27 @@ impl<C: ClaimSource> ClaimRelay<C> {
 
     /// Runs until stopped, as `service` in metrics; tells `heartbeat` how it fares.
     pub(crate) async fn run(&self, service: &str, stop: &CancellationToken, heartbeat: Option<&Heartbeat>) {
-        let mut work = Work::new(self, service);
+        let mut work = RelayState::new(self, service);
         let (mut attempt, mut poll) = (0, SHORTEST_POLL);
         while !stop.is_cancelled() {
             let looked = work.look().await;
-            if matches!(looked, Ok(Looked::Moved | Looked::Idle)) {
+            if matches!(looked, Ok(PollOutcome::Moved | PollOutcome::Idle)) {
                 work.leader.had_turn(&self.source).await;
             }
             if let Some(heartbeat) = heartbeat {
                 match (&looked, work.producers.trouble()) {
                     (Err(error), _) => heartbeat.failing(malote_core::chain(error)),
-                    (Ok(Looked::Standby), _) => heartbeat.standby(),
+                    (Ok(PollOutcome::Standby), _) => heartbeat.standby(),
                     (Ok(_), Some(why)) => heartbeat.failing(why),
                     (Ok(_), None) => heartbeat.working(),
                 }
             }
             let wait = match looked {
-                Ok(Looked::Moved) => {
+                Ok(PollOutcome::Moved) => {
                     (attempt, poll) = (0, SHORTEST_POLL);
                     continue;
                 }
-                Ok(Looked::Idle | Looked::Standby) => {
+                Ok(PollOutcome::Idle | PollOutcome::Standby) => {
                     attempt = 0;
                     poll = (poll * 2).min(self.idle_poll);
                     work.producers.next_opening().map_or(poll, |opens| opens.max(SHORTEST_POLL).min(poll))
@@ -161,46 +161,46 @@ impl<C: ClaimSource> ClaimRelay<C> {
 }
 
 /// What a relay remembers from batch to batch.
-struct Work<'r, C: ClaimSource> {
+struct RelayState<'r, C: ClaimSource> {
     relay: &'r ClaimRelay<C>,
-    counts: Counts,
+    counts: Counters,
     producers: Producers,
-    refused: Refused,
-    leader: Leader,
+    refused: RefusedRows,
+    leader: LeaderRecord,
     /// Average size of a row, in bytes.
     row_bytes: usize,
 }
 
-impl<'r, C: ClaimSource> Work<'r, C> {
+impl<'r, C: ClaimSource> RelayState<'r, C> {
     fn new(relay: &'r ClaimRelay<C>, service: &str) -> Self {
         let (wait, attempts) = relay.refused.unwrap_or_else(|| {
             let attempts = if relay.source.keeps_dead() { 1 } else { 10 };
             (Backoff { first: Duration::from_secs(1), most: Duration::from_secs(300) }, attempts)
         });
-        let counts = Counts::of(service.into(), Arc::new(SystemClock));
+        let counts = Counters::of(service.into(), Arc::new(SystemClock));
         Self {
             relay,
             producers: Producers::new(relay, counts.clone()),
             counts,
-            refused: Refused::new(wait, attempts, relay.source.keeps_dead()),
-            leader: Leader::new(),
+            refused: RefusedRows::new(wait, attempts, relay.source.keeps_dead()),
+            leader: LeaderRecord::new(),
             row_bytes: 1024,
         }
     }
 
     /// Claims one batch and deals with it.
-    async fn look(&mut self) -> Result<Looked, StoreError> {
+    async fn look(&mut self) -> Result<PollOutcome, StoreError> {
         let now = Instant::now();
-        let except = Except { ids: self.refused.waiting(now), topics: self.producers.shut(now) };
+        let except = ClaimExclusions { ids: self.refused.waiting(now), topics: self.producers.shut(now) };
         let most = u32::try_from(BYTES / self.row_bytes.max(1)).unwrap_or(u32::MAX).clamp(1, self.relay.batch);
         let source = &self.relay.source;
         let claimed = source.claim_each(most, &except).await?;
         self.counts.leads(claimed.is_some());
-        let Some((claimed, rows)) = claimed else { return Ok(Looked::Standby) };
+        let Some((claimed, rows)) = claimed else { return Ok(PollOutcome::Standby) };
         if rows.is_empty() {
             source.settle(claimed, &[], &[]).await?;
             self.producers.nothing_waits(now);
-            return Ok(Looked::Idle);
+            return Ok(PollOutcome::Idle);
         }
         let reports = self.publish(&rows).await;
         let stored: Vec<usize> = (0..rows.len()).filter(|at| reports[*at] == Report::Stored).collect();
@@ -210,7 +210,7 @@ impl<'r, C: ClaimSource> Work<'r, C> {
         dead.iter().filter(|_| source.keeps_dead()).for_each(|(at, _)| self.refused.forget(&rows[*at].0));
         stored.iter().for_each(|at| self.refused.forget(&rows[*at].0));
         let in_doubt = reports.iter().all(|report| matches!(report, Report::Unknown(_)));
-        Ok(if in_doubt { Looked::Idle } else { Looked::Moved })
+        Ok(if in_doubt { PollOutcome::Idle } else { PollOutcome::Moved })
     }
 
     /// What became of each row; one that cannot be read is refused.
@@ -234,11 +234,11 @@ impl<'r, C: ClaimSource> Work<'r, C> {
         for (at, ((id, row), report)) in rows.iter().zip(reports).enumerate() {
             let Report::Refused(why) = report else { continue };
             let attempts = match self.refused.note(id, Instant::now(), fastrand::f64()) {
-                Next::After(wait) => {
+                AfterRefusal::After(wait) => {
                     tracing::warn!(table = name, row = id, "refused, and claimed again in {wait:.1?}: {why}");
                     continue;
                 }
-                Next::GivenUp(attempts) => attempts,
+                AfterRefusal::GivenUp(attempts) => attempts,
             };
             let what_now = match keeps {
                 true => "is now a dead letter",

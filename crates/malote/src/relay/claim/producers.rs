@@ -9,7 +9,7 @@
 //!
 //! While there are few topics each has a producer to itself, so one that cannot be written to holds up no other.
 
-use super::{ClaimRelay, Counts};
+use super::{ClaimRelay, Counters};
 use crate::{relay::sender::ensure, telemetry::metrics::messaging};
 use futures::future::join_all;
 use malote_core::{ClaimSource, Envelope, Failure, Publisher, Report, Transport, retry::Backoff};
@@ -24,19 +24,19 @@ use tokio::time::Instant;
 const MOST: usize = 8;
 
 pub(super) struct Producers {
-    way: Way,
+    way: ProducerContext,
     /// Which producer a topic has.
     topics: BTreeMap<String, usize>,
     all: Vec<Producer>,
 }
 
 /// What all of them share.
-struct Way {
+struct ProducerContext {
     transport: Arc<dyn Transport>,
     backoff: Backoff,
     /// How long the transport may give no answer.
     deadline: Duration,
-    counts: Counts,
+    counts: Counters,
 }
 
 #[derive(Default)]
@@ -51,9 +51,9 @@ struct Producer {
 }
 
 impl Producers {
-    pub(super) fn new<C: ClaimSource>(relay: &ClaimRelay<C>, counts: Counts) -> Self {
+    pub(super) fn new<C: ClaimSource>(relay: &ClaimRelay<C>, counts: Counters) -> Self {
         let (transport, backoff, deadline) = (relay.transport.clone(), relay.backoff, relay.deadline);
-        Self { way: Way { transport, backoff, deadline, counts }, topics: BTreeMap::new(), all: Vec::new() }
+        Self { way: ProducerContext { transport, backoff, deadline, counts }, topics: BTreeMap::new(), all: Vec::new() }
     }
 
     /// Topics whose rows are to be left where they are for now.
@@ -107,7 +107,7 @@ impl Producers {
 }
 
 impl Producer {
-    async fn send(&mut self, way: &Way, batch: Vec<Envelope>) -> Vec<Report> {
+    async fn send(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Vec<Report> {
         let count = batch.len();
         let sent = tokio::time::timeout(way.deadline, self.hand_over(way, batch)).await;
         let sent = sent.unwrap_or_else(|_| Err(format!("no answer from the transport for {:?}", way.deadline)));
@@ -121,7 +121,7 @@ impl Producer {
         reports
     }
 
-    async fn hand_over(&mut self, way: &Way, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
+    async fn hand_over(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
         let (count, lacking) = (batch.len(), self.lacking(way, &batch).await);
         let mut told = Vec::new();
         for (why, (places, share)) in divided(batch, |envelope| lacking.get(&envelope.topic).cloned()) {
@@ -135,7 +135,7 @@ impl Producer {
     }
 
     /// Topics that are not there and cannot be made, each with the reason. One that cannot be made holds up no other.
-    async fn lacking(&mut self, way: &Way, batch: &[Envelope]) -> BTreeMap<String, String> {
+    async fn lacking(&mut self, way: &ProducerContext, batch: &[Envelope]) -> BTreeMap<String, String> {
         let mut lacking = BTreeMap::new();
         for envelope in batch {
             if !lacking.contains_key(&envelope.topic)
@@ -147,7 +147,7 @@ impl Producer {
         lacking
     }
 
-    async fn publish(&mut self, way: &Way, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
+    async fn publish(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
         let transport = &way.transport;
         let told = |error| Failure::from(error).to_string();
         let publisher = match &mut self.publisher {

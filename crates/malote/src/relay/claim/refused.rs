@@ -12,14 +12,14 @@ use tokio::time::Instant;
 const MOST: usize = 10_000;
 
 /// What is remembered of the rows, by the table's own ids.
-pub(super) struct Refused {
-    rows: HashMap<String, Row>,
+pub(super) struct RefusedRows {
+    rows: HashMap<String, RefusedRow>,
     backoff: Backoff,
     attempts: u32,
     keeps_dead: bool,
 }
 
-struct Row {
+struct RefusedRow {
     attempts: u32,
     /// When it may be claimed again; never when none.
     again: Option<Instant>,
@@ -27,30 +27,30 @@ struct Row {
 
 /// What follows from a refusal.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Next {
+pub(super) enum AfterRefusal {
     /// It is tried again after this long.
     After(Duration),
     /// It was tried as often as it may be, which is so often.
     GivenUp(u32),
 }
 
-impl Refused {
+impl RefusedRows {
     /// `keeps_dead`: whether there is a place for dead letters.
     pub(super) fn new(backoff: Backoff, attempts: u32, keeps_dead: bool) -> Self {
         Self { rows: HashMap::new(), backoff, attempts, keeps_dead }
     }
 
     /// Takes note of a refusal; `dice` is uniform in 0..1.
-    pub(super) fn note(&mut self, id: &str, now: Instant, dice: f64) -> Next {
+    pub(super) fn note(&mut self, id: &str, now: Instant, dice: f64) -> AfterRefusal {
         if self.rows.len() >= MOST && !self.rows.contains_key(id) {
-            return Next::After(Duration::ZERO);
+            return AfterRefusal::After(Duration::ZERO);
         }
-        let row = self.rows.entry(id.to_owned()).or_insert(Row { attempts: 0, again: None });
+        let row = self.rows.entry(id.to_owned()).or_insert(RefusedRow { attempts: 0, again: None });
         row.attempts += 1;
         let wait = self.backoff.wait(row.attempts, dice);
         let last = row.attempts >= self.attempts;
         row.again = (!last || self.keeps_dead).then(|| now + wait);
-        if last { Next::GivenUp(row.attempts) } else { Next::After(wait) }
+        if last { AfterRefusal::GivenUp(row.attempts) } else { AfterRefusal::After(wait) }
     }
 
     /// Forgets a row that was published after all, or is a dead letter.
@@ -60,7 +60,7 @@ impl Refused {
 
     /// The rows that are not to be claimed now.
     pub(super) fn waiting(&self, now: Instant) -> Vec<String> {
-        let waits = |row: &Row| row.again.is_none_or(|again| again > now);
+        let waits = |row: &RefusedRow| row.again.is_none_or(|again| again > now);
         self.rows.iter().filter(|(_, row)| waits(row)).map(|(id, _)| id.clone()).collect()
     }
 }
@@ -73,15 +73,15 @@ mod tests {
 
     #[test]
     fn a_refused_row_waits_longer_each_time_and_is_given_up_at_last() {
-        let mut refused = Refused::new(Backoff { first: SECOND, most: 60 * SECOND }, 4, false);
+        let mut refused = RefusedRows::new(Backoff { first: SECOND, most: 60 * SECOND }, 4, false);
         let mut now = Instant::now();
         for wait in [1, 2, 4] {
-            assert_eq!(refused.note("a", now, 1.0), Next::After(wait * SECOND));
+            assert_eq!(refused.note("a", now, 1.0), AfterRefusal::After(wait * SECOND));
             assert_eq!(refused.waiting(now), ["a"]);
             now += wait * SECOND;
             assert!(refused.waiting(now).is_empty(), "its time has come");
         }
-        assert_eq!(refused.note("a", now, 1.0), Next::GivenUp(4));
+        assert_eq!(refused.note("a", now, 1.0), AfterRefusal::GivenUp(4));
         assert_eq!(refused.waiting(now + 10_000 * SECOND), ["a"]);
         refused.forget("a");
         assert!(refused.waiting(now).is_empty());
@@ -90,10 +90,10 @@ mod tests {
     /// The store may fail over it, and then the row is still there.
     #[test]
     fn a_row_is_claimed_again_until_its_dead_letter_is_written() {
-        let mut refused = Refused::new(Backoff { first: SECOND, most: SECOND }, 1, true);
+        let mut refused = RefusedRows::new(Backoff { first: SECOND, most: SECOND }, 1, true);
         let now = Instant::now();
         for attempt in 1..4 {
-            assert_eq!(refused.note("a", now, 1.0), Next::GivenUp(attempt));
+            assert_eq!(refused.note("a", now, 1.0), AfterRefusal::GivenUp(attempt));
             assert_eq!(refused.waiting(now), ["a"]);
             assert!(refused.waiting(now + SECOND).is_empty());
         }
@@ -101,7 +101,7 @@ mod tests {
 
     #[test]
     fn what_is_remembered_is_bounded() {
-        let mut refused = Refused::new(Backoff::default(), 3, true);
+        let mut refused = RefusedRows::new(Backoff::default(), 3, true);
         let now = Instant::now();
         for n in 0..MOST + 5 {
             refused.note(&n.to_string(), now, 0.5);

@@ -2,7 +2,7 @@
 
 use super::ClaimRelay;
 use crate::{Retention, State, supervise::Heartbeat, telemetry};
-use malote_core::{By, ClaimSource, Standing, StoreError};
+use malote_core::{ClaimSource, GivenUpBy, StoreError, TableStatus};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -19,7 +19,7 @@ impl<C: ClaimSource> ClaimRelay<C> {
             let standing = self.source.standing().await?;
             heartbeat.working();
             if let Some(standing) = standing {
-                self.tell(service, &standing);
+                self.record_metrics(service, &standing);
                 heartbeat.health().set(&format!("{service} outbox"), progress(&standing));
                 if let Some(warning) = standing.warning.filter(|_| told.is_none_or(|told| told.elapsed() > REMIND)) {
                     tracing::warn!("{warning}");
@@ -32,19 +32,19 @@ impl<C: ClaimSource> ClaimRelay<C> {
     }
 
     #[allow(clippy::cast_precision_loss)]
-    fn tell(&self, service: &str, standing: &Standing) {
+    fn record_metrics(&self, service: &str, standing: &TableStatus) {
         let name = service.to_owned();
         metrics::counter!("malote_observations_total", "service" => name.clone()).increment(1);
         metrics::gauge!("malote_outbox_pending", "service" => name.clone()).set(standing.pending as f64);
         let oldest = standing.oldest_seconds.unwrap_or(0.0);
         metrics::gauge!("malote_outbox_oldest_age_seconds", "service" => name).set(oldest);
-        let by = By::Relay(self.source.name().to_owned()).to_string();
+        let by = GivenUpBy::Relay(self.source.name().to_owned()).to_string();
         metrics::gauge!("malote_dead_letters", "by" => by).set(standing.dead as f64);
     }
 }
 
 /// Whether what is written is being published.
-fn progress(standing: &Standing) -> State {
+fn progress(standing: &TableStatus) -> State {
     let lag = Retention::default().lag;
     match standing.oldest_seconds {
         Some(age) if age > lag.as_secs_f64() => State::Failing(format!(

@@ -50,8 +50,8 @@ pub(in crate::telemetry) fn describe(recorder: &impl metrics::Recorder) {
 
 /// Sets a process's recorder, once.
 #[cfg(any(feature = "metrics-prometheus", feature = "otel"))]
-pub(in crate::telemetry) fn set(recorder: impl metrics::Recorder + Sync + 'static) -> Result<(), Taken> {
-    metrics::set_global_recorder(recorder).map_err(|_| Taken)?;
+pub(in crate::telemetry) fn set(recorder: impl metrics::Recorder + Sync + 'static) -> Result<(), RecorderAlreadySet> {
+    metrics::set_global_recorder(recorder).map_err(|_| RecorderAlreadySet)?;
     metrics::gauge!("malote_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     Ok(())
 }
@@ -60,4 +60,9 @@ pub(in crate::telemetry) fn set(recorder: impl metrics::Recorder + Sync + 'stati
 #[cfg(any(feature = "metrics-prometheus", feature = "otel"))]
 #[derive(Debug, thiserror::Error)]
 #[error("a recorder of metrics is set already, and this one is not used")]
-pub struct Taken;
+pub struct RecorderAlreadySet;
+
+// its former name; an alias could not construct it
+#[cfg(any(feature = "metrics-prometheus", feature = "otel"))]
+#[doc(no_inline)]
+pub use RecorderAlreadySet as Taken;

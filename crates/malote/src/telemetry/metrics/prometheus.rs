@@ -1,6 +1,6 @@
 //! Metrics as Prometheus reads them.
 
-use super::{ALL, Kind, Taken};
+use super::{ALL, Kind, RecorderAlreadySet};
 use metrics::{NoopRecorder, Recorder};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle, PrometheusRecorder};
 use metrics_util::layers::FanoutBuilder;
@@ -38,7 +38,7 @@ impl Metrics {
 /// assert!(metrics.render().contains("malote_build_info"));
 /// # Ok::<(), malote::telemetry::metrics::Taken>(())
 /// ```
-pub fn install() -> Result<Metrics, Taken> {
+pub fn install() -> Result<Metrics, RecorderAlreadySet> {
     install_beside(None::<NoopRecorder>)
 }
 
@@ -48,7 +48,9 @@ pub fn installed() -> Option<Metrics> {
 }
 
 /// As [`install`]; `other` is told everything too.
-pub(in crate::telemetry) fn install_beside(other: Option<impl Recorder + Sync + 'static>) -> Result<Metrics, Taken> {
+pub(in crate::telemetry) fn install_beside(
+    other: Option<impl Recorder + Sync + 'static>,
+) -> Result<Metrics, RecorderAlreadySet> {
     let mut installed = INSTALLED.write().unwrap_or_else(PoisonError::into_inner);
     if let Some(metrics) = &*installed {
         return Ok(metrics.clone());

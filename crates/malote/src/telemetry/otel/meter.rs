@@ -1,7 +1,7 @@
 //! Metrics by OTLP.
 
 use super::endpoint::{self, Signal};
-use crate::telemetry::metrics::{self, ALL, Kind, Taken};
+use crate::telemetry::metrics::{self, ALL, Kind, RecorderAlreadySet};
 use metrics_opentelemetry::{OpenTelemetryMetrics, OpenTelemetryRecorder};
 use opentelemetry::metrics::MeterProvider;
 use opentelemetry_otlp::MetricExporter;
@@ -20,12 +20,12 @@ pub(super) fn init(resource: Resource) -> Option<SdkMeterProvider> {
 }
 
 #[cfg(feature = "metrics-prometheus")]
-fn set(exported: Option<OpenTelemetryRecorder>) -> Result<(), Taken> {
+fn set(exported: Option<OpenTelemetryRecorder>) -> Result<(), RecorderAlreadySet> {
     metrics::install_beside(exported).map(drop)
 }
 
 #[cfg(not(feature = "metrics-prometheus"))]
-fn set(exported: Option<OpenTelemetryRecorder>) -> Result<(), Taken> {
+fn set(exported: Option<OpenTelemetryRecorder>) -> Result<(), RecorderAlreadySet> {
     exported.map_or(Ok(()), metrics::set)
 }
 

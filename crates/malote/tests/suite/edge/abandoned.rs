@@ -1,6 +1,6 @@
 //! Clients that leave.
 
-use super::bench::{Bank, Bench, Front};
+use super::fixture::{Bank, Bench, Front};
 use futures::{StreamExt, stream};
 use std::{net::SocketAddr, time::Duration};
 use tokio::{io::AsyncWriteExt, net::TcpStream};
@@ -29,11 +29,11 @@ async fn ac_072_a_client_that_leaves_gets_its_payment_and_its_answer<S: Bank>(fr
     let Some(bench) = Bench::<S>::start(front).await else { return };
     let body = r#"{"amount": 5, "hold": "inside"}"#;
     let client = send(bench.address, "k", body, usize::MAX).await;
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     drop(client);
     // only once the server has seen that the client is gone does the work go on
     bench.until_nobody_is_connected().await;
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     let answer = bench.pay_to_the_end("k", body).await;
     assert_eq!((answer.status, answer.replayed), (202, true), "{answer:?}");
     assert_eq!(bench.store.payments("k").await, 1);
@@ -65,5 +65,5 @@ async fn a_client_that_leaves_inside_its_body_has_asked_for_nothing<S: Bank>(fro
     bench.until_nobody_is_connected().await;
     let first = bench.pay("k", body).await;
     assert_eq!((first.status, first.replayed), (202, false));
-    assert_eq!(*bench.desk.runs.borrow(), 1);
+    assert_eq!(*bench.state.runs.borrow(), 1);
 }

@@ -1,6 +1,6 @@
 //! Bodies that are not what they should be.
 
-use super::bench::{Bench, Front, Reply};
+use super::fixture::{Bench, Front, Reply};
 use malote::sqlite::Sqlite;
 
 async fn bench() -> Bench<Sqlite> {
@@ -60,7 +60,7 @@ async fn each_bad_body_is_told_what_is_wrong() {
     ] {
         both(&bench, None, body).await[0].problem(400, hint);
     }
-    assert_eq!(*bench.desk.runs.borrow(), 0);
+    assert_eq!(*bench.state.runs.borrow(), 0);
 }
 
 /// With room for it: the nesting is refused before anything is parsed by recursion.

@@ -1,6 +1,6 @@
 //! The cases that other edges have failed.
 
-use super::bench::{Bank, Bench, Front, Reply, Setup};
+use super::fixture::{Bank, Bench, Front, Reply, Setup};
 use futures::{StreamExt, future::join_all, stream};
 use malote::edge::Limits;
 use std::time::Duration;
@@ -29,13 +29,13 @@ async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(front: 
     let limits = Limits { lease: Duration::from_secs(3600), ..Setup::default().limits };
     let Some(bench) = Bench::<S>::with(front, Setup { limits, ..Setup::default() }).await else { return };
     let first = bench.pay_beside("k", HELD);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     let running = bench.pay("k", HELD).await;
     running.problem(409, "still running");
     let told: u64 = running.retry_after.as_deref().expect("a time").parse().expect("seconds");
     assert!((1800..=3600).contains(&told), "the rest of the lease, not {told} s");
     bench.pay("k", PAY).await.problem(422, "another request");
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     let first = first.await.unwrap();
     assert_eq!((first.status, first.replayed), (202, false));
     assert_eq!(bench.pay("k", HELD).await, first.again());
@@ -143,9 +143,9 @@ async fn ac_068_nobody_blocks_another<S: Bank>(bench: &Bench<S>) {
         Reply::of(request.body(body))
     };
     let first = tokio::spawn(request("carol", HELD));
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     assert_eq!(request("dave", PAY).await.status, 202);
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     assert_eq!(first.await.unwrap().status, 202);
 }
 
@@ -173,7 +173,7 @@ async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(front: Front) {
     let replies: Vec<Reply> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
     assert!(replies.iter().all(|reply| matches!(reply.status, 202 | 409)), "{replies:?}");
     assert_eq!(replies.iter().filter(|reply| reply.status == 202 && !reply.replayed).count(), 1);
-    assert_eq!(*bench.desk.runs.borrow(), 1, "handlers that ran");
+    assert_eq!(*bench.state.runs.borrow(), 1, "handlers that ran");
     assert_eq!(bench.store.payments("k").await, 1);
 }
 
@@ -181,11 +181,11 @@ async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(front: Front) {
 async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(front: Front) {
     let Some(bench) = Bench::<S>::start(front).await else { return };
     let a = bench.pay_beside("k", HELD);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     bench.store.end_leases().await;
     let b = bench.pay("k", HELD).await;
     assert_eq!((b.status, b.replayed), (202, false));
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     a.await.unwrap().problem(409, "another one took over");
     assert_eq!(bench.store.payments("k").await, 1);
     let c = bench.pay("k", HELD).await;
@@ -198,17 +198,17 @@ async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(front: Fron
     let Some(bench) = Bench::<S>::start(front).await else { return };
     let body = r#"{"amount": 5, "hold": "before", "first": "fault"}"#;
     let a = bench.pay_beside("k", body);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     bench.store.end_leases().await;
-    bench.desk.forget("k");
+    bench.state.forget("k");
     let b = bench.pay_beside("k", body);
-    bench.desk.until_waiting(2).await;
-    bench.desk.gate.add_permits(1); // the first that came goes first
+    bench.state.until_waiting(2).await;
+    bench.state.gate.add_permits(1); // the first that came goes first
     assert_eq!(a.await.unwrap().status, 502);
     bench.pay("k", body).await.problem(409, "still running");
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     assert_eq!(b.await.unwrap().status, 502);
-    assert_eq!(*bench.desk.runs.borrow(), 2);
+    assert_eq!(*bench.state.runs.borrow(), 2);
 }
 
 async fn what_was_answered_is_answered_again<S: Bank>(front: Front) {
@@ -218,7 +218,7 @@ async fn what_was_answered_is_answered_again<S: Bank>(front: Front) {
     for _ in 0..3 {
         assert_eq!(bench.pay("k", PAY).await, first.again());
     }
-    assert_eq!(*bench.desk.runs.borrow(), 1);
+    assert_eq!(*bench.state.runs.borrow(), 1);
 }
 
 async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(front: Front) {
@@ -243,5 +243,5 @@ async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(front: Front) {
     unreadable.problem(400, "not JSON");
     assert_eq!(bench.pay("j", "{").await, unreadable.again());
     bench.pay("j", PAY).await.problem(422, "another request");
-    assert_eq!(*bench.desk.runs.borrow(), 1);
+    assert_eq!(*bench.state.runs.borrow(), 1);
 }

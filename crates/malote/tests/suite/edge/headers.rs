@@ -1,6 +1,6 @@
 //! Keys in every form in which clients send them, and routes that are not there.
 
-use super::bench::{Bench, Front, Reply};
+use super::fixture::{Bench, Front, Reply};
 use malote::{
     edge::{Idempotency, Limits},
     sqlite::Sqlite,
@@ -33,7 +33,7 @@ async fn one_key_in_all_its_forms() {
     ] {
         assert_eq!(with(&bench, form).await, first.again(), "{form:?}");
     }
-    assert_eq!(*bench.desk.runs.borrow(), 1);
+    assert_eq!(*bench.state.runs.borrow(), 1);
 }
 
 #[tokio::test]
@@ -55,7 +55,7 @@ async fn a_key_that_cannot_be_read_without_a_doubt_is_refused() {
     ] {
         with(&bench, form).await.problem(400, hint);
     }
-    assert_eq!(*bench.desk.runs.borrow(), 0);
+    assert_eq!(*bench.state.runs.borrow(), 0);
 }
 
 #[tokio::test]

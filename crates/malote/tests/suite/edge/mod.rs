@@ -2,15 +2,15 @@
 #![cfg(all(feature = "http", feature = "redis", feature = "sqlite", feature = "postgres"))]
 
 #[macro_use]
-mod bench;
+mod fixture;
 mod abandoned;
 mod bodies;
 mod cases;
-mod desk;
+mod handler;
 mod headers;
 mod overload;
 pub mod proxy;
-mod redis_away;
+mod redis_outage;
 mod slow;
 mod stop;
-mod unknown;
+mod unknown_commit;

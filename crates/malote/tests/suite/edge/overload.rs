@@ -10,7 +10,7 @@ use malote::{
     sqlite::{Sqlite, Tx},
 };
 use malote_core::{
-    Admission, Answer, Claim, Lease, ProcessId, Read, RequestKey, Saved, Sealer, Taken,
+    Admission, Claim, Lease, LeaseOutcome, ProcessId, Read, RequestKey, SaveOutcome, Sealer, StoredResponse,
     relay::{Cursor, Window},
 };
 use std::{
@@ -37,7 +37,13 @@ impl IdempotencyStore for Counted {
         self.1.fetch_add(1, SeqCst);
         self.0.claim(key, print, by, lease).await
     }
-    async fn finish(&self, tx: &mut Tx, key: &RequestKey, by: Uuid, answer: &Answer) -> Result<bool, StoreError> {
+    async fn finish(
+        &self,
+        tx: &mut Tx,
+        key: &RequestKey,
+        by: Uuid,
+        answer: &StoredResponse,
+    ) -> Result<bool, StoreError> {
         self.0.finish(tx, key, by, answer).await
     }
     async fn release(&self, key: &RequestKey, by: Uuid) -> Result<bool, StoreError> {
@@ -63,7 +69,7 @@ impl Store for Counted {
     async fn set_aside(&self, _: &mut Tx, _: &DeadLetter) -> Result<(), StoreError> {
         unreachable!("{UNUSED}")
     }
-    async fn take_lease(&self, _: &str, _: ProcessId, _: Duration) -> Result<Taken, StoreError> {
+    async fn take_lease(&self, _: &str, _: ProcessId, _: Duration) -> Result<LeaseOutcome, StoreError> {
         unreachable!("{UNUSED}")
     }
     async fn release_lease(&self, _: &Lease) -> Result<(), StoreError> {
@@ -72,7 +78,7 @@ impl Store for Counted {
     async fn read(&self, _: &Window) -> Result<Read, StoreError> {
         unreachable!("{UNUSED}")
     }
-    async fn save(&self, _: &Lease, _: &Cursor, _: Duration) -> Result<Saved, StoreError> {
+    async fn save(&self, _: &Lease, _: &Cursor, _: Duration) -> Result<SaveOutcome, StoreError> {
         unreachable!("{UNUSED}")
     }
     async fn woken(&self) {

@@ -1,6 +1,6 @@
 //! Clients that never come to an end.
 
-use super::bench::{Bench, Front, Setup};
+use super::fixture::{Bench, Front, Setup};
 use malote::{
     edge::{Limits, Server},
     sqlite::Sqlite,
@@ -104,7 +104,7 @@ async fn a_body_that_never_ends_is_cut() {
         let cut = tokio::time::timeout(PATIENCE, read.read_to_end(&mut Vec::new())).await;
         assert!(cut.is_ok(), "a client that dribbles stays");
         dribbling.abort();
-        assert_eq!(*bench.desk.runs.borrow(), 0);
+        assert_eq!(*bench.state.runs.borrow(), 0);
     }
 }
 
@@ -132,9 +132,9 @@ async fn health_is_told_however_many_clients_there_are() {
     health().await;
     let held = r#"{"amount": 5, "hold": "before"}"#;
     let requests: Vec<_> = (0..100).map(|n| bench.pay_beside(&format!("k{n}"), held)).collect();
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     health().await;
-    bench.desk.gate.add_permits(requests.len());
+    bench.state.gate.add_permits(requests.len());
     let mut statuses = Vec::new();
     for request in requests {
         statuses.push(request.await.unwrap().status);
@@ -152,5 +152,5 @@ async fn connections_above_the_cap_wait() {
         assert!(said.starts_with("HTTP/1.1 200"), "{said}");
     });
     futures::future::join_all(clients).await;
-    assert_eq!(bench.desk.busy.lock().unwrap().1, 2, "connections served at once");
+    assert_eq!(bench.state.busy.lock().unwrap().1, 2, "connections served at once");
 }

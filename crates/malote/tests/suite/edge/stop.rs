@@ -1,6 +1,6 @@
 //! Stopping in order.
 
-use super::bench::{Bank, Bench, Front, LONG, Setup, until};
+use super::fixture::{Bank, Bench, Front, LONG, Setup, until};
 use malote::{edge::Server, sqlite::Sqlite};
 use std::time::Duration;
 use tokio::{io::AsyncWriteExt, net::TcpStream};
@@ -21,10 +21,10 @@ async fn a_request_in_work_is_answered_and_the_port_is_closed() {
     let bench = bench(LONG).await;
     let idle = TcpStream::connect(bench.address).await.unwrap();
     let held = bench.pay_beside("k", HELD);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     bench.stop.cancel();
     until_closed(&bench).await;
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     assert_eq!(held.await.unwrap().status, 202);
     tokio::time::timeout(LONG, bench.serving).await.expect("it stops").unwrap().unwrap();
     drop(idle);
@@ -39,7 +39,7 @@ async fn work_without_its_client_is_waited_for() {
         HELD.len()
     );
     client.write_all(request.as_bytes()).await.unwrap();
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     drop(client);
     bench.until_nobody_is_connected().await;
     bench.stop.cancel();
@@ -49,7 +49,7 @@ async fn work_without_its_client_is_waited_for() {
         () = tokio::task::yield_now() => {}
         _ = &mut bench.serving => panic!("it did not wait for the work"),
     }
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     tokio::time::timeout(LONG, bench.serving).await.expect("it stops").unwrap().unwrap();
     assert_eq!(bench.store.payments("k").await, 1, "it did not wait for the work");
 }
@@ -58,7 +58,7 @@ async fn work_without_its_client_is_waited_for() {
 async fn what_outlasts_the_grace_time_is_cut() {
     let bench = bench(Duration::from_millis(100)).await;
     let held = bench.pay_beside("k", HELD);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     let mut half = TcpStream::connect(bench.address).await.unwrap();
     half.write_all(b"POST /payment HT").await.unwrap();
     bench.stop.cancel();

@@ -1,10 +1,10 @@
 //! Calls to the outside go on side by side with whatever else comes, and in order within their key.
 
-mod away;
-mod moved;
+mod fairness;
+mod outage;
 mod provider;
+mod rebalance;
 mod suspects;
-mod turns;
 
 use crate::common::*;
 use malote::{

@@ -1,6 +1,6 @@
 //! After a death: what may have killed the process goes on together, and alone only what is blamed.
 
-use super::{provider::*, turns::*};
+use super::{fairness::*, provider::*};
 use crate::common::*;
 use malote::{Event, inspect::Filter};
 

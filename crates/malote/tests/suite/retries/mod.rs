@@ -1,7 +1,7 @@
 //! What fails is tried again a bounded number of times, in order, and is nobody else's trouble.
 
+mod dead_letters;
 mod fairness;
-mod letters;
 
 use crate::common::*;
 use malote::{

@@ -3,7 +3,7 @@ use super::shop::*;
 use crate::common::*;
 use malote::{
     Envelope, Event, Failure, IdempotencyKey, Outcome, Runtime, Service, Transaction,
-    saga::{Answer, Command, Direction, Never, Saga, Sagas, Status, What, step},
+    saga::{Answer, Command, Direction, EntryKind, Never, Saga, Sagas, Status, step},
     with,
 };
 use malote_testkit::faults::{Fate, Faulty};
@@ -83,7 +83,7 @@ async fn ac_062_an_answer_that_the_state_does_not_expect_is_noted_and_changes_no
     let (running, sagas) = place.open(Patience::default()).await;
     let id = place.buy(&sagas).await;
     let ignored = async |times: usize| {
-        let is_ignored = |entry: &&malote::saga::LogRow| entry.entry.what == What::Ignored;
+        let is_ignored = |entry: &&malote::saga::LogRow| entry.entry.what == EntryKind::Ignored;
         let end = std::time::Instant::now() + LONG;
         loop {
             let log = place.order.saga_log(id).await.unwrap();

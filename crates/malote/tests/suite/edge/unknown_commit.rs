@@ -1,7 +1,7 @@
 //! A database that goes silent, and one that is lost in the middle of a COMMIT.
 
 use super::{
-    bench::{Bank, Bench, Front, LONG, Setup, until},
+    fixture::{Bank, Bench, Front, LONG, Setup, until},
     proxy::{Break, Proxy},
 };
 use crate::common::TestStore;
@@ -28,7 +28,7 @@ async fn start(setup: Setup) -> Option<(Bench<Postgres>, Postgres, Proxy)> {
 
 async fn broken(when: Break) -> Option<(Bench<Postgres>, Postgres)> {
     let (bench, beside, proxy) = start(Setup::default()).await?;
-    *bench.desk.before_commit.lock().unwrap() = Some(Box::new({
+    *bench.state.before_commit.lock().unwrap() = Some(Box::new({
         let (proxy, armed) = (proxy.clone(), std::sync::atomic::AtomicBool::new(true));
         move || {
             if armed.swap(false, std::sync::atomic::Ordering::SeqCst) {
@@ -65,11 +65,11 @@ async fn a_commit_that_has_begun_is_waited_for() {
     let limits = Limits { work_time: SHORT, ..Limits::default() };
     let Some(bench) = Bench::<Postgres>::with(Front::Alone, Setup { limits, ..Setup::default() }).await else { return };
     let reply = bench.pay_beside("k", r#"{"amount": 5, "hold": "before"}"#);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     let mut lock = bench.store.pool().begin().await.unwrap();
     sqlx::query("select from malote.idempotency for update").execute(&mut *lock).await.unwrap();
-    bench.desk.gate.add_permits(1);
-    let mut over = bench.desk.over.subscribe();
+    bench.state.gate.add_permits(1);
+    let mut over = bench.state.over.subscribe();
     tokio::time::timeout(LONG, over.wait_for(|over| *over == 1)).await.expect("the handler goes on").unwrap();
     lock.rollback().await.unwrap();
     let reply = reply.await.unwrap();

@@ -1,8 +1,8 @@
 //! What the steps of a decision share: the instance that changes, and the decision as it grows.
 
 use super::{
-    Address, Answered, Asking, Decision, Direction, Entry, IgnoredReason, Instance, Leg, Saga, Send, StepState, Timer,
-    Verdict, What, step::StepDef,
+    Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Leg, Saga, Send, StepRequest,
+    StepState, Timer, Verdict, step::StepDef,
 };
 use crate::{inspect::Act, retry::Policy};
 use std::time::Duration;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 pub(super) type LegIndex = usize;
 
 /// One call of [`Saga::advance`].
-pub(super) struct Turn<'a, S> {
+pub(super) struct Transition<'a, S> {
     pub saga: &'a Saga<S>,
     pub instance: &'a mut Instance<S>,
     pub decision: Decision,
@@ -22,7 +22,7 @@ pub(super) struct Turn<'a, S> {
     pub by: Option<Act>,
 }
 
-impl<'a, S> Turn<'a, S> {
+impl<'a, S> Transition<'a, S> {
     pub fn new(saga: &'a Saga<S>, instance: &'a mut Instance<S>) -> Self {
         let decision = Decision { verdict: Verdict::Acted, sends: vec![], timers: vec![], log: vec![], ended: None };
         Self { saga, instance, decision, envelope: None, by: None }
@@ -38,7 +38,7 @@ impl<'a, S> Turn<'a, S> {
         (0..self.instance.legs.len()).filter(|at| self.step(*at).is_some_and(|(its, _)| its == stage)).collect()
     }
 
-    pub fn asking(&mut self, at: LegIndex, direction: Direction) -> &mut Asking {
+    pub fn asking(&mut self, at: LegIndex, direction: Direction) -> &mut StepRequest {
         let leg = &mut self.instance.legs[at];
         match direction {
             Direction::Do => &mut leg.doing,
@@ -82,7 +82,7 @@ impl<'a, S> Turn<'a, S> {
             Direction::Undo => StepState::Undoing,
         };
         self.set(at, state);
-        self.log_leg(What::Asked, at, direction, None);
+        self.log_leg(EntryKind::Asked, at, direction, None);
         if let Some(policy) = policy {
             self.set_timer(at, direction, "deadline", policy.deadline);
         }
@@ -110,7 +110,7 @@ impl<'a, S> Turn<'a, S> {
 
     /// Nothing was sent, so nothing was done: that is as definite as a refusal.
     fn cannot_ask(&mut self, at: LegIndex, direction: Direction, reason: String) {
-        self.log_leg(What::Unfit, at, direction, Some(reason.clone()));
+        self.log_leg(EntryKind::Unfit, at, direction, Some(reason.clone()));
         self.asking(at, direction).answer = Some(Answered::Refused);
         self.set(
             at,
@@ -144,10 +144,10 @@ impl<'a, S> Turn<'a, S> {
         }
     }
 
-    pub fn log(&mut self, what: What, leg: Option<&Leg>, direction: Option<Direction>, reason: Option<String>) {
+    pub fn log(&mut self, what: EntryKind, leg: Option<&Leg>, direction: Option<Direction>, reason: Option<String>) {
         self.instance.entries += 1;
         let attempt = direction.and_then(|d| leg?.asking(d)).map(|asking| asking.attempt);
-        let envelope = (what != What::Asked).then_some(self.envelope).flatten();
+        let envelope = (what != EntryKind::Asked).then_some(self.envelope).flatten();
         self.decision.log.push(Entry {
             n: self.instance.entries,
             what,
@@ -160,12 +160,12 @@ impl<'a, S> Turn<'a, S> {
         });
     }
 
-    pub fn log_leg(&mut self, what: What, at: LegIndex, direction: Direction, reason: Option<String>) {
+    pub fn log_leg(&mut self, what: EntryKind, at: LegIndex, direction: Direction, reason: Option<String>) {
         let leg = self.instance.legs[at].clone();
         self.log(what, Some(&leg), Some(direction), reason);
     }
 
-    pub fn log_saga(&mut self, what: What, reason: Option<String>) {
+    pub fn log_saga(&mut self, what: EntryKind, reason: Option<String>) {
         self.log(what, None, None, reason);
     }
 

@@ -4,7 +4,7 @@
 //! that. So the first record that waits is read, of all partitions at once, by a client that belongs to no group.
 
 use crate::{config::Builder, log::LoggingContext};
-use malote_core::{PartitionLag, TransportError, Waiting};
+use malote_core::{PartitionBacklog, PartitionLag, TransportError};
 use rdkafka::{
     Message, Offset, TopicPartitionList,
     consumer::{BaseConsumer, Consumer, ConsumerContext},
@@ -24,21 +24,21 @@ const SOON: Duration = Duration::from_millis(5);
 
 impl ConsumerContext for LoggingContext {}
 
-type Client = Arc<BaseConsumer<LoggingContext>>;
-type Reader = Arc<Mutex<Client>>;
+type LagConsumer = Arc<BaseConsumer<LoggingContext>>;
+type LagReader = Arc<Mutex<LagConsumer>>;
 
 /// The clients that look, by group.
 #[derive(Default)]
-pub(crate) struct Readers(Mutex<HashMap<String, Reader>>);
+pub(crate) struct LagReaders(Mutex<HashMap<String, LagReader>>);
 
-impl Readers {
+impl LagReaders {
     /// `partitions` are all those of the topics, by name and count.
     pub(crate) async fn waiting(
         &self,
         config: &Builder,
         group: &str,
         partitions: Vec<(String, u32)>,
-    ) -> Result<Vec<Waiting>, TransportError> {
+    ) -> Result<Vec<PartitionBacklog>, TransportError> {
         let failed =
             |e: KafkaError| TransportError::transient(format!("asking what the group {group:?} has not read"), e);
         let reader = self.reader(config, group).map_err(failed)?;
@@ -48,7 +48,7 @@ impl Readers {
         looking.await.map_err(|e| TransportError::transient("looking at a group", e))?.map_err(failed)
     }
 
-    fn reader(&self, config: &Builder, group: &str) -> KafkaResult<Reader> {
+    fn reader(&self, config: &Builder, group: &str) -> KafkaResult<LagReader> {
         let mut readers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = readers.get(group) {
             return Ok(known.clone());
@@ -58,11 +58,11 @@ impl Readers {
     }
 }
 
-fn look(reader: &Client, partitions: &[(String, u32)]) -> KafkaResult<Vec<Waiting>> {
+fn look(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Vec<PartitionBacklog>> {
     if partitions.is_empty() {
         return Ok(Vec::new());
     }
-    hear(reader, ASKED / 50);
+    drain_events(reader, ASKED / 50);
     let all = |offset: Offset| {
         let mut list = TopicPartitionList::new();
         for (topic, count) in partitions {
@@ -78,7 +78,7 @@ fn look(reader: &Client, partitions: &[(String, u32)]) -> KafkaResult<Vec<Waitin
     let told = |at: Offset| loop {
         match reader.offsets_for_times(all(at)?, ASKED) {
             Err(KafkaError::MetadataFetch(RDKafkaErrorCode::NotLeaderForPartition)) if Instant::now() < last => {
-                hear(reader, SOON);
+                drain_events(reader, SOON);
             }
             told => break told,
         }
@@ -94,7 +94,7 @@ fn look(reader: &Client, partitions: &[(String, u32)]) -> KafkaResult<Vec<Waitin
         let (Some(until), Some(oldest)) = (at(&end), at(&oldest)) else { continue };
         let from = at(&committed).unwrap_or(oldest).max(oldest);
         if from < until {
-            behind.push(Behind { topic: topic.to_owned(), partition, from, until });
+            behind.push(LaggingPartition { topic: topic.to_owned(), partition, from, until });
         }
     }
     let read = read(reader, &behind);
@@ -103,28 +103,28 @@ fn look(reader: &Client, partitions: &[(String, u32)]) -> KafkaResult<Vec<Waitin
 }
 
 /// A partition with offsets that nobody has acknowledged.
-struct Behind {
+struct LaggingPartition {
     topic: String,
     partition: i32,
     from: i64,
     until: i64,
 }
 
-impl Behind {
+impl LaggingPartition {
     /// By its first record.
-    fn waiting(&self, first: &BorrowedMessage<'_>) -> Waiting {
+    fn waiting(&self, first: &BorrowedMessage<'_>) -> PartitionBacklog {
         let (topic, partition, offset) = (self.topic.clone(), self.partition, first.offset());
         let records = (self.until - offset).max(1).cast_unsigned();
         let written = first.timestamp().to_millis().and_then(|millis| u64::try_from(millis).ok());
         let written = written.map(|millis| SystemTime::UNIX_EPOCH + Duration::from_millis(millis));
         // by another machine's clock, which may be ahead of this one's
         let age = written.map(|written| written.elapsed().unwrap_or_default());
-        Waiting { unread: PartitionLag { topic, partition, offset, records }, age }
+        PartitionBacklog { unread: PartitionLag { topic, partition, offset, records }, age }
     }
 }
 
 /// Reads the first record of each, if there is one.
-fn read(reader: &Client, behind: &[Behind]) -> KafkaResult<Vec<Waiting>> {
+fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<PartitionBacklog>> {
     let (mut list, mut waiting) = (TopicPartitionList::with_capacity(behind.len()), Vec::new());
     for of in behind {
         list.add_partition_offset(&of.topic, of.partition, Offset::Offset(of.from))?;
@@ -140,7 +140,7 @@ fn read(reader: &Client, behind: &[Behind]) -> KafkaResult<Vec<Waiting>> {
         if Instant::now() > end {
             return Err(why);
         }
-        hear(reader, SOON);
+        drain_events(reader, SOON);
         waiting.retain(|(of, queue)| match queue.poll(Duration::ZERO) {
             Some(Ok(record)) => {
                 unread.push(of.waiting(&record));
@@ -159,7 +159,7 @@ fn read(reader: &Client, behind: &[Behind]) -> KafkaResult<Vec<Waiting>> {
 
 /// Takes the client's own reports for `time`. It tells of each broker that it does not reach, also of those
 /// that nobody needs; what is asked of it has an answer of its own.
-fn hear(reader: &Client, time: Duration) {
+fn drain_events(reader: &LagConsumer, time: Duration) {
     let end = Instant::now() + time;
     while reader.poll(end.saturating_duration_since(Instant::now()).min(SOON)).is_some() && Instant::now() < end {}
 }

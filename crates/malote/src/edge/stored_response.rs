@@ -4,7 +4,7 @@ use super::{Problem, buffer};
 use axum::{body::Body, response::Response};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use malote_core::Answer;
+use malote_core::StoredResponse;
 use std::time::Duration;
 
 /// The largest answer that is kept, in bytes of its body.
@@ -27,13 +27,13 @@ const NOT_KEPT: [HeaderName; 8] = [
 
 /// An answer whose body is here whole.
 #[derive(Clone, Debug)]
-pub(super) struct Whole {
+pub(super) struct BufferedResponse {
     pub(super) status: StatusCode,
     headers: HeaderMap,
     body: Bytes,
 }
 
-impl Whole {
+impl BufferedResponse {
     /// Takes the body of a response, within a size and `time`.
     pub(super) async fn of(response: Response, time: Duration) -> Result<Self, Problem> {
         let (parts, body) = response.into_parts();
@@ -49,11 +49,11 @@ impl Whole {
     }
 
     /// For the store.
-    pub(super) fn to_answer(&self) -> Answer {
+    pub(super) fn to_answer(&self) -> StoredResponse {
         let kept = self.headers.iter().filter(|(name, _)| !NOT_KEPT.contains(name));
         // a value that is no text cannot be kept; what handlers write is text
         let headers = kept.filter_map(|(name, value)| Some((name.to_string(), value.to_str().ok()?.to_owned())));
-        Answer { status: self.status.as_u16(), headers: headers.collect(), body: self.body.clone() }
+        StoredResponse { status: self.status.as_u16(), headers: headers.collect(), body: self.body.clone() }
     }
 
     /// For the client.
@@ -65,8 +65,8 @@ impl Whole {
     }
 }
 
-impl From<Answer> for Whole {
-    fn from(answer: Answer) -> Self {
+impl From<StoredResponse> for BufferedResponse {
+    fn from(answer: StoredResponse) -> Self {
         let mut headers = HeaderMap::new();
         for (name, value) in answer.headers {
             if let (Ok(name), Ok(value)) = (HeaderName::try_from(name), HeaderValue::try_from(value)) {
@@ -79,8 +79,8 @@ impl From<Answer> for Whole {
 }
 
 /// The first answer again, marked as such.
-pub(super) fn replay(answer: Answer) -> Response {
-    let mut response = Whole::from(answer).into_response();
+pub(super) fn replay(answer: StoredResponse) -> Response {
+    let mut response = BufferedResponse::from(answer).into_response();
     response.headers_mut().insert(REPLAYED, HeaderValue::from_static("true"));
     response
 }

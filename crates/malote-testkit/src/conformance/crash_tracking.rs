@@ -5,7 +5,7 @@ use super::{
     store::sealer,
 };
 use malote_core::{
-    ClaimDue, Ending, ProcessId, ServiceStore, Transaction,
+    AttemptOutcome, ClaimDue, ProcessId, ServiceStore, Transaction,
     inspect::{Act, Filter},
 };
 use std::time::Duration;
@@ -64,10 +64,10 @@ pub async fn a_run_is_counted_before_it_begins<S: ServiceStore>(store: S) {
         assert_eq!(heads[0].history, failed(3, Duration::ZERO).history);
         last = heads[0].epoch;
     }
-    rest(&store, &one(&store).await, Ending::Again(failed(4, Duration::ZERO))).await;
+    rest(&store, &one(&store).await, AttemptOutcome::Again(failed(4, Duration::ZERO))).await;
     let head = one(&store).await;
     assert_eq!((head.begun, head.attempts), (1, 5));
-    let second = next(&store, &head, Ending::Done).await;
+    let second = next(&store, &head, AttemptOutcome::Done).await;
     assert_eq!((second.begun, second.attempts), (1, 1));
 }
 
@@ -98,7 +98,7 @@ pub async fn what_is_under_way_is_not_made_due<S: ServiceStore>(store: S) {
     let head = one(&store).await;
     assert_eq!(store.retry_now(&act, &Filter::default(), false).await.unwrap().done, 0);
     nothing_is_due(&store).await;
-    rest(&store, &head, Ending::Again(failed(2, LONG))).await;
+    rest(&store, &head, AttemptOutcome::Again(failed(2, LONG))).await;
     assert_eq!(store.retry_now(&act, &Filter::default(), false).await.unwrap().done, 1);
     assert_eq!(one(&store).await.attempts, 3);
 }

@@ -26,22 +26,22 @@ use tokio_util::sync::CancellationToken;
 /// How many requests may wait for a place at least, and how many connections have room beside those with a request.
 const SPARE: usize = 64;
 
-pub(super) struct Places {
+pub(super) struct Capacity {
     served: Arc<Semaphore>,
     waiting: Semaphore,
     room: Arc<Semaphore>,
-    silent: Mutex<Silent>,
+    idle: Mutex<IdleConnections>,
     fell_silent: Notify,
 }
 
 /// Connections without a request, by when they fell silent.
 #[derive(Default)]
-struct Silent {
+struct IdleConnections {
     next: u64,
     close: BTreeMap<u64, CancellationToken>,
 }
 
-impl Places {
+impl Capacity {
     /// For `served` requests at once; as many again may wait.
     pub(super) fn new(served: usize) -> Arc<Self> {
         let waiting = served.max(SPARE);
@@ -50,7 +50,7 @@ impl Places {
             served: Arc::new(Semaphore::new(served.min(Semaphore::MAX_PERMITS))),
             waiting: Semaphore::new(waiting.min(Semaphore::MAX_PERMITS)),
             room: Arc::new(Semaphore::new(room)),
-            silent: Mutex::default(),
+            idle: Mutex::default(),
             fell_silent: Notify::new(),
         })
     }
@@ -62,7 +62,7 @@ impl Places {
                 return Some(room);
             }
             let fell_silent = self.fell_silent.notified();
-            self.close_longest_silent();
+            self.close_longest_idle();
             tokio::select! {
                 room = self.room.clone().acquire_owned() => return room.ok(),
                 () = fell_silent => {}
@@ -70,8 +70,8 @@ impl Places {
         }
     }
 
-    pub(super) fn close_longest_silent(&self) {
-        if let Some((_, close)) = self.silent().close.pop_first() {
+    pub(super) fn close_longest_idle(&self) {
+        if let Some((_, close)) = self.idle().close.pop_first() {
             close.cancel();
         }
     }
@@ -82,45 +82,45 @@ impl Places {
         self.served.clone().acquire_owned().await.ok()
     }
 
-    fn silent(&self) -> MutexGuard<'_, Silent> {
-        self.silent.lock().unwrap_or_else(PoisonError::into_inner)
+    fn idle(&self) -> MutexGuard<'_, IdleConnections> {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// A connection's part in it: silent, until it has a request.
 pub(super) struct Connection {
-    places: Arc<Places>,
+    capacity: Arc<Capacity>,
     close: CancellationToken,
     silent_since: Mutex<Option<u64>>,
-    has_spoken: AtomicBool,
+    has_had_request: AtomicBool,
 }
 
 impl Connection {
-    pub(super) fn new(places: Arc<Places>, close: CancellationToken) -> Arc<Self> {
+    pub(super) fn new(capacity: Arc<Capacity>, close: CancellationToken) -> Arc<Self> {
         let connection =
-            Arc::new(Self { places, close, silent_since: Mutex::default(), has_spoken: AtomicBool::new(false) });
-        connection.falls_silent();
+            Arc::new(Self { capacity, close, silent_since: Mutex::default(), has_had_request: AtomicBool::new(false) });
+        connection.mark_idle();
         connection
     }
 
-    fn falls_silent(&self) {
-        let mut silent = self.places.silent();
-        silent.next += 1;
-        let now = silent.next;
-        silent.close.insert(now, self.close.clone());
-        drop(silent);
+    fn mark_idle(&self) {
+        let mut idle = self.capacity.idle();
+        idle.next += 1;
+        let now = idle.next;
+        idle.close.insert(now, self.close.clone());
+        drop(idle);
         *self.since() = Some(now);
-        self.places.fell_silent.notify_waiters();
+        self.capacity.fell_silent.notify_waiters();
     }
 
     /// Whether it has had a request: its last answer may still be on its way.
-    pub(super) fn has_spoken(&self) -> bool {
-        self.has_spoken.load(Relaxed)
+    pub(super) fn has_had_request(&self) -> bool {
+        self.has_had_request.load(Relaxed)
     }
 
-    fn speaks(&self) {
+    fn mark_active(&self) {
         if let Some(since) = self.since().take() {
-            self.places.silent().close.remove(&since);
+            self.capacity.idle().close.remove(&since);
         }
     }
 
@@ -131,7 +131,7 @@ impl Connection {
 
 impl Drop for Connection {
     fn drop(&mut self) {
-        self.speaks();
+        self.mark_active();
     }
 }
 
@@ -140,26 +140,26 @@ pub(super) struct Request(Arc<Connection>);
 
 impl Request {
     pub(super) fn of(connection: &Arc<Connection>) -> Self {
-        connection.speaks();
-        connection.has_spoken.store(true, Relaxed);
+        connection.mark_active();
+        connection.has_had_request.store(true, Relaxed);
         Self(connection.clone())
     }
 }
 
 impl Drop for Request {
     fn drop(&mut self) {
-        self.0.falls_silent();
+        self.0.mark_idle();
     }
 }
 
 /// An answer that keeps its request's place until it has been taken.
-pub(super) struct Answer {
+pub(super) struct TrackedBody {
     pub(super) body: Body,
     pub(super) _place: Option<OwnedSemaphorePermit>,
     pub(super) _request: Request,
 }
 
-impl HttpBody for Answer {
+impl HttpBody for TrackedBody {
     type Data = Bytes;
     type Error = axum::Error;
 

@@ -19,7 +19,7 @@ use tokio::sync::oneshot::{self, error::RecvError};
 
 /// Who wants to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Who {
+pub(super) enum WriterKind {
     /// Somebody from outside: a client, an operator.
     Request,
     /// What the service does by itself: it consumes, relays, retries, cleans up.
@@ -28,42 +28,42 @@ pub(super) enum Who {
 
 /// The queues of one store.
 #[derive(Clone, Default)]
-pub(super) struct Turns(Arc<Mutex<Queues>>);
+pub(super) struct WriteQueue(Arc<Mutex<Waiters>>);
 
 #[derive(Default)]
-struct Queues {
+struct Waiters {
     taken: bool,
-    requests: VecDeque<oneshot::Sender<Turn>>,
-    tasks: VecDeque<oneshot::Sender<Turn>>,
+    requests: VecDeque<oneshot::Sender<WritePermit>>,
+    tasks: VecDeque<oneshot::Sender<WritePermit>>,
     /// For how long requests go before the next task.
     owed: Duration,
 }
 
 /// The right to write, until it is dropped.
-pub(super) struct Turn {
-    who: Who,
+pub(super) struct WritePermit {
+    who: WriterKind,
     since: Instant,
     /// None when nobody took it.
-    turns: Option<Turns>,
+    write_queue: Option<WriteQueue>,
 }
 
-impl Turns {
+impl WriteQueue {
     /// Waits for a turn. Fails only while the store goes away.
-    pub(super) async fn take(&self, who: Who) -> Result<Turn, RecvError> {
-        let (give, turn) = oneshot::channel();
+    pub(super) async fn take(&self, who: WriterKind) -> Result<WritePermit, RecvError> {
+        let (give, permit) = oneshot::channel();
         self.queues().of(who).push_back(give);
         self.pass_on();
-        turn.await
+        permit.await
     }
 
     /// Gives the turn to the next one, if nobody has it.
     fn pass_on(&self) {
         loop {
             let Some((who, next)) = self.queues().next() else { return };
-            let turn = Turn { who, since: Instant::now(), turns: Some(self.clone()) };
+            let permit = WritePermit { who, since: Instant::now(), write_queue: Some(self.clone()) };
             // whoever gave up just now has not had it
-            let Err(mut unwanted) = next.send(turn) else { return };
-            unwanted.turns = None;
+            let Err(mut unwanted) = next.send(permit) else { return };
+            unwanted.write_queue = None;
             self.queues().taken = false;
         }
     }
@@ -75,44 +75,48 @@ impl Turns {
         queues.requests.len() + queues.tasks.len()
     }
 
-    fn queues(&self) -> MutexGuard<'_, Queues> {
+    fn queues(&self) -> MutexGuard<'_, Waiters> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Queues {
-    fn of(&mut self, who: Who) -> &mut VecDeque<oneshot::Sender<Turn>> {
+impl Waiters {
+    fn of(&mut self, who: WriterKind) -> &mut VecDeque<oneshot::Sender<WritePermit>> {
         match who {
-            Who::Task => &mut self.tasks,
-            Who::Request => &mut self.requests,
+            WriterKind::Task => &mut self.tasks,
+            WriterKind::Request => &mut self.requests,
         }
     }
 
     /// Takes the next one out of its queue, if nobody has the turn.
-    fn next(&mut self) -> Option<(Who, oneshot::Sender<Turn>)> {
+    fn next(&mut self) -> Option<(WriterKind, oneshot::Sender<WritePermit>)> {
         if self.taken {
             return None;
         }
-        let first = if self.owed.is_zero() { [Who::Task, Who::Request] } else { [Who::Request, Who::Task] };
+        let first = if self.owed.is_zero() {
+            [WriterKind::Task, WriterKind::Request]
+        } else {
+            [WriterKind::Request, WriterKind::Task]
+        };
         let next = first.into_iter().find_map(|who| Some((who, self.of(who).pop_front()?)));
         self.taken = next.is_some();
         next
     }
 
-    fn over(&mut self, who: Who, took: Duration) {
+    fn over(&mut self, who: WriterKind, took: Duration) {
         self.taken = false;
         self.owed = match who {
-            Who::Request => self.owed.saturating_sub(took),
-            Who::Task => took,
+            WriterKind::Request => self.owed.saturating_sub(took),
+            WriterKind::Task => took,
         };
     }
 }
 
-impl Drop for Turn {
+impl Drop for WritePermit {
     fn drop(&mut self) {
-        if let Some(turns) = self.turns.take() {
-            turns.queues().over(self.who, self.since.elapsed());
-            turns.pass_on();
+        if let Some(write_queue) = self.write_queue.take() {
+            write_queue.queues().over(self.who, self.since.elapsed());
+            write_queue.pass_on();
         }
     }
 }
@@ -120,14 +124,14 @@ impl Drop for Turn {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Who::{Request as R, Task as T};
+    use WriterKind::{Request as R, Task as T};
     use futures::poll;
 
     const MS: Duration = Duration::from_millis(1);
 
     /// Whose turn it is, one after the other, where all came while somebody had it; `takes` is how long a turn takes.
-    fn order(requests: usize, tasks: usize, takes: impl Fn(Who) -> Duration) -> Vec<Who> {
-        let (mut queues, waiting) = (Queues::default(), [(R, requests), (T, tasks)]);
+    fn order(requests: usize, tasks: usize, takes: impl Fn(WriterKind) -> Duration) -> Vec<WriterKind> {
+        let (mut queues, waiting) = (Waiters::default(), [(R, requests), (T, tasks)]);
         for (who, count) in waiting {
             queues.of(who).extend((0..count).map(|_| oneshot::channel().0));
         }
@@ -157,9 +161,10 @@ mod tests {
 
     #[tokio::test]
     async fn whoever_gives_up_keeps_nobody_waiting() {
-        let turns = Turns::default();
-        let first = turns.take(R).await.unwrap();
-        let mut waiting: Vec<_> = (0..10_000).map(|n| Box::pin(turns.take(if n % 2 == 0 { T } else { R }))).collect();
+        let write_queue = WriteQueue::default();
+        let first = write_queue.take(R).await.unwrap();
+        let mut waiting: Vec<_> =
+            (0..10_000).map(|n| Box::pin(write_queue.take(if n % 2 == 0 { T } else { R }))).collect();
         for one in &mut waiting {
             assert!(poll!(one).is_pending());
         }

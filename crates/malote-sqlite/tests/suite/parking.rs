@@ -3,7 +3,7 @@
 use crate::common::{LONG, by_hand, envelope, open_with, sealer, somebody, stop_clock, store, window};
 use chrono::{TimeDelta, Utc};
 use malote_core::{
-    Admission, Class, Store, Taken, Transaction, When,
+    Admission, Class, LeaseOutcome, Store, Transaction, When,
     inspect::{Filter, Inspect},
 };
 use malote_sqlite::Sqlite;
@@ -90,7 +90,10 @@ async fn ac_009_two_files_in_one_process_share_nothing() {
         assert!(rows.iter().all(|row| is_own(&row.envelope.as_ref().unwrap().key)), "a row has crossed");
         assert!(store.scheduled(100).await.unwrap().iter().all(|row| is_own(&row.key)));
         assert!(store.parked(&Filter::default(), 100).await.unwrap().iter().all(|row| is_own(&row.lane.key)));
-        assert!(matches!(store.take_lease("relay", somebody(), LONG).await.unwrap(), Taken::Mine { last: 20, .. }));
+        assert!(matches!(
+            store.take_lease("relay", somebody(), LONG).await.unwrap(),
+            LeaseOutcome::Mine { last: 20, .. }
+        ));
     }
 }
 

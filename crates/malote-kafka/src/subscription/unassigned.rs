@@ -11,7 +11,7 @@
 //!
 //! Every broker is asked, and one that is away has the question wait for as long as it may. So another thread asks.
 
-use super::context::Context;
+use super::context::GroupContext;
 use crate::log::LoggingContext;
 use rdkafka::{
     admin::AdminClient,
@@ -36,24 +36,24 @@ const LOOKS: u32 = 3;
 const ASKED: Duration = Duration::from_secs(5);
 
 /// The partitions without an owner; nothing while the group is on the move.
-type Found = KafkaResult<Option<BTreeSet<(String, i32)>>>;
+type Ownerless = KafkaResult<Option<BTreeSet<(String, i32)>>>;
 
 /// What a member with a lasting name has seen of its group.
-pub(super) struct Unowned {
+pub(super) struct UnassignedWatch {
     admin: Arc<AdminClient<LoggingContext>>,
     topics: Vec<String>,
     next: Instant,
-    asked: Option<Receiver<Found>>,
+    asked: Option<Receiver<Ownerless>>,
     seen: u32,
 }
 
-impl Unowned {
+impl UnassignedWatch {
     pub(super) fn new(admin: Arc<AdminClient<LoggingContext>>, topics: Vec<String>) -> Self {
         Self { admin, topics, next: Instant::now(), asked: None, seen: 0 }
     }
 
     /// Looks when it is time to, without waiting, and says whether that was the last time.
-    pub(super) fn look(&mut self, consumer: &BaseConsumer<Context>) -> bool {
+    pub(super) fn look(&mut self, consumer: &BaseConsumer<GroupContext>) -> bool {
         let context = consumer.context();
         match context.shares() {
             0 => return false,
@@ -78,7 +78,7 @@ impl Unowned {
     }
 
     /// What was found, if a question was answered. Asks the next one when it is time to.
-    fn answer(&mut self, group: &str) -> Option<Found> {
+    fn answer(&mut self, group: &str) -> Option<Ownerless> {
         let answer = self.asked.as_ref().map(Receiver::try_recv);
         if matches!(answer, Some(Err(TryRecvError::Empty))) || (answer.is_none() && Instant::now() < self.next) {
             return None;
@@ -100,7 +100,7 @@ impl Unowned {
         None
     }
 
-    fn join_again(&self, consumer: &BaseConsumer<Context>, unowned: &BTreeSet<(String, i32)>) -> bool {
+    fn join_again(&self, consumer: &BaseConsumer<GroupContext>, unowned: &BTreeSet<(String, i32)>) -> bool {
         let topics: Vec<&str> = self.topics.iter().map(String::as_str).collect();
         consumer.unsubscribe();
         if let Err(error) = consumer.subscribe(&topics) {
@@ -112,7 +112,7 @@ impl Unowned {
     }
 }
 
-fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> Found {
+fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> Ownerless {
     let groups = admin.inner().fetch_group_list(Some(group), ASKED)?;
     let Some(group) = groups.groups().iter().find(|group| group.state() == "Stable") else { return Ok(None) };
     let shares = group.members().iter().filter_map(|member| member.assignment());

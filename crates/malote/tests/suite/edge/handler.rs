@@ -1,6 +1,6 @@
 //! The bank's desk: a handler that does what the test asks of it.
 
-use super::bench::{Bank, LONG};
+use super::fixture::{Bank, LONG};
 use axum::{
     extract::State,
     http::StatusCode,
@@ -70,7 +70,7 @@ enum Hold {
 }
 
 /// What the test and the handler share.
-pub struct Desk {
+pub struct HandlerState {
     /// How many requests have come to the gate.
     pub waiting: watch::Sender<usize>,
     /// Opened by the test.
@@ -87,7 +87,7 @@ pub struct Desk {
 }
 
 /// Counts a handler when it is dropped.
-struct Over(Arc<Desk>);
+struct Over(Arc<HandlerState>);
 
 impl Drop for Over {
     fn drop(&mut self) {
@@ -95,7 +95,7 @@ impl Drop for Over {
     }
 }
 
-impl Default for Desk {
+impl Default for HandlerState {
     fn default() -> Self {
         Self {
             waiting: watch::Sender::new(0),
@@ -109,7 +109,7 @@ impl Default for Desk {
     }
 }
 
-impl Desk {
+impl HandlerState {
     async fn wait(&self) {
         self.waiting.send_modify(|waiting| *waiting += 1);
         self.gate.acquire().await.unwrap().forget();
@@ -125,9 +125,9 @@ impl Desk {
     }
 }
 
-pub async fn busy(State(desk): State<Arc<Desk>>) {
+pub async fn busy(State(state): State<Arc<HandlerState>>) {
     let change = |by: isize| {
-        let mut busy = desk.busy.lock().unwrap();
+        let mut busy = state.busy.lock().unwrap();
         busy.0 = busy.0.checked_add_signed(by).unwrap();
         busy.1 = busy.1.max(busy.0);
     };
@@ -137,19 +137,19 @@ pub async fn busy(State(desk): State<Arc<Desk>>) {
 }
 
 pub async fn pay<S: Bank>(
-    State(desk): State<Arc<Desk>>,
+    State(state): State<Arc<HandlerState>>,
     uri: axum::extract::OriginalUri,
     attempt: Attempt<S>,
     Body(order): Body<Order>,
 ) -> Result<Response, Problem> {
-    let _over = Over(desk.clone());
-    desk.runs.send_modify(|runs| *runs += 1);
+    let _over = Over(state.clone());
+    state.runs.send_modify(|runs| *runs += 1);
     let (key, path, caller) = (attempt.key().to_owned(), uri.path().to_owned(), attempt.caller().to_owned());
-    let first = desk.seen.lock().unwrap().insert(format!("{caller} {path} {key}"));
+    let first = state.seen.lock().unwrap().insert(format!("{caller} {path} {key}"));
     let act = if first { order.first } else { Act::Pay };
     let hold = if first { order.hold } else { Hold::No };
     if hold == Hold::Before {
-        desk.wait().await;
+        state.wait().await;
     }
     match act {
         Act::Refuse => return Err(Problem::new(StatusCode::CONFLICT, "The account is closed.").with("account", "a")),
@@ -161,7 +161,7 @@ pub async fn pay<S: Bank>(
     let mut tx = attempt.begin().await?;
     S::pay(&mut tx, &key, &caller, &path).await?;
     if hold == Hold::Inside {
-        desk.wait().await;
+        state.wait().await;
     }
     match act {
         Act::Broken => S::fail(&mut tx).await?,
@@ -175,7 +175,7 @@ pub async fn pay<S: Bank>(
         Act::Stall => std::future::pending().await,
         _ => {}
     }
-    if let Some(call) = &*desk.before_commit.lock().unwrap() {
+    if let Some(call) = &*state.before_commit.lock().unwrap() {
         call();
     }
     let answer = serde_json::json!({"id": uuid::Uuid::now_v7(), "caller": caller, "amount": order.amount});

@@ -1,7 +1,7 @@
 //! What a power cut may still take back has not left the file.
 
 use crate::common::{LONG, envelope, message, sealer, window};
-use malote_core::{Answer, Claim, Class, IdempotencyStore, RequestKey, Store, Transaction, Transport};
+use malote_core::{Claim, Class, IdempotencyStore, RequestKey, Store, StoredResponse, Transaction, Transport};
 use malote_sqlite::{Embedded, Sqlite};
 use std::{fs, path::Path};
 use uuid::Uuid;
@@ -17,7 +17,7 @@ async fn answered(store: &Sqlite, request: &RequestKey) -> Result<(), malote_cor
     let owner = Uuid::now_v7();
     assert_eq!(store.claim(request, &[1; 32], owner, LONG).await.unwrap(), Claim::Won);
     let mut tx = store.begin(sealer()).await.unwrap();
-    let answer = Answer { status: 201, headers: Vec::new(), body: "done".into() };
+    let answer = StoredResponse { status: 201, headers: Vec::new(), body: "done".into() };
     assert!(store.finish(&mut tx, request, owner, &answer).await.unwrap());
     tx.append(vec![envelope("k", "1")]).await.unwrap();
     tx.commit().await

@@ -9,9 +9,9 @@ use super::{
     groups::{self, Membership},
     member::{Assigned, Member},
     members::Members,
-    writer::{Open, Writer},
+    writer::{LogTx, LogWriter},
 };
-use crate::disk::LastWrite;
+use crate::fsync::LastWrite;
 use rusqlite::Connection;
 use std::{
     collections::{HashMap, HashSet},
@@ -30,7 +30,7 @@ const NO_LOOK: Duration = Duration::from_secs(60);
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
-pub(super) struct Presence {
+pub(super) struct Heartbeats {
     members: Members,
     partitions: u32,
     lease: Duration,
@@ -48,7 +48,7 @@ pub(super) struct Presence {
     others: Option<Instant>,
 }
 
-impl Presence {
+impl Heartbeats {
     pub(super) fn new(settings: &Builder, members: &Members) -> Self {
         let now = Instant::now();
         Self {
@@ -75,13 +75,13 @@ impl Presence {
     }
 
     /// After a commit, or a pause.
-    pub(super) fn attend(&mut self, writer: &mut Writer) {
+    pub(super) fn tick(&mut self, writer: &mut LogWriter) {
         let members = self.members.list();
         if members.is_empty() {
             writer.changed = Default::default();
             return;
         }
-        let done = self.attend_to(&members, writer);
+        let done = self.tick_members(&members, writer);
         if let Err(error) = done {
             members.iter().for_each(|member| member.fail(&*error));
             (self.version, self.written, self.looks) = (None, None, Instant::now() + LONGEST_LOOK);
@@ -89,11 +89,11 @@ impl Presence {
         self.members.read_on(&members);
     }
 
-    fn attend_to(&mut self, members: &[Arc<Member>], writer: &mut Writer) -> Result<()> {
+    fn tick_members(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         if writer.reader.has_ended() {
             return Err("the log's reader has stopped".into());
         }
-        self.tell(members, writer)?;
+        self.notify_members(members, writer)?;
         if Instant::now() >= self.beats {
             self.beats = Instant::now() + self.lease / 3;
             self.renew(members, writer)?;
@@ -102,21 +102,21 @@ impl Presence {
             self.look(members, writer)?;
         }
         self.hand_over(members, writer)?;
-        self.tell(members, writer)
+        self.notify_members(members, writer)
     }
 
     /// Whether another process is at work: its members give signs of life.
-    fn has_company(&self) -> bool {
+    fn has_other_processes(&self) -> bool {
         self.others.is_some_and(|others| others.elapsed() < self.lease)
     }
 
     /// Gives members what was appended, and their assignments where those are others.
-    fn tell(&mut self, members: &[Arc<Member>], writer: &mut Writer) -> Result<()> {
+    fn notify_members(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let changed = std::mem::take(&mut writer.changed);
         if !changed.appended.is_empty() {
             members.iter().for_each(|member| member.offer(&changed.appended));
             // an answer may come from elsewhere
-            if self.has_company() {
+            if self.has_other_processes() {
                 self.pace = SHORTEST_LOOK;
                 self.looks = self.looks.min(Instant::now() + self.pace);
             }
@@ -125,18 +125,18 @@ impl Presence {
     }
 
     /// Signs of life. A member that was taken for dead meanwhile joins again.
-    fn renew(&self, members: &[Arc<Member>], writer: &mut Writer) -> Result<()> {
+    fn renew(&self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let joined = |member: &Arc<Member>| Some((member.clone(), member.state().who?));
         let joined: Vec<(Arc<Member>, Membership)> = members.iter().filter_map(joined).collect();
         let (who, lease) = (joined.iter().map(|(_, who)| *who).collect::<Vec<_>>(), self.lease);
         let (alive, groups) = groups::renew(writer.connection()?, &who, lease)?;
         if !groups.is_empty() {
-            writer.now(move |log| groups::bury(log, &groups))?;
+            writer.now(move |log| groups::expire_members(log, &groups))?;
         }
         for (member, _) in joined.into_iter().filter(|(_, who)| !alive.contains(&who.member)) {
             tracing::warn!(group = member.group, "a member was taken for dead; it joins its group again");
             let (again, partitions) = (member.clone(), self.partitions);
-            let join = move |log: &mut Open<'_>| groups::join(log, &again.group, &again.topics, partitions, lease);
+            let join = move |log: &mut LogTx<'_>| groups::join(log, &again.group, &again.topics, partitions, lease);
             let joined = writer.now(join)?;
             let mut state = member.state();
             // a new group may begin with the epochs of the old one
@@ -153,7 +153,7 @@ impl Presence {
     }
 
     /// Looks what other processes have done.
-    fn look(&mut self, members: &[Arc<Member>], writer: &mut Writer) -> Result<()> {
+    fn look(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let written = writer.wal.last_write();
         let version = if written.is_some_and(|write| write.is_still(self.written)) {
             self.version
@@ -175,14 +175,14 @@ impl Presence {
                 concerns |= member.state().reaches(&ends);
             }
         }
-        let longest = if self.has_company() { LONGEST_LOOK } else { ALONE };
+        let longest = if self.has_other_processes() { LONGEST_LOOK } else { ALONE };
         self.pace = if concerns { SHORTEST_LOOK } else { self.pace.mul_f64(1.5).min(longest) };
         self.looks = Instant::now() + self.pace;
         Ok(())
     }
 
     /// Gives partitions away that another member should have, once nothing of them is with the handler.
-    fn hand_over(&self, members: &[Arc<Member>], writer: &mut Writer) -> Result<()> {
+    fn hand_over(&self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         for member in members {
             let (who, free) = {
                 let state = member.state();

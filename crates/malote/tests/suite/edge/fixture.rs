@@ -1,6 +1,6 @@
 //! A small bank behind the edge, and a client for it.
 
-use super::desk::{Desk, busy, pay};
+use super::handler::{HandlerState, busy, pay};
 use crate::common::TestStore;
 use axum::{Router, routing::post};
 use malote::{
@@ -28,7 +28,7 @@ macro_rules! on_each_edge {
         mod $name {
             $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
             async fn $test() {
-                super::$test::<$store>($crate::edge::bench::Front::$front).await
+                super::$test::<$store>($crate::edge::fixture::Front::$front).await
             })+
         }
     };
@@ -141,7 +141,7 @@ impl Default for Setup {
 /// A running bank.
 pub struct Bench<S> {
     pub store: S,
-    pub desk: Arc<Desk>,
+    pub state: Arc<HandlerState>,
     pub address: std::net::SocketAddr,
     pub stop: CancellationToken,
     pub serving: JoinHandle<std::io::Result<()>>,
@@ -174,7 +174,7 @@ impl<S: Bank> Bench<S> {
             };
             layer = layer.redis(redis);
         }
-        let desk = Arc::<Desk>::default();
+        let state = Arc::<HandlerState>::default();
         let router = Router::new()
             .route("/payment", post(pay::<S>).patch(pay::<S>))
             .route("/refund", post(pay::<S>))
@@ -184,13 +184,13 @@ impl<S: Bank> Bench<S> {
             .route("/large", axum::routing::get(|| async { vec![b'x'; 64 << 20] }))
             .route("/read", axum::routing::post(|Body(value): Body<serde_json::Value>| async { Body(value) }))
             .route("/busy", axum::routing::get(busy))
-            .with_state(desk.clone())
+            .with_state(state.clone())
             .merge(edge::operations(malote::Health::default()));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (address, stop) = (listener.local_addr().unwrap(), CancellationToken::new());
         let serving = tokio::spawn(setup.server.serve(listener, edge::with_fallbacks(router), stop.clone()));
         let http = reqwest::Client::builder().timeout(LONG).no_proxy().build().unwrap();
-        Some(Self { store, desk, address, stop, serving, http })
+        Some(Self { store, state, address, stop, serving, http })
     }
 
     pub fn request(&self, path: &str) -> reqwest::RequestBuilder {

@@ -13,9 +13,9 @@
 
 use super::{
     Idempotency, Problem,
-    answer::{Whole, replay},
-    attempt::{Claimed, Stage, Ticket, lost, unknown},
-    problem::Fault,
+    attempt::{ClaimHandle, Stage, WonClaim, lost, unknown},
+    problem::ErrorCause,
+    stored_response::{BufferedResponse, replay},
 };
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
@@ -26,22 +26,22 @@ use uuid::Uuid;
 
 /// A request that may have been made before.
 #[derive(Clone)]
-pub(super) struct Work<S> {
+pub(super) struct Execution<S> {
     pub(super) edge: Arc<Idempotency<S>>,
     pub(super) request: RequestKey,
     pub(super) fingerprint: [u8; 32],
 }
 
 /// How a handler ended.
-enum Ended {
+enum HandlerEnd {
     Answered(Response),
     Panicked,
     TooLate,
 }
 
-impl<S: IdempotencyStore> Work<S> {
+impl<S: IdempotencyStore> Execution<S> {
     /// The answer to the request: an earlier one, a refusal, or what `handler` says.
-    pub(super) async fn answer<F>(self, handler: impl FnOnce(Ticket<S>) -> F + Send) -> Response
+    pub(super) async fn answer<F>(self, handler: impl FnOnce(ClaimHandle<S>) -> F + Send) -> Response
     where
         F: Future<Output = Response> + Send,
     {
@@ -61,12 +61,12 @@ impl<S: IdempotencyStore> Work<S> {
         }
     }
 
-    async fn won<F>(&self, owner: Uuid, handler: impl FnOnce(Ticket<S>) -> F + Send) -> Response
+    async fn won<F>(&self, owner: Uuid, handler: impl FnOnce(ClaimHandle<S>) -> F + Send) -> Response
     where
         F: Future<Output = Response> + Send,
     {
-        let claimed = Arc::new(Claimed::new(self.edge.clone(), self.request.clone(), owner));
-        let ticket = Ticket(claimed.clone());
+        let claimed = Arc::new(WonClaim::new(self.edge.clone(), self.request.clone(), owner));
+        let ticket = ClaimHandle(claimed.clone());
         let ended = self.watch(async move { handler(ticket).await }).await;
         match claimed.close().await {
             Stage::Committed(whole) => self.done(whole),
@@ -81,28 +81,28 @@ impl<S: IdempotencyStore> Work<S> {
     }
 
     /// Waits for the handler, for as long as it may take.
-    async fn watch(&self, handler: impl Future<Output = Response> + Send) -> Ended {
+    async fn watch(&self, handler: impl Future<Output = Response> + Send) -> HandlerEnd {
         match tokio::time::timeout(self.edge.limits.work_time, AssertUnwindSafe(handler).catch_unwind()).await {
-            Ok(Ok(response)) => Ended::Answered(response),
-            Ok(Err(_)) => Ended::Panicked,
-            Err(_) => Ended::TooLate,
+            Ok(Ok(response)) => HandlerEnd::Answered(response),
+            Ok(Err(_)) => HandlerEnd::Panicked,
+            Err(_) => HandlerEnd::TooLate,
         }
     }
 
     /// The handler is over and has committed nothing.
-    async fn uncommitted(&self, claimed: &Arc<Claimed<S>>, ended: Ended) -> Response {
+    async fn uncommitted(&self, claimed: &Arc<WonClaim<S>>, ended: HandlerEnd) -> Response {
         match ended {
-            Ended::Answered(response) if is_final(response.status()) => self.keep(claimed, response).await,
-            Ended::Answered(response) => {
+            HandlerEnd::Answered(response) if is_final(response.status()) => self.keep(claimed, response).await,
+            HandlerEnd::Answered(response) => {
                 self.release(claimed.owner).await;
                 self.passing(response)
             }
-            Ended::Panicked => {
+            HandlerEnd::Panicked => {
                 tracing::error!(scope = self.request.scope, "a handler panicked");
                 self.release(claimed.owner).await;
                 Problem::internal().into_response()
             }
-            Ended::TooLate => {
+            HandlerEnd::TooLate => {
                 tracing::warn!(scope = self.request.scope, "a handler took too long and was stopped");
                 self.release(claimed.owner).await;
                 let detail = "The request took too long, was stopped, and had no effect. Send it again a little later.";
@@ -112,8 +112,8 @@ impl<S: IdempotencyStore> Work<S> {
     }
 
     /// Keeps a refusal that the handler gave without a commit, in a transaction of its own.
-    async fn keep(&self, claimed: &Arc<Claimed<S>>, response: Response) -> Response {
-        let whole = match Whole::of(response, self.edge.limits.work_time).await {
+    async fn keep(&self, claimed: &Arc<WonClaim<S>>, response: Response) -> Response {
+        let whole = match BufferedResponse::of(response, self.edge.limits.work_time).await {
             Ok(whole) => whole,
             Err(problem) => {
                 self.release(claimed.owner).await;
@@ -150,8 +150,8 @@ impl<S: IdempotencyStore> Work<S> {
             );
             return Problem::internal().into_response();
         }
-        match response.extensions().get::<Fault>() {
-            Some(Fault(error)) if status == StatusCode::INTERNAL_SERVER_ERROR => {
+        match response.extensions().get::<ErrorCause>() {
+            Some(ErrorCause(error)) if status == StatusCode::INTERNAL_SERVER_ERROR => {
                 Problem::of_class(self.edge.outbox.store().classify(error.as_ref())).into_response()
             }
             _ => response,
@@ -168,25 +168,25 @@ impl<S: IdempotencyStore> Work<S> {
         }
     }
 
-    fn done(&self, whole: Whole) -> Response {
+    fn done(&self, whole: BufferedResponse) -> Response {
         self.keep_copy(&whole.to_answer());
         whole.into_response()
     }
 
     #[cfg(feature = "redis")]
-    async fn copy(&self) -> Option<malote_core::Answer> {
+    async fn copy(&self) -> Option<malote_core::StoredResponse> {
         let redis = self.edge.redis.as_ref()?;
         redis.get(&self.edge.service, &self.request, &self.fingerprint).await
     }
 
     #[cfg(not(feature = "redis"))]
     #[allow(clippy::unused_async)] // the same shape with and without Redis
-    async fn copy(&self) -> Option<malote_core::Answer> {
+    async fn copy(&self) -> Option<malote_core::StoredResponse> {
         None
     }
 
     /// Puts a copy in front, beside the answer's way to the client.
-    fn keep_copy(&self, answer: &malote_core::Answer) {
+    fn keep_copy(&self, answer: &malote_core::StoredResponse) {
         #[cfg(feature = "redis")]
         if let Some(redis) = self.edge.redis.clone() {
             let service = self.edge.service.clone();

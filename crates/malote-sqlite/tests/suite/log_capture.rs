@@ -12,9 +12,9 @@ use tracing::{
 
 /// What was told, one line each.
 #[derive(Clone, Default)]
-pub struct Told(Arc<Mutex<Vec<String>>>);
+pub struct LogCapture(Arc<Mutex<Vec<String>>>);
 
-impl Told {
+impl LogCapture {
     /// Listens from now on, in all threads; once in a test program.
     pub fn listen() -> Self {
         let told = Self::default();
@@ -40,7 +40,7 @@ impl Visit for Fields {
     }
 }
 
-impl Subscriber for Told {
+impl Subscriber for LogCapture {
     fn enabled(&self, metadata: &Metadata<'_>) -> bool {
         *metadata.level() == Level::ERROR
     }

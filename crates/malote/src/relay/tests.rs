@@ -6,8 +6,8 @@ use crate::{
     supervise::{Part, Supervisor},
 };
 use malote_core::{
-    Admission, BoxFuture, Class, DeadLetter, Envelope, Lease, Message, ProcessId, Publisher, Read, Report, Reports,
-    Row, Saved, Sealer, Store, StoreError, Subscription, Taken, Transport, TransportError,
+    Admission, BoxFuture, Class, DeadLetter, Envelope, Lease, LeaseOutcome, Message, ProcessId, Publisher, Read,
+    Report, Reports, Row, SaveOutcome, Sealer, Store, StoreError, Subscription, Transport, TransportError,
     relay::{Cursor, Window},
     retry::Backoff,
 };
@@ -30,7 +30,7 @@ const UNUSED: &str = "a relay has no use for it";
 
 /// An outbox whose lease can be had, and which can be read; all else is answered when a test says so.
 #[derive(Clone)]
-struct Silent {
+struct StalledStore {
     answers: watch::Sender<bool>,
     /// How much was asked and had no answer at once.
     asked: Arc<AtomicUsize>,
@@ -41,7 +41,7 @@ struct Silent {
     read: Arc<AtomicI64>,
 }
 
-impl Silent {
+impl StalledStore {
     fn new(answers: bool) -> Self {
         let answers = watch::Sender::new(answers);
         Self { answers, asked: Arc::default(), turns: Arc::default(), rows: Arc::default(), read: Arc::default() }
@@ -64,7 +64,7 @@ impl Silent {
     }
 }
 
-impl Store for Silent {
+impl Store for StalledStore {
     type Tx = Tx;
     async fn begin(&self, _: Sealer) -> Result<Tx, StoreError> {
         self.answer().await;
@@ -82,9 +82,9 @@ impl Store for Silent {
     async fn set_aside(&self, _: &mut Tx, _: &DeadLetter) -> Result<(), StoreError> {
         unreachable!("{UNUSED}")
     }
-    async fn take_lease(&self, name: &str, who: ProcessId, _: Duration) -> Result<Taken, StoreError> {
+    async fn take_lease(&self, name: &str, who: ProcessId, _: Duration) -> Result<LeaseOutcome, StoreError> {
         let lease = Lease { name: name.to_owned(), who, epoch: 1 };
-        Ok(Taken::Mine { lease, cursor: Cursor::default(), last: 0 })
+        Ok(LeaseOutcome::Mine { lease, cursor: Cursor::default(), last: 0 })
     }
     async fn release_lease(&self, _: &Lease) -> Result<(), StoreError> {
         Ok(())
@@ -95,9 +95,9 @@ impl Store for Silent {
         self.read.fetch_max(rows.last().map_or(0, |row| row.seq), SeqCst);
         Ok(Read { ended_below: 0, rows, cut: false })
     }
-    async fn save(&self, _: &Lease, _: &Cursor, _: Duration) -> Result<Saved, StoreError> {
+    async fn save(&self, _: &Lease, _: &Cursor, _: Duration) -> Result<SaveOutcome, StoreError> {
         self.answer().await;
-        Ok(Saved::Kept { bound: 0 })
+        Ok(SaveOutcome::Kept { bound: 0 })
     }
     async fn woken(&self) {
         poll_fn(|_| {
@@ -114,12 +114,12 @@ impl Store for Silent {
 
 /// Takes whatever comes, and has no answer to the first batch but a doubt, when a test says so.
 #[derive(Clone, Default)]
-struct Doubtful {
+struct UnconfirmingTransport {
     sent: Arc<Mutex<Vec<Option<i64>>>>,
     doubt: watch::Sender<bool>,
 }
 
-impl Transport for Doubtful {
+impl Transport for UnconfirmingTransport {
     fn system(&self) -> &'static str {
         "doubtful"
     }
@@ -138,7 +138,7 @@ impl Transport for Doubtful {
     }
 }
 
-impl Publisher for Doubtful {
+impl Publisher for UnconfirmingTransport {
     fn send(&mut self, batch: Vec<Envelope>) -> BoxFuture<'_, Result<Reports, TransportError>> {
         let mut doubt = self.doubt.subscribe();
         let mut sent = self.sent.lock().unwrap();
@@ -156,7 +156,7 @@ impl Publisher for Doubtful {
 }
 
 /// Starts a relay over both.
-fn lead(store: &Silent, transport: &Doubtful) -> (Health, Supervisor) {
+fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Supervisor) {
     let service = Service::new("asker", store.clone(), Arc::new(transport.clone()));
     let mut service = service.lease(LEASE).upkeep_every(Duration::ZERO);
     service.settings.idle_poll = LEASE / 10;
@@ -200,8 +200,8 @@ fn row(seq: i64) -> Row {
 /// next leader does.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
-    let store = Silent::new(false);
-    let (health, tasks) = lead(&store, &Doubtful::default());
+    let store = StalledStore::new(false);
+    let (health, tasks) = lead(&store, &UnconfirmingTransport::default());
     until_red(&health).await;
     store.show(&health, Row { seq: 1, envelope: Err("no event".into()) }).await;
     let before = store.turns.load(SeqCst);
@@ -215,7 +215,7 @@ async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
 /// A row that was read while the lease was in question waits for it, and goes out behind what is in doubt by then.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_for_the_lease_overtakes_nothing_in_doubt() {
-    let (store, transport) = (Silent::new(true), Doubtful::default());
+    let (store, transport) = (StalledStore::new(true), UnconfirmingTransport::default());
     let (health, tasks) = lead(&store, &transport);
     let sent = || transport.sent.lock().unwrap().clone();
     store.show(&health, row(1)).await;

@@ -26,9 +26,9 @@ const COMMITTING: u8 = 3;
 
 /// How the one transaction of a connection stands. Its connection tells, in the order of its statements.
 #[derive(Clone, Default)]
-pub(super) struct Watch(Arc<AtomicU8>);
+pub(super) struct TxGuard(Arc<AtomicU8>);
 
-impl Watch {
+impl TxGuard {
     /// Watches a new connection.
     pub(super) async fn over(self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
         let mut handle = connection.lock_handle().await?;

@@ -4,7 +4,7 @@ use crate::common::*;
 use malote::{
     Event, Runtime, Service,
     retry::Policy,
-    saga::{Saga, Status, What, step},
+    saga::{EntryKind, Saga, Status, step},
 };
 use malote_testkit::faults::Faulty;
 use std::{sync::Arc, time::Duration};
@@ -102,9 +102,9 @@ async fn ac_057_of_a_deadline_and_an_answer_one_wins<S: TestStore>() {
         for id in ids {
             let saga = until(&sagas, id, |saga| saga.status.is_final() || saga.status == Status::Stuck).await;
             let log = place.order.saga_log(id).await.unwrap();
-            let told: Vec<What> = log.iter().map(|row| row.entry.what).collect();
+            let told: Vec<EntryKind> = log.iter().map(|row| row.entry.what).collect();
             assert!(log.iter().zip(1..).all(|(row, n)| row.entry.n == n), "{told:?}");
-            let ends = told.iter().filter(|what| matches!(what, What::Completed | What::Compensated));
+            let ends = told.iter().filter(|what| matches!(what, EntryKind::Completed | EntryKind::Compensated));
             assert_eq!(ends.count(), 1, "{told:?}");
             let (charges, releases) = match saga.status {
                 Status::Completed => (1, 0),
@@ -112,7 +112,7 @@ async fn ac_057_of_a_deadline_and_an_answer_one_wins<S: TestStore>() {
                 other => panic!("{other:?}: {log:#?}"),
             };
             (completed, compensated) = (completed + charges, compensated + releases);
-            let silent = told.iter().filter(|what| **what == What::Silent);
+            let silent = told.iter().filter(|what| **what == EntryKind::Silent);
             assert_eq!(silent.count(), releases, "a deadline counts where no answer came before it: {log:#?}");
             let ran = |kind| place.shop.times(kind, id);
             assert_eq!((ran(Charge::TYPE), ran(Release::TYPE)), (charges, releases));
@@ -151,12 +151,12 @@ async fn ac_053_every_history_is_a_path_whatever_races<S: TestStore>() {
         let saga = until(&sagas, id, |saga| saga.status.is_final()).await;
         let log = place.order.saga_log(id).await.unwrap();
         assert!(log.iter().zip(1..).all(|(row, n)| row.entry.n == n), "{log:#?}");
-        let abandoned = log.iter().filter(|row| row.entry.what == What::Abandoned).count();
+        let abandoned = log.iter().filter(|row| row.entry.what == EntryKind::Abandoned).count();
         assert!(abandoned <= 1, "{log:#?}");
         assert_eq!(saga.status == Status::Abandoned, abandoned == 1, "{log:#?}");
-        let ended = |what| matches!(what, What::Abandoned | What::Completed | What::Compensated);
+        let ended = |what| matches!(what, EntryKind::Abandoned | EntryKind::Completed | EntryKind::Compensated);
         let mut after = log.iter().map(|row| row.entry.what).skip_while(|what| !ended(*what)).skip(1);
-        assert!(after.all(|what| what == What::Ignored), "nothing happens after the end: {log:#?}");
+        assert!(after.all(|what| what == EntryKind::Ignored), "nothing happens after the end: {log:#?}");
         assert!(acts.iter().filter(|outcome| !outcome.denied).count() >= 1);
     }
     running.stop().await;
@@ -186,7 +186,7 @@ async fn ac_058_an_answer_takes_back_its_own_timer_only<S: TestStore>() {
     let log = place.order.saga_log(id).await.unwrap();
     let late: Vec<&str> = log
         .iter()
-        .filter(|row| row.entry.what == What::Silent)
+        .filter(|row| row.entry.what == EntryKind::Silent)
         .filter_map(|row| Some(&*row.entry.leg.as_ref()?.step))
         .collect();
     assert_eq!(late, ["is silent"]);
@@ -209,7 +209,7 @@ async fn ac_059_a_deadline_that_is_past_when_it_is_set_fires_once<S: TestStore>(
     ended(&sagas, id, Status::Compensated).await;
     place.order.until_count("select count(*) from malote.scheduled", 0).await;
     let log = place.order.saga_log(id).await.unwrap();
-    let silent = log.iter().filter(|row| row.entry.what == What::Silent).count();
+    let silent = log.iter().filter(|row| row.entry.what == EntryKind::Silent).count();
     assert_eq!(silent, 1, "{log:#?}");
     running.stop().await;
 }

@@ -14,7 +14,7 @@
 //! That this process renews its own lease is not counted: nobody finds anything else because of it.
 
 use super::Sqlite;
-use crate::disk::LastWrite;
+use crate::fsync::LastWrite;
 use malote_core::{Schedule, inspect::Status, relay::Cursor};
 use sqlx::Connection;
 use std::{
@@ -24,10 +24,10 @@ use std::{
 
 /// What is known of the commits of others.
 #[derive(Clone, Default)]
-pub(super) struct Others(Arc<Mutex<Seen>>);
+pub(super) struct ExternalCommits(Arc<Mutex<LastCheck>>);
 
 #[derive(Default)]
-struct Seen {
+struct LastCheck {
     /// Before SQLite was asked last.
     written: Option<LastWrite>,
     /// As the connection that writes has it, which counts the commits of others only.
@@ -38,24 +38,24 @@ struct Seen {
 
 /// How many commits there had been: of this process, and of others as far as they were noticed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Mark(u64, u64);
+pub(super) struct CommitCount(u64, u64);
 
 /// What was found, by what was looked for.
 #[derive(Default)]
-pub(super) struct Quiet {
-    pub(super) others: Others,
-    pub(super) outbox: Memory<()>,
-    pub(super) schedule: Memory<Schedule>,
-    pub(super) lanes: Memory<Option<Duration>>,
-    pub(super) unhandled: Memory<()>,
-    pub(super) acts: Memory<()>,
-    pub(super) status: Memory<Status>,
-    pub(super) types: Memory<()>,
+pub(super) struct PollCache {
+    pub(super) others: ExternalCommits,
+    pub(super) outbox: Cached<()>,
+    pub(super) schedule: Cached<Schedule>,
+    pub(super) lanes: Cached<Option<Duration>>,
+    pub(super) unhandled: Cached<()>,
+    pub(super) acts: Cached<()>,
+    pub(super) status: Cached<Status>,
+    pub(super) types: Cached<()>,
     /// Where the relay of this process was when it renewed its lease.
     cursor: Mutex<Option<Cursor>>,
 }
 
-impl Quiet {
+impl PollCache {
     /// Whether the relay has come further than when this was asked last.
     pub(super) fn cursor_moved(&self, cursor: &Cursor) -> bool {
         let mut known = self.cursor.lock().unwrap_or_else(PoisonError::into_inner);
@@ -68,35 +68,35 @@ impl Quiet {
 }
 
 /// What a look found.
-pub(super) struct Memory<T>(Mutex<Option<Found<T>>>);
+pub(super) struct Cached<T>(Mutex<Option<CacheEntry<T>>>);
 
-struct Found<T> {
+struct CacheEntry<T> {
     asked: String,
-    before: Mark,
+    before: CommitCount,
     /// By the clock that the database goes by, which may be set, and goes on while the machine sleeps.
     at: SystemTime,
     what: T,
 }
 
-impl<T> Default for Memory<T> {
+impl<T> Default for Cached<T> {
     fn default() -> Self {
         Self(Mutex::new(None))
     }
 }
 
-impl<T> Memory<T> {
-    fn found(&self) -> MutexGuard<'_, Option<Found<T>>> {
+impl<T> Cached<T> {
+    fn found(&self) -> MutexGuard<'_, Option<CacheEntry<T>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps what was found for this question, after the commits of `before`.
-    pub(super) fn keep(&self, asked: impl Into<String>, before: Mark, what: T) {
-        *self.found() = Some(Found { asked: asked.into(), before, at: SystemTime::now(), what });
+    pub(super) fn keep(&self, asked: impl Into<String>, before: CommitCount, what: T) {
+        *self.found() = Some(CacheEntry { asked: asked.into(), before, at: SystemTime::now(), what });
     }
 }
 
-impl Others {
-    fn seen(&self) -> MutexGuard<'_, Seen> {
+impl ExternalCommits {
+    fn seen(&self) -> MutexGuard<'_, LastCheck> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -111,7 +111,7 @@ impl Sqlite {
     /// none where it has to be looked up.
     pub(super) async fn recall<T: Clone>(
         &self,
-        memory: &Memory<T>,
+        memory: &Cached<T>,
         asked: &str,
         still: impl FnOnce(T, Duration) -> Option<T>,
     ) -> Option<T> {
@@ -129,14 +129,14 @@ impl Sqlite {
     }
 
     /// To be taken before a look: what is committed meanwhile may be seen by it or not.
-    pub(super) fn mark(&self) -> Mark {
-        Mark(self.commits(), self.0.quiet.others.seen().changes)
+    pub(super) fn mark(&self) -> CommitCount {
+        CommitCount(self.commits(), self.0.poll_cache.others.seen().changes)
     }
 
     /// Counts what other connections have committed since this was asked last.
     async fn notice_others(&self) {
         let written = self.0.wal.last_write();
-        if written.is_some_and(|write| write.is_still(self.0.quiet.others.seen().written)) {
+        if written.is_some_and(|write| write.is_still(self.0.poll_cache.others.seen().written)) {
             return;
         }
         // whoever has the connection now is about to write, and a transaction that was given up may be at a long statement
@@ -148,7 +148,7 @@ impl Sqlite {
             _ => None,
         };
         drop(writer);
-        let mut seen = self.0.quiet.others.seen();
+        let mut seen = self.0.poll_cache.others.seen();
         seen.changes += u64::from(version.is_none() || version != seen.version);
         seen.version = version;
         seen.written = written;
@@ -167,7 +167,7 @@ mod tests {
         let store = Sqlite::open(folder.path().join("service.db").to_str().unwrap()).await.unwrap();
         store.migrate().await.unwrap();
         store.notice_others().await;
-        let memory = Memory::default();
+        let memory = Cached::default();
         // the clock was set forward, or the machine slept; and it was set back
         for (found, is_good) in
             [(SystemTime::now(), true), (SystemTime::now() - HOUR, false), (SystemTime::now() + HOUR, false)]

@@ -1,6 +1,6 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
-use super::bench::{Bank, Bench, Front, LONG, Setup};
+use super::fixture::{Bank, Bench, Front, LONG, Setup};
 use malote::{edge::Redis, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::servers;
 use redis::AsyncCommands;
@@ -55,12 +55,12 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>() {
     let Some((bench, mut server)) = start::<S>().await else { return };
     let before = bench.pay("before", PAY).await;
     let held = bench.pay_beside("held", r#"{"amount": 5, "hold": "before"}"#);
-    bench.desk.until_waiting(1).await;
+    bench.state.until_waiting(1).await;
     server.kill9().unwrap();
     assert_eq!(bench.pay("before", PAY).await, before.again());
     bench.pay("before", r#"{"amount": 6}"#).await.problem(422, "another request");
     bench.pay("held", r#"{"amount": 5, "hold": "before"}"#).await.problem(409, "still running");
-    bench.desk.gate.add_permits(1);
+    bench.state.gate.add_permits(1);
     assert_eq!(held.await.unwrap().status, 202);
     let without = bench.pay("without", PAY).await;
     assert_eq!((without.status, without.replayed), (202, false));

@@ -86,23 +86,23 @@ impl Wal {
 
 /// Gathers those who wait for the same disk.
 #[derive(Clone)]
-pub(crate) struct Syncs(Arc<Shared>);
+pub(crate) struct GroupSync(Arc<SyncState>);
 
-struct Shared {
+struct SyncState {
     wal: Wal,
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<SyncWaiters>,
 }
 
 #[derive(Default)]
-struct Waiting {
+struct SyncWaiters {
     calls: Vec<oneshot::Sender<Result<(), String>>>,
     /// Whether somebody syncs, and will see to new calls after it.
     at_work: bool,
 }
 
-impl Syncs {
+impl GroupSync {
     pub(crate) fn of(database: &Path) -> Self {
-        Self(Arc::new(Shared { wal: Wal::of(database), waiting: Mutex::default() }))
+        Self(Arc::new(SyncState { wal: Wal::of(database), waiting: Mutex::default() }))
     }
 
     /// Waits until all that was committed before this call is on the disk.
@@ -122,8 +122,8 @@ impl Syncs {
     }
 }
 
-impl Shared {
-    fn waiting(&self) -> MutexGuard<'_, Waiting> {
+impl SyncState {
+    fn waiting(&self) -> MutexGuard<'_, SyncWaiters> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

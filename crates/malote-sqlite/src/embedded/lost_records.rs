@@ -7,7 +7,7 @@
 use malote_core::RawRecord;
 
 /// Tells which records are missing before the first one of those that were read from an offset on.
-pub(super) fn tell(group: &str, topic: &str, partition: i32, from: i64, rows: &[(i64, RawRecord)]) {
+pub(super) fn warn(group: &str, topic: &str, partition: i32, from: i64, rows: &[(i64, RawRecord)]) {
     let Some((oldest, _)) = rows.first().filter(|(offset, _)| *offset > from) else { return };
     tracing::error!(
         group,

@@ -4,7 +4,7 @@ use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
 /// What is known of a record that failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum SendFailure {
     /// The broker will never take it.
     Refused(String),
     /// The broker refused the request it was in; which record is at fault, it does not say.
@@ -13,7 +13,7 @@ pub(super) enum Verdict {
     Unknown(String),
 }
 
-impl Verdict {
+impl SendFailure {
     /// Reads an error; `alone` says whether the record was alone in its request.
     pub(super) fn of(error: &KafkaError, alone: bool) -> Self {
         let why = error.to_string();
@@ -49,10 +49,10 @@ mod tests {
 
     #[test]
     fn a_refusal_counts_only_when_it_is_about_this_record() {
-        let of = |code, alone| Verdict::of(&KafkaError::MessageProduction(code), alone);
-        assert!(matches!(of(Code::MessageSizeTooLarge, true), Verdict::Refused(_)));
-        assert!(matches!(of(Code::MessageSizeTooLarge, false), Verdict::Suspect(_)));
-        assert!(matches!(of(Code::InvalidTopic, false), Verdict::Refused(_)));
+        let of = |code, alone| SendFailure::of(&KafkaError::MessageProduction(code), alone);
+        assert!(matches!(of(Code::MessageSizeTooLarge, true), SendFailure::Refused(_)));
+        assert!(matches!(of(Code::MessageSizeTooLarge, false), SendFailure::Suspect(_)));
+        assert!(matches!(of(Code::InvalidTopic, false), SendFailure::Refused(_)));
     }
 
     #[test]
@@ -72,7 +72,10 @@ mod tests {
             Code::UnknownTopicOrPartition,
             Code::Unknown,
         ] {
-            assert!(matches!(Verdict::of(&KafkaError::MessageProduction(code), true), Verdict::Unknown(_)), "{code:?}");
+            assert!(
+                matches!(SendFailure::of(&KafkaError::MessageProduction(code), true), SendFailure::Unknown(_)),
+                "{code:?}"
+            );
         }
     }
 }

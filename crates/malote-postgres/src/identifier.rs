@@ -7,9 +7,9 @@ use crate::Problem;
 
 /// An identifier that may be put into a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Name(String);
+pub(crate) struct Identifier(String);
 
-impl Name {
+impl Identifier {
     /// Takes `[A-Za-z_][A-Za-z0-9_]*`, at most 63 bytes: what PostgreSQL does not cut.
     pub(crate) fn new(what: &'static str, name: &str) -> Result<Self, Problem> {
         let head = |c: char| c.is_ascii_alphabetic() || c == '_';

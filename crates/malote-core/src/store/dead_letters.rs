@@ -17,14 +17,14 @@ pub fn cut_reason(text: &str) -> String {
 
 /// Who gave up.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum By {
+pub enum GivenUpBy {
     /// A service, as a consumer.
     Consumer(String),
     /// The relay of a service: the broker refused it for good, or the row cannot be read.
     Relay(String),
 }
 
-impl By {
+impl GivenUpBy {
     /// The name of a service that gave up as a consumer.
     pub fn consumer(&self) -> Option<&str> {
         match self {
@@ -34,7 +34,7 @@ impl By {
     }
 }
 
-impl fmt::Display for By {
+impl fmt::Display for GivenUpBy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Consumer(name) => write!(f, "consumer {name}"),
@@ -43,7 +43,7 @@ impl fmt::Display for By {
     }
 }
 
-impl FromStr for By {
+impl FromStr for GivenUpBy {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         match text.split_once(' ') {
@@ -58,7 +58,7 @@ impl FromStr for By {
 #[derive(Clone, Debug)]
 pub struct DeadLetter {
     /// Who gave it up.
-    pub by: By,
+    pub by: GivenUpBy,
     /// Identifies it among what `by` gave up: an envelope id, or a place (`TOPIC partition N offset N`,
     /// `outbox row N`).
     pub what: String,
@@ -205,9 +205,9 @@ mod tests {
 
     #[test]
     fn who_gave_up_is_read_back() {
-        for by in [By::Consumer("a b".into()), By::Relay("payment".into())] {
-            assert_eq!(by.to_string().parse::<By>(), Ok(by));
+        for by in [GivenUpBy::Consumer("a b".into()), GivenUpBy::Relay("payment".into())] {
+            assert_eq!(by.to_string().parse::<GivenUpBy>(), Ok(by));
         }
-        assert!("somebody else".parse::<By>().is_err());
+        assert!("somebody else".parse::<GivenUpBy>().is_err());
     }
 }

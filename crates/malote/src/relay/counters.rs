@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 /// The counters of one service's relay.
 #[derive(Clone)]
-pub(super) struct Counts {
+pub(super) struct Counters {
     service: Arc<str>,
     clock: Arc<dyn Clock>,
 }
 
-impl Counts {
+impl Counters {
     pub(super) fn of(service: Arc<str>, clock: Arc<dyn Clock>) -> Self {
         Self { service, clock }
     }

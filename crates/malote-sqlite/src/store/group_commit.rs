@@ -17,40 +17,40 @@ use tokio::sync::{
 };
 
 /// Where things are handed in that the next turn writes. Closed when that has come.
-pub(super) struct Gathering<T, A>(Mutex<Option<UnboundedSender<Asked<T, A>>>>);
+pub(super) struct GroupCommit<T, A>(Mutex<Option<UnboundedSender<PendingWrite<T, A>>>>);
 
 /// What has been handed in, and goes on to be until it is [taken](Self::take).
-pub(super) struct Gathered<T, A>(UnboundedReceiver<Asked<T, A>>);
+pub(super) struct WriteGroup<T, A>(UnboundedReceiver<PendingWrite<T, A>>);
 
 /// Something to be written, and who waits for what comes of it.
-pub(super) struct Asked<T, A> {
+pub(super) struct PendingWrite<T, A> {
     pub(super) what: T,
     tell: oneshot::Sender<Result<A, StoreError>>,
 }
 
-impl<T, A> Default for Gathering<T, A> {
+impl<T, A> Default for GroupCommit<T, A> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<T, A> Gathering<T, A> {
+impl<T, A> GroupCommit<T, A> {
     /// Hands something in, and says what came of it. `write` takes a turn for all that are handed in by then.
     pub(super) async fn ask<W>(
         &self,
         doing: &str,
         what: T,
-        write: impl FnOnce(Gathered<T, A>) -> W + Send,
+        write: impl FnOnce(WriteGroup<T, A>) -> W + Send,
     ) -> Result<A, StoreError>
     where
         W: Future<Output = ()> + Send + 'static,
     {
         let (tell, told) = oneshot::channel();
-        self.hand_in(Asked { what, tell }, write);
+        self.submit(PendingWrite { what, tell }, write);
         told.await.unwrap_or_else(|_| Err(failed(doing)(sqlx::Error::WorkerCrashed)))
     }
 
-    fn hand_in<W>(&self, asked: Asked<T, A>, write: impl FnOnce(Gathered<T, A>) -> W)
+    fn submit<W>(&self, asked: PendingWrite<T, A>, write: impl FnOnce(WriteGroup<T, A>) -> W)
     where
         W: Future<Output = ()> + Send + 'static,
     {
@@ -64,14 +64,14 @@ impl<T, A> Gathering<T, A> {
             // its receiver is there
             let _ = give.send(asked);
             *next = Some(give);
-            tokio::spawn(write(Gathered(given)));
+            tokio::spawn(write(WriteGroup(given)));
         }
     }
 }
 
-impl<T, A> Gathered<T, A> {
+impl<T, A> WriteGroup<T, A> {
     /// All of it. What comes from now on has the turn after this one.
-    pub(super) async fn take(mut self) -> Vec<Asked<T, A>> {
+    pub(super) async fn take(mut self) -> Vec<PendingWrite<T, A>> {
         self.0.close();
         let mut all = Vec::new();
         while let Some(asked) = self.0.recv().await {
@@ -81,14 +81,14 @@ impl<T, A> Gathered<T, A> {
     }
 }
 
-impl<T, A> Asked<T, A> {
+impl<T, A> PendingWrite<T, A> {
     /// Whether somebody still waits for it.
     pub(super) fn is_awaited(&self) -> bool {
         !self.tell.is_closed()
     }
 
     /// Tells each its own answer, or all of them what went wrong.
-    pub(super) fn tell(all: Vec<Self>, answers: Result<Vec<A>, StoreError>) {
+    pub(super) fn reply_all(all: Vec<Self>, answers: Result<Vec<A>, StoreError>) {
         // some have given up
         match answers {
             Ok(answers) => all.into_iter().zip(answers).for_each(|(asked, answer)| drop(asked.tell.send(Ok(answer)))),

@@ -5,7 +5,7 @@
 //! (marks of transactions, compaction), so only what lies below the oldest offset of the partition is
 //! missing.
 
-use super::{context::Context, shared::Ledger};
+use super::{context::GroupContext, shared::SharedState};
 use malote_core::Delivery;
 use rdkafka::{
     Offset, TopicPartitionList,
@@ -18,7 +18,7 @@ use std::time::Duration;
 const ASKED: Duration = Duration::from_secs(5);
 
 /// Tells which records are missing before the first one of an assignment, if so.
-pub(super) fn tell(consumer: &BaseConsumer<Context>, group: &str, ledger: &Ledger, first: &Delivery) {
+pub(super) fn warn(consumer: &BaseConsumer<GroupContext>, group: &str, ledger: &SharedState, first: &Delivery) {
     let place = &first.place;
     if place.offset == 0 || !ledger.is_first(&(place.topic.clone(), place.partition)) {
         return;
@@ -40,7 +40,7 @@ pub(super) fn tell(consumer: &BaseConsumer<Context>, group: &str, ledger: &Ledge
 
 /// The first and the last offset of what is missing before `found`.
 fn missing(
-    consumer: &BaseConsumer<Context>,
+    consumer: &BaseConsumer<GroupContext>,
     topic: &str,
     partition: i32,
     found: i64,

@@ -1,9 +1,9 @@
-//! Claims on requests that came to nothing are freed together ([`Gathering`]): when a service has more requests than it can
+//! Claims on requests that came to nothing are freed together ([`GroupCommit`]): when a service has more requests than it can
 //! serve, it gives many up at once, and those that can still be served wait for none of them.
 
 use super::{
-    Sqlite, Who, failed,
-    gathering::{Asked, Gathered, Gathering},
+    Sqlite, WriterKind, failed,
+    group_commit::{GroupCommit, PendingWrite, WriteGroup},
     lock::Locked,
 };
 use malote_core::{RequestKey, StoreError};
@@ -12,30 +12,30 @@ use uuid::Uuid;
 const FREEING: &str = "freeing a claim";
 
 /// Claims that are to be freed, each with its owner.
-pub(super) type Freeing = Gathering<Unwanted, bool>;
-type Unwanted = (RequestKey, Uuid);
+pub(super) type PendingReleases = GroupCommit<ReleaseRequest, bool>;
+type ReleaseRequest = (RequestKey, Uuid);
 
 impl Sqlite {
     /// Whether there was such a claim to free.
     pub(super) async fn free(&self, request: &RequestKey, owner: Uuid) -> Result<bool, StoreError> {
-        self.0.freeing.ask(FREEING, (request.clone(), owner), |claims| self.clone().free_all(claims)).await
+        self.0.pending_releases.ask(FREEING, (request.clone(), owner), |claims| self.clone().free_all(claims)).await
     }
 
-    async fn free_all(self, claims: Gathered<Unwanted, bool>) {
-        let turn = self.lock_light(Who::Request).await;
+    async fn free_all(self, claims: WriteGroup<ReleaseRequest, bool>) {
+        let permit = self.lock_light(WriterKind::Request).await;
         let claims = claims.take().await;
-        let freed = match turn {
+        let freed = match permit {
             Ok(tx) => delete(tx, &claims).await,
             Err(error) => Err(error),
         };
-        Asked::tell(claims, freed);
+        PendingWrite::reply_all(claims, freed);
     }
 }
 
 /// Says of each whether it was there.
-async fn delete(mut tx: Locked, claims: &[Asked<Unwanted, bool>]) -> Result<Vec<bool>, StoreError> {
+async fn delete(mut tx: Locked, claims: &[PendingWrite<ReleaseRequest, bool>]) -> Result<Vec<bool>, StoreError> {
     let mut freed = Vec::with_capacity(claims.len());
-    for Asked { what: (request, owner), .. } in claims {
+    for PendingWrite { what: (request, owner), .. } in claims {
         let deleted = sqlx::query(include_str!("../../sql/release.sql"))
             .bind(&request.caller)
             .bind(&request.scope)
@@ -68,7 +68,7 @@ mod tests {
             let claimed = store.claim(request, &[0; 32], *owner, Duration::from_secs(60)).await;
             assert_eq!(claimed.unwrap(), Claim::Won);
         }
-        let writing = store.lock_light(Who::Request).await.unwrap();
+        let writing = store.lock_light(WriterKind::Request).await.unwrap();
         let mut releases: Vec<_> =
             claims.iter().map(|(request, owner)| Box::pin(store.release(request, *owner))).collect();
         for release in &mut releases {
@@ -78,7 +78,7 @@ mod tests {
         for _ in 0..claims.len() {
             tokio::task::yield_now().await;
         }
-        assert_eq!(store.0.turns.waiting(), 1);
+        assert_eq!(store.0.write_queue.waiting(), 1);
         writing.rollback("writing").await.unwrap();
         assert!(join_all(releases).await.into_iter().all(|freed| freed.unwrap()));
         assert!(!store.release(&claims[0].0, claims[0].1).await.unwrap(), "it was freed before");
