@@ -9,10 +9,11 @@ use std::future::Future;
 
 /// Handles all events of one type in a batch, in one transaction.
 ///
-/// Every `async fn(events: &[E], tx: &mut Tx) -> Outcome<Vec<impl Events>>` is one. It returns what each event causes, in
-/// the order of the events, or `()` where none causes anything. Events of one key are in their order. Each takes effect
-/// once, as with a [`Handler`](crate::Handler): when the function fails, it is asked again with half of them, and so on
-/// down to the one that cannot be handled, which alone is tried again later.
+/// Implemented for every `async fn(events: &[E], tx: &mut Tx) -> Outcome<Vec<impl Events>>`. The function returns one
+/// item per event, in the same order, or `()` if it emits nothing. Events with the same key are in order.
+///
+/// Each event takes effect once, as with a [`Handler`](crate::Handler). If the function fails, the batch is bisected
+/// until the failing event is found, and only that event is retried later.
 ///
 /// ```
 /// # #[derive(serde::Serialize, serde::Deserialize)] struct Paid { account: String, cents: i64 }
@@ -33,22 +34,21 @@ use std::future::Future;
 pub trait BatchHandler<S: Store, M>: Send + Sync + 'static {
     /// The events that it handles.
     type Consumes: Event;
-    /// What one of them may cause.
+    /// What it may emit for one event.
     type Emits: Events;
-    /// Handles events, and returns what each of them causes.
+    /// Handles the events, and returns what to emit for each.
     fn handle<'t>(
         &'t self,
         events: &'t [Self::Consumes],
         tx: &'t mut S::Tx,
     ) -> BoxFuture<'t, Outcome<Vec<Self::Emits>>>;
-    /// How its failures are tried again; without a policy of its own, as its service says. See
-    /// [`retrying`](crate::retrying).
+    /// Its retry policy, or `None` to use the service's. See [`retrying`](crate::retrying).
     fn policy(&self) -> Option<Policy> {
         None
     }
 }
 
-/// What a handler of batches returns: something for each event, or nothing at all.
+/// The return value of a batch handler: one item per event, or `()`.
 pub trait ForEach: Send + 'static {
     /// What one event causes.
     type One: Events;

@@ -1,12 +1,12 @@
-//! The port to the time and to new ids, so that a test can choose both.
+//! The clock and id generator, as a port that tests can replace.
 
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-/// The wall clock of this process, and the maker of ids.
+/// The wall clock and id generator of this process.
 ///
-/// Used for what is told to people and peers (`ce_time`). Whatever is compared between processes,
-/// a lease or a due time, uses the database's clock instead.
+/// Used for timestamps shown to operators and other services (`ce_time`). Times compared between processes, such as
+/// leases and due times, use the database's clock.
 pub trait Clock: Send + Sync + 'static {
     /// Now, in UTC.
     fn now(&self) -> DateTime<Utc>;

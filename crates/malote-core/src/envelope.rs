@@ -26,14 +26,14 @@ pub struct Message {
     pub key: String,
     /// Media type of the payload.
     pub content_type: String,
-    /// The bytes as they were written; nothing changes them on the way.
+    /// The payload, delivered byte for byte.
     pub payload: Bytes,
 }
 
 /// A published message: a CloudEvent with a topic and a key.
 #[derive(Clone, PartialEq)]
 pub struct Envelope {
-    /// Names this message for ever. The inbox recognises a repeat by it and by `source`.
+    /// The message's permanent id. The inbox deduplicates by `id` and `source`.
     pub id: Uuid,
     /// The event's type.
     pub kind: String,
@@ -43,19 +43,19 @@ pub struct Envelope {
     pub key: String,
     /// The service that wrote it.
     pub source: String,
-    /// When it was written, by the writer's clock, to the microsecond; 1970 where another program wrote no time that
-    /// can be read.
+    /// When it was written, by the writer's clock, to the microsecond. The Unix epoch if a foreign producer sent no
+    /// valid time.
     pub time: DateTime<Utc>,
     /// Media type of the payload.
     pub content_type: String,
     /// Names the conversation: the id of its first message unless the writer chose another.
     pub correlation_id: Option<String>,
-    /// The id of the message that led to this one. Where another program wrote one that is no UUID, it is among the
-    /// `headers`, as `causationid`.
+    /// The id of the message that caused this one. A foreign id that is not a UUID is in `headers` instead, as
+    /// `causationid`.
     pub causation_id: Option<Uuid>,
     /// The trace in which it was written.
     pub trace: Option<TraceContext>,
-    /// The trace of the hop that carried it last; what the receiver continues.
+    /// The trace context of the last hop, which the receiver continues.
     pub hop: Option<TraceContext>,
     /// Position in its outbox, where one is known.
     pub sequence: Option<i64>,
@@ -74,7 +74,7 @@ pub struct TraceContext {
     pub state: Option<String>,
 }
 
-/// What a message follows from: its conversation, the message before it, and the trace.
+/// The origin of a message: its correlation id, causation id and trace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cause {
     /// The conversation it belongs to.
@@ -111,8 +111,8 @@ pub struct Sealer {
 
 /// Records new envelopes in a trace.
 pub trait Tracer: Send + Sync + 'static {
-    /// Records a new envelope as a span under its `trace`, and returns that span's own context, which the envelope
-    /// then carries; none where nothing is traced.
+    /// Records a new envelope as a span under its `trace`. Returns that span's context for the envelope to carry, or
+    /// `None` if tracing is off.
     fn created(&self, envelope: &Envelope) -> Option<TraceContext>;
 }
 
@@ -122,7 +122,7 @@ impl Sealer {
         Self { source: source.into(), cause: Cause::default(), clock, tracer: None }
     }
 
-    /// Makes an envelope of a message, or says why it could never be delivered.
+    /// Turns a message into an envelope. Fails if it could never be delivered.
     pub fn seal(&self, message: Message) -> Result<Envelope, InvalidEvent> {
         let id = self.clock.new_id();
         let mut envelope = Envelope {
@@ -155,7 +155,7 @@ pub(crate) fn is_topic(name: &str) -> bool {
     (1..=249).contains(&name.len()) && name.chars().all(fits) && !matches!(name, "." | "..")
 }
 
-/// Why a message cannot be published, which shows when it is written and not when it is sent; or cannot be read.
+/// Why a message cannot be published or decoded. Publishing fails when the message is written, not when it is sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum InvalidEvent {
@@ -229,7 +229,7 @@ impl Envelope {
             + self.payload.len()
     }
 
-    /// Says why this could never be delivered, if so.
+    /// Fails if the envelope could never be delivered.
     pub fn check(&self) -> Result<(), InvalidEvent> {
         if !is_topic(&self.topic) {
             return Err(InvalidEvent::Topic(self.topic.clone(), self.kind.clone()));

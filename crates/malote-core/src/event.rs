@@ -8,7 +8,7 @@ pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// The type's name with its version, such as `payment.settled.v1`.
     const TYPE: &'static str;
 
-    /// Where it is published: its type, unless types that must keep order share a topic.
+    /// The topic it is published to. Defaults to the type's name; types that must stay in order share a topic.
     fn topic() -> &'static str {
         Self::TYPE
     }
@@ -34,8 +34,7 @@ pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
     }
 }
 
-/// Reads the data of an event, or says what is wrong with them. An event without data is `null`, or an object without
-/// members, whichever the type takes.
+/// Deserializes an event's data. Empty data is read as `null` or `{}`, whichever the type accepts.
 pub fn from_json<T: DeserializeOwned>(data: &[u8]) -> Result<T, String> {
     if data.is_empty() {
         let empty = serde_json::from_str("null").or_else(|_| serde_json::from_str("{}"));
@@ -44,12 +43,12 @@ pub fn from_json<T: DeserializeOwned>(data: &[u8]) -> Result<T, String> {
     serde_json::from_slice(without_mark(data)).map_err(|error| json_error(&error))
 }
 
-/// JSON without the byte-order mark that some programs write before it.
+/// Strips a leading byte-order mark.
 pub(crate) fn without_mark(json: &[u8]) -> &[u8] {
     json.strip_prefix(b"\xef\xbb\xbf").unwrap_or(json)
 }
 
-/// What is wrong with JSON, and where, without its values: they may be private.
+/// Describes a JSON error and its position without quoting values, which may be private.
 pub fn json_error(error: &serde_json::Error) -> String {
     let said = error.to_string();
     if error.classify() != serde_json::error::Category::Data {
@@ -93,7 +92,7 @@ impl EventType {
 pub trait Events: Send + 'static {
     /// Adds every type that may be emitted.
     fn types(into: &mut Vec<EventType>);
-    /// Adds what these types declare, such as their schemas.
+    /// Adds the contracts of these types, such as their schemas.
     fn contracts(_into: &mut Contracts) {}
     /// Whether at least one event is always emitted.
     fn is_certain() -> bool {

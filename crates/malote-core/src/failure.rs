@@ -1,49 +1,49 @@
-//! How a handler ends when it does not succeed.
+//! Handler failures and error classes.
 
 use std::{error::Error, fmt, time::Duration};
 
 /// What a handler returns.
 pub type Outcome<T = ()> = Result<T, Failure>;
 
-/// Why a handler did not succeed, and with it what happens next.
+/// Why a handler failed. The variant determines what happens to the message.
 #[non_exhaustive]
 pub enum Failure {
-    /// It may succeed later: try again, a bounded number of times.
+    /// A temporary failure: retry, up to the policy's limits.
     Retry(String),
-    /// It will never succeed: the message becomes a dead letter.
+    /// A permanent failure: the message becomes a dead letter.
     Reject(String),
-    /// Not now: try again after this time, without counting it as a failed attempt.
+    /// Retry after a delay, without counting a failed attempt.
     Defer {
-        /// How long to wait; the policy's time limit holds all the same.
+        /// The delay. The policy's overall time limit still applies.
         after: Duration,
-        /// What is waited for; an operator reads it.
+        /// The reason, shown to operators.
         why: String,
     },
-    /// This process lacks the code for it, and another one has it or will have it: the same, with no limit of time.
+    /// Like `Defer`, but without a time limit: this process lacks code that another process has or will have.
     Lacking {
         /// How long to wait.
         after: Duration,
-        /// What is lacking; an operator reads it.
+        /// What is missing, shown to operators.
         why: String,
     },
-    /// An error that came up by `?`; the store says which of the above it is.
+    /// An error propagated with `?`. The store classifies it.
     Error(Box<dyn Error + Send + Sync>),
 }
 
 impl Failure {
-    /// Try again later.
+    /// Retries the message according to its policy.
     pub fn retry(why: impl Into<String>) -> Self {
         Self::Retry(why.into())
     }
-    /// Not now: try again after this time.
+    /// Retries the message after a delay, without counting a failed attempt.
     pub fn defer(after: Duration, why: impl Into<String>) -> Self {
         Self::Defer { after, why: why.into() }
     }
-    /// Not here: try again after this time, for as long as it takes.
+    /// Retries the message after a delay, indefinitely, until a process has the code for it.
     pub fn lacking(after: Duration, why: impl Into<String>) -> Self {
         Self::Lacking { after, why: why.into() }
     }
-    /// The message becomes a dead letter.
+    /// Makes the message a dead letter without further attempts.
     pub fn reject(why: impl Into<String>) -> Self {
         Self::Reject(why.into())
     }
@@ -66,7 +66,7 @@ impl fmt::Display for Failure {
     }
 }
 
-/// An error and what led to it, in one line; what an error repeats of its source is said once.
+/// Formats an error and its sources on one line, omitting text that an error repeats from its source.
 pub fn chain(error: &(dyn Error + 'static)) -> String {
     let mut text = error.to_string();
     let mut next = error.source();
@@ -94,15 +94,15 @@ impl fmt::Debug for Failure {
     }
 }
 
-/// What an error means for whoever wants to try again.
+/// Classifies an error by whether and how to retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Class {
-    /// Another transaction was in the way (40001, 40P01, a busy SQLite): run it again at once, which is no attempt.
+    /// A transaction conflict (40001, 40P01, a busy SQLite): retry at once, without counting an attempt.
     Conflict,
-    /// The other side is unavailable, full or slow: run it again later.
+    /// The other side is unavailable, overloaded or slow: retry later.
     Transient,
-    /// Nobody knows whether a commit took effect: repeat it only where a repeat is recognised.
+    /// The outcome of a commit is unknown: retry only if the operation is idempotent.
     Unknown,
     /// Another attempt cannot help.
     Final,
@@ -111,7 +111,7 @@ pub enum Class {
 }
 
 impl Class {
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Conflict => "conflict",

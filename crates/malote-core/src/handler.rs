@@ -5,9 +5,8 @@ use std::future::Future;
 
 /// Handles one event, in one transaction.
 ///
-/// Every `async fn(event, &mut Tx) -> Outcome<impl Events>` is one. What it returns is written to the
-/// outbox in the same transaction as what it did and the row that remembers the event, so all of it
-/// happens once or not at all.
+/// Implemented for every `async fn(event, &mut Tx) -> Outcome<impl Events>`. The returned events, the handler's own
+/// writes and the inbox row commit in one transaction, so all of them take effect once or not at all.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a handler for this store",
     label = "not a handler",
@@ -21,7 +20,7 @@ pub trait Handler<S: Store, M>: Send + Sync + 'static {
     type Emits: Events;
     /// Handles an event.
     fn handle<'t>(&'t self, event: Self::Consumes, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Self::Emits>>;
-    /// How its failures are tried again; without a policy of its own, as its service says. See [`retrying`].
+    /// Its retry policy, or `None` to use the service's. See [`retrying`].
     fn policy(&self) -> Option<Policy> {
         None
     }
@@ -124,21 +123,21 @@ where
     }
 }
 
-/// What an effect sends along, so that the external service recognises a repeated call.
+/// A key that an effect sends with its call, so that the external service can deduplicate it.
 ///
 /// The same for every attempt: a hash of the consumer, the event and the effect.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct IdempotencyKey(pub String);
 
 impl IdempotencyKey {
-    /// As the IETF's draft of the header `Idempotency-Key` has it: a string in quotes (RFC 9651). Some providers take it
-    /// bare only: that is its [`Display`](std::fmt::Display).
+    /// Returns the key as a quoted string (RFC 9651), as the IETF draft of the `Idempotency-Key` header requires. For
+    /// providers that accept only the bare key, use [`Display`](std::fmt::Display).
     pub fn quoted(&self) -> String {
         format!("\"{}\"", self.0.replace('\\', "\\\\").replace('"', "\\\""))
     }
 }
 
-/// As it goes into a header: printable ASCII, without spaces or quotes.
+/// The bare key: printable ASCII, without spaces or quotes.
 impl std::fmt::Display for IdempotencyKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&self.0)
@@ -156,7 +155,7 @@ pub trait Effect<M>: Send + Sync + 'static {
     type Yields: Send + 'static;
     /// Makes the call.
     fn call<'t>(&'t self, event: Self::Consumes, key: IdempotencyKey) -> BoxFuture<'t, Outcome<Self::Yields>>;
-    /// How its failures are tried again; without a policy of its own, as its service says. See [`retrying`].
+    /// Its retry policy, or `None` to use the service's. See [`retrying`].
     fn policy(&self) -> Option<Policy> {
         None
     }
@@ -204,7 +203,7 @@ where
 
 /// Records the result of an effect, in the transaction that marks its event as handled.
 ///
-/// Every `async fn(yielded, &mut Tx) -> Outcome<impl Events>` is one; with state, see [`with`].
+/// Implemented for every `async fn(yielded, &mut Tx) -> Outcome<impl Events>`. To add state, see [`with`].
 #[diagnostic::on_unimplemented(
     message = "`{Self}` cannot record what the effect yields in this store",
     note = "a record is `async fn(yielded: Y, tx: &mut Tx) -> Outcome<impl Events>`"

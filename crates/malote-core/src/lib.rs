@@ -1,8 +1,8 @@
-//! What malote decides, without I/O, and the ports to databases and transports.
+//! malote's logic without I/O, and the ports to databases and transports.
 //!
-//! Everything that can be decided without asking anyone is decided here, in plain functions. They await nothing, read no
-//! clock and touch no database, so tests run the very code that runs in production. The ports ([`Store`], [`Transport`],
-//! [`Clock`]) say what the outside must do; adapters do it without deciding.
+//! The functions in this crate await nothing, read no clock and touch no database, so tests run exactly the code that
+//! runs in production. The ports ([`Store`], [`Transport`], [`Clock`]) specify the I/O; adapters implement them and
+//! make no decisions.
 //!
 //! ```text
 //!   event ──▶ Message ──seal──▶ Envelope ──▶ outbox ──▶ relay ──▶ transport

@@ -39,7 +39,7 @@ impl<E: Serialize> Serialize for Received<E> {
     }
 }
 
-/// An [`Event`] can be read from its payload; this one cannot, and is only ever made by [`Event::open`].
+/// Always fails: a payload lacks the envelope, so only [`Event::open`] can create a `Received`.
 impl<'de, E> Deserialize<'de> for Received<E> {
     fn deserialize<D: Deserializer<'de>>(_: D) -> Result<Self, D::Error> {
         Err(de::Error::custom("what was received is read from its envelope, not from the payload alone"))

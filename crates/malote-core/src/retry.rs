@@ -1,4 +1,4 @@
-//! When to try again: exponential delay with full jitter, bounded in number and in time.
+//! Retry policies: exponential backoff with full jitter, limited in attempts and in time.
 
 use crate::Class;
 use std::time::Duration;
@@ -21,9 +21,8 @@ impl Default for Backoff {
 impl Backoff {
     /// The wait before attempt `attempt + 1`, where `attempt` counts from 1 and `dice` is uniform in 0..1.
     ///
-    /// Full jitter: anything between a floor and the bound, which doubles with each attempt, so that
-    /// those who failed together do not come back together. The floor keeps a failure from being
-    /// retried in a hot loop.
+    /// Full jitter: the wait lies between a floor and a bound that doubles with each attempt, so that messages that
+    /// failed together are not retried together. The floor prevents a hot loop.
     pub fn wait(&self, attempt: u32, dice: f64) -> Duration {
         let bound =
             self.first.saturating_mul(1u32.checked_shl(attempt.saturating_sub(1)).unwrap_or(u32::MAX)).min(self.most);
@@ -32,34 +31,34 @@ impl Backoff {
     }
 }
 
-/// How a message that fails is tried again, and when it is given up.
+/// How a failed message is retried, and when it becomes a dead letter.
 ///
 /// By default a message has 20 attempts. The pauses between them grow from a fifth of a second to ten minutes, which
 /// makes 25 to 60 minutes in all. The limit of a day is for messages that are deferred, or whose service does not
 /// run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Policy {
-    /// Most attempts, the first one included. One that is deferred does not count, nor one that another transaction
-    /// was in the way of, unless that happens five times in a row.
+    /// Maximum number of attempts, including the first. Deferrals do not count, nor do transaction conflicts unless
+    /// five occur in a row.
     pub attempts: u32,
     /// Longest time from the first failure to the last attempt.
     pub within: Duration,
-    /// The waits between them.
+    /// The backoff between attempts.
     pub backoff: Backoff,
-    /// How long one attempt may take; then it has failed. One without a limit is taken over after a day, as if its
-    /// process had died.
+    /// The timeout of one attempt. Even without a limit, an attempt is taken over after a day, as if its process had
+    /// crashed.
     pub deadline: Duration,
-    /// What becomes of the key after the last attempt.
+    /// What happens to the key after the last attempt.
     pub then: Then,
 }
 
-/// What becomes of a key when one of its messages is given up.
+/// What happens to a key when one of its messages becomes a dead letter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Then {
-    /// Its later messages go on.
+    /// Later messages with the key are handled.
     #[default]
     GoOn,
-    /// They wait until a person has redriven or discarded the dead letter.
+    /// Later messages wait until an operator redrives or discards the dead letter.
     Hold,
 }
 
@@ -80,12 +79,12 @@ impl Default for Policy {
 pub enum Next {
     /// Try again after this time.
     Again(Duration),
-    /// Give it up.
+    /// Make it a dead letter.
     GiveUp,
 }
 
 impl Policy {
-    /// Sets the most attempts, the first one included.
+    /// Sets the maximum number of attempts, including the first.
     pub fn attempts(mut self, most: u32) -> Self {
         self.attempts = most.max(1);
         self
@@ -95,7 +94,7 @@ impl Policy {
         self.within = longest;
         self
     }
-    /// Sets the longest first wait, and the longest of all.
+    /// Sets the upper bounds of the first wait and of any wait.
     pub fn backoff(mut self, first: Duration, most: Duration) -> Self {
         self.backoff = Backoff { first, most };
         self
@@ -105,14 +104,14 @@ impl Policy {
         self.deadline = longest;
         self
     }
-    /// Holds the key after the last attempt, until a person decides.
+    /// Blocks the key after the last attempt, until an operator redrives or discards the dead letter.
     pub fn hold(mut self) -> Self {
         self.then = Then::Hold;
         self
     }
 
-    /// Decides after `attempts` failed attempts, the first one `age` ago; `defer` is a wait that the
-    /// handler asked for, and such an attempt is not to be counted in `attempts`.
+    /// Decides what follows `attempts` failed attempts, the first of them `age` ago. `defer` is a delay requested by
+    /// the handler; a deferred attempt must not be counted in `attempts`.
     pub fn next(&self, class: Class, attempts: u32, age: Duration, defer: Option<Duration>, dice: f64) -> Next {
         match (class, defer) {
             (Class::Final, _) => Next::GiveUp,

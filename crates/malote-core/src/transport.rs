@@ -1,10 +1,10 @@
-//! The port to whatever carries envelopes between services.
+//! The port to the message broker.
 
 use crate::Envelope;
 use bytes::Bytes;
 use std::{error::Error, future::Future, pin::Pin, time::Duration};
 
-/// A boxed future, so that the ports can be objects.
+/// A boxed future, which keeps the ports dyn compatible.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// Carries envelopes: at least once, in order per (topic, key).
@@ -16,13 +16,13 @@ pub trait Transport: Send + Sync + 'static {
     /// transport was configured with; never changes an existing one.
     fn ensure<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<(), TransportError>>;
 
-    /// For how long the longest-kept of the topics keeps a record, and so how late one may come back.
+    /// Returns the longest retention among the topics, which bounds how late a record can be redelivered.
     fn keeps<'a>(&'a self, _topics: &'a [String]) -> BoxFuture<'a, Result<TopicRetention, TransportError>> {
         Box::pin(std::future::ready(Ok(TopicRetention::Unknown)))
     }
 
-    /// The partitions of these topics in which `group` has records that are not acknowledged, whichever process has
-    /// them. None where the transport cannot tell.
+    /// Returns the lag of `group` in each partition of these topics that has unacknowledged records, regardless of
+    /// which process owns it. `None` if the transport cannot tell.
     fn unread<'a>(
         &'a self,
         _group: &'a str,
@@ -31,7 +31,7 @@ pub trait Transport: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(None)))
     }
 
-    /// The same, with the age of the first record of each partition where it is known.
+    /// Like [`unread`](Self::unread), with the age of each partition's oldest unacknowledged record, if known.
     fn waiting<'a>(
         &'a self,
         group: &'a str,
@@ -43,7 +43,7 @@ pub trait Transport: Send + Sync + 'static {
         })
     }
 
-    /// A new publisher. A relay takes a new one after any result that leaves it in doubt.
+    /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>>;
 
     /// Joins `group` and starts delivering `topics`. A group without a position starts at the
@@ -58,11 +58,11 @@ pub trait Transport: Send + Sync + 'static {
 /// How long records are kept; see [`Transport::keeps`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TopicRetention {
-    /// As long as this, at least.
+    /// At least this long.
     For(Duration),
-    /// For ever.
+    /// Indefinitely.
     Always,
-    /// It cannot be said.
+    /// The transport cannot tell.
     Unknown,
 }
 
@@ -75,21 +75,21 @@ pub struct PartitionLag {
     pub partition: i32,
     /// The offset of the first record that is not acknowledged.
     pub offset: i64,
-    /// How many there are from there on; where offsets have holes, they count too.
+    /// The number of records from that offset on, including any holes in the offsets.
     pub records: u64,
 }
 
-/// The same, and for how long they have waited; see [`Transport::waiting`].
+/// A partition's lag and its age; see [`Transport::waiting`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionBacklog {
-    /// What waits.
+    /// The unacknowledged records.
     pub unread: PartitionLag,
     /// How long ago the first record was written.
     pub age: Option<Duration>,
 }
 
 impl PartitionBacklog {
-    /// The same without ages.
+    /// Drops the ages.
     pub fn unread(all: Vec<Self>) -> Vec<PartitionLag> {
         all.into_iter().map(|waiting| waiting.unread).collect()
     }
@@ -98,55 +98,54 @@ impl PartitionBacklog {
 /// One report per envelope of a batch, in the batch's order.
 pub type Reports = BoxFuture<'static, Vec<Report>>;
 
-/// What became of one envelope.
+/// The delivery report of one envelope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Report {
-    /// It is stored as durably as the transport stores anything; also when the transport answers
-    /// that it has had it already, from an earlier sending.
+    /// Stored with the transport's full durability, now or by an earlier send that the transport recognises.
     Stored,
-    /// It will never be taken, with the reason (too large for the topic, say).
+    /// Permanently rejected, with the reason, such as being too large for the topic.
     Refused(String),
-    /// Nobody knows, with the reason; it has to be sent again under the same id.
+    /// The outcome is unknown, with the reason. The envelope must be resent with the same id.
     Unknown(String),
 }
 
 /// Sends batches, in the order of the calls.
 pub trait Publisher: Send {
-    /// Hands a batch over. Resolves when there was room for it and its place behind the earlier
-    /// batches is taken; the reports come later, and always come (bounded by the transport's own
-    /// time limit, after which they are [`Report::Unknown`]). The next batch may be sent before the
-    /// reports of this one are there.
+    /// Enqueues a batch behind the earlier ones, waiting for buffer space if necessary.
+    ///
+    /// The returned future always resolves: after the transport's timeout, missing reports are [`Report::Unknown`]. The
+    /// next batch may be sent before it resolves.
     fn send(&mut self, batch: Vec<Envelope>) -> BoxFuture<'_, Result<Reports, TransportError>>;
 }
 
 /// A member of a consumer group.
 pub trait Subscription: Send {
-    /// Waits for the next records, at most `most`, in order per partition. Giving up on the future
-    /// loses nothing. Keeps the membership alive whether or not it is called.
+    /// Waits for up to `most` records, in order per partition. Cancel safe. The membership stays alive whether or not
+    /// this is called.
     fn next(&mut self, most: usize) -> BoxFuture<'_, Result<Vec<Delivery>, TransportError>>;
 
-    /// Pauses these partitions, and resumes all others; those that are not this member's are ignored. Records of
-    /// paused partitions take no room from the others.
+    /// Pauses these partitions and resumes all others. Partitions that this member does not own are ignored. Paused
+    /// partitions take no buffer space from the others.
     fn hold(&mut self, partitions: &[(String, i32)]);
 
-    /// Says that everything up to and including these places is handled. Places of partitions that
-    /// this member has lost since are ignored.
+    /// Acknowledges all records up to and including these offsets. Offsets of partitions that were revoked in the
+    /// meantime are ignored.
     fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>>;
 
-    /// Leaves the group in good order; acknowledgements are flushed first.
+    /// Flushes acknowledgements and leaves the group.
     fn close(self: Box<Self>) -> BoxFuture<'static, ()>;
 }
 
 /// One record and where it came from.
 #[derive(Clone, Debug)]
 pub struct Delivery {
-    /// Where it lies.
+    /// Its topic, partition and offset.
     pub place: RecordOffset,
-    /// The record as it came; [`crate::wire::decode`] reads it.
+    /// The raw record; [`crate::wire::decode`] decodes it.
     pub record: RawRecord,
 }
 
-/// Where a record lies, and under which assignment it was delivered.
+/// A record's topic, partition and offset, and the assignment under which it was delivered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordOffset {
     /// The topic.
@@ -155,12 +154,11 @@ pub struct RecordOffset {
     pub partition: i32,
     /// The offset within the partition.
     pub offset: i64,
-    /// Counts the assignments of the partition to this member, so that a place from before a
-    /// rebalance is recognised.
+    /// Counts the assignments of the partition to this member, to detect offsets from before a rebalance.
     pub assignment: u64,
 }
 
-/// A record as the transport has it: nothing interpreted.
+/// An undecoded record of the transport.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct RawRecord {
     /// The record's key.
@@ -180,7 +178,7 @@ impl std::fmt::Debug for RawRecord {
     }
 }
 
-/// What went wrong with the transport.
+/// An error from the transport.
 #[derive(Debug, thiserror::Error)]
 #[error("{doing}: {source}")]
 pub struct TransportError {
@@ -194,11 +192,11 @@ pub struct TransportError {
 }
 
 impl TransportError {
-    /// An error that may pass.
+    /// Creates an error that a retry may resolve.
     pub fn transient(doing: impl Into<String>, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self { doing: doing.into(), transient: true, source: source.into() }
     }
-    /// An error that needs a person.
+    /// Creates an error that needs an operator.
     pub fn lasting(doing: impl Into<String>, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self { doing: doing.into(), transient: false, source: source.into() }
     }

@@ -17,13 +17,13 @@ pub(crate) enum AnyHandler<S: Store> {
 
 /// Opens an envelope and handles it in a transaction.
 pub(crate) trait Handle<S: Store>: Send + Sync {
-    /// Returns what it causes.
+    /// Returns the envelopes to publish.
     fn handle<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>>;
 }
 
 /// Opens envelopes and handles them together in a transaction.
 pub(crate) trait HandleBatch<S: Store>: Send + Sync {
-    /// Returns what each of them causes.
+    /// Returns the envelopes to publish for each.
     fn handle<'t>(
         &'t self,
         envelopes: &'t [&'t Envelope],
@@ -131,7 +131,7 @@ pub(crate) fn cause_of(envelope: &Envelope) -> Cause {
     Cause { trace: telemetry::current().or(cause.trace), ..cause }
 }
 
-/// The event of an envelope. One that cannot be read today cannot be tomorrow.
+/// Decodes the event. A failure is permanent.
 fn opened<E: Event>(envelope: &Envelope) -> Outcome<E> {
     envelope.open().map_err(|invalid| Failure::reject(invalid.to_string()))
 }

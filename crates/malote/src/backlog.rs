@@ -1,8 +1,7 @@
-//! Watches the messages that wait on the transport for a service, and whether somebody handles them.
+//! Monitors a service's consumer lag, and detects partitions that make no progress.
 //!
-//! The transport is asked, not this process: a partition may be with a member that reads nothing, or with none.
-//! Where the first message that waits stays the same, no process of the service gets on with its partition, and none
-//! of them is ready.
+//! It queries the transport rather than this process, because a partition may belong to a stalled member or to none. If
+//! the oldest unacknowledged record of a partition stays the same, no process of the service is ready.
 
 use crate::{consumer, service::Service};
 use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore};
@@ -13,28 +12,28 @@ use std::{
 };
 use tokio_util::sync::CancellationToken;
 
-/// Between two looks, unless the limit is short.
+/// The check interval, unless the limit is short.
 const EVERY: Duration = Duration::from_secs(15);
 const OFTEN: Duration = Duration::from_secs(1);
 
-/// Watches what waits for one service.
+/// Monitors the backlog of one service.
 pub(crate) struct BacklogMonitor<S: ServiceStore> {
     service: Arc<Service<S>>,
     stop: CancellationToken,
 }
 
-/// The first message that waits of each partition.
+/// The oldest unacknowledged record of each partition.
 type PartitionHeads = HashMap<(String, i32), PartitionHead>;
 
 struct PartitionHead {
     offset: i64,
     /// For how long it was seen to be the first.
     stood: Duration,
-    /// For how long it may be: as long as when most waited with it, for those may have had their turn before.
+    /// How long it may stay first. Based on the largest backlog seen with it, since those messages may run before it.
     limit: Duration,
 }
 
-/// Awaits an answer of the transport, and calls `heartbeat` meanwhile: many brokers, or one that is away, take their time.
+/// Awaits the transport while calling `heartbeat`, because many brokers, or an unavailable one, can be slow.
 pub(crate) async fn answer<T>(mut asked: BoxFuture<'_, T>, heartbeat: impl Fn()) -> T {
     loop {
         heartbeat();
@@ -44,15 +43,15 @@ pub(crate) async fn answer<T>(mut asked: BoxFuture<'_, T>, heartbeat: impl Fn())
     }
 }
 
-/// For how long the oldest has waited; where nobody knows when it was written, for how long it was seen to.
+/// The age of the oldest record or, without a timestamp, how long it has been observed.
 fn oldest(waiting: &[PartitionBacklog], seen: &PartitionHeads) -> Duration {
     let stood =
         |PartitionLag { topic, partition, .. }: &PartitionLag| Some(seen.get(&(topic.clone(), *partition))?.stood);
     waiting.iter().filter_map(|first| first.age.or_else(|| stood(&first.unread))).max().unwrap_or_default()
 }
 
-/// The times between two looks. What waits when a process starts is often handled a moment later, and people are told of it
-/// until the next look: so that comes soon, and the later, the longer something waits.
+/// Check intervals that start short and grow. A backlog at startup often clears at once, but is reported until the next
+/// check.
 struct CheckIntervals {
     next: Duration,
     every: Duration,
@@ -125,7 +124,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         }
     }
 
-    /// How long a call may wait for its place: others that came before it have all their time, too.
+    /// How long an effect may queue, if every earlier one uses its whole deadline.
     fn queues_for(&self, unread: &[PartitionLag]) -> Duration {
         if !self.service.calls() {
             return Duration::ZERO;
@@ -137,8 +136,8 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         self.service.longest().saturating_mul(u32::try_from(taken).unwrap_or(u32::MAX))
     }
 
-    /// Compares what waits now with what did at the last look, `since` ago. If the first message of a partition has been
-    /// the same for too long, says which one has been so for longest.
+    /// Compares the backlog with the last check, `since` ago. Describes the longest-stalled partition, if any exceeds
+    /// its limit.
     #[allow(clippy::cast_precision_loss)]
     fn note(
         &self,

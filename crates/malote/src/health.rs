@@ -1,7 +1,7 @@
-//! Whether each part of the runtime is at work, for a readiness endpoint.
+//! The readiness of each part of the runtime, for a readiness endpoint.
 //!
-//! A part is ready when it makes progress. One that failed counts as failing until it has worked again
-//! for a while: else one that dies each time right after it came up would look healthy in between.
+//! A part is ready when it makes progress. After a failure it counts as failing until it has worked for a probation
+//! period, so that a task in a crash loop never looks healthy.
 //!
 //! ```text
 //!   Starting ──▶ Working ──fails──▶ Failing ──works──▶ still shown as Failing ──calm──▶ Working
@@ -21,16 +21,16 @@ use tokio::{
     time::{Instant, sleep},
 };
 
-/// What a part of the runtime is doing.
+/// The state of a part of the runtime.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
-    /// Not at work yet.
+    /// Not running yet.
     Starting,
-    /// At work.
+    /// Running and making progress.
     Working,
-    /// Alive beside another that does the work.
+    /// Running, while another process does the work.
     Standby,
-    /// Not at work, with the reason.
+    /// Failing, with the reason.
     Failing(String),
 }
 
@@ -47,35 +47,34 @@ pub struct Health {
     changed: Arc<watch::Sender<()>>,
 }
 
-/// One part: what it says of itself, and what is held against it.
+/// The state a part has reported, and its latest failure.
 struct PartHealth {
     reported: State,
     failure: Option<RecentFailure>,
 }
 
-/// What a part failed of, until that is long enough ago.
+/// A part's latest failure, until it expires.
 struct RecentFailure {
     why: String,
-    /// Failures with no longer calm between them than [`Backoff::most`].
+    /// Consecutive failures no more than [`Backoff::most`] apart.
     times: u32,
     healthy_since: Option<Instant>,
-    /// How long it must have been well to count as well.
+    /// How long the part must work before it counts as healthy.
     probation: Duration,
-    /// How long it must have been well to begin with a clean record.
+    /// How long the part must work before `times` is reset.
     forgotten_after: Duration,
 }
 
 impl Health {
-    /// Sets the state of a part as it is. For facts that are looked up, such as the age of a row;
-    /// tasks, whose word needs proof, are reported by their supervisor.
+    /// Sets the state of a part immediately, without a probation period. Use it for observed facts, such as the age of
+    /// a row; tasks are reported by their supervisor.
     pub fn set(&self, part: &str, state: State) {
         let known = self.lock().insert(part.to_owned(), PartHealth { reported: state.clone(), failure: None });
         self.notify(known.as_ref().is_none_or(|known| known.failure.is_some() || known.reported != state));
         log(part, known.map(|known| known.reported), &state);
     }
 
-    /// Takes in what a task says of itself. What failed before must prove itself for a time that
-    /// grows with `backoff`.
+    /// Records the state a task reports. After a failure, the probation period grows with `backoff`.
     pub(crate) fn report(&self, part: &str, state: State, backoff: Backoff) {
         let before = {
             let mut parts = self.lock();
@@ -93,20 +92,20 @@ impl Health {
         }
     }
 
-    /// Every part with its state.
+    /// Returns every part with its state.
     pub fn parts(&self) -> BTreeMap<String, State> {
         let now = Instant::now();
         self.lock().iter().map(|(name, part)| (name.clone(), part.state(now))).collect()
     }
 
-    /// Whether every part is at work or stands by.
+    /// Returns whether every part is working or on standby.
     pub fn is_ready(&self) -> bool {
         let now = Instant::now();
         let parts = self.lock();
         !parts.is_empty() && parts.values().all(|part| part.state(now).is_healthy())
     }
 
-    /// Waits until every part is at work or stands by.
+    /// Waits until every part is working or on standby.
     pub async fn ready(&self) {
         let mut changes = self.changed.subscribe();
         while !self.is_ready() {
@@ -124,7 +123,7 @@ impl Health {
         }
     }
 
-    /// When the next part will have been well for long enough.
+    /// The time until the next probation period ends.
     fn next_recovery(&self) -> Option<Duration> {
         let now = Instant::now();
         self.lock().values().filter_map(|part| part.failure.as_ref()?.left(now)).min()
@@ -135,8 +134,7 @@ impl Health {
     }
 }
 
-/// Says why a part fails when it begins to, not each time that is found, and when it is over: a readiness endpoint
-/// tells no reasons.
+/// Logs the start and the end of a failure, because the readiness endpoint gives no reasons.
 fn log(part: &str, before: Option<State>, now: &State) {
     match (before, now) {
         (Some(State::Failing(_)), State::Failing(_)) => {}
@@ -151,7 +149,7 @@ impl PartHealth {
         self.failure = self.failure.take().filter(|failure| !failure.is_forgotten(now));
         match (state, &mut self.failure) {
             (State::Failing(why), failure) => {
-                // one that has not been well in between has not failed anew
+                // without a recovery in between, it is still the same failure
                 let again = failure.as_ref().map_or(1, |t| t.times.saturating_add(t.healthy_since.is_some().into()));
                 *failure = Some(RecentFailure {
                     why: why.clone(),
@@ -180,7 +178,7 @@ impl PartHealth {
 }
 
 impl RecentFailure {
-    /// How long it still has to be well; none when it was, or is not.
+    /// The remaining probation; `None` if it is over or has not begun.
     fn left(&self, now: Instant) -> Option<Duration> {
         let since = self.healthy_since?;
         self.probation.checked_sub(now.saturating_duration_since(since)).filter(|left| !left.is_zero())

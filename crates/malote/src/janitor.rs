@@ -1,21 +1,19 @@
-//! Removes old rows, whatever the load is.
+//! Deletes old rows, regardless of load.
 //!
 //! ```text
 //!   now and then ──▶ lease `janitor NAME` ──▶ each kind: small steps, a pause after each ──▶ lease back
 //! ```
 //!
-//! It has a clock and a budget of its own, so that rows go under load as when it is quiet. One
-//! process at a time does it: a lease, renewed between the steps, fences whoever comes too late.
-//! Published rows of the outbox are the relay's affair, which knows what is published; and so are the
-//! partitions ahead, except where a service leaves its outbox to others, whose relay knows nothing of the
-//! partitions of this database's inbox.
+//! The janitor has its own schedule and budget. One process at a time runs it, fenced by a lease that is renewed
+//! between steps. The relay deletes published outbox rows and creates upcoming partitions; the janitor creates
+//! partitions only for a service whose relay runs elsewhere and so does not know about the inbox's.
 
 use crate::service::Service;
 use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, ServiceStore, StoreError, relay::Cursor};
 use std::{sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
-/// Between two rounds; twice as long each time, up to the longest, while nothing goes.
+/// The interval between rounds. It doubles, up to a maximum, while nothing is deleted.
 const EVERY: Duration = Duration::from_secs(60);
 const LONGEST: Duration = Duration::from_secs(600);
 /// Rows removed in one step.
@@ -80,7 +78,7 @@ impl<S: ServiceStore> Janitor<S> {
         }
     }
 
-    /// One kind after the other, as long as the lease is ours: whoever has taken it is at the same. Says how many rows went.
+    /// Prunes each kind in turn while the lease is held. Returns the number of deleted rows.
     async fn round(
         &self,
         lease: &Lease,
@@ -107,7 +105,7 @@ impl<S: ServiceStore> Janitor<S> {
         Ok(all)
     }
 
-    /// How many rows went; none when the lease is another's by now.
+    /// Returns the number of deleted rows, or `None` if the lease was lost.
     async fn prune(&self, lease: &Lease, kind: Prune, heartbeat: &impl Fn()) -> Result<Option<u64>, StoreError> {
         let mut removed = 0;
         for _ in 0..STEPS {
@@ -127,7 +125,7 @@ impl<S: ServiceStore> Janitor<S> {
         Ok(Some(removed))
     }
 
-    /// Renews the lease. One that was taken by another meanwhile, and is free again, is not the same.
+    /// Renews the lease. It counts as lost if another process held it in between.
     async fn is_ours(&self, lease: &Lease) -> Result<bool, StoreError> {
         let taken = self.service.store.take_lease(&lease.name, self.who, LEASE).await?;
         Ok(matches!(taken, LeaseOutcome::Mine { lease: now, .. } if now.epoch == lease.epoch))

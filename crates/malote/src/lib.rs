@@ -1,5 +1,5 @@
-//! Reliable messages and sagas between services that each own their database: an event commits together with the
-//! change that it tells of, and takes effect once.
+//! Reliable messages and sagas between services that each own their database: an event commits together with the change
+//! it describes, and takes effect once.
 //!
 //! ```no_run
 //! # #[cfg(feature = "sqlite")] mod example {
@@ -37,8 +37,8 @@
 //! # }
 //! ```
 //!
-//! A [`Service`] has a database of its own, a transport that it shares with others, and handlers. A
-//! [`Runtime`] publishes what the service writes and handles what it receives, until it is told to stop.
+//! A [`Service`] has its own database, a transport shared with other services, and handlers. A [`Runtime`] publishes
+//! the service's outbox and handles incoming messages until it is stopped.
 
 mod any_handler;
 mod backlog;

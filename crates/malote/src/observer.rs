@@ -1,7 +1,6 @@
-//! Looks at the state of the store every few seconds, and reports it as metrics and as readiness.
+//! Polls the store every few seconds, and reports its state as metrics and readiness.
 //!
-//! Readiness is about progress: a process that lives while nothing moves is not ready. The age of the oldest row that
-//! nobody has published tells, whoever the relay is.
+//! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
 use crate::{Health, State, service::Service, telemetry};
 use malote_core::{
@@ -106,7 +105,7 @@ impl<S: ServiceStore> Observer<S> {
         }
     }
 
-    /// Of each definition that was ever heard of every status: nobody is in it is a zero, not a silence.
+    /// Records every status of every known definition, so that an empty status reports zero.
     #[allow(clippy::cast_precision_loss)]
     fn record_sagas(&self, status: &Status, known: &BTreeSet<String>) {
         let name = self.service.name.to_string();
@@ -130,7 +129,7 @@ impl<S: ServiceStore> Observer<S> {
         }
     }
 
-    /// Of each flow that has to end; that none stands still is a zero, too.
+    /// Records every expected flow, with zero if none is overdue.
     #[allow(clippy::cast_precision_loss)]
     async fn record_flows(&self) -> Result<(), StoreError> {
         if self.service.expectations.is_empty() {
@@ -150,7 +149,7 @@ impl<S: ServiceStore> Observer<S> {
     }
 }
 
-/// Of each type that was ever waited for, also when it no longer is.
+/// Records every type that was ever unhandled, with zero once it no longer is.
 fn record_unhandled(unhandled: &[UnhandledType], known: &mut BTreeSet<(String, String)>) {
     known.extend(unhandled.iter().map(|of| (of.consumer.clone(), of.kind.clone())));
     for (consumer, kind) in known.iter() {

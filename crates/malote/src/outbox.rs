@@ -25,12 +25,12 @@ pub struct Outbox<S> {
 }
 
 impl<S: Store> Outbox<S> {
-    /// The outbox of a service, whose name is the `source` of its events.
+    /// Creates the outbox of the service named `source`, which becomes the `source` of its events.
     pub fn new(source: &str, store: S) -> Self {
         Self { store, source: source.into(), clock: Arc::new(SystemClock) }
     }
 
-    /// Begins a transaction. What it publishes belongs to the trace of the current span.
+    /// Begins a transaction. Its events belong to the trace of the current span.
     pub async fn begin(&self) -> Result<S::Tx, StoreError> {
         self.begin_after(Cause { trace: telemetry::current(), ..Cause::default() }).await
     }

@@ -1,7 +1,7 @@
 //! How long data is kept.
 //!
-//! The inbox has to remember an event for longer than a copy of it may take to come back: the time that topics keep records,
-//! plus the longest retries, plus a day. The difference is how old an event may be that is replayed. The answers of saga
+//! The inbox must remember an event for longer than a duplicate can take to arrive: topic retention, plus the longest
+//! retries, plus a day. The remaining margin is the maximum age of a replayed event. The stored answers of saga
 //! participants follow the same rule.
 
 use malote_core::{Prune, TopicRetention};
@@ -9,24 +9,23 @@ use std::{iter, time::Duration};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
-/// How long a service keeps what it no longer needs.
+/// How long a service keeps old rows. Defaults are in parentheses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Retention {
-    /// Inbox rows (21 days). Must be longer than a message can come back after; see the module.
+    /// Inbox rows (21 days). Must exceed topic retention, plus the longest retries, plus a day.
     pub inbox: Duration,
-    /// Answers at the edge: how long a key is remembered (1 day).
+    /// Idempotency keys and stored responses of the HTTP edge (1 day).
     pub answers: Duration,
-    /// Dead letters; none (the default) keeps them until a person decides.
+    /// Dead letters. `None` (the default) keeps them until an operator redrives or discards them.
     pub dead: Option<Duration>,
-    /// The `audit` table: what people did, and why (400 days).
+    /// The audit log of operator actions (400 days).
     pub audit: Duration,
-    /// Sagas that have ended: state, steps and history; what participants were asked; and flows that did not end in their
-    /// time (90 days).
+    /// State, steps and history of finished sagas, participants' operations, and overdue flows (90 days).
     pub sagas: Duration,
-    /// That a saga existed, and how it ended (400 days from its end), so that it cannot start a second time.
+    /// Tombstones, which record a saga's outcome and prevent a second start (400 days from its end).
     pub tombstones: Duration,
-    /// How old the oldest unpublished row may be before the service is not ready (1 minute). Messages that wait behind
-    /// one that nobody handles have twice the longest deadline of a handler on top.
+    /// Maximum age of the oldest unpublished row before the service reports not ready (1 minute). A consumer backlog
+    /// that does not move gets twice the longest handler deadline in addition.
     pub lag: Duration,
 }
 
@@ -45,8 +44,8 @@ impl Default for Retention {
 }
 
 impl Retention {
-    /// What is to be pruned; what tells a repeat from a first only where that is safe. A saga whose tombstone would
-    /// be let go before the inbox forgets its start has it kept as long as the inbox.
+    /// Lists what to prune. Deduplication data is included only if `inbox_is_safe`, and tombstones are kept at least as
+    /// long as the inbox.
     pub(crate) fn prunes(&self, inbox_is_safe: bool) -> Vec<Prune> {
         let tombstones = Prune::Tombstones(self.tombstones.max(self.inbox));
         let memory = [Prune::Inbox(self.inbox), Prune::Operations(self.inbox.max(self.sagas)), tombstones];
@@ -57,12 +56,12 @@ impl Retention {
         memory.chain(rest).chain(self.dead.map(Prune::Dead)).collect()
     }
 
-    /// How old an event may be that is replayed; or why the inbox may not be pruned as it is set. `retries` is the
-    /// longest time from the first to the last attempt of any handler.
+    /// Returns the maximum age of a replayed event, or why pruning the inbox is unsafe with these settings. `retries`
+    /// is the longest time from the first to the last attempt of any handler.
     pub(crate) fn check(&self, keeps: TopicRetention, retries: Duration) -> Result<Duration, String> {
         let records = match keeps {
             TopicRetention::For(records) => records,
-            // what nobody can say is taken for what brokers do by default: a week, after another for the segment to close
+            // assume the broker's default: a week for the segment to close, and a week of retention
             TopicRetention::Unknown | TopicRetention::Always => 14 * DAY,
         };
         // rows are kept by whole days of the event's own time

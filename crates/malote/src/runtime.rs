@@ -1,7 +1,7 @@
-//! Runs services until it is told to stop.
+//! Runs services until shutdown.
 //!
-//! Each service has its tasks: the relay publishes what it wrote, the consumer handles what arrives, others
-//! retry, send what is due, clean up and measure. `supervise.rs` keeps them at work.
+//! Each service has background tasks: the relay publishes its outbox, the consumer handles incoming messages, and
+//! others retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
 
 use crate::{
     ClaimRelay, Health,
@@ -33,13 +33,13 @@ use uuid::Uuid;
 
 type Start = Box<dyn FnOnce(&mut Supervisor, &TaskContext) + Send>;
 
-/// A task that gives no sign of life for this long is started again.
+/// A task without a heartbeat for this long is restarted.
 const STALL: Duration = Duration::from_secs(30);
 const GRACE: Duration = Duration::from_secs(5);
-/// The pause before a database that does not answer at the start is asked again.
+/// The retry interval for a database that is unreachable at startup.
 const STARTUP_RETRY: Duration = Duration::from_secs(1);
 
-/// Several services in one process, whatever their stores.
+/// Runs any number of services in one process. They may use different stores.
 #[derive(Default)]
 pub struct Runtime {
     starts: Vec<Start>,
@@ -63,27 +63,27 @@ struct TaskContext {
 #[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum RuntimeError {
-    /// The services are not well defined.
+    /// The service definitions are invalid.
     #[error("the services are not well defined: {}", .0.join("; "))]
     Definition(Vec<String>),
-    /// A service's database takes no writes.
+    /// A service's database is read-only.
     #[error("service {0} cannot run: {1}")]
     NoWrites(String, StoreError),
 }
 
-/// As its text: this is what a `main` that returns the error shows.
+/// Same as `Display`, because a `main` that returns the error prints this.
 impl fmt::Debug for RuntimeError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }
 }
 
-// Nobody changes an error that crossed a panic. Only what a store's error keeps as its source hides that from the compiler.
+// The error is immutable, and so unwind safe; the boxed source of a `StoreError` hides that from the compiler.
 impl UnwindSafe for RuntimeError {}
 impl RefUnwindSafe for RuntimeError {}
 
 impl Runtime {
-    /// A runtime without services.
+    /// Creates a runtime without services.
     pub fn new() -> Self {
         Self::default()
     }
@@ -97,35 +97,39 @@ impl Runtime {
         self
     }
 
-    /// Adds the relay of an outbox table that exists already; metrics and readiness call it `name`.
+    /// Adds a relay for an existing outbox table. It appears as `name` in metrics and readiness.
     pub fn with_claim_relay<C: ClaimSource>(mut self, name: &str, relay: ClaimRelay<C>) -> Self {
         let (name, relay) = (Arc::<str>::from(name), Arc::new(relay));
         self.starts.push(Box::new(move |tasks, context| start_claims(&name, &relay, tasks, context.stall)));
         self
     }
 
-    /// How long stopping may take (5 s by default). Handlers and calls have half of it; what is not done by
-    /// then is cut off, handed back, and done again at the next start.
+    /// Sets the time allowed for a graceful shutdown. Defaults to 5 s.
+    ///
+    /// Handlers and effects get half of it. Work that is unfinished by then is cancelled, released, and repeated at the
+    /// next start.
     pub fn grace(mut self, grace: Duration) -> Self {
         self.grace = Some(grace);
         self
     }
 
-    /// How long a task may give no sign of life before it is started again (30 s by default; not
-    /// under a second). Those that handle messages have twice the longest deadline of a handler on top.
+    /// Sets how long a task may go without a heartbeat before it is restarted. Defaults to 30 s; the minimum is 1 s.
+    ///
+    /// Tasks that run handlers get twice the longest handler deadline in addition.
     pub fn stalled_after(mut self, limit: Duration) -> Self {
         self.stall = Some(limit.max(Duration::from_secs(1)));
         self
     }
 
-    /// The flow of all services together: who consumes and emits what. [`Runtime::map`] has more, and is what to leave for
-    /// `malote map`.
+    /// Returns what all services consume and emit. For `malote map`, export [`Runtime::map`] instead.
     pub fn flow(&self) -> &Flow {
         &self.map.flow
     }
 
-    /// The flow, with what the services say of their events. `malote map` puts the maps of all programs together, checks
-    /// them and draws them. Keep this program's map as `flow.json` beside its code, and a test that it is fresh:
+    /// Returns the flow together with the services' event contracts.
+    ///
+    /// `malote map` merges the maps of all programs, checks them and draws them. Keep this program's map as `flow.json`
+    /// beside its code, with a test that it is up to date:
     ///
     /// ```
     /// # fn main() -> std::io::Result<()> {
@@ -138,23 +142,23 @@ impl Runtime {
         &self.map
     }
 
-    /// Tells in `health` whether every part is at work, beside what others tell there.
+    /// Reports readiness to an existing [`Health`], which other components may share.
     pub fn with_health(mut self, health: Health) -> Self {
         self.health = health;
         self
     }
 
-    /// Tells, while it runs, whether every part is at work.
+    /// Returns a handle to the readiness of the runtime's tasks.
     pub fn health(&self) -> Health {
         self.health.clone()
     }
 
-    /// Runs until `stop` resolves, then takes nothing new, finishes what is under way, gives back
-    /// its leases and returns.
+    /// Runs until `stop` resolves. Then stops taking new work, finishes work in flight, releases its leases and
+    /// returns.
     ///
     /// # Errors
-    /// When a service contradicts itself or another one, or its database is a standby. Events that nobody consumes are no
-    /// error here, because another process may do it; see [`Flow::check`].
+    /// Fails if a service's definition contradicts itself or another service, or if its database is a standby. An event
+    /// without a consumer is not an error, because another process may consume it; see [`Flow::check`].
     pub async fn run_until(mut self, stop: impl Future) -> Result<(), RuntimeError> {
         let contradicts = |fault: &Fault| matches!(fault, Fault::TwoServices(_) | Fault::TwoTopics { .. });
         let contradictions = self.map.flow.check().into_iter().filter(contradicts).map(|fault| fault.to_string());
@@ -183,7 +187,7 @@ impl Runtime {
     }
 }
 
-/// Resolves when the first answer of a service's database is that it takes no writes.
+/// Resolves if the database turns out to be read-only when it is first reached.
 async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
     loop {
         match store.takes_writes().await {
@@ -191,7 +195,7 @@ async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
                 return RuntimeError::NoWrites(service.to_string(), error);
             }
             Ok(()) => return std::future::pending().await,
-            // it is away, of which its tasks tell
+            // unavailable; the service's tasks report that
             Err(_) => tokio::time::sleep(STARTUP_RETRY).await,
         }
     }
@@ -199,7 +203,7 @@ async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
 
 fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
     let (who, stall) = (context.who, context.stall);
-    // an attempt at a message may take all the time that it has, and so may what its end has to wait for
+    // an attempt may use its whole deadline, and then wait as long again to finish
     let attempt = service.longest().saturating_mul(2).saturating_add(stall);
     // so may a step of the janitor, which works through many rows
     let patient = attempt.max(stall * 20);
@@ -239,7 +243,7 @@ fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, con
 fn start_claims<C: ClaimSource>(name: &Arc<str>, relay: &Arc<ClaimRelay<C>>, tasks: &mut Supervisor, stall: Duration) {
     let part = |task, limit| Part { service: name.clone(), task, limit, backoff: Backoff::default() };
     let (service, moving) = (name.clone(), relay.clone());
-    // a batch may take all the time that the transport has for its answer
+    // a batch may use the transport's whole timeout
     tasks.keep(part("relay", stall + relay.longest()), move |heartbeat| {
         let (service, relay) = (service.clone(), moving.clone());
         async move {
@@ -297,7 +301,7 @@ async fn watch<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) 
         None => heartbeat.working(),
         Some(why) => heartbeat.failing(why),
     };
-    // nothing stands still yet, and the transport may take its time to answer
+    // nothing is stalled yet, and the transport may be slow to answer
     heartbeat.working();
     BacklogMonitor::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), stands).await;
     Ok(())

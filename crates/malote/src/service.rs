@@ -31,20 +31,20 @@ pub struct Service<S: Store> {
     pub(crate) settings: Settings,
     pub(crate) faults: Vec<String>,
     pub(crate) sagas: Option<Sagas<S>>,
-    /// How the flows that it begins have to end.
+    /// Declared by [`Service::must_lead_to`].
     pub(crate) expectations: Vec<Expectation>,
     flow: ServiceFlow,
     pub(crate) contracts: Contracts,
 }
 
-/// Asked before anything is handled; see [`Service::guard`].
+/// Runs before every handler and effect; see [`Service::guard`].
 pub(crate) type Guard = Box<dyn Fn(&Envelope) -> Outcome + Send + Sync>;
 
-/// What reacts to a type of event, and how it is tried again.
+/// The handler of one event type, and its retry policy.
 pub(crate) struct Entry<S: Store> {
     pub handler: AnyHandler<S>,
     pub policy: Option<Policy>,
-    /// Where its saga is answered when one is given up.
+    /// Where to notify the saga when a message of this type is dead-lettered.
     pub answers: Option<Box<ReplyTo>>,
 }
 
@@ -53,25 +53,25 @@ pub(crate) struct Entry<S: Store> {
 pub(crate) struct Settings {
     /// How long a relay's lease lasts without being renewed.
     pub lease: Duration,
-    /// Most records in one transaction of the consumer.
+    /// Maximum number of records in one consumer transaction.
     pub batch: usize,
-    /// Longest pause between two looks at an idle outbox.
+    /// Maximum interval between polls of an idle outbox.
     pub idle_poll: Duration,
-    /// Waits while the store or the transport is away.
+    /// Backoff while the store or the transport is unavailable.
     pub backoff: Backoff,
-    /// How a message that fails is tried again, unless its handler says otherwise.
+    /// Retry policy of handlers that have none of their own.
     pub retry: Policy,
-    /// How many second and later attempts all processes of the service may make together.
+    /// Rate limit on retries, shared by all processes of the service.
     pub budget: Budget,
     /// How long data is kept.
     pub retention: Retention,
-    /// How many effects may be under way at once.
+    /// Maximum number of concurrent effects.
     pub effects: usize,
-    /// Whether this process moves the outbox.
+    /// Whether this process runs a relay.
     pub relay: bool,
     /// Whether it does nothing else.
     pub only_relay: bool,
-    /// How it does that.
+    /// The relay's settings.
     pub sending: crate::relay::RelaySettings,
 }
 
@@ -94,7 +94,7 @@ impl Default for Settings {
 }
 
 impl<S: Store> Service<S> {
-    /// A service without handlers.
+    /// Creates a service without handlers.
     pub fn new(name: &str, store: S, transport: Arc<dyn Transport>) -> Self {
         Self {
             name: name.into(),
@@ -168,14 +168,14 @@ impl<S: Store> Service<S> {
         self
     }
 
-    /// Declares an event that nobody is expected to consume.
+    /// Declares an event that no service is expected to consume.
     pub fn terminal<E: Event>(mut self) -> Self {
         self.flow.terminal.push(EventType::of::<E>());
         self
     }
 
-    /// Declares that the service never has to refuse this event. `malote map` then does not advise to publish an
-    /// event that says so.
+    /// Declares that the service never refuses this event, so that `malote map` does not suggest a failure event for
+    /// it.
     pub fn cannot_fail<E: Event>(mut self) -> Self {
         let mut contract = Contract::of::<E>();
         contract.cannot_fail = true;
@@ -183,9 +183,11 @@ impl<S: Store> Service<S> {
         self
     }
 
-    /// Declares that event `B`, which this service publishes, has to lead to one of `E` with the same key within this time.
-    /// Where it does not, `malote status`, the metrics and an alarm say so until it does. Nothing else happens: if
-    /// the business has to react, schedule an event.
+    /// Declares that event `B`, which this service publishes, must be followed within this time by one of `E` with the
+    /// same key.
+    ///
+    /// `malote status`, the metrics and an alarm report an overdue flow until it ends. Nothing else happens: if the
+    /// business has to react, schedule an event.
     ///
     /// The service has to handle or publish each of `E`. The first of them ends the flow, so name all of them in one
     /// call.
@@ -211,7 +213,7 @@ impl<S: Store> Service<S> {
         self
     }
 
-    /// What is wrong with its definition.
+    /// Returns the errors in the service's definition.
     pub(crate) fn mistakes(&self) -> Vec<String> {
         let notices =
             |kind: &String| self.routes.contains_key(kind) || self.flow.all_emitted().any(|event| event.name == *kind);
@@ -222,119 +224,119 @@ impl<S: Store> Service<S> {
         self.faults.iter().cloned().chain(unnoticed).collect()
     }
 
-    /// The flows that end when it has handled this event.
+    /// Returns the flows that handling this event ends.
     pub(crate) fn ended_by<'s>(&'s self, event: &'s Envelope) -> impl Iterator<Item = FlowKey> + 's {
         self.expectations.iter().filter_map(|each| each.ended_by(&event.kind, &event.key))
     }
 
-    /// How long the relay's lease lasts without renewal, and so how long a killed relay is waited
-    /// for (5 s by default; not under 500 ms).
+    /// Sets how long the relay's lease lasts without renewal, which is how long a standby waits for a killed relay.
+    /// Defaults to 5 s; the minimum is 500 ms.
     pub fn lease(mut self, lasts: Duration) -> Self {
         self.settings.lease = lasts.max(Duration::from_millis(500));
         self
     }
 
-    /// Most records in one transaction (500 by default).
+    /// Sets the maximum number of records in one transaction. Defaults to 500.
     pub fn batch(mut self, most: usize) -> Self {
         self.settings.batch = most.max(1);
         self
     }
 
-    /// How many effects a process calls at once; 16 by default. Further ones wait, in order. As many retries of
-    /// effects may run beside them, but 16 at most.
+    /// Sets how many effects a process runs concurrently; further ones queue in order. Defaults to 16.
+    ///
+    /// The same number of effect retries, up to 16, may run in addition.
     pub fn effects_at_once(mut self, most: usize) -> Self {
         self.settings.effects = most.max(1);
         self
     }
 
-    /// How a message that fails is tried again, and when it is given up; for handlers and effects without a policy of
-    /// their own ([`retrying`](crate::retrying)).
+    /// Sets the retry policy of handlers and effects that have none of their own (see [`retrying`](crate::retrying)).
     pub fn retry(mut self, policy: Policy) -> Self {
         self.settings.retry = policy;
         self
     }
 
-    /// How many second and later attempts all processes of the service may make together (100 a second
-    /// by default), so that an outage does not end in a storm.
+    /// Limits the rate of retries across all processes of the service, so that an outage does not end in a retry storm.
+    /// Defaults to 100 per second.
     pub fn retry_budget(mut self, budget: Budget) -> Self {
         self.settings.budget = budget;
         self
     }
 
-    /// How long data is kept.
+    /// Sets how long data is kept.
     pub fn retention(mut self, retention: Retention) -> Self {
         self.settings.retention = retention;
         self
     }
 
-    /// Calls `guard` before each handler and effect; when it fails, they have failed. For a switch that pauses a
-    /// service, for example.
+    /// Calls `guard` before each handler and effect, and treats its failure as theirs. Use it, for example, for a
+    /// switch that pauses a service.
     pub fn guard(mut self, guard: impl Fn(&Envelope) -> Outcome + Send + Sync + 'static) -> Self {
         self.guard = Some(Box::new(guard));
         self
     }
 
-    /// Waits while the store or the transport is away (50 ms to 10 s by default).
+    /// Sets the backoff used while the store or the transport is unavailable. Defaults to 50 ms, growing to 10 s.
     pub fn backoff(mut self, backoff: Backoff) -> Self {
         self.settings.backoff = backoff;
         self
     }
 
-    /// Does not publish the outbox: relays in other processes do.
+    /// Disables the relay in this process. Another process must publish the outbox.
     pub fn without_relay(mut self) -> Self {
         self.settings.relay = false;
         self
     }
 
-    /// Only publishes the outbox, and leaves everything else to the service's own processes. Topics that are missing
-    /// are created when something is to be sent to them.
+    /// Runs only the relay, and leaves everything else to the service's own processes. Missing topics are created on
+    /// first use.
     pub fn only_relay(mut self) -> Self {
         (self.settings.relay, self.settings.only_relay) = (true, true);
-        // whoever writes rows in another language does not say so
+        // writers in other languages do not wake the relay
         self.settings.idle_poll = Duration::from_millis(500);
         self
     }
 
-    /// The service's part of the flow, from its handlers' types. [`Runtime::map`](crate::Runtime::map) leaves it for
-    /// `malote map`.
+    /// Returns what the service consumes and emits, derived from its handlers' types.
+    /// [`Runtime::map`](crate::Runtime::map) exports it for `malote map`.
     pub fn flow(&self) -> &ServiceFlow {
         &self.flow
     }
 
-    /// What tells its release from others: the types that it reacts to, and the flows of which it notices the end.
+    /// Identifies this release: the types it handles, and the flows whose end it detects.
     pub(crate) fn types(&self) -> Vec<String> {
         self.routes.keys().cloned().chain(self.expectations.iter().map(Expectation::mark)).collect()
     }
 
-    /// How messages of this type are tried again.
+    /// Returns the retry policy for messages of this type.
     pub(crate) fn policy(&self, kind: Option<&str>) -> Policy {
         kind.and_then(|kind| self.routes.get(kind)).and_then(|entry| entry.policy).unwrap_or(self.settings.retry)
     }
 
-    /// What people may know of how messages are tried again.
+    /// The retry limits, as settings for operators to inspect.
     pub(crate) fn retry_limits(&self) -> Vec<(String, i64)> {
         let of = |kind: &String| RetryLimits::settings(&self.name, kind, &self.policy(Some(kind)));
         self.routes.keys().flat_map(of).collect()
     }
 
-    /// The key of the lane in which a message waits when it fails. One that holds its key holds all of it.
+    /// The key of the lane in which a failed message waits. With [`Then::Hold`] it is always the message's whole key.
     pub(crate) fn lane_key(&self, envelope: &Envelope) -> String {
         let goes_on = self.policy(Some(&envelope.kind)).then == Then::GoOn;
         saga::lane_key(envelope).filter(|_| goes_on).unwrap_or_else(|| envelope.key.clone())
     }
 
-    /// Whether it calls the outside.
+    /// Whether the service has effects.
     pub(crate) fn calls(&self) -> bool {
         self.routes.values().any(|entry| matches!(entry.handler, AnyHandler::Effect(_)))
     }
 
-    /// The longest time that an attempt at anything may take. One without a limit is taken for dead after a day.
+    /// The longest deadline of any handler, capped at one day.
     pub(crate) fn longest(&self) -> Duration {
         let each = self.routes.values().map(|entry| entry.policy.unwrap_or(self.settings.retry).deadline);
         each.max().unwrap_or(self.settings.retry.deadline).min(Duration::from_secs(24 * 3600))
     }
 
-    /// Begins transactions that publish events outside of a handler, such as in an HTTP request.
+    /// Returns an [`Outbox`] for publishing outside of a handler, such as in an HTTP request.
     pub fn outbox(&self) -> Outbox<S> {
         Outbox::new(&self.name, self.store.clone())
     }
@@ -342,10 +344,11 @@ impl<S: Store> Service<S> {
 
 /// Sagas: handling their commands, and coordinating them.
 impl<S: ServiceStore> Service<S> {
-    /// Adds the handler of a command: `async fn(command, &mut Tx) -> Outcome<Answer<Command>>`. A command that comes
-    /// again gets the same answer, and the handler does not run again. One that comes after its compensation is not
-    /// carried out. So a handler that undoes something has to accept that it was never done. To know the saga's
-    /// operation, take [`Received`](malote_core::Received)`<Command>`.
+    /// Adds the handler of a command: `async fn(command, &mut Tx) -> Outcome<Answer<Command>>`.
+    ///
+    /// A repeated command gets the stored answer without running the handler again. A command that arrives after its
+    /// compensation is not executed, so a compensating handler must accept that there may be nothing to undo. To read
+    /// the saga's operation id, take [`Received`](malote_core::Received)`<Command>`.
     pub fn command<M, H>(self, handler: H) -> Self
     where
         M: 'static,
@@ -358,9 +361,11 @@ impl<S: ServiceStore> Service<S> {
         self.on_command::<H::Consumes>(Reaction::Handler, AnyHandler::Handler(Box::new(handler)), policy)
     }
 
-    /// Adds a command that is carried out by calling an external service, and the function that records the result
-    /// and answers: `async fn(result, &mut Tx) -> Outcome<Answer<Command>>`. The call's idempotency key is that of
-    /// the saga's operation, however often the command comes.
+    /// Adds a command that is executed by calling an external service, and the function that records the result and
+    /// answers: `async fn(result, &mut Tx) -> Outcome<Answer<Command>>`.
+    ///
+    /// The call's idempotency key derives from the saga's operation, so it is the same for every delivery of the
+    /// command.
     pub fn command_effect<M, E, R>(self, effect: E, record: R) -> Self
     where
         M: 'static,

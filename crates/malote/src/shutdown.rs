@@ -1,11 +1,11 @@
-//! Waits until the process is asked to end.
+//! Shutdown signals.
 
 use std::io;
 
-/// Resolves when the process is asked to end: by SIGTERM, as service managers and containers do, or by Ctrl-C.
+/// Resolves on SIGTERM, which service managers and containers send, or on Ctrl-C.
 ///
-/// Meant for [`Runtime::run_until`](crate::Runtime::run_until), which then finishes what is under way and gives
-/// back its leases. Waiting again waits for the next signal.
+/// Pass it to [`Runtime::run_until`](crate::Runtime::run_until) for a graceful shutdown. Each call waits for a new
+/// signal.
 pub async fn shutdown_signal() {
     if let Err(error) = signal().await {
         // without signals only a kill ends the process, and that loses nothing either

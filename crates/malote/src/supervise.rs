@@ -1,8 +1,7 @@
-//! Keeps long tasks at work.
+//! Supervises background tasks.
 //!
-//! A task that nobody waits for can end, panic or stand still without anybody noticing. Here each has
-//! a keeper, which starts it again after a pause that grows, counts that
-//! (`malote_task_restarts_total`), and says so in [`Health`].
+//! A detached task can exit, panic or stall unnoticed. Each task therefore has a monitor that restarts it with backoff,
+//! counts the restart (`malote_task_restarts_total`), and reports to [`Health`].
 //!
 //! ```text
 //!   keep ──▶ task ──beats──▶ … ──beats──▶ ended, panicked, or no heartbeat for too long (aborted)
@@ -24,13 +23,13 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
-/// Whoever sets a longer limit wants none, and clocks end somewhere.
+/// Longer limits mean no limit, and could overflow the clock.
 const NO_LIMIT: Duration = Duration::from_secs(365 * 24 * 3600);
 
 /// How a task ends.
 pub(crate) type Ended = Result<(), Box<dyn Error + Send + Sync>>;
 
-/// What is to be kept at work, and how.
+/// The name and limits of a supervised task.
 #[derive(Clone)]
 pub(crate) struct Part {
     /// The service it belongs to.
@@ -59,12 +58,12 @@ pub(crate) struct Supervisor {
 }
 
 impl Supervisor {
-    /// Keeps nothing yet. Stopping takes `grace` at most.
+    /// Creates a supervisor without tasks. Stopping takes at most `grace`.
     pub(crate) fn new(health: Health, grace: Duration) -> Self {
         Self { tasks: JoinSet::new(), health, stop: CancellationToken::new(), grace }
     }
 
-    /// Keeps what `start` makes at work until the supervisor stops.
+    /// Runs the task that `start` creates, and restarts it until the supervisor stops.
     pub(crate) fn keep<F>(&mut self, part: Part, start: impl Fn(Heartbeat) -> F + Send + 'static)
     where
         F: Future<Output = Ended> + Send + 'static,
@@ -83,7 +82,7 @@ impl Supervisor {
     }
 }
 
-/// One task's keeper.
+/// Monitors and restarts one task.
 struct TaskMonitor {
     part: Part,
     health: Health,
@@ -127,7 +126,7 @@ impl TaskMonitor {
     }
 }
 
-/// Runs a task to its end, or until it no longer beats; says how that came.
+/// Runs a task until it exits or its heartbeat stops, and returns the reason.
 async fn watch(heartbeat: &Heartbeat, task: impl Future<Output = Ended> + Send + 'static) -> String {
     // a task of its own, so that a panic ends nothing else and standing still can be ended
     let mut task = AbortOnDropHandle::new(tokio::spawn(task));
@@ -157,7 +156,7 @@ fn how(ended: Result<Ended, JoinError>) -> String {
     }
 }
 
-/// A task's sign of life, and its way to hear that it is to stop. A clone is the same.
+/// A task's handle for reporting progress and observing shutdown. Clones share state.
 #[derive(Clone)]
 pub(crate) struct Heartbeat(Arc<HeartbeatState>);
 
@@ -173,7 +172,7 @@ struct HeartbeatState {
 #[derive(Clone, Copy)]
 struct LastHeartbeat {
     heartbeat: Instant,
-    /// How many wait for something outside that may never come.
+    /// The number of pending [`Heartbeat::idle`] waits.
     idle: usize,
 }
 
@@ -183,18 +182,18 @@ impl Heartbeat {
         self.last().heartbeat = Instant::now();
     }
 
-    /// It has done some of its work. To be said afterwards: a task that is started again, and says so before it finds
-    /// its database as silent as before, would look well for as long as that takes each time.
+    /// Reports success. Call it after the work: otherwise a restarted task looks healthy until it hits the same
+    /// unresponsive database again.
     pub(crate) fn working(&self) {
         self.report(State::Working);
     }
 
-    /// Another one does the work.
+    /// Reports that another process does the work.
     pub(crate) fn standby(&self) {
         self.report(State::Standby);
     }
 
-    /// It goes on, but gets nowhere.
+    /// Reports that the task runs but makes no progress.
     pub(crate) fn failing(&self, why: impl Into<String>) {
         self.report(State::Failing(why.into()));
     }
@@ -204,7 +203,7 @@ impl Heartbeat {
         self.0.health.report(&self.0.name, state, self.0.part.backoff);
     }
 
-    /// Waits for what may never come, a message say; meanwhile no heartbeat is expected.
+    /// Awaits an event that may never happen, such as a message. No heartbeat is expected meanwhile.
     pub(crate) async fn idle<T>(&self, coming: impl Future<Output = T>) -> T {
         struct ExitGuard<'b>(&'b Heartbeat);
         impl Drop for ExitGuard<'_> {
@@ -218,14 +217,14 @@ impl Heartbeat {
         coming.await
     }
 
-    /// Of a task that a test runs itself.
+    /// A heartbeat without a supervisor, for tests.
     #[cfg(all(test, feature = "sqlite"))]
     pub(crate) fn detached() -> Self {
         let part = Part { service: "test".into(), task: "task", limit: NO_LIMIT, backoff: Backoff::default() };
         TaskMonitor { part, health: Health::default(), stop: CancellationToken::new(), grace: NO_LIMIT }.heartbeat()
     }
 
-    /// Where facts are told that are not the task's own state.
+    /// For reporting conditions other than the task's own state.
     pub(crate) fn health(&self) -> &Health {
         &self.0.health
     }
@@ -241,8 +240,8 @@ impl Heartbeat {
         self.0.grace / 2
     }
 
-    /// Resolves when there was no heartbeat for too long. Looks twice: when the whole process was
-    /// suspended, or starved, the task must have had its turn before it is judged.
+    /// Resolves when the heartbeat is overdue. Checks twice, so that the task gets to run after the whole process was
+    /// suspended or starved.
     async fn stops(&self) {
         let limit = self.0.part.limit.min(NO_LIMIT);
         let mut suspect = None;

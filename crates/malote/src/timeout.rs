@@ -1,4 +1,4 @@
-//! Runs code of a service's own: with a time limit, and with a panic as a failure like any other.
+//! Runs user code with a timeout, and turns panics into failures.
 
 use futures::FutureExt;
 use malote_core::{Failure, Outcome};
@@ -13,7 +13,7 @@ pub(crate) async fn with_timeout<T>(limit: Duration, work: impl Future<Output = 
     }
 }
 
-/// What a panic said.
+/// The message of a panic.
 fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<&str>().copied();
     text.or_else(|| panic.downcast_ref::<String>().map(String::as_str)).unwrap_or("nothing")

@@ -4,9 +4,9 @@
 //!   tx.schedule(event, when) ─COMMIT─▶ scheduled ──due, by the database's clock──▶ outbox ──▶ relay
 //! ```
 //!
-//! An envelope moves in one transaction, so it is in one place or the other, and any number of
-//! processes may look. It never moves early. Most are deadlines, which an answer takes back: so it does not
-//! move either before what had come by then is handled ([`malote_core::deadlines`]).
+//! An envelope moves atomically and never early, and any number of processes may poll. Most envelopes are deadlines
+//! that an answer cancels, so one also waits until the messages that arrived before its due time are handled
+//! ([`malote_core::deadlines`]).
 
 use crate::{backlog, service::Service, supervise::Heartbeat};
 use malote_core::{
@@ -20,9 +20,9 @@ use std::{
 
 /// Most envelopes that are moved in one transaction.
 const MOST: u32 = 500;
-/// Longest wait between two looks: what somebody else schedules for soon is not known of here.
+/// The maximum poll interval, since timers set elsewhere do not wake this task.
 const IDLE: Duration = Duration::from_secs(1);
-/// Between two looks while something is due and has to wait.
+/// The poll interval while a due envelope is held back.
 const HELD: Duration = Duration::from_millis(200);
 
 /// Fires one service's timers in one process.
@@ -38,7 +38,7 @@ impl<S: TimerStore> TimerTask<S> {
         Self { service, topics, heartbeat }
     }
 
-    /// Runs until stopped. What it has seen outlasts errors of the store, or each would put off all deadlines anew.
+    /// Runs until stopped. Its state survives store errors, each of which would otherwise postpone all deadlines again.
     pub(crate) async fn run(&self) {
         let (mut deadlines, mut errors) = (Deadlines::default(), 0);
         while !self.heartbeat.stop().is_cancelled() {

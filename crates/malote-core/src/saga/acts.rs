@@ -1,4 +1,4 @@
-//! The acts of an operator on a saga: what each changes, and why it is denied. One that is denied changes nothing.
+//! Operator actions on a saga: what each changes, and when it is denied. A denied action changes nothing.
 
 use super::{
     Answered, Direction, EntryKind, SagaAction, Status, StepState,

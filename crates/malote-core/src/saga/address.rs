@@ -4,9 +4,8 @@
 //!   coordinator ── command + address ──▶ participant ── reply + the same address ──▶ coordinator
 //! ```
 //!
-//! A participant copies the address of the command into its reply ([`Address::of`],
-//! [`Address::headers`]). So a coordinator can tell what is not its own from what is its own and
-//! whose instance it cannot see yet.
+//! A participant copies the command's address into its reply ([`Address::of`], [`Address::headers`]). This lets a
+//! coordinator distinguish another coordinator's messages from its own whose instance is not visible yet.
 
 use super::{NoOperation, OperationId};
 use crate::{Envelope, Received};
@@ -22,7 +21,7 @@ pub const OPERATION: &str = "malotesagaoperation";
 /// The attribute of a compensating command that names the operation which it undoes.
 pub const UNDOES: &str = "malotesagaundoes";
 
-/// To which saga a command belongs, and its reply.
+/// The saga and operation that a command or reply belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
     /// The definition's name.
@@ -31,8 +30,8 @@ pub struct Address {
     pub version: u32,
     /// The operation; it names the instance, too.
     pub operation: OperationId,
-    /// For a compensating command, what it undoes. A participant that meets this one first remembers
-    /// it, answers that it is undone, and does nothing when the other comes: a tombstone.
+    /// For a compensating command, the operation it undoes. If the compensation arrives first, the participant stores a
+    /// tombstone, reports success, and ignores the original command when it arrives.
     pub undoes: Option<OperationId>,
 }
 
@@ -43,10 +42,10 @@ pub enum BadAddress {
     /// One of the attributes is not there.
     #[error("the message says it belongs to a saga, but the attribute {0} is missing")]
     Missing(&'static str),
-    /// The version is no number.
+    /// The version is not a number.
     #[error("the version {0:?} of a saga is not a number")]
     Version(String),
-    /// The operation is none.
+    /// The operation id is invalid.
     #[error(transparent)]
     Operation(#[from] NoOperation),
     /// The instance is not the operation's.
@@ -86,9 +85,9 @@ impl Address {
         own.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
     }
 
-    /// What a coordinator does with a message of this address. `versions` are those of the definition
-    /// that it has code for (empty: none at all), `row` is what its store has of the instance. An instance that
-    /// is there is its own, whatever it has code for: another process may have begun it.
+    /// Decides what a coordinator does with a message at this address. `versions` are the definition's versions that it
+    /// has code for, possibly none. A stored instance belongs to it regardless of `versions`, since another process may
+    /// have started it.
     pub fn receive(&self, versions: &[u32], row: Presence) -> Reception {
         match row {
             _ if versions.is_empty() && row == Presence::Absent => Reception::NotMine,
@@ -101,15 +100,15 @@ impl Address {
 }
 
 impl<E> Received<E> {
-    /// To which saga's operation this belongs, and for a compensating command which operation it undoes; none where no
-    /// saga asks.
+    /// Returns the saga operation of this message, and for a compensation the operation it undoes. `None` outside of a
+    /// saga.
     pub fn address(&self) -> Option<Address> {
         // a command that says badly whose it is comes to no handler
         Address::of(&self.envelope).ok().flatten()
     }
 }
 
-/// What a store has of an instance.
+/// Whether an instance is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presence {
     /// Nothing.
@@ -123,11 +122,11 @@ pub enum Presence {
 /// What a coordinator does with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reception {
-    /// Nothing: another coordinator's.
+    /// Ignore it: it belongs to another coordinator.
     NotMine,
-    /// Put it off: the instance is not stored yet (a reply can overtake the commit that it answers to).
+    /// Defer it: the instance is not stored yet (a reply can overtake the commit it answers).
     Early,
-    /// Put it off and say so: this process has no code for the version.
+    /// Defer and report it: this process has no code for the version.
     Lacking,
     /// Nothing but a note: the instance has ended and is gone.
     Ended,

@@ -1,9 +1,8 @@
-//! The one place where a saga decides. Pure, and total: whatever comes in whatever status has an outcome.
+//! The saga state machine: a pure, total function from an instance and an input to a decision.
 //!
-//! Every input is first matched with the one thing that it is about (an operation that was asked, a
-//! timer that is set), then it changes how that step stands, and then the saga goes on as far as the
-//! steps allow. What matches nothing changes nothing, and is recorded. The table of all outcomes is
-//! made from this code: `docs/saga-transitions.md`.
+//! An input is matched to its operation or timer, updates that step's state, and then the saga proceeds as far as it
+//! can. An input that matches nothing is recorded and changes nothing. `docs/saga-transitions.md` is generated from
+//! this code.
 
 use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
@@ -18,10 +17,10 @@ use crate::{
 use std::cmp::Ordering;
 
 impl<S> Saga<S> {
-    /// Decides what follows from an input, and changes the instance accordingly.
+    /// Applies an input to the instance, and returns what to do next.
     ///
-    /// The changed instance and everything in the decision belong in one transaction; where that does
-    /// not commit, nothing has happened, and the input comes again.
+    /// The changed instance and the whole decision must commit in one transaction. If that fails, nothing has happened
+    /// and the input is redelivered.
     pub fn advance(&self, instance: &mut Instance<S>, input: Input) -> Decision {
         let mut transition = Transition::new(self, instance);
         if self.fits(transition.instance).is_err() {
@@ -39,7 +38,7 @@ impl<S> Saga<S> {
     }
 }
 
-/// What an answer is about, or why it is about nothing.
+/// The leg that an answer is for, or why it is ignored.
 type ReplyTarget = Result<(LegIndex, Direction), (Option<LegIndex>, IgnoredReason)>;
 
 impl<'a, S> Transition<'a, S> {
@@ -175,7 +174,7 @@ impl<'a, S> Transition<'a, S> {
         self.ask(at, direction);
     }
 
-    /// No answer in time says nothing about what was done.
+    /// A timeout leaves the outcome unknown.
     fn timed_out(&mut self, at: LegIndex, direction: Direction) {
         let Some(policy) = self.policy(at, direction) else { return };
         // the policy's time begins when it has been asked in vain for the first time
@@ -264,7 +263,7 @@ impl<'a, S> Transition<'a, S> {
     }
 }
 
-/// Spreads waits by what is waited for, always alike, so that a decision can be made again.
+/// Deterministic jitter, derived from the operation, so that a decision is reproducible.
 fn jitter(operation: &OperationId, failures: u32) -> f64 {
     let text = format!("{operation}:{failures}");
     let mut hash =

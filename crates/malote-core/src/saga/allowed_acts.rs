@@ -1,5 +1,5 @@
-//! Which acts a person may do to an instance now, told from the outline alone: for whoever looks at a store
-//! without the service's code. What is done is decided by [`Saga::advance`](super::Saga::advance).
+//! Which operator actions an instance allows, derived from its outline for tools without the service's code.
+//! [`Saga::advance`](super::Saga::advance) has the final say.
 
 use super::{Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState};
 

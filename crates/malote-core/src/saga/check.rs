@@ -7,49 +7,49 @@ use std::{collections::BTreeSet, fmt};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Mistake {
-    /// Nothing to do.
+    /// The saga has no steps.
     #[error("it has no steps")]
     Empty,
-    /// Steps at the same time, and there are none.
+    /// A parallel group has no steps.
     #[error("stage {0} is a .parallel(…) without steps: give it some, or leave it out")]
     EmptyStage(usize),
-    /// A name that would not survive in an operation id.
+    /// A name is not valid in an operation id.
     #[error("{0:?} is no name for a step or saga: use 1 to 60 of the characters a-z A-Z 0-9 space . _ -")]
     Name(String),
-    /// One name, two steps.
+    /// Two steps have the same name.
     #[error("two steps are named {0:?}: the name tells their operations and answers apart")]
     TwoSteps(String),
-    /// Two points of no return.
+    /// There are two pivots.
     #[error("{0:?} and {1:?} are both the pivot: there is one point of no return, what follows it is retried")]
     TwoPivots(String, String),
-    /// Would have to be undone, and nothing says how.
+    /// A step before the pivot has no compensation.
     #[error(
         "{0:?} comes before the pivot and nothing undoes it: add .compensate(…), or say .nothing_to_undo(); \
          if it is the point of no return, say .pivot()"
     )]
     NoCompensation(String),
-    /// Undone by hand only, where the saga itself may have to.
+    /// A step that the saga may have to undo is only compensated on request.
     #[error("{0:?} comes before the pivot and is undone on request only: the saga itself may have to undo it")]
     OnRequestOnly(String),
-    /// Is never undone by the saga itself.
+    /// The pivot or a later step has an automatic compensation, which would never run.
     #[error(
         "{0:?} is the pivot or comes after it, and from there on the saga goes forward only: a compensation can \
          be made when a person asks for it, say .undone_by(compensation(…).on_request())"
     )]
     CompensationAfterPivot(String),
-    /// The state may call for none.
+    /// All compensations of a step are conditional, so none may apply.
     #[error("all compensations of {0:?} have a condition: give it a last one that always applies")]
     NoOtherwise(String),
-    /// Says both.
+    /// A step has both a compensation and `nothing_to_undo`.
     #[error("{0:?} says that there is nothing to undo, and how to undo it")]
     Contradiction(String),
-    /// A pivot that is several, or none.
+    /// The pivot might run several times or not at all.
     #[error("{0:?} is the pivot, and {1}: the point of no return has to be one step that is always done")]
     PivotNotOne(String, &'static str),
     /// Two compensations that answers could not tell apart.
     #[error("two compensations of {0:?} send {1}: their answers could not be told apart")]
     TwoUndos(String, String),
-    /// A refusal would be taken for its contrary.
+    /// A command's success and refusal have the same type.
     #[error("{0:?} is answered by {1} both when it is done and when it is refused: give the refusal a type of its own")]
     OneAnswer(String, String),
     /// The deadline leaves no time.
@@ -57,7 +57,7 @@ pub enum Mistake {
     NoTime(String),
 }
 
-/// A definition that is refused, with all that is wrong with it.
+/// An invalid definition, with all of its mistakes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadDefinition {
     /// The saga's name.
@@ -76,7 +76,7 @@ impl fmt::Display for BadDefinition {
 impl std::error::Error for BadDefinition {}
 
 impl<S> Saga<S> {
-    /// Says what is wrong with the definition, all of it at once.
+    /// Validates the definition, and reports all mistakes at once.
     pub fn check(&self) -> Result<(), BadDefinition> {
         let mut mistakes = Vec::new();
         if self.stages.is_empty() {

@@ -1,4 +1,4 @@
-//! Commands: what a saga asks of a service, with the two answers that it takes.
+//! Commands: a saga's requests to a service, each with a success and a refusal type.
 
 use crate::{Event, EventType, Received};
 use serde::{Deserialize, Serialize};
@@ -9,9 +9,9 @@ use std::fmt;
 /// A command is an event that is addressed to one service, by its topic. All commands to a service share that topic,
 /// so that a compensation never overtakes the command that it undoes.
 pub trait Command: Event {
-    /// The answer that it was done.
+    /// The answer on success.
     type Done: Event;
-    /// The answer that it was refused, and will not be done; its text says why, for people. [`Never`] if it cannot be
+    /// The answer on a final refusal; its `Display` gives the reason to operators. [`Never`] if the command cannot be
     /// refused.
     type Refused: Event + fmt::Display;
 }
@@ -19,8 +19,7 @@ pub trait Command: Event {
 /// The answer to a command: what a participant's handler returns.
 pub type Answer<C> = Result<<C as Command>::Done, <C as Command>::Refused>;
 
-/// Asks for what `C` asks for: a handler that wants to know which operation it serves, or which one it is to undo, takes
-/// `Received<C>`; see [`Received::address`].
+/// Lets a handler take `Received<C>` to learn which operation it serves or undoes; see [`Received::address`].
 impl<C: Command> Command for Received<C> {
     type Done = C::Done;
     type Refused = C::Refused;

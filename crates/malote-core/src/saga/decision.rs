@@ -1,4 +1,4 @@
-//! What a saga does next, as a value: whoever carries it out decides nothing.
+//! The output of the state machine: commands, timers and history entries for the coordinator to write.
 
 use super::{Address, Direction, LegId, OperationId, Sent, Status};
 use crate::Message;
@@ -10,11 +10,11 @@ use uuid::Uuid;
 /// changed instance.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Decision {
-    /// What became of the input.
+    /// Whether the input was applied.
     pub verdict: Verdict,
     /// What is sent, in this order.
     pub sends: Vec<Send>,
-    /// Timers that are set and taken back, in this order.
+    /// Timers to set and cancel, in this order.
     pub timers: Vec<Timer>,
     /// What is written to the log, in this order.
     pub log: Vec<Entry>,
@@ -22,14 +22,14 @@ pub struct Decision {
     pub ended: Option<Status>,
 }
 
-/// What became of an input.
+/// Whether an input was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// It was acted upon.
     Acted,
     /// It changes nothing, for this reason; it is recorded, unless the instance is not this saga's.
     Ignored(IgnoredReason),
-    /// A person's act that is not possible, with what to do instead; nothing was changed or recorded.
+    /// An operator action is not allowed, with advice on what to do instead. Nothing was changed or recorded.
     Denied(String),
 }
 
@@ -50,11 +50,11 @@ pub enum IgnoredReason {
     NotAwaited,
     /// The answer to an attempt that is over.
     EarlierAttempt,
-    /// No answer to what was asked.
+    /// The message is not an answer to this command.
     NoAnswer,
-    /// The answer came when it mattered no more, and cannot be read.
+    /// The answer is unreadable, and no longer needed.
     Unreadable,
-    /// The timer was taken back, or has fired already.
+    /// The timer was cancelled or has already fired.
     NotSet,
     /// The instance is of another definition or version, or not of a shape that this one makes.
     NotOurs,
@@ -82,10 +82,10 @@ impl fmt::Display for IgnoredReason {
 pub struct Send {
     /// To which saga and operation it belongs; travels in the envelope's attributes.
     pub address: Address,
-    /// What is said.
+    /// The command.
     pub message: Message,
-    /// Not sent at all, but given to the service's own handler within the transaction; what it answers
-    /// is the next input, still within it.
+    /// Whether it goes to the service's own handler instead of the outbox. The answer is the next input, in the same
+    /// transaction.
     pub local: bool,
 }
 
@@ -102,7 +102,7 @@ impl Send {
     }
 }
 
-/// A timer of an instance. Its name is its own: it is set once, and fires once or is taken back.
+/// A change to an instance's timers. Each name is set once, and fires once or is cancelled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Timer {
     /// Fire after this time, by the database's clock; give its name to
@@ -110,10 +110,10 @@ pub enum Timer {
     Set {
         /// Its name.
         name: String,
-        /// From the transaction on.
+        /// The delay from this transaction.
         after: Duration,
     },
-    /// Take it back; nothing where it has fired already.
+    /// Cancel the timer, unless it has already fired.
     Cancel {
         /// Its name.
         name: String,
@@ -130,7 +130,7 @@ pub fn timer_id(saga: Uuid, name: &str) -> Uuid {
 pub struct Entry {
     /// Its number in the instance, from 1.
     pub n: u64,
-    /// What it tells.
+    /// The kind of entry.
     pub what: EntryKind,
     /// Of which step; none where it is about the saga.
     pub leg: Option<LegId>,
@@ -138,24 +138,23 @@ pub struct Entry {
     pub direction: Option<Direction>,
     /// In which attempt.
     pub attempt: Option<u32>,
-    /// The envelope that brought the input. For [`EntryKind::Asked`] whoever seals the command puts the
-    /// command's envelope here.
+    /// The envelope of the input. For [`EntryKind::Asked`], the coordinator fills in the command's envelope.
     pub envelope: Option<Uuid>,
-    /// Why, or what was noted; for people.
+    /// A reason or note for operators.
     pub reason: Option<String>,
-    /// Who, where a person acted.
+    /// The operator, if one acted.
     pub actor: Option<String>,
 }
 
 impl Entry {
-    /// The operation of which it tells, in the instance `saga`.
+    /// Returns the entry's operation in the instance `saga`.
     pub fn operation(&self, saga: Uuid) -> Option<OperationId> {
         let (leg, direction, attempt) = (self.leg.clone()?, self.direction?, self.attempt?);
         Some(OperationId { saga, leg, direction, attempt })
     }
 }
 
-/// What a line of the history tells.
+/// The kind of a history entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -170,7 +169,7 @@ pub enum EntryKind {
     Refused,
     /// No answer came in time.
     Silent,
-    /// It is not waited for any more: nobody knows whether it was done.
+    /// The saga stopped waiting; the outcome is unknown.
     Unknown,
     /// A compensation that is not tried any more.
     Failed,
@@ -178,13 +177,13 @@ pub enum EntryKind {
     Unreadable,
     /// A command that could not be made.
     Unfit,
-    /// The state does not call for the step.
+    /// The step's condition did not hold, or it had no parts.
     LeftOut,
-    /// A person had it asked again.
+    /// An operator retried the step.
     Retried,
-    /// A person took it as done.
+    /// An operator marked the step as done.
     Skipped,
-    /// The saga turned back.
+    /// The saga began to compensate.
     TurnedBack,
     /// The saga cannot go on by itself.
     Stuck,
@@ -192,14 +191,14 @@ pub enum EntryKind {
     Completed,
     /// The saga ended with everything undone.
     Compensated,
-    /// A person gave it up.
+    /// An operator abandoned the saga.
     Abandoned,
     /// An input that changed nothing.
     Ignored,
 }
 
 impl EntryKind {
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Started => "started",

@@ -6,7 +6,7 @@ use crate::retry::Policy;
 use std::fmt;
 use uuid::Uuid;
 
-/// The definition of a saga over a state `S`: what is asked of whom, in which order, and what undoes it.
+/// The definition of a saga with state `S`: its steps, their order and their compensations.
 ///
 /// ```
 /// # use malote_core::{Event, saga::{Command, Saga, step}};
@@ -49,7 +49,7 @@ pub struct Saga<S> {
 pub struct Group<S>(Vec<StepDef<S>>);
 
 impl<S: 'static> Group<S> {
-    /// One more of them.
+    /// Adds a step to the group.
     pub fn step<C: Command, K>(mut self, step: Step<S, C, K>) -> Self {
         self.0.push(step.erase());
         self
@@ -57,28 +57,29 @@ impl<S: 'static> Group<S> {
 }
 
 impl<S: 'static> Saga<S> {
-    /// A saga of this name and version, without steps yet. An instance ends under the version under
-    /// which it began: a changed definition gets a new version, and the old one stays until its last
-    /// instance has ended. See [`Outline::differences`](super::Outline::differences).
+    /// Creates an empty definition with this name and version.
+    ///
+    /// An instance finishes under the version it started with. Give a changed definition a new version, and keep the
+    /// old one until its last instance has ended. See [`Outline::differences`](super::Outline::differences).
     pub fn named(name: &str, version: u32) -> Self {
         Self { name: name.into(), version, stages: Vec::new() }
     }
 
-    /// The next step.
+    /// Appends a step.
     pub fn step<C: Command, K>(mut self, step: Step<S, C, K>) -> Self {
         self.stages.push(vec![step.erase()]);
         self
     }
 
-    /// Steps that are done at the same time: the next one comes when all of them are done. When one is
-    /// refused, the others are undone, those that have not answered yet included.
+    /// Appends steps that run concurrently; the saga continues when all are done. If one is refused, the others are
+    /// compensated, including those that have not answered yet.
     pub fn parallel(mut self, group: impl FnOnce(Group<S>) -> Group<S>) -> Self {
         self.stages.push(group(Group(Vec::new())).0);
         self
     }
 
-    /// A new instance, on which [`advance`](Self::advance) with [`Input::Started`](super::Input::Started)
-    /// asks for the first step.
+    /// Creates an instance. Call [`advance`](Self::advance) with [`Input::Started`](super::Input::Started) to send its
+    /// first commands.
     pub fn begin(&self, id: Uuid, state: S) -> Instance<S> {
         Instance {
             id,
@@ -107,8 +108,8 @@ impl<S> Saga<S> {
         self.version
     }
 
-    /// What a state calls for of a step when it is reached: the step or its parts; nothing where it would
-    /// be left out, or is not a step.
+    /// Returns the legs a step would have in this state: the step or its parts. Empty if it would be left out or does
+    /// not exist.
     pub fn called_for(&self, step: &str, state: &S) -> Vec<LegId> {
         self.find(step).map_or_else(Vec::new, |(_, step)| step.called_for(state))
     }
@@ -128,8 +129,8 @@ impl<S> Saga<S> {
         self.steps().find(|(_, step)| step.pivot).map(|(at, _)| at)
     }
 
-    /// How silence is met where a step says nothing: before the pivot one question is enough, as the
-    /// saga can turn back; from there on it can only ask again.
+    /// The default policy on timeout: one attempt before the pivot, where the saga can compensate; retries from the
+    /// pivot on.
     pub(super) fn usual_policy(&self, stage: usize) -> Policy {
         match self.pivot() {
             Some(pivot) if stage >= pivot => Policy::default(),

@@ -14,7 +14,7 @@ impl Outline {
         out + "  classDef pivot stroke-width:4px\n"
     }
 
-    /// One run as a Mermaid flowchart: each step as it stands, the steps to come among them.
+    /// Renders an instance as a Mermaid flowchart with the state of every step, including future ones.
     pub fn mermaid_of<S>(&self, instance: &Instance<S>) -> String {
         let mut out = "flowchart TD\n".to_owned();
         for (n, step) in self.steps.iter().enumerate() {
@@ -59,7 +59,7 @@ impl Outline {
         }
     }
 
-    /// One run as text: each step with how it stands, how often it was asked, and why; the steps to come.
+    /// Renders an instance as text: each step's state, attempts and reason, and the future steps.
     pub fn text_of<S>(&self, instance: &Instance<S>) -> String {
         let mut out = format!(
             "{} version {}  {}  {}",

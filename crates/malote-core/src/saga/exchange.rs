@@ -11,9 +11,9 @@ pub(super) type FoldFn<S, R> = Box<dyn Fn(&mut S, &str, R) + Send + Sync>;
 type EncodeFn<S> = Box<dyn Fn(&S, &str) -> Result<Message, InvalidEvent> + Send + Sync>;
 type DecodeFn<S> = Box<dyn Fn(&mut S, &str, &str, &[u8]) -> DecodedReply + Send + Sync>;
 
-/// What an answer says.
+/// A decoded answer.
 pub(super) enum DecodedReply {
-    /// It was done; the state knows what came of it.
+    /// Success; the result has been applied to the state.
     Done,
     /// It was refused, for this reason.
     Refused(String),
@@ -31,7 +31,7 @@ pub(super) struct ReplyLimits {
 }
 
 impl ReplyLimits {
-    /// Completed by what holds where nothing is said.
+    /// Fills unset limits from `otherwise`.
     pub fn or(self, otherwise: Policy) -> Policy {
         let policy = self.policy.unwrap_or(otherwise);
         Policy { deadline: self.deadline.unwrap_or(policy.deadline), ..policy }
@@ -115,7 +115,7 @@ impl<S> Exchange<S> {
         if self.fields.is_empty() { String::new() } else { format!(" (its fields: {})", self.fields.join(", ")) }
     }
 
-    /// Reads an answer; what it says of the work goes into the state, unless it cannot be read.
+    /// Decodes an answer and, if it is readable, applies it to the state.
     pub fn apply_reply(&self, state: &mut S, part: &str, kind: &str, payload: &[u8]) -> DecodedReply {
         (self.read)(state, part, kind, payload)
     }

@@ -1,4 +1,4 @@
-//! What the fields of a type are called, for people who write its JSON by hand.
+//! Lists the field names of a type, for operators who write its JSON by hand.
 
 use serde::{
     Deserialize, Deserializer,

@@ -1,4 +1,4 @@
-//! What can happen to a saga.
+//! The inputs of the saga state machine.
 
 use super::OperationId;
 use crate::inspect::Act;
@@ -9,7 +9,7 @@ use uuid::Uuid;
 /// Something that has happened, for [`advance`](super::Saga::advance).
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// It is to begin. A second start changes nothing.
+    /// Starts the saga. A second start changes nothing.
     Started,
     /// An answer has come.
     Reply(Reply),
@@ -18,12 +18,12 @@ pub enum Input {
     /// A command will never be carried out: it is a dead letter, the broker refused it for good, or a local step
     /// cannot be done.
     GivenUp {
-        /// Which.
+        /// The command's operation.
         operation: OperationId,
         /// Why.
         reason: String,
     },
-    /// A person acts.
+    /// An operator action.
     Act(Act, SagaAction),
 }
 
@@ -40,17 +40,17 @@ pub struct Reply {
     pub envelope: Option<Uuid>,
 }
 
-/// What a person may do to a saga. A step is named as in [`LegId`](super::LegId): `reserve stock`, or
+/// An operator's action on a saga. Steps are named as in [`LegId`](super::LegId): `reserve stock`, or
 /// `reserve stock#porto`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SagaAction {
-    /// Ask again now, for one step or for all that wait or are stuck, with all attempts anew.
+    /// Resend the command now and reset its attempts, for one step or for all pending and stuck ones.
     Retry {
         /// Which step; all where none is given.
         step: Option<String>,
     },
-    /// Take a step as done (or, going back, as undone).
+    /// Mark a step as done or, while compensating, as undone.
     Skip {
         /// Which step.
         step: String,
@@ -59,9 +59,9 @@ pub enum SagaAction {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         answer: Option<String>,
     },
-    /// Turn back; after the pivot, undo what can be undone on request.
+    /// Compensate the saga. After the pivot, this includes the compensations declared `on_request`.
     Compensate,
-    /// Turn back, unless the pivot has been asked for: for a customer who calls it off.
+    /// Compensate the saga unless the pivot's command has been sent, as when a customer cancels.
     TurnBack,
     /// End the saga as it is; nothing is undone.
     Abandon,
@@ -77,7 +77,7 @@ impl SagaAction {
         }
     }
 
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(&self) -> &'static str {
         match self {
             Self::Retry { .. } => "retry",

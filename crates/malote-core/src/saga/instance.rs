@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// How a saga stands.
+/// The status of a saga instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
@@ -17,9 +17,9 @@ pub enum Status {
     Completed,
     /// Everything that was asked for is undone: final.
     Compensated,
-    /// It cannot go on by itself; a person may act, and a late answer still counts.
+    /// It cannot continue without an operator or a late answer.
     Stuck,
-    /// A person gave it up: final.
+    /// An operator abandoned it: final.
     Abandoned,
 }
 
@@ -28,7 +28,7 @@ impl Status {
     pub const ALL: [Self; 6] =
         [Self::Running, Self::Compensating, Self::Completed, Self::Compensated, Self::Stuck, Self::Abandoned];
 
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Running => "running",
@@ -45,7 +45,7 @@ impl Status {
         Self::ALL.into_iter().filter(|status| status.is_final() == is_final).map(Self::as_str).collect()
     }
 
-    /// Whether nothing happens to it any more by itself, whatever comes.
+    /// Whether no message or timer can change it any more.
     pub fn is_final(self) -> bool {
         matches!(self, Self::Completed | Self::Compensated | Self::Abandoned)
     }
@@ -56,82 +56,82 @@ impl Status {
 /// [`Stored`], with the state as JSON text, is what a store keeps.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Instance<S> {
-    /// Names it.
+    /// The instance's id.
     pub id: Uuid,
     /// The definition's name.
     pub definition: String,
     /// The version under which it began, and ends.
     pub version: u32,
-    /// What the steps know of each other.
+    /// The state shared by its steps.
     pub state: S,
-    /// How it stands.
+    /// Its status.
     pub status: Status,
-    /// Forward, until it has turned back.
+    /// Forward, until it begins to compensate.
     pub heading: Direction,
-    /// A person asked for it to be undone: compensations that wait for that are made, too.
+    /// Whether an operator requested compensation, which enables the `on_request` compensations.
     #[serde(default)]
     pub on_request: bool,
-    /// Why it turned back, or stands still; for people.
+    /// Why it is compensating or stuck, for operators.
     pub reason: Option<String>,
     /// The steps that were reached, in their order; those to come are in the definition.
     pub legs: Vec<Leg>,
     /// How many entries its log has.
     pub entries: u64,
-    /// Grows with each change that is stored: whoever read an older one changes nothing.
+    /// Incremented on each save, for optimistic locking.
     pub revision: u64,
 }
 
 /// An instance as stores keep it: the state is JSON text.
 pub type Stored = Instance<String>;
 
-/// One step under way: the step itself, or one part of it.
+/// The execution of one step, or of one part of a step that runs per part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Leg {
-    /// Which.
+    /// The step and part.
     pub id: LegId,
-    /// How it stands.
+    /// Its state.
     pub state: StepState,
-    /// What was asked.
+    /// The step's command.
     pub doing: StepRequest,
-    /// What was asked to undo it; none before that.
+    /// The compensating command, once compensation has begun.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undoing: Option<StepRequest>,
 }
 
-/// How a step stands. One that was not reached is waiting, and has no [`Leg`] yet.
+/// The state of a step. A step that was not reached has no [`Leg`] yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
 pub enum StepState {
-    /// Asked, and no answer yet.
+    /// The command was sent; no answer yet.
     Asked,
-    /// Asked in vain; asked again when its timer fires.
+    /// Backing off; the command is resent when its timer fires.
     Resting,
     /// Done.
     Done,
-    /// A person said that it is done, and gave the answer.
+    /// An operator marked it as done and supplied the answer.
     Skipped,
     /// Not needed, by the saga's state.
     LeftOut,
-    /// Not done, for good.
+    /// Definitively not done.
     Refused {
         /// Why.
         reason: String,
     },
-    /// Nobody knows whether it was done.
+    /// The outcome is unknown.
     Unknown {
         /// Why not.
         reason: String,
     },
-    /// Asked to be undone, and no answer yet.
+    /// The compensation was sent; no answer yet.
     Undoing,
-    /// Not undone yet; asked again when its timer fires.
+    /// Backing off; the compensation is resent when its timer fires.
     UndoResting {
         /// Why not.
         reason: String,
     },
     /// Undone.
     Undone,
-    /// Not undone, and it is not tried any more.
+    /// The compensation failed and is no longer retried.
     UndoFailed {
         /// Why.
         reason: String,
@@ -139,7 +139,7 @@ pub enum StepState {
 }
 
 impl StepState {
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(&self) -> &'static str {
         match self {
             Self::Asked => "asked",
@@ -156,7 +156,7 @@ impl StepState {
         }
     }
 
-    /// Why it stands so, where there is something to say.
+    /// Returns the reason for this state, if it has one.
     pub fn reason(&self) -> Option<&str> {
         match self {
             Self::Refused { reason }
@@ -178,16 +178,16 @@ impl StepState {
     }
 }
 
-/// What was asked of a step's service in one direction, how often, and with which answer.
+/// A step's command or compensation, with its attempts and answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepRequest {
     /// Part of the operation id: grows only after a definite answer.
     pub attempt: u32,
     /// How often it was sent, all in all.
     pub asks: u32,
-    /// How often it went wrong since it was begun, or since a person had it tried again.
+    /// Failures since the start, or since an operator's retry.
     pub failures: u32,
-    /// How long was waited since it went wrong first in that time, in milliseconds.
+    /// The time waited since the first of these failures, in milliseconds.
     pub waited_ms: u64,
     /// The answer to this attempt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -201,7 +201,7 @@ pub struct StepRequest {
 }
 
 impl StepRequest {
-    /// How long was waited in vain.
+    /// Returns the time waited since the first failure.
     pub fn waited(&self) -> Duration {
         Duration::from_millis(self.waited_ms)
     }
@@ -231,7 +231,7 @@ pub struct Sent {
 }
 
 impl Leg {
-    /// What was asked in a direction.
+    /// Returns the request in this direction.
     pub fn asking(&self, direction: Direction) -> Option<&StepRequest> {
         match direction {
             Direction::Do => Some(&self.doing),
@@ -257,18 +257,18 @@ impl<S> Instance<S> {
         OperationId { saga: self.id, leg: leg.id.clone(), direction, attempt }
     }
 
-    /// What waits for an answer or a timer.
+    /// Returns the legs that wait for an answer or a timer.
     pub fn pending(&self) -> impl Iterator<Item = &Leg> {
         self.legs.iter().filter(|leg| leg.state.is_pending())
     }
 
-    /// What keeps a stuck instance from going on: going forward what was refused or is unknown, going
-    /// back what was not undone.
+    /// Returns the legs that block a stuck instance: refused or unknown ones going forward, uncompensated ones going
+    /// back.
     pub fn open(&self) -> impl Iterator<Item = &Leg> {
         self.legs.iter().filter(|leg| leg.is_open(self.heading))
     }
 
-    /// The steps that wait, or keep it from going on; none of an instance that has ended.
+    /// Returns the pending and blocking legs. Empty for an instance that has ended.
     pub fn waiting(&self) -> Vec<LegId> {
         let waits = |leg: &&Leg| leg.state.is_pending() || leg.is_open(self.heading);
         let ended = self.status.is_final();
@@ -294,7 +294,7 @@ impl Leg {
     }
 }
 
-/// A stored state that is not the saga's.
+/// A stored state that does not deserialize as the saga's state type.
 #[derive(Debug, thiserror::Error)]
 #[error("the state of saga {saga} cannot be read as version {version} of {definition}: {why}")]
 pub struct UnreadableState {
@@ -309,7 +309,7 @@ pub struct UnreadableState {
 }
 
 impl Stored {
-    /// With its state read.
+    /// Deserializes the state.
     pub fn into_typed<S: DeserializeOwned>(self) -> Result<Instance<S>, UnreadableState> {
         match serde_json::from_str(&self.state) {
             Ok(state) => Ok(self.with(state).1),
@@ -322,7 +322,7 @@ impl Stored {
 }
 
 impl<S: Serialize> Instance<S> {
-    /// With its state as text.
+    /// Serializes the state.
     pub fn into_stored(self) -> Result<Stored, serde_json::Error> {
         let state = serde_json::to_string(&self.state)?;
         Ok(self.with(state).1)

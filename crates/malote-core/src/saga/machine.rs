@@ -1,4 +1,4 @@
-//! Sagas of different states side by side: a coordinator holds several, and several versions of one.
+//! Type-erased sagas, so that one coordinator can hold several definitions and versions.
 
 use super::{Decision, Input, Instance, Outline, Saga, Stored, UnreadableState};
 use crate::topology::Contracts;
@@ -19,8 +19,7 @@ pub trait Machine: Send + Sync + 'static {
     fn begin_stored(&self, id: Uuid, state: String) -> Result<Stored, UnreadableState>;
     /// See [`Saga::advance`]. An instance whose state cannot be read is left as it is.
     fn advance_stored(&self, instance: &mut Stored, input: Input) -> Result<Decision, UnreadableState>;
-    /// Whether this definition could go on with a stored instance: what to ask of a database before a
-    /// deploy.
+    /// Checks that this definition can continue a stored instance. Useful before a deployment.
     fn can_take(&self, instance: &Stored) -> Result<(), String>;
 }
 

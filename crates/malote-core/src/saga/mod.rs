@@ -1,10 +1,9 @@
-//! Sagas: a piece of business over several services, as data and one pure function.
+//! Sagas: business transactions across services, as data and one pure function.
 //!
-//! Each service commits its own part, so there is no transaction to roll back: what was done is undone
-//! by further acts of business, and what cannot be undone is finished, or shown to a person. A
-//! [`Saga`] says what is asked of whom; an [`Instance`] is one run of it; [`Saga::advance`] decides what
-//! follows from whatever happens; a [`Decision`] says what to send, which timers to set and what to
-//! write down. Who carries it out decides nothing.
+//! Each service commits its own part, so there is nothing to roll back: completed steps are undone by compensations,
+//! and what cannot be undone is finished or escalated to an operator. A [`Saga`] defines the steps, and an [`Instance`]
+//! is one run of it. [`Saga::advance`] turns each input into a [`Decision`]: the commands, timers and history entries
+//! that the coordinator then writes.
 //!
 //! ```text
 //!               Done                 Done

@@ -1,4 +1,4 @@
-//! Operation ids: each names one intention of a saga, so that asking twice is asking once.
+//! Operation ids, which make a saga's commands idempotent.
 
 use crate::IdempotencyKey;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Do => "do",
@@ -73,12 +73,11 @@ impl From<LegId> for String {
     }
 }
 
-/// Names one intention of a saga, however often it is sent.
+/// Identifies one logical command of a saga, however often it is sent.
 ///
-/// The attempt grows only after a definite answer: asking again after silence is the same intention.
-/// A participant that meets an operation again gives the answer that it gave before, and an outside
-/// provider gets it as its idempotency key. Written
-/// `01977c1f-…:do:1:reserve stock`; the free text is last.
+/// The attempt number grows only after a definite answer, so a resend after a timeout has the same id. Participants
+/// answer a repeated operation with the stored answer, and external providers get it as their idempotency key.
+/// Formatted as `01977c1f-…:do:1:reserve stock`, with the free text last.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct OperationId {
@@ -93,8 +92,7 @@ pub struct OperationId {
 }
 
 impl OperationId {
-    /// What an outside provider gets as its key: the same whenever this operation is asked for, in any
-    /// process, and fit for an HTTP header.
+    /// Returns the key for external providers: stable across resends and processes, and valid in an HTTP header.
     pub fn idempotency_key(&self) -> IdempotencyKey {
         IdempotencyKey(Uuid::new_v5(&self.saga, self.to_string().as_bytes()).to_string())
     }
@@ -106,7 +104,7 @@ impl fmt::Display for OperationId {
     }
 }
 
-/// A text that names no operation.
+/// A string that is not a valid operation id.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} names no operation of a saga: expected SAGA:do|undo:ATTEMPT:STEP")]
 pub struct NoOperation(pub String);

@@ -9,8 +9,8 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 
-/// What can be said of a definition without running it. Kept in a file beside the code, it shows when a
-/// change needs a new version: see [`differences`](Self::differences).
+/// A static description of a definition. Kept in a file beside the code, it shows when a change needs a new version:
+/// see [`differences`](Self::differences).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
     /// The saga's name.
@@ -21,24 +21,24 @@ pub struct Outline {
     pub steps: Vec<StepOutline>,
 }
 
-/// What can be said of a step.
+/// A static description of a step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepOutline {
-    /// Its place in the order, from 0; steps of one place are done at the same time.
+    /// Its stage, from 0. Steps of one stage run concurrently.
     pub stage: usize,
     /// Its name.
     pub name: String,
-    /// What it is in the saga.
+    /// Its position relative to the pivot.
     pub kind: StepKind,
     /// Whether it is done for each of several parts.
     pub per_part: bool,
     /// Whether it may be left out.
     pub conditional: bool,
-    /// What is asked.
+    /// Its command.
     pub asks: CommandType,
     /// How long an answer is awaited, in milliseconds; none for what is done in the saga's own transaction.
     pub deadline_ms: Option<u64>,
-    /// How often it is asked at most, by itself.
+    /// The maximum number of automatic attempts.
     pub attempts: u32,
     /// What undoes it.
     pub undone_by: Vec<UndoOutline>,
@@ -47,20 +47,20 @@ pub struct StepOutline {
     pub nothing_to_undo: bool,
 }
 
-/// What can be said of a compensation.
+/// A static description of a compensation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UndoOutline {
-    /// What is asked.
+    /// Its command.
     pub asks: CommandType,
     /// Whether it applies only to some states.
     pub conditional: bool,
-    /// Whether it is made only when a person asks.
+    /// Whether it runs only at an operator's request.
     pub on_request: bool,
     /// Whether it is done in the saga's own transaction.
     pub local: bool,
 }
 
-/// What a step is in its saga.
+/// A step's position relative to the pivot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum StepKind {
@@ -68,12 +68,12 @@ pub enum StepKind {
     Compensatable,
     /// The point of no return.
     Pivot,
-    /// After the pivot: asked until it is done.
+    /// After the pivot: retried until it succeeds.
     Retriable,
 }
 
 impl StepKind {
-    /// Its name where people and scripts read it.
+    /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Compensatable => "compensatable",
@@ -160,7 +160,7 @@ impl<S> Saga<S> {
         self.outline().commands_from(0)
     }
 
-    /// What is known of its commands and their answers, as far as they travel.
+    /// Returns the contracts of its non-local commands and their answers.
     pub fn contracts(&self) -> Contracts {
         let mut contracts = Contracts::default();
         let exchanges = self.steps().flat_map(|(_, step)| step.exchanges());
@@ -246,8 +246,8 @@ impl Outline {
         routes
     }
 
-    /// What of `newer` an instance that began under this outline would not survive, where both have the
-    /// same version; nothing where the version was raised. Deadlines and numbers of attempts may change.
+    /// Lists the changes in `newer` that would break running instances. Empty if the version was raised. Deadlines and
+    /// attempt limits may change freely.
     pub fn differences(&self, newer: &Self) -> Vec<String> {
         if (&self.saga, self.version) != (&newer.saga, newer.version) {
             return Vec::new();

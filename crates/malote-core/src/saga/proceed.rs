@@ -1,4 +1,4 @@
-//! What comes next, by how the steps stand: the same question after every input.
+//! Chooses the next steps from the state of the legs, after every input.
 //!
 //! ```text
 //!   heading do                                     heading undo
@@ -107,8 +107,8 @@ impl<S> Transition<'_, S> {
         self.unwind();
     }
 
-    /// Undoes stage by stage, the last one first. A compensation that has failed for good does not keep
-    /// the earlier ones from being made: what can be put right is put right, and the rest is shown.
+    /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier
+    /// stages.
     fn unwind(&mut self) {
         for stage in (0..self.saga.stages.len()).rev() {
             let legs = self.legs_of(stage);

@@ -57,14 +57,15 @@ pub(super) struct Undo<S> {
     pub on_request: bool,
 }
 
-/// A step that asks for what `command` makes of the saga's state.
+/// Creates a step that sends the command built from the saga's state.
 pub fn step<S: 'static, C: Command>(name: &str, command: impl Fn(&S) -> C + Send + Sync + 'static) -> Step<S, C> {
     Step::new(name, None, TypedExchange::new(Box::new(move |state, _| command(state))))
 }
 
-/// A step that asks once for each of `parts`, all at the same time, and is done when all are. What the
-/// parts are is taken from the state when the step is reached, and stays so; each only once, and with
-/// none the step is left out.
+/// Creates a step that sends one command per part, concurrently, and is done when all are.
+///
+/// The parts are read from the state once, when the step is reached, and deduplicated. Without parts, the step is left
+/// out.
 pub fn each<S: 'static, C: Command>(
     name: &str,
     parts: impl Fn(&S) -> Vec<String> + Send + Sync + 'static,
@@ -73,7 +74,7 @@ pub fn each<S: 'static, C: Command>(
     Step::new(name, Some(Box::new(parts)), TypedExchange::new(Box::new(command)))
 }
 
-/// A compensation that asks for what `command` makes of the saga's state.
+/// Creates a compensation that sends the command built from the saga's state.
 pub fn compensation<S: 'static, C: Command>(command: impl Fn(&S) -> C + Send + Sync + 'static) -> Compensation<S, C> {
     Compensation::new(TypedExchange::new(Box::new(move |state, _| command(state))))
 }
@@ -91,46 +92,49 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
         Self { name: name.into(), typed, parts, when: None, undos: vec![], nothing_to_undo: false, pivot: false, kind }
     }
 
-    /// How long to wait for an answer. Before the pivot the saga then turns back, and undoes this step,
-    /// too; from the pivot on it asks again, and in the end it is stuck. 30 s by default.
+    /// Sets the timeout for the answer. Defaults to 30 s.
+    ///
+    /// Before the pivot, a timeout compensates the saga, including this step. From the pivot on, the command is
+    /// retried, and the saga is stuck after the last attempt.
     pub fn within(mut self, deadline: Duration) -> Self {
         self.typed.patience.deadline = Some(deadline);
         self
     }
 
-    /// How often to ask when no answer comes, and how long to wait before asking again. By default once before the
-    /// pivot, and from the pivot on as [`Policy::default`] says.
+    /// Sets the retry policy for timeouts. Defaults to one attempt before the pivot, and to [`Policy::default`] from
+    /// the pivot on.
     pub fn retry(mut self, policy: Policy) -> Self {
         self.typed.patience.policy = Some(policy);
         self
     }
 
-    /// Done by the saga's own service, in the transaction that advances the saga; so there is no wait.
+    /// Runs the step in the coordinator's own service, within the transaction that advances the saga.
     pub fn local(mut self) -> Self {
         self.typed.local = true;
         self
     }
 
-    /// Only when this holds once the step is reached; otherwise it is left out.
+    /// Runs the step only if `condition` holds when it is reached.
     pub fn when(mut self, condition: impl Fn(&S) -> bool + Send + Sync + 'static) -> Self {
         self.when = Some(Box::new(condition));
         self
     }
 
-    /// The point of no return: once it is done, the saga goes forward only.
+    /// Marks the point of no return: once this step is done, the saga only goes forward.
     pub fn pivot(mut self) -> Self {
         self.pivot = true;
         self
     }
 
-    /// Says that this step leaves nothing that would have to be undone.
+    /// Declares that this step needs no compensation.
     pub fn nothing_to_undo(mut self) -> Self {
         self.nothing_to_undo = true;
         self
     }
 
-    /// How it is undone. Of several compensations, each attempt takes the first one whose condition holds. It has to
-    /// go to the service that carries out the step: another one could not stop a command that arrives late.
+    /// Adds a compensation. If there are several, each attempt uses the first whose condition holds.
+    ///
+    /// It must go to the service that executes the step, because no other could stop a command that arrives late.
     pub fn undone_by<U: Command>(mut self, compensation: Compensation<S, U, K>) -> Self {
         let Compensation { typed, when, on_request, .. } = compensation;
         self.undos.push(Undo { exchange: typed.erase(), when, on_request });
@@ -163,32 +167,32 @@ impl<S: 'static, C: Command, K> Compensation<S, C, K> {
         Self { typed, when: None, on_request: false, kind: PhantomData }
     }
 
-    /// How long to wait for an answer before asking again; 30 s by default.
+    /// Sets the timeout after which the command is resent. Defaults to 30 s.
     pub fn within(mut self, deadline: Duration) -> Self {
         self.typed.patience.deadline = Some(deadline);
         self
     }
 
-    /// How often to ask when it is refused or no answer comes; by default as [`Policy::default`] says. After the last
-    /// attempt it has failed, and the saga is stuck.
+    /// Sets the retry policy for refusals and timeouts. Defaults to [`Policy::default`]. After the last attempt, the
+    /// saga is stuck.
     pub fn retry(mut self, policy: Policy) -> Self {
         self.typed.patience.policy = Some(policy);
         self
     }
 
-    /// Done by the saga's own service, in the transaction that advances the saga.
+    /// Runs the compensation in the coordinator's own service, within the transaction that advances the saga.
     pub fn local(mut self) -> Self {
         self.typed.local = true;
         self
     }
 
-    /// Only when this holds; looked at again before each attempt.
+    /// Uses this compensation only if `condition` holds, checked before each attempt.
     pub fn when(mut self, condition: impl Fn(&S) -> bool + Send + Sync + 'static) -> Self {
         self.when = Some(Box::new(condition));
         self
     }
 
-    /// Only when a person asks for the saga to be compensated: for the pivot and the steps after it.
+    /// Runs this compensation only at an operator's request. For the pivot and later steps.
     pub fn on_request(mut self) -> Self {
         self.on_request = true;
         self
@@ -199,13 +203,13 @@ impl<S: 'static, C: Command, K> Compensation<S, C, K> {
 macro_rules! answers {
     ($($type:ident)+) => { $(
         impl<S: 'static, C: Command> $type<S, C, Whole> {
-            /// Takes what the saga needs of the answer into its state.
+            /// Updates the saga's state from a successful answer.
             pub fn done(mut self, keep: impl Fn(&mut S, C::Done) + Send + Sync + 'static) -> Self {
                 self.typed.done = Box::new(move |state, _, answer| keep(state, answer));
                 self
             }
 
-            /// Takes what the saga needs of a refusal into its state.
+            /// Updates the saga's state from a refusal.
             pub fn refused(mut self, keep: impl Fn(&mut S, C::Refused) + Send + Sync + 'static) -> Self {
                 self.typed.refused = Box::new(move |state, _, answer| keep(state, answer));
                 self
@@ -213,13 +217,13 @@ macro_rules! answers {
         }
 
         impl<S: 'static, C: Command> $type<S, C, PerPart> {
-            /// Takes what the saga needs of the answer for a part into its state.
+            /// Updates the saga's state from a part's successful answer.
             pub fn done(mut self, keep: impl Fn(&mut S, &str, C::Done) + Send + Sync + 'static) -> Self {
                 self.typed.done = Box::new(keep);
                 self
             }
 
-            /// Takes what the saga needs of a refusal into its state.
+            /// Updates the saga's state from a part's refusal.
             pub fn refused(mut self, keep: impl Fn(&mut S, &str, C::Refused) + Send + Sync + 'static) -> Self {
                 self.typed.refused = Box::new(keep);
                 self

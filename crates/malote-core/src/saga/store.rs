@@ -1,4 +1,4 @@
-//! The part of a store in which sagas are kept, and what their participants remember.
+//! The store port for saga instances and participants' operations.
 //!
 //! In the service's own database, named alike in both stores:
 //!
@@ -14,9 +14,9 @@
 //! | `started_at`, `changed_at`, `ended_at` | by the database's clock; `ended_at` when a final status is reached, cleared when it is left |
 //! | `removed` | true for a tombstone: `state`, `legs` and `steps` are empty |
 //!
-//! An index on `(definition, version, status, changed_at) WHERE NOT removed` serves lists, counts and alarms: few
-//! are the different beginnings of it, so each is gone into by itself. One on `ended_at` of what is whole and one of
-//! tombstones serve the janitor.
+//! An index on `(definition, version, status, changed_at) WHERE NOT removed` serves lists, counts and alarms; it has
+//! few distinct prefixes, so queries scan each separately. Two indexes on `ended_at`, for instances and for tombstones,
+//! serve the janitor.
 //!
 //! | `saga_log` | |
 //! |---|---|
@@ -57,10 +57,10 @@ use serde::Serialize;
 use std::{collections::BTreeMap, fmt, future::Future, time::Duration};
 use uuid::Uuid;
 
-/// The part of a store in which sagas are kept, and what participants of sagas were asked.
+/// Stores saga instances, operator actions, and the operations of participants.
 pub trait SagaStore: Store {
-    /// Writes a new instance with its first entries; false, and nothing written, where one of this id
-    /// exists or has existed (its tombstone counts).
+    /// Inserts an instance with its first history entries. Returns `false` and writes nothing if the id exists, even as
+    /// a tombstone.
     fn insert_saga(
         &self,
         tx: &mut Self::Tx,
@@ -68,13 +68,13 @@ pub trait SagaStore: Store {
         log: &[Entry],
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Reads an instance in order to change it: whoever else wants to change it waits, or meets another
-    /// revision when it saves.
+    /// Loads an instance for update. A concurrent writer either waits or fails the revision check when it saves.
     fn load_saga(&self, tx: &mut Self::Tx, id: Uuid) -> impl Future<Output = Result<Loaded, StoreError>> + Send;
 
-    /// Writes a changed instance and adds to its log. The stored revision has to be `instance.revision`,
-    /// the one that was read, and grows by one; false, and nothing written, where it is another: somebody else was
-    /// faster, and the transaction must not commit. Reaching a final status is no exception.
+    /// Saves an instance, increments its revision and appends to its history.
+    ///
+    /// Returns `false` and writes nothing if the stored revision is not `instance.revision`, even for a final status.
+    /// The transaction must then roll back.
     fn save_saga(
         &self,
         tx: &mut Self::Tx,
@@ -82,26 +82,24 @@ pub trait SagaStore: Store {
         log: &[Entry],
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Writes down the definitions that this process has code for.
+    /// Records the definitions that this process has code for.
     fn define_sagas(&self, outlines: &[Outline]) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// The definitions and versions of instances that have not ended, with their number.
+    /// Counts unfinished instances by definition and version.
     fn sagas_under_way(&self) -> impl Future<Output = Result<Vec<(String, u32, u64)>, StoreError>> + Send;
 
-    /// Acts that nobody has dealt with, the oldest first, at most `most` of those numbered above `after`: their
-    /// numbers.
+    /// Returns up to `most` ids of pending actions above `after`, oldest first.
     fn open_acts(&self, after: i64, most: u32) -> impl Future<Output = Result<Vec<i64>, StoreError>> + Send;
 
-    /// Takes an act to deal with it in this transaction; none where it is dealt with, or somebody else
-    /// is at it just now.
+    /// Locks a pending action for this transaction. `None` if it is finished or locked elsewhere.
     fn take_act(
         &self,
         tx: &mut Self::Tx,
         id: i64,
     ) -> impl Future<Output = Result<Option<RequestedAction>, StoreError>> + Send;
 
-    /// Writes down what came of an act, for whoever asked and in `audit` (act `saga retry`, `saga skip`, …;
-    /// target: the instance, and the step where one is named), in this transaction.
+    /// Records an action's outcome for its requester and in `audit`, in this transaction. The audit entry is named
+    /// `saga retry`, `saga skip`, …, and its target is the instance and the step, if any.
     fn answer_act(
         &self,
         tx: &mut Self::Tx,
@@ -109,8 +107,7 @@ pub trait SagaStore: Store {
         outcome: &ActionOutcome,
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// What is known of an operation that `consumer` is asked for. Until the transaction ends, whoever
-    /// else asks about the same one waits.
+    /// Looks up an operation of `consumer`, and locks it until the transaction ends.
     fn recall(
         &self,
         tx: &mut Self::Tx,
@@ -118,7 +115,7 @@ pub trait SagaStore: Store {
         operation: &OperationId,
     ) -> impl Future<Output = Result<Recalled, StoreError>> + Send;
 
-    /// Writes down the answer to an operation; of two, the first stays.
+    /// Stores the answer to an operation. The first answer wins.
     fn remember(
         &self,
         tx: &mut Self::Tx,
@@ -127,7 +124,7 @@ pub trait SagaStore: Store {
         answer: &Message,
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Calls an operation off that has not come yet; changes nothing where it was answered.
+    /// Cancels an operation that has not arrived yet. Does nothing if it was answered.
     fn call_off(
         &self,
         tx: &mut Self::Tx,
@@ -136,14 +133,14 @@ pub trait SagaStore: Store {
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
-/// What a store has of an instance.
+/// The result of loading an instance.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Loaded {
     /// Nothing.
     Absent,
-    /// All of it.
+    /// The instance.
     Present(Box<Stored>),
-    /// That it was there, and how it ended.
+    /// Only its tombstone, with the final status.
     Tombstone(Status),
 }
 
@@ -165,11 +162,11 @@ pub enum Recalled {
     Unknown,
     /// Its answer.
     Answered(Message),
-    /// It was undone before it came: it must not be done any more.
+    /// Its compensation arrived first, so it must not be executed.
     CalledOff,
 }
 
-/// An act that a person asked for.
+/// An action requested by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestedAction {
     /// Its number.
@@ -178,7 +175,7 @@ pub struct RequestedAction {
     pub saga: Uuid,
     /// Who, and why.
     pub act: Act,
-    /// What.
+    /// The action.
     pub deed: SagaAction,
 }
 
@@ -197,7 +194,7 @@ impl RequestedAction {
     }
 }
 
-/// An act that was asked for, and that no coordinator has dealt with.
+/// A requested action that no coordinator has processed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenAction {
     /// Its number.
@@ -206,16 +203,16 @@ pub struct OpenAction {
     pub asked_at: DateTime<Utc>,
     /// Who, and why.
     pub act: Act,
-    /// What.
+    /// The action.
     pub deed: SagaAction,
 }
 
-/// What came of an act.
+/// The outcome of an operator action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ActionOutcome {
     /// Whether it was denied; nothing has changed then.
     pub denied: bool,
-    /// How the saga stands now, or why it was denied and what to do instead.
+    /// The saga's new state, or why the action was denied and what to do instead.
     pub says: String,
 }
 
@@ -227,7 +224,7 @@ impl fmt::Display for ActionOutcome {
     }
 }
 
-/// Chooses instances; what is not given chooses all.
+/// Selects instances. Unset fields match all.
 #[derive(Clone, Debug, Default)]
 pub struct SagaFilter {
     /// Of this definition.
@@ -243,7 +240,7 @@ pub struct SagaFilter {
 }
 
 impl SagaFilter {
-    /// The statuses to look into: of what has ended no step waits.
+    /// Returns the statuses to query. A filter by step excludes final ones.
     pub fn wanted(&self) -> Vec<Status> {
         let asked = |status: &Status| self.statuses.is_empty() || self.statuses.contains(status);
         Status::ALL.into_iter().filter(asked).filter(|status| self.step.is_none() || !status.is_final()).collect()
@@ -259,11 +256,11 @@ pub struct SagaRow {
     pub definition: String,
     /// Its version.
     pub version: u32,
-    /// How it stands.
+    /// Its status.
     pub status: Status,
-    /// Why it turned back, or stands still.
+    /// Why it is compensating or stuck.
     pub reason: Option<String>,
-    /// The steps that wait, or keep it from going on.
+    /// The pending and blocking steps.
     pub steps: Vec<LegId>,
     /// When it began.
     pub started_at: DateTime<Utc>,
@@ -278,7 +275,7 @@ pub struct LogRow {
     pub at: DateTime<Utc>,
     /// In which trace (`traceparent`).
     pub trace: Option<String>,
-    /// What it tells.
+    /// The entry.
     #[serde(flatten)]
     pub entry: Entry,
 }
@@ -294,12 +291,12 @@ pub struct SagaCount {
     pub status: Status,
     /// How many; counted up to 100,000, and final ones up to 10,000: that number then means "that many, or more".
     pub count: u64,
-    /// For how long the one that is unchanged for longest has been so, in seconds.
+    /// The longest time any of them has been unchanged, in seconds.
     pub oldest_seconds: f64,
 }
 
 impl SagaCount {
-    /// How far sagas are counted: those that have ended (true), for whom nobody waits, and the others.
+    /// The count limits for unfinished (`false`) and finished (`true`) sagas.
     pub const LIMITS: [(bool, i64); 2] = [(false, 100_000), (true, 10_000)];
 
     /// How many there are of each definition and version.
@@ -312,14 +309,13 @@ impl SagaCount {
     }
 }
 
-/// A version of a definition, as a process said that it has code for it. Processes repeat it about once a
-/// minute.
+/// A definition version that a process has code for. Processes announce theirs about once a minute.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SagaVersion {
     /// The definition's name.
     pub definition: String,
     /// The version.
     pub version: u32,
-    /// How long ago a process said so last, in seconds.
+    /// Seconds since the last announcement.
     pub seen_seconds: f64,
 }

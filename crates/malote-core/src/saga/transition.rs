@@ -1,4 +1,4 @@
-//! What the steps of a decision share: the instance that changes, and the decision as it grows.
+//! The working state of one transition: the instance being changed, and the decision being built.
 
 use super::{
     Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Leg, Saga, Send, StepRequest,

@@ -1,19 +1,19 @@
-//! The port to an outbox table that malote did not make: its rows are claimed, sent and marked.
+//! The port to an adopted outbox table, one that malote did not create. Its rows are claimed, sent and marked.
 
 use super::{DeadLetter, StoreError};
 use crate::{Envelope, inspect::LeaderProcess};
 use std::future::Future;
 
-/// A row's id, in text, as its table has it; and what the row is.
+/// A row's id as text, and its envelope.
 pub type ClaimedRow = (String, Envelope);
 
-/// A row's id, in text, as its table has it; and what the row is, or why it cannot be published.
+/// A row's id as text, and its envelope or the reason why it cannot be published.
 pub type ReadRow = (String, Result<Envelope, String>);
 
-/// A claim with its rows; none when it is another relay's turn.
+/// A claim and its rows, or `None` while another relay is working on the table.
 pub type ClaimedRows<C> = Option<(C, Vec<ReadRow>)>;
 
-/// What a claim leaves where it is.
+/// Rows that a claim skips.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClaimExclusions {
     /// Rows, by their table's own ids.
@@ -22,44 +22,43 @@ pub struct ClaimExclusions {
     pub topics: Vec<String>,
 }
 
-/// The state of such a table.
+/// The status of an adopted table.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TableStatus {
-    /// Rows that are not published, those left out that are dead letters.
+    /// The number of unpublished rows, excluding dead letters.
     pub pending: u64,
-    /// Age of the oldest of them, where the table says when rows were written.
+    /// The age of the oldest of them, if the table records creation times.
     pub oldest_seconds: Option<f64>,
     /// Dead letters of this table.
     pub dead: u64,
-    /// What people should know of how the table is used.
+    /// A warning for operators about how the table is used.
     pub warning: Option<String>,
 }
 
 /// An outbox table that malote did not make, whose rows are claimed and marked one batch at a time.
 ///
-/// `claim`, `mark` and `woken` are enough. With the others a row that cannot be read holds up no other, and what is
-/// given up can be kept where people see it.
+/// Only `claim`, `mark` and `woken` are required. The other methods keep an unreadable row from blocking the rest, and
+/// store dead letters for operators.
 pub trait ClaimSource: Send + Sync + 'static {
     /// Rows that are locked for this batch.
     type Claimed: Send;
-    /// Locks up to `most` unpublished rows that nobody else has locked, oldest first, without those
-    /// whose ids are in `except`.
+    /// Locks up to `most` unpublished rows, oldest first. Skips locked rows and those whose ids are in `except`.
     fn claim(
         &self,
         most: u32,
         except: &[String],
     ) -> impl Future<Output = Result<(Self::Claimed, Vec<ClaimedRow>), StoreError>> + Send;
-    /// Marks those of the claimed rows as published whose place in the batch is given, and lets all go.
+    /// Marks the rows at the given batch indexes as published, and unlocks all rows.
     fn mark(&self, claimed: Self::Claimed, published: &[usize]) -> impl Future<Output = Result<(), StoreError>> + Send;
-    /// Waits for a sign that there may be new rows; the relay polls beside it.
+    /// Waits for a hint that there may be new rows. The relay also polls.
     fn woken(&self) -> impl Future<Output = ()> + Send;
 
-    /// What the table is called among those who give up messages.
+    /// The name under which the table's dead letters are stored.
     fn name(&self) -> &str {
         "adopted"
     }
-    /// As [`claim`](Self::claim), row by row: one that cannot be read comes with the reason. None when it is another
-    /// relay's turn.
+    /// Like [`claim`](Self::claim), but returns an error per unreadable row. `None` while another relay is working on
+    /// the table.
     fn claim_each(
         &self,
         most: u32,
@@ -70,12 +69,12 @@ pub trait ClaimSource: Send + Sync + 'static {
             Ok(Some((claimed, rows.into_iter().map(|(id, envelope)| (id, Ok(envelope))).collect())))
         }
     }
-    /// Whether there is a place for dead letters.
+    /// Whether the source can store dead letters.
     fn keeps_dead(&self) -> bool {
         false
     }
-    /// As [`mark`](Self::mark); and gives up others, by their place in the batch, in the same transaction: where there is a
-    /// place for dead letters each becomes one, and is not claimed again before it is redriven.
+    /// Like [`mark`](Self::mark), and gives up other rows, by batch index, in the same transaction. If the source
+    /// stores dead letters, each becomes one and is not claimed again until it is redriven.
     fn settle(
         &self,
         claimed: Self::Claimed,
@@ -85,7 +84,7 @@ pub trait ClaimSource: Send + Sync + 'static {
         let _ = dead;
         self.mark(claimed, published)
     }
-    /// Writes down that a process publishes the table, or does so no more: for people who look, nothing depends on it.
+    /// Records that a process has started or stopped publishing the table. Informational only.
     fn say_who_publishes(
         &self,
         process: &LeaderProcess,
@@ -94,7 +93,7 @@ pub trait ClaimSource: Send + Sync + 'static {
         let _ = (process, leads);
         async { Ok(()) }
     }
-    /// How the table stands, where that can be said.
+    /// Returns the table's status, if the source supports it.
     fn standing(&self) -> impl Future<Output = Result<Option<TableStatus>, StoreError>> + Send {
         async { Ok(None) }
     }

@@ -9,23 +9,23 @@ use std::{fmt, str::FromStr};
 /// The longest error text that is kept, in bytes, so that a dead letter can be stored however long its error is.
 pub const REASON_BYTES: usize = 2048;
 
-/// Cuts an error text on a character boundary and takes out what PostgreSQL cannot hold.
+/// Truncates an error text on a character boundary, and removes characters that PostgreSQL cannot store.
 pub fn cut_reason(text: &str) -> String {
     let end = text.floor_char_boundary(REASON_BYTES);
     text[..end].replace('\0', "\u{fffd}")
 }
 
-/// Who gave up.
+/// The component that dead-lettered a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum GivenUpBy {
-    /// A service, as a consumer.
+    /// The consumer of this service.
     Consumer(String),
-    /// The relay of a service: the broker refused it for good, or the row cannot be read.
+    /// The relay of this service: the broker rejected the message permanently, or the row is unreadable.
     Relay(String),
 }
 
 impl GivenUpBy {
-    /// The name of a service that gave up as a consumer.
+    /// Returns the service's name if it was a consumer.
     pub fn consumer(&self) -> Option<&str> {
         match self {
             Self::Consumer(name) => Some(name),
@@ -57,9 +57,9 @@ impl FromStr for GivenUpBy {
 /// A dead letter: a message that was given up, and why.
 #[derive(Clone, Debug)]
 pub struct DeadLetter {
-    /// Who gave it up.
+    /// The component that dead-lettered it.
     pub by: GivenUpBy,
-    /// Identifies it among what `by` gave up: an envelope id, or a place (`TOPIC partition N offset N`,
+    /// Identifies it among the dead letters of `by`: an envelope id, or a location (`TOPIC partition N offset N`,
     /// `outbox row N`).
     pub what: String,
     /// The event's id and day, where they could be read.
@@ -74,48 +74,48 @@ pub struct DeadLetter {
     pub partition: Option<i32>,
     /// Its offset there, where that is known.
     pub offset: Option<i64>,
-    /// What kind of failure it was in the end.
+    /// The class of the last failure.
     pub class: Class,
-    /// Why, cut by [`cut_reason`].
+    /// The error, truncated by [`cut_reason`].
     pub reason: String,
-    /// How often it was tried in all.
+    /// The total number of attempts.
     pub attempts: u32,
-    /// How it went each time, the latest last.
+    /// The failed attempts, oldest first.
     pub history: History,
-    /// The conversation it belongs to, where it could be read.
+    /// The correlation id, if readable.
     pub correlation_id: Option<String>,
     /// The trace in which it was written (`traceparent`), where it could be read.
     pub trace: Option<String>,
-    /// The record as it came, or would have gone.
+    /// The record as it was received, or would have been sent.
     pub record: RawRecord,
 }
 
-/// A failed attempt, or what a person did, in the history of a message.
+/// A failed attempt or an operator action in the history of a message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailureRecord {
-    /// When, by the clock of the process that saw it; for people.
+    /// The time, by the recording process's clock. Informational only.
     pub at: DateTime<Utc>,
-    /// Which attempt it was, from 1; an act of a person has none.
+    /// The attempt number, from 1; `None` for an operator action.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<u32>,
     /// The class of the failure (see [`Class`]), or the act (`redriven`).
     pub what: String,
-    /// The error, cut short; or who acted, and why.
+    /// The truncated error, or the operator and their reason.
     pub why: String,
 }
 
-/// What happened to a message, kept through dead letters and redrives.
+/// The failures of a message, preserved across dead-lettering and redrives.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct History(Vec<FailureRecord>);
 
 impl History {
-    /// Most entries; the first ones and the latest are kept.
+    /// The maximum number of entries. The oldest and the newest are kept.
     pub const ENTRIES: usize = 32;
     /// The longest error text of one entry, in bytes.
     pub const WHY_BYTES: usize = 256;
 
-    /// Adds an entry, its text cut. Of a long history the middle gives way.
+    /// Adds an entry, truncating its text. A full history drops an entry from the middle.
     pub fn push(&mut self, mut entry: FailureRecord) {
         let end = entry.why.floor_char_boundary(Self::WHY_BYTES);
         entry.why = entry.why[..end].replace('\0', "\u{fffd}");
@@ -130,17 +130,17 @@ impl History {
         &self.0
     }
 
-    /// Whether all went well so far.
+    /// Returns whether there are no entries.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// As JSON, as the stores keep it.
+    /// Serializes the history for storage.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).unwrap_or_else(|_| "[]".into())
     }
 
-    /// From JSON; what cannot be read is an empty history, which must not stand in a message's way.
+    /// Parses a stored history. Invalid JSON yields an empty history, so that it cannot block the message.
     pub fn from_json(text: &str) -> Self {
         serde_json::from_str(text).unwrap_or_default()
     }
@@ -152,14 +152,14 @@ impl FailureRecord {
         Self { at, attempt: Some(attempt), what: class.as_str().into(), why: why.into() }
     }
 
-    /// Something that a person did.
+    /// An operator action.
     pub fn act(at: DateTime<Utc>, act: &str, why: &str) -> Self {
         Self { at, attempt: None, what: act.into(), why: why.into() }
     }
 }
 
 impl DeadLetter {
-    /// What is kept of it when it is discarded: its name, its key, and how attempts failed.
+    /// Returns the reference, key and history, which are kept after a discard.
     #[doc(hidden)]
     pub fn failed_attempts(&self) -> (&str, &str, &History) {
         (&self.what, self.key.as_deref().unwrap_or_default(), &self.history)

@@ -1,14 +1,16 @@
-//! The HTTP edge's part of a store: requests and their answers, by caller and key.
+//! The store port of the HTTP edge.
 
 use super::{Store, StoreError};
 use bytes::Bytes;
 use std::{future::Future, time::Duration};
 use uuid::Uuid;
 
-/// The HTTP edge's part of a store: requests and their answers, by caller and key.
+/// Stores idempotent HTTP requests and their responses, by caller and key.
 pub trait IdempotencyStore: Store {
-    /// A short committed claim on a request. Checks in this order: another fingerprint, an answer,
-    /// a living claim; takes over a claim whose lease has passed. By the database's clock.
+    /// Claims a request in its own short transaction.
+    ///
+    /// Checks, in this order, for a different fingerprint, a stored response and a live claim. Takes over a claim whose
+    /// lease has expired by the database's clock.
     fn claim(
         &self,
         request: &RequestKey,
@@ -17,8 +19,8 @@ pub trait IdempotencyStore: Store {
         lease: Duration,
     ) -> impl Future<Output = Result<Claim, StoreError>> + Send;
 
-    /// Records the answer in the request's own transaction; false when the claim is no longer `owner`'s,
-    /// and then the transaction must not commit.
+    /// Stores the response in the request's own transaction. Returns `false` if `owner` has lost the claim; the
+    /// transaction must then roll back.
     fn finish(
         &self,
         tx: &mut Self::Tx,
@@ -27,14 +29,14 @@ pub trait IdempotencyStore: Store {
         answer: &StoredResponse,
     ) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Frees a claim that came to nothing; false when there was none of `owner`'s to free.
+    /// Releases a claim without a response. Returns `false` if `owner` held none.
     fn release(&self, request: &RequestKey, owner: Uuid) -> impl Future<Output = Result<bool, StoreError>> + Send;
 }
 
 /// A request at the edge: keys are per caller, method and path.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RequestKey {
-    /// Who asks, as the edge identified them.
+    /// The caller, as identified by the edge.
     pub caller: String,
     /// Method and concrete path, such as `POST /payment`.
     pub scope: String,
@@ -42,25 +44,25 @@ pub struct RequestKey {
     pub key: String,
 }
 
-/// What became of a claim on a request.
+/// The outcome of claiming a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Claim {
-    /// Ours to do, until the lease ends.
+    /// The caller owns the request until the lease expires.
     Won,
-    /// Somebody is at it; its lease ends after this long.
+    /// Another attempt owns it, with this much of its lease left.
     Running(Duration),
-    /// Done before; this was the answer.
+    /// Already completed, with this response.
     Done(StoredResponse),
     /// The key was used for another request.
     Mismatch,
 }
 
-/// A recorded answer.
+/// A stored HTTP response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredResponse {
     /// HTTP status.
     pub status: u16,
-    /// Headers worth repeating.
+    /// The headers to replay.
     pub headers: Vec<(String, String)>,
     /// The body.
     pub body: Bytes,

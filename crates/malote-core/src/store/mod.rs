@@ -30,20 +30,20 @@ use crate::{
 use std::{collections::BTreeSet, error::Error, fmt, future::Future, time::Duration};
 use uuid::Uuid;
 
-/// Where a service keeps its state, its outbox and its inbox: one database, so one transaction.
+/// A service's database. It holds the service's state, outbox and inbox, so that one transaction covers all three.
 pub trait Store: Clone + Send + Sync + 'static {
-    /// A transaction that can write. Dropped without a commit, it leaves nothing behind, and its
-    /// connection is handed to nobody before it is clean.
+    /// A write transaction. Dropping it rolls back, and its connection is not reused before the rollback completes.
     type Tx: Transaction;
 
-    /// Begins a transaction that can write, for somebody from outside: a client, an operator. Giving up on the future
-    /// leaves no transaction open.
+    /// Begins a write transaction for an external caller, such as a client or an operator. Cancel safe: dropping the
+    /// future leaves no transaction open.
     fn begin(&self, sealer: Sealer) -> impl Future<Output = Result<Self::Tx, StoreError>> + Send;
 
-    /// Begins a transaction for a task of the service itself, such as its consumer, which gives its work up after `most`. It
-    /// has its turn however many come from outside. Where the database can wait for somebody else it ends a statement that
-    /// takes longer, which a handler's deadline alone does not, and a transaction in which nothing happens any more, because
-    /// its process stands still.
+    /// Begins a transaction for a background task, such as the consumer, that abandons its work after `most`.
+    ///
+    /// External callers cannot starve it. A database in which statements wait for other sessions also enforces the
+    /// limit itself, which a handler's deadline cannot: it aborts a longer statement, and an idle transaction of a
+    /// frozen process.
     fn begin_bounded(
         &self,
         sealer: Sealer,
@@ -53,27 +53,25 @@ pub trait Store: Clone + Send + Sync + 'static {
         self.begin(sealer)
     }
 
-    /// Fails with [`Class::Final`] when the database answers, and takes no writes because it is a copy of another. Asked when
-    /// a service starts.
+    /// Fails with [`Class::Final`] if the database is a read-only replica. Called when a service starts.
     fn takes_writes(&self) -> impl Future<Output = Result<(), StoreError>> + Send {
         std::future::ready(Ok(()))
     }
 
-    /// What an error means that came out of a handler by `?`.
+    /// Classifies an error that a handler propagated with `?`.
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class;
 
-    /// How many transactions a consumer may have open at once, so that others have room.
+    /// How many transactions a consumer may have open at once without starving other work.
     fn parallel(&self) -> usize {
         1
     }
 
-    /// Whether a COMMIT that failed was refused over what the transaction had written (a constraint that is
-    /// checked late), and not because the store is away.
+    /// Whether a COMMIT failed because of the transaction's writes (a deferred constraint) rather than an outage.
     fn blames_rows(&self, error: &StoreError) -> bool {
         error.class == Class::Final
     }
 
-    /// Remembers that `consumer` handles these events, in the order given. [`crate::inbox`] says how.
+    /// Records in the inbox that `consumer` handles these events, in the order given. See [`crate::inbox`].
     fn admit_events(
         &self,
         tx: &mut Self::Tx,
@@ -98,8 +96,8 @@ pub trait Store: Clone + Send + Sync + 'static {
         async move { Ok(self.seen(consumer, &[row]).await? == [true]) }
     }
 
-    /// Writes rows of the inbox by hand, in the order given; says of each whether it is new. They stand for every source:
-    /// for an event there is [`Self::admit_events`].
+    /// Inserts raw inbox rows in the order given, and returns for each whether it is new. Such rows match every source;
+    /// for events, use [`Self::admit_events`].
     fn admit(
         &self,
         tx: &mut Self::Tx,
@@ -107,19 +105,17 @@ pub trait Store: Clone + Send + Sync + 'static {
         events: &[Admission],
     ) -> impl Future<Output = Result<Vec<bool>, StoreError>> + Send;
 
-    /// Says of each of these rows whether it is there (without a transaction).
+    /// Returns for each inbox row whether it exists, without a transaction.
     fn seen(&self, consumer: &str, events: &[Admission]) -> impl Future<Output = Result<Vec<bool>, StoreError>> + Send;
 
-    /// Stores a dead letter, where people can see it; the message's inbox row, where it has one, says `dead`. The
-    /// same one stored twice is one row.
+    /// Stores a dead letter and marks its inbox row, if any, as `dead`. Storing it twice yields one row.
     fn set_aside(&self, tx: &mut Self::Tx, dead: &DeadLetter) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// From now on the transaction that publishes the first event of such a flow also writes a row for it, which
-    /// operators see if the flow does not end in time ([`Inspect::flows`]). A store that does not do this lists none.
+    /// Registers an expectation. From now on, publishing the first event of such a flow also writes a row in the same
+    /// transaction, which [`Inspect::flows`] reports once it is overdue. The default tracks nothing.
     fn expect(&self, _expectation: Expectation) {}
 
-    /// Notes that flows have ended, because their service handles the last event of each in this transaction. Those
-    /// that begin in it go on.
+    /// Ends flows whose last event is handled in this transaction. Flows that begin in the same transaction stay open.
     fn end_flows(
         &self,
         _tx: &mut Self::Tx,
@@ -136,7 +132,7 @@ pub trait Store: Clone + Send + Sync + 'static {
         lasts: Duration,
     ) -> impl Future<Output = Result<LeaseOutcome, StoreError>> + Send;
 
-    /// Gives the lease back, so that the next need not wait for its end.
+    /// Releases the lease, so that a standby need not wait for it to expire.
     fn release_lease(&self, lease: &Lease) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Reads the rows of a window in one snapshot, by position, up to [`Read::BYTES`].
@@ -151,16 +147,15 @@ pub trait Store: Clone + Send + Sync + 'static {
         lasts: Duration,
     ) -> impl Future<Output = Result<SaveOutcome, StoreError>> + Send;
 
-    /// Waits for a sign that there may be new rows. May never resolve, and may resolve for nothing:
-    /// the relay polls beside it.
+    /// Waits for a hint that there may be new rows. It may resolve spuriously or never; the relay also polls.
     fn woken(&self) -> impl Future<Output = ()> + Send;
 
-    /// Keeps the tables in shape behind a relay that has come to `cursor`: makes partitions ahead,
-    /// lets old rows go. Returns how many rows or partitions it made and removed, for the log.
+    /// Maintains the tables for a relay at `cursor`: creates upcoming partitions and deletes old rows. Returns a
+    /// summary for the log.
     fn upkeep(&self, cursor: &Cursor) -> impl Future<Output = Result<String, StoreError>> + Send;
 
-    /// Writes down what a process says of itself, for people to see ([`Inspect::settings`](crate::inspect::Inspect::settings)):
-    /// these names and numbers, and no others whose names begin with `prefix`.
+    /// Replaces all settings whose names begin with `prefix` by these, for operators to read through
+    /// [`Inspect::settings`](crate::inspect::Inspect::settings).
     fn keep_settings(
         &self,
         _prefix: &str,
@@ -169,7 +164,7 @@ pub trait Store: Clone + Send + Sync + 'static {
         async { Ok(()) }
     }
 
-    /// Who holds the gaps open, in words for a person (a process id, a prepared transaction's name).
+    /// Describes the transactions that keep gaps open, by process id or prepared transaction name.
     fn gap_holders(&self) -> impl Future<Output = Result<Vec<String>, StoreError>> + Send {
         async { Ok(Vec::new()) }
     }
@@ -183,57 +178,54 @@ pub trait Transaction: Send + 'static {
     /// Writes a sealed envelope that is to be sent later, in this transaction.
     fn schedule(&mut self, when: When, envelope: Envelope) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Cancels a scheduled envelope, by its id, in this transaction; false when there is none: it has been sent, or
-    /// cancelled before.
+    /// Cancels a scheduled envelope in this transaction. Returns `false` if it was already sent or cancelled.
     fn cancel(&mut self, id: Uuid) -> impl Future<Output = Result<bool, StoreError>> + Send;
 
-    /// Sets the one savepoint of a transaction here: what is done from now on can be undone by itself. Where
-    /// one was set before, what was done since stays.
+    /// Moves the transaction's single savepoint here, keeping all work done so far.
     fn set_savepoint(&mut self) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Undoes what was done since the savepoint, which stays where it is: the transaction is as it was
-    /// then, also where a statement had failed.
+    /// Rolls back to the savepoint, which stays set. Also recovers from a failed statement.
     fn undo_to_savepoint(&mut self) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Begins an attempt: a part of the transaction that can be undone by itself, and that may hold others. The
-    /// savepoint stays where it is. A transaction does not commit before its attempts have ended.
+    /// Begins an attempt: a nestable part of the transaction that can be rolled back by itself. It does not move the
+    /// savepoint. All attempts must end before the commit.
     fn begin_attempt(&mut self) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Ends the attempt that was begun last: what it did is kept, or undone, also where a statement had failed.
-    /// When this fails, the attempt is still open.
+    /// Ends the innermost attempt by keeping its work or rolling it back, even after a failed statement. On error the
+    /// attempt stays open.
     fn end_attempt(&mut self, keep: bool) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Fails with [`Class::Final`] when the transaction is known to be over already, by something that was done in
-    /// it: then nothing of it will be kept. Says nothing where only the database can tell.
+    /// Fails with [`Class::Final`] if a statement is known to have ended the transaction, so that nothing will be
+    /// committed. Succeeds if only the database could tell.
     fn check(&self) -> Result<(), StoreError> {
         Ok(())
     }
 
-    /// From here on a commit is refused, and nothing is kept: something else has to be committed along, which `by`
-    /// does. It lifts this with `None` before it commits.
+    /// Makes a direct commit fail and roll back, because `by` must add its own writes first. `by` lifts the restriction
+    /// with `None` before it commits.
     fn commit_only_by(&mut self, _by: Option<&'static str>) {}
 
-    /// What `publish` seals with from here on. May be changed: each event of a batch has its own cause.
+    /// Returns the sealer that `publish` uses. It is mutable because each event of a batch has its own cause.
     fn sealer(&mut self) -> &mut Sealer;
 
     /// Commits, and wakes the relay if anything was appended.
     fn commit(self) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Rolls back, and says whether that went well; dropping does the same without saying.
+    /// Rolls back. Unlike dropping the transaction, this reports errors.
     fn rollback(self) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
-/// All that a service needs of its database.
+/// All store traits that a service needs.
 pub trait ServiceStore: ParkingStore + TimerStore + RetentionStore + SagaStore + Inspect {}
 impl<S: ParkingStore + TimerStore + RetentionStore + SagaStore + Inspect> ServiceStore for S {}
 
-/// What went wrong with the store.
+/// An error from the store.
 #[derive(thiserror::Error)]
 #[error("{doing}: {source}")]
 pub struct StoreError {
     /// What was being attempted, such as `admitting 100 events`.
     pub doing: String,
-    /// What the error means.
+    /// Whether and how to retry.
     pub class: Class,
     /// The database's own error.
     #[source]
@@ -241,14 +233,15 @@ pub struct StoreError {
 }
 
 impl StoreError {
-    /// A commit of a transaction that only `by` commits; see [`Transaction::commit_only_by`].
+    /// Creates the error for a direct commit of a transaction that only `by` may commit; see
+    /// [`Transaction::commit_only_by`].
     pub fn only_by(by: &str) -> Self {
         let source = format!("nothing is kept: this transaction is committed by {by}, together with the answer");
         Self { doing: "committing a transaction".into(), class: Class::Final, source: source.into() }
     }
 }
 
-/// As text, with its causes: this is what a `main` that returns the error shows.
+/// Prints the message and its causes, because a `main` that returns the error shows this.
 impl fmt::Debug for StoreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&chain(self))

@@ -1,4 +1,4 @@
-//! Messages that wait for another attempt, and those that wait behind them.
+//! The store port for retries: failed messages are parked, and later messages with their key queue behind them.
 //!
 //! ```text
 //!   a message fails ──▶ its key becomes a lane: [ head · behind · behind ]
@@ -8,18 +8,18 @@
 //!                       dead letter ◀──────────────┘   the next ones, if any; an empty lane goes
 //! ```
 //!
-//! A head is claimed by itself: it may fail again. Those that only waited behind it follow several at a time, so
-//! that a key with much behind it catches up.
+//! The head of a lane is claimed alone, because it may fail again. The messages behind it are claimed in batches, so
+//! that a long queue catches up.
 //!
-//! A lane lies in the consumer's own database, so every process of the service sees it and a
-//! rebalance moves nothing.
+//! Lanes are stored in the consumer's database, so every process of the service sees them and a rebalance moves
+//! nothing.
 
 use super::{Admission, DeadLetter, History, ProcessId, Release, Store, StoreError};
 use crate::{Class, Envelope, RawRecord};
 use chrono::{DateTime, Utc};
 use std::{future::Future, time::Duration};
 
-/// A topic and a key: messages that have both in common keep their order.
+/// The queue of one topic and key. Its messages are handled in order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lane {
     /// The topic.
@@ -31,42 +31,41 @@ pub struct Lane {
 /// Whether messages of a lane may be handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LaneState {
-    /// They may.
+    /// Messages may be handled.
     Free,
-    /// They may, and are counted: a dead letter of the lane has been left behind. See [`ParkingStore::pass`].
+    /// Messages may be handled, and are counted because they overtake a dead letter. See [`ParkingStore::pass`].
     Passing,
-    /// A message of it is parked, or a dead letter holds it: they go behind.
+    /// A parked message or a dead letter blocks the lane; new messages are parked behind it.
     Busy,
 }
 
-/// A message that is to wait.
+/// A message to be parked.
 #[derive(Clone, Debug)]
 pub struct ToPark {
     /// Its lane.
     pub lane: Lane,
-    /// Identifies it in the consumer: its envelope id, or its place.
+    /// Identifies it within the consumer: its envelope id, or its location on the transport.
     pub what: String,
-    /// The inbox row that it has, and that says from now on that it is parked; none for a record
-    /// that cannot be read.
+    /// The inbox row to mark as parked; `None` for an unreadable record.
     pub admission: Option<Admission>,
     /// The event's type, where it could be read.
     pub kind: Option<String>,
-    /// The record as it came.
+    /// The record as received.
     pub record: RawRecord,
-    /// Why it waits; none for one that waits behind another.
+    /// Its failure; `None` if it only queues behind another message.
     pub setback: Option<RetryState>,
 }
 
-/// How an attempt went wrong, and when the next one may be made.
+/// The last failure of a message, and the delay until its next attempt.
 #[derive(Clone, Debug)]
 pub struct RetryState {
     /// The class of the failure.
     pub class: Class,
     /// The error, cut by [`super::cut_reason`].
     pub error: String,
-    /// How often it was tried so far.
+    /// The number of attempts so far.
     pub attempts: u32,
-    /// What happened so far, this included.
+    /// The history, including this failure.
     pub history: History,
     /// The wait before the next attempt, by the database's clock.
     pub wait: Duration,
@@ -79,11 +78,11 @@ pub struct Parked {
     pub lane: Lane,
     /// The consumer.
     pub consumer: String,
-    /// Its place among the parked.
+    /// Its position among the parked messages.
     pub n: i64,
-    /// The claim's own number, which no other of the lane ever has; what an older one wants to change is refused.
+    /// The claim's fencing token, unique within the lane. Writes under an older epoch are rejected.
     pub epoch: i64,
-    /// For how long the lane is claimed; then somebody else may.
+    /// How long the claim lasts before another process may take over.
     pub holds: Duration,
     /// See [`ToPark::what`].
     pub what: String,
@@ -91,29 +90,29 @@ pub struct Parked {
     pub admission: Option<Admission>,
     /// The attempt that is about to be made, from 1.
     pub attempts: u32,
-    /// How many runs have begun and not ended, this one included. More than one tells that a process died, or
-    /// stood still, over this message or beside it.
+    /// The number of runs that started and did not finish, including this one. More than one means that a process
+    /// crashed or froze while this message was in flight.
     pub begun: u32,
-    /// How long ago it failed first (zero for one that only waited behind), by the database's clock.
+    /// The time since its first failure, by the database's clock; zero if it only queued.
     pub age: Duration,
-    /// What happened so far.
+    /// Its earlier failures.
     pub history: History,
-    /// The record as it came.
+    /// The record as received.
     pub record: RawRecord,
 }
 
 /// The result of an attempt at a message.
 #[derive(Clone, Debug)]
 pub enum AttemptOutcome {
-    /// Handled; its inbox row says `done`.
+    /// Handled; its inbox row becomes `done`.
     Done,
-    /// To be tried again.
+    /// To be retried.
     Again(RetryState),
-    /// Given up.
+    /// Dead-lettered.
     Dead {
         /// The dead letter.
         dead: Box<DeadLetter>,
-        /// Whether the key stays held until a person decides.
+        /// Whether the key stays blocked until an operator acts.
         hold: bool,
     },
 }
@@ -123,30 +122,30 @@ pub enum AttemptOutcome {
 pub struct Attempted<'a> {
     /// The messages, in their order; at least one.
     pub claimed: &'a [Parked],
-    /// How the first of them came out: all were handled but perhaps the last. Of the others no attempt has begun, and
-    /// none counts.
+    /// The outcomes of a prefix of `claimed`; only the last may be a failure. The remaining messages were not
+    /// attempted, and no attempt is counted for them.
     pub endings: &'a [AttemptOutcome],
-    /// The most messages of the lane to claim next. With 0 the lane is given back.
+    /// The maximum number of messages to claim next; 0 releases the lane.
     pub most: u32,
 }
 
-/// The messages of [`Attempted`] lanes, by what becomes of them.
+/// The messages of [`Attempted`] lanes, grouped by outcome.
 #[derive(Debug, Default)]
 pub struct Attempts<'a> {
     /// Handled.
     pub done: Vec<&'a Parked>,
     /// To be tried again.
     pub again: Vec<(&'a Parked, &'a RetryState)>,
-    /// Given up: its lane, the message, the dead letter, and whether the lane stays held.
+    /// Dead-lettered: the lane, the message, the dead letter, and whether the lane stays held.
     pub dead: Vec<(&'a Attempted<'a>, &'a Parked, &'a DeadLetter, bool)>,
     /// Claimed, but no attempt has begun.
     pub not_begun: Vec<&'a Parked>,
-    /// The lanes in which something may follow now.
+    /// The lanes that can advance.
     pub go_on: Vec<&'a Attempted<'a>>,
 }
 
 impl<'a> Attempts<'a> {
-    /// Sorts them.
+    /// Groups the messages by outcome.
     pub fn of(lanes: &'a [Attempted<'a>]) -> Self {
         let mut sorted = Self::default();
         for lane in lanes {
@@ -173,12 +172,12 @@ impl<'a> Attempts<'a> {
     }
 }
 
-/// Limits how many second and later attempts a consumer makes, all of its processes together.
+/// A rate limit on a consumer's retries, shared by all of its processes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Budget {
-    /// Attempts a second.
+    /// Retries per second.
     pub per_second: f64,
-    /// Attempts that may come at once after a quiet time.
+    /// The maximum burst after an idle period.
     pub burst: f64,
 }
 
@@ -188,17 +187,17 @@ impl Default for Budget {
     }
 }
 
-/// Asks for lanes whose head is due.
+/// A request to claim lanes whose head is due.
 #[derive(Clone, Debug)]
 pub struct ClaimDue {
-    /// The most lanes to claim.
+    /// The maximum number of lanes.
     pub most: u32,
-    /// Whether a suspect may be among them: a head of which a run has begun and not ended. There is never more
-    /// than one in a claim, for each run that is counted must be able to end.
+    /// Whether the claim may include a crash suspect: a head with an unfinished run. It includes at most one, so that
+    /// every counted run has a chance to finish.
     pub suspect: bool,
-    /// For how long they are claimed: longer than an attempt may take.
+    /// How long the claim lasts. Must exceed the deadline of an attempt.
     pub holds: Duration,
-    /// What all processes of the consumer may do together.
+    /// The consumer's retry budget.
     pub budget: Budget,
 }
 
@@ -207,17 +206,19 @@ pub struct ClaimDue {
 pub struct Due {
     /// Their heads.
     pub heads: Vec<Parked>,
-    /// When it is worth asking again, if something waits.
+    /// When to poll again, if messages are waiting.
     pub next: Option<Duration>,
-    /// Whether nobody knows if they were: the answer was lost. They are not to be tried, but given back.
+    /// Whether the claim's outcome is unknown because the response was lost. The lanes must then be released, not
+    /// attempted.
     pub unheard: bool,
 }
 
-/// The part of a store in which messages wait.
+/// Stores parked messages for retries, and tracks crashes and releases of a consumer.
 pub trait ParkingStore: Store {
-    /// Says of each lane whether its messages may be handled. Call it after [`Store::admit`], in a
-    /// statement of its own: it then sees what was parked by whoever held the same events before.
-    /// The lanes that are not free stay as they are until the transaction ends.
+    /// Returns the state of each lane. Lanes that are not free stay unchanged until the transaction ends.
+    ///
+    /// Call it after [`Store::admit`], as a separate statement, so that it sees messages parked by a transaction that
+    /// held the same events before.
     fn lanes(
         &self,
         tx: &mut Self::Tx,
@@ -225,8 +226,8 @@ pub trait ParkingStore: Store {
         lanes: &[Lane],
     ) -> impl Future<Output = Result<Vec<LaneState>, StoreError>> + Send;
 
-    /// Whether an event is new to `consumer`, and its lane free, where that can be told without a transaction that could
-    /// write; none where it cannot.
+    /// Returns whether the event is new to `consumer` and its lane is free, or `None` if that takes a write
+    /// transaction.
     fn is_awaited(
         &self,
         _consumer: &str,
@@ -236,9 +237,8 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(None))
     }
 
-    /// Locks lanes of which several are about to change by more than one of [`Self::park`], [`Self::pass`]
-    /// and [`Store::set_aside`], in one order for all, so that two transactions never wait for each other in a
-    /// circle. Call it before the first of these. Where one transaction writes at a time there is nothing to do.
+    /// Locks lanes in a global order to prevent deadlocks. Call it first when several lanes will be changed by more
+    /// than one of [`Self::park`], [`Self::pass`] and [`Store::set_aside`]. A single-writer store does nothing.
     fn lock_lanes(
         &self,
         _tx: &mut Self::Tx,
@@ -248,7 +248,7 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(()))
     }
 
-    /// Parks messages, in the order given, at the end of their lanes; their inbox rows say `parked`.
+    /// Appends messages to their lanes in the order given, and marks their inbox rows as `parked`.
     fn park(
         &self,
         tx: &mut Self::Tx,
@@ -256,8 +256,7 @@ pub trait ParkingStore: Store {
         letters: &[ToPark],
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Stores a dead letter as [`Store::set_aside`] does, and holds its key until a person decides: later messages
-    /// wait behind it.
+    /// Stores a dead letter like [`Store::set_aside`], and blocks later messages with its key until an operator acts.
     fn hold(&self, tx: &mut Self::Tx, dead: &DeadLetter) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Counts messages that were handled in lanes with a dead letter ([`LaneState::Passing`]), so that
@@ -269,8 +268,8 @@ pub trait ParkingStore: Store {
         lanes: &[Lane],
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Claims lanes that are due, the longest overdue first, and counts that a run of each head begins, in a
-    /// transaction of its own; [`Self::settle`] ends it. A lane that somebody is at is left out, not waited for.
+    /// Claims due lanes, most overdue first, and counts the start of a run for each head, in its own transaction.
+    /// [`Self::settle`] ends the run. Lanes in use are skipped, not waited for.
     fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> impl Future<Output = Result<Due, StoreError>> + Send;
 
     /// Claims lanes whose head waits for a process that handles its type ([`Class::Unhandled`]), if that is one of
@@ -284,7 +283,7 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(Due::default()))
     }
 
-    /// Writes down that a process of `consumer` is at work that handles these types.
+    /// Records that a running process of `consumer` handles these types.
     fn note_release(&self, _consumer: &str, _types: &[String]) -> impl Future<Output = Result<(), StoreError>> + Send {
         std::future::ready(Ok(()))
     }
@@ -294,13 +293,15 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(Vec::new()))
     }
 
-    /// Ends attempts at messages of lanes, each lane once, in the transaction that made them, and says what follows in
-    /// each. Nothing where one of the claims was over, for somebody else may be at it, or where a message that was tried
-    /// has gone: the transaction must not commit. Of what was not tried it does not matter whether it has gone.
+    /// Records the outcomes of attempts in the transaction that made them, and returns the next messages of each lane.
+    /// Each lane may appear once.
     ///
-    /// What follows is under the same claim, and a run of it is counted: messages that only waited. One that was tried
-    /// before, or of which a run has begun and not ended, makes its lane due instead, for a claim to decide about it;
-    /// but the latter may follow another such.
+    /// Returns `None` if a claim was lost or an attempted message no longer exists; the transaction must then roll
+    /// back. Missing messages that were not attempted are ignored.
+    ///
+    /// The next messages are those that only queued. They stay under the same claim, and a run is counted for each. A
+    /// message that failed before, or a crash suspect, instead makes its lane due for a new claim; but a suspect may
+    /// follow another suspect.
     fn settle(
         &self,
         tx: &mut Self::Tx,
@@ -308,8 +309,8 @@ pub trait ParkingStore: Store {
         lanes: &[Attempted<'_>],
     ) -> impl Future<Output = Result<Option<Vec<Vec<Parked>>>, StoreError>> + Send;
 
-    /// Which of these events another transaction has admitted that is still open, or is about to: who admits them waits for
-    /// its end. None where one transaction writes at a time.
+    /// Returns which of these events another open transaction has admitted or is about to, so that admitting them would
+    /// block. None are locked in a single-writer store.
     fn locked(
         &self,
         _consumer: &str,
@@ -318,8 +319,8 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(vec![false; events.len()]))
     }
 
-    /// Takes partitions (topic, number) for `who`, in a transaction of its own; says of each whether
-    /// its last holder never gave it back: it may have died over one of the records that come first.
+    /// Registers `who` as the owner of these partitions (topic, number), in its own transaction. Returns for each
+    /// whether the previous owner failed to release it, and so may have crashed on one of its next records.
     fn take_custody(
         &self,
         consumer: &str,
@@ -327,17 +328,17 @@ pub trait ParkingStore: Store {
         partitions: &[(String, i32)],
     ) -> impl Future<Output = Result<Vec<bool>, StoreError>> + Send;
 
-    /// Gives back whatever `who` holds: nothing of it is under way any more.
+    /// Releases the partitions of `who`, which must have no work in flight.
     fn give_back(&self, consumer: &str, who: ProcessId) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// How many runs of each of these have begun and not ended.
+    /// Returns the number of unfinished runs of each message.
     fn runs(&self, consumer: &str, what: &[String]) -> impl Future<Output = Result<Vec<u32>, StoreError>> + Send;
 
-    /// Counts runs that are about to begin, in a transaction of its own; returns how many runs of each have
-    /// begun and not ended, this one included. What is named twice runs once.
+    /// Counts the start of a run for each message, in its own transaction. Returns the numbers of unfinished runs,
+    /// including this one. Duplicates count once.
     fn runs_begin(&self, consumer: &str, what: &[String]) -> impl Future<Output = Result<Vec<u32>, StoreError>> + Send;
 
-    /// The runs of these have come to an end, whichever, in the transaction that they end with.
+    /// Records that the runs of these messages finished, with any outcome, in the transaction that finishes them.
     fn runs_ended(
         &self,
         tx: &mut Self::Tx,
@@ -347,21 +348,21 @@ pub trait ParkingStore: Store {
 }
 
 impl Parked {
-    /// The most bytes of payload that follow in one go, for all lanes together. One message of each follows in any case.
+    /// The maximum payload bytes claimed at once behind the heads of all lanes. Each lane gets at least one message.
     pub const BYTES: i64 = 1 << 20;
 
-    /// Whether a process may have died over it, or beside it.
+    /// Whether a process may have crashed while this message was in flight.
     pub fn is_suspect(&self) -> bool {
         self.begun > 1
     }
 
-    /// Its place, if it was redriven: those are in front of all that was parked, at places below zero. It keeps it if it
-    /// is given up again.
+    /// Returns its position if it was redriven. Redriven messages have negative positions, ahead of all parked ones,
+    /// and keep them if they are dead-lettered again.
     pub fn redriven(&self) -> Option<i64> {
         Some(self.n).filter(|n| *n < 0)
     }
 
-    /// What is kept of it when it was handled: its name, its key, and how attempts failed before.
+    /// Returns the reference, key and history, which are kept after it is handled.
     #[doc(hidden)]
     pub fn failed_attempts(&self) -> (&str, &str, &History) {
         (&self.what, &self.lane.key, &self.history)
@@ -373,7 +374,7 @@ impl Parked {
         self.failed_attempts()
     }
 
-    /// What is kept of it when it is given up: it counts in its own lane, whatever its record says.
+    /// Returns the dead letter to store, assigned to this message's lane regardless of its record.
     pub fn letter(&self, dead: &DeadLetter) -> DeadLetter {
         DeadLetter {
             topic: self.lane.topic.clone(),
@@ -383,7 +384,7 @@ impl Parked {
         }
     }
 
-    /// When it was parked, for people; by the clock given.
+    /// Returns when it was parked, relative to `now`. Informational only.
     pub fn since(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         chrono::TimeDelta::from_std(self.age).ok().and_then(|age| now.checked_sub_signed(age)).unwrap_or(now)
     }

@@ -1,10 +1,10 @@
-//! What a relay and its store say to each other.
+//! Leases, reads and cursor saves: the types exchanged between a relay and its store.
 
 use crate::{Envelope, relay::Cursor};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Names one start of one process; two starts on the same host are two.
+/// Identifies one run of a process. A restart on the same host gets a new id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ProcessId(pub Uuid);
 
@@ -13,47 +13,46 @@ pub struct ProcessId(pub Uuid);
 pub struct Lease {
     /// The relay's name.
     pub name: String,
-    /// Who holds it.
+    /// The holder.
     pub who: ProcessId,
     /// Grows each time the lease changes hands.
     pub epoch: i64,
 }
 
-/// What became of asking for a lease.
+/// The outcome of trying to take a lease.
 #[derive(Clone, Debug)]
 pub enum LeaseOutcome {
-    /// It is ours.
+    /// The lease was acquired.
     Mine {
         /// The lease.
         lease: Lease,
-        /// Where its last holder had come to.
+        /// The cursor saved by the previous holder.
         cursor: Cursor,
-        /// The last position that the database has handed out; below the cursor it means that the
-        /// positions have gone back (a restored copy, a reset sequence).
+        /// The last position the database has assigned. If it is below the cursor, positions have gone backwards, as
+        /// after a restore or a sequence reset.
         last: i64,
     },
-    /// Somebody else's, for this long at least.
+    /// Another process holds the lease, for at least this long.
     Theirs(Duration),
 }
 
-/// What a read showed.
+/// The result of reading the outbox.
 #[derive(Clone, Debug)]
 pub struct Read {
     /// Every transaction with a smaller id had ended in the snapshot.
     pub ended_below: u64,
     /// The rows by position, ascending.
     pub rows: Vec<Row>,
-    /// Whether their payloads came to [`Read::BYTES`]: then there may be more above the last of them.
+    /// Whether the payloads reached [`Read::BYTES`], so that more rows may follow.
     pub cut: bool,
 }
 
 impl Read {
-    /// A read ends with the row at which its payloads together reach this size, so that a backlog of large rows fits into
-    /// memory; where no row is large, they may reach a few times as much. A row that is larger by itself, which only
-    /// another program can write, is not read.
+    /// A read stops at the row where the total payload reaches this size, to bound memory; if no row is large, the
+    /// total may be a few times as much. A single larger row, which only a foreign writer can create, is not read.
     pub const BYTES: i64 = 4 << 20;
 
-    /// Why such a row cannot be read.
+    /// The error text for a row larger than [`Read::BYTES`].
     pub fn too_large() -> String {
         format!("its payload has more than {} bytes", Self::BYTES)
     }
@@ -68,7 +67,7 @@ pub struct Row {
     pub envelope: Result<Envelope, String>,
 }
 
-/// What became of storing a cursor.
+/// The outcome of saving a cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SaveOutcome {
     /// Stored.
@@ -76,6 +75,6 @@ pub enum SaveOutcome {
         /// The id of the transaction that stored it.
         bound: u64,
     },
-    /// The lease is somebody else's; nothing was changed.
+    /// Another process holds the lease; nothing was changed.
     Fenced,
 }

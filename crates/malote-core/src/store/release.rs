@@ -1,8 +1,7 @@
 //! Which release of a service handles which types.
 //!
-//! While one release follows another, processes of both run and read the same topics. A type that one of them does not
-//! know may be another service's affair, or that of the other release: processes write down what they handle, and each
-//! can look there.
+//! During a rolling deployment, processes of two releases read the same topics. A type unknown to one of them may be
+//! meant for another service or for the other release. To tell which, each process records the types it handles.
 
 use std::time::Duration;
 use uuid::Uuid;
@@ -14,25 +13,25 @@ pub struct Release {
     pub types: Vec<String>,
     /// How long ago the first of its processes began.
     pub age: Duration,
-    /// How long ago one of its processes last said that it is at work.
+    /// The time since the last heartbeat of any of its processes.
     pub silent: Duration,
 }
 
 impl Release {
-    /// One that has been silent for longer is not at work.
+    /// A release without a heartbeat for this long is not running.
     pub const AT_WORK: Duration = Duration::from_secs(5 * 60);
-    /// One that has been silent for longer is forgotten.
+    /// A release without a heartbeat for this long is forgotten.
     pub const REMEMBERED: Duration = Duration::from_secs(7 * 24 * 3600);
 
-    /// Names a set of types, in whatever order they come.
+    /// Returns the id of a set of types, independent of their order.
     pub fn id(types: &[String]) -> Uuid {
         let mut types: Vec<&str> = types.iter().map(String::as_str).collect();
         types.sort_unstable();
         Uuid::new_v5(&Uuid::NAMESPACE_OID, types.join("\n").as_bytes())
     }
 
-    /// Whether messages of a type are for one of these releases: one that is at work, or the newest, which may be
-    /// starting again or rolled back for now. What only an older one handled was given up with it.
+    /// Whether a running release handles this type, or the newest one, which may be restarting or temporarily rolled
+    /// back. Types handled only by older releases are retired.
     pub fn handle(releases: &[Self], kind: &str) -> bool {
         let newest = releases.iter().map(|release| release.age).min();
         let counts = |release: &&Self| release.silent < Self::AT_WORK || Some(release.age) == newest;

@@ -1,4 +1,4 @@
-//! The part of a store that removes old rows.
+//! The store port for deleting old rows.
 
 use super::{Store, StoreError};
 use std::{future::Future, time::Duration};
@@ -9,22 +9,21 @@ use std::{future::Future, time::Duration};
 pub enum Prune {
     /// Inbox rows of events that are done, by the day of the event's own time.
     Inbox(Duration),
-    /// Answers at the edge.
+    /// Stored responses of the HTTP edge.
     Answers(Duration),
     /// Dead letters.
     Dead(Duration),
-    /// The record of what people did.
+    /// The audit log.
     Audit(Duration),
-    /// Sagas that have ended: state, steps and history go, a tombstone stays, so that a late second start
-    /// meets it.
+    /// Finished sagas. State, steps and history are deleted; a tombstone stays to reject a late second start.
     Sagas(Duration),
     /// Tombstones of sagas, by when the saga ended.
     Tombstones(Duration),
-    /// What participants of sagas were asked, by when it was answered or called off.
+    /// Operations of saga participants, by when they were answered or cancelled.
     Operations(Duration),
-    /// Flows that did not end in their time, by when they should have, or did after all.
+    /// Overdue flows, by their deadline or their late end.
     Flows(Duration),
-    /// How attempts failed at messages that were handled in the end.
+    /// Failure histories of messages that were eventually handled.
     Recovered(Duration),
 }
 
@@ -60,7 +59,7 @@ impl Prune {
     }
 }
 
-/// What one step of the clean-up came to.
+/// The result of one pruning step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pruned {
     /// Rows removed (rows that would be, in a dry run).
@@ -69,17 +68,16 @@ pub struct Pruned {
     pub more: bool,
 }
 
-/// The part of a store that removes old rows.
+/// Deletes old rows.
 pub trait RetentionStore: Store {
-    /// Removes rows of one kind that are older than they are kept, at most `most` (a whole partition
-    /// counts as one step however many it holds), in one short transaction that keeps nobody waiting.
-    /// With `dry`, only counts them.
+    /// Deletes up to `most` expired rows of one kind in a short transaction that blocks no other work. Dropping a
+    /// partition is one step regardless of its size. With `dry`, only counts.
     fn prune(&self, what: Prune, most: u32, dry: bool) -> impl Future<Output = Result<Pruned, StoreError>> + Send;
-    /// Writes down how old an event may be to be replayed, by the settings of the service: for whoever replays with
-    /// nothing but the database, and must not send what consumers have forgotten.
+    /// Stores the maximum age of a replayed event under the service's settings, so that tools with only database access
+    /// do not replay events that consumers no longer deduplicate.
     fn keep_replayable(&self, young: Duration) -> impl Future<Output = Result<(), StoreError>> + Send;
-    /// Writes down how many messages wait for a consumer, and for how long the first of them has: for whoever has nothing
-    /// but the database ([`Inspect::backlogs`](crate::inspect::Inspect::backlogs)).
+    /// Stores the size and age of a consumer's backlog, for tools with only database access
+    /// ([`Inspect::backlogs`](crate::inspect::Inspect::backlogs)).
     fn keep_backlog(
         &self,
         consumer: &str,

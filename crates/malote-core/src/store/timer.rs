@@ -1,10 +1,10 @@
-//! Envelopes that are not due yet.
+//! The store port for scheduled messages.
 
 use super::{Store, StoreError};
 use chrono::{DateTime, Utc};
 use std::{future::Future, time::Duration};
 
-/// When a scheduled envelope is to be sent; measured by the database's clock, never before it.
+/// The earliest time at which a scheduled envelope is sent, by the database's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
     /// This long after the transaction that schedules it.
@@ -25,7 +25,7 @@ impl From<DateTime<Utc>> for When {
     }
 }
 
-/// What a look at the schedule came to.
+/// The result of firing due timers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Fired {
     /// How many envelopes moved to the outbox.
@@ -34,31 +34,30 @@ pub struct Fired {
     pub next: Option<Duration>,
 }
 
-/// How the schedule stands.
+/// The state of the schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Schedule {
     /// The time, by the database's clock.
     pub now: DateTime<Utc>,
     /// How many envelopes are due.
     pub due: u64,
-    /// How long until the next one is, where there is one: zero when it is.
+    /// The time until the next envelope is due, if any; zero if one is due now.
     pub next: Option<Duration>,
 }
 
-/// The part of a store in which envelopes wait for their time.
+/// Stores scheduled envelopes until they are due.
 pub trait TimerStore: Store {
-    /// Moves what is due to the outbox, in the order in which it was due, at most `most`, in one
-    /// transaction: each envelope is in one place or the other. Any number of processes may do this
-    /// at once. The envelope's time becomes the time at which it is moved.
+    /// Atomically moves up to `most` due envelopes to the outbox, in order of due time, and sets their time to now.
+    /// Safe to call from several processes at once.
     fn fire(&self, most: u32) -> impl Future<Output = Result<Fired, StoreError>> + Send;
 
-    /// The same, of what was due by a time that [`due`](Self::due) has told. A store that does not know it moves whatever
-    /// is due.
+    /// Like [`fire`](Self::fire), but only for envelopes due by a time that [`due`](Self::due) returned. The default
+    /// ignores that time.
     fn fire_until(&self, _until: DateTime<Utc>, most: u32) -> impl Future<Output = Result<Fired, StoreError>> + Send {
         self.fire(most)
     }
 
-    /// Looks at the schedule. A store that does not know it tells no time.
+    /// Returns the state of the schedule. The default does not report the database's time.
     fn due(&self) -> impl Future<Output = Result<Schedule, StoreError>> + Send {
         async {
             let next = self.fire(0).await?.next;

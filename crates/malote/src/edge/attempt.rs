@@ -1,4 +1,4 @@
-//! The transaction of an HTTP request: its changes, its events and its answer commit together.
+//! The transaction of an HTTP request: its changes, events and response commit together.
 
 use super::{Idempotency, Problem, fingerprint, stored_response::BufferedResponse};
 use axum::{
@@ -12,28 +12,29 @@ use tokio::sync::watch;
 use tracing::Instrument;
 use uuid::Uuid;
 
-/// This attempt at a request, of which there may be several; one of them takes effect.
+/// One attempt at an idempotent request. Of all attempts with the same key, one takes effect.
 ///
-/// An extractor for handlers behind an [`Idempotency`] layer. It begins the transaction in which
-/// the request does its work, and ends it together with the answer.
+/// An extractor for handlers behind an [`Idempotency`] layer. It begins the request's transaction and commits it
+/// together with the response.
 pub struct Attempt<S: IdempotencyStore>(Arc<WonClaim<S>>);
 
 impl<S: IdempotencyStore> Attempt<S> {
-    /// Begins the request's transaction. What it publishes belongs to the trace of the current span. Only
-    /// [`Attempt::commit`] commits it: a `tx.commit()` is refused, for a repeat of the request would find no answer and
-    /// do the work again.
+    /// Begins the request's transaction. Its events belong to the trace of the current span.
+    ///
+    /// Commit it with [`Attempt::commit`]. A direct `tx.commit()` fails, because a repeated request would find no
+    /// stored response and do the work again.
     pub async fn begin(&self) -> Result<S::Tx, Problem> {
         let mut tx = self.0.edge.outbox.begin().await?;
         tx.commit_only_by(Some("attempt.commit(tx, answer)"));
         Ok(tx)
     }
 
-    /// Writes down the answer in `tx` and commits both, apart from the connection: a client that
-    /// leaves, or a handler that is dropped, stops nothing half-way.
+    /// Stores the response in `tx` and commits. The commit runs in its own task, so neither a disconnecting client nor
+    /// a dropped handler can interrupt it.
     ///
-    /// What is committed is what the client gets, now and when it asks again. When the claim is no
-    /// longer this attempt's (it outlived its lease and another took over), nothing is committed and
-    /// the client gets 409. A 5xx answer is never committed: `tx` is rolled back and the key is free.
+    /// The client gets the committed response, now and on every repeat. If the lease expired and another attempt took
+    /// over, nothing is committed and the client gets 409. A 5xx response is never committed: `tx` is rolled back and
+    /// the key is released.
     pub async fn commit(self, tx: S::Tx, answer: impl IntoResponse) -> Response {
         let response = answer.into_response();
         if response.status().is_server_error() {
@@ -46,7 +47,7 @@ impl<S: IdempotencyStore> Attempt<S> {
         }
     }
 
-    /// Who asks, as the layer identified them.
+    /// Returns the caller, as identified by the layer.
     pub fn caller(&self) -> &str {
         &self.0.request.caller
     }
@@ -56,8 +57,7 @@ impl<S: IdempotencyStore> Attempt<S> {
         &self.0.request.key
     }
 
-    /// What a provider outside is given, so that it too recognises a repeat: the same for every
-    /// attempt at this request.
+    /// Returns an idempotency key for calls to external providers. It is the same for every attempt at this request.
     pub fn operation(&self) -> IdempotencyKey {
         fingerprint::operation(&self.0.edge.service, &self.0.request)
     }
@@ -94,15 +94,15 @@ pub(super) enum Stage {
     Open,
     /// No commit has begun, and none may: the layer has decided otherwise.
     Closed,
-    /// On its way.
+    /// The commit is in progress.
     Committing,
     /// It took effect.
     Committed(BufferedResponse),
-    /// It took none: the claim was no longer ours.
+    /// Not committed: the claim was lost.
     Lost,
-    /// It took none: the store refused.
+    /// Not committed: the store returned an error.
     Failed(Class),
-    /// The commit's own answer was lost.
+    /// The outcome of the commit is unknown.
     Unknown,
 }
 
@@ -118,7 +118,7 @@ impl Stage {
     }
 }
 
-/// For an attempt that came too late.
+/// The problem for an attempt that lost its claim.
 pub(super) fn lost() -> Problem {
     let detail = "This attempt took too long and another one took over. Send the request again for its answer.";
     Problem::new(StatusCode::CONFLICT, detail)
@@ -127,14 +127,14 @@ pub(super) fn lost() -> Problem {
         .retry_after(Duration::from_secs(1))
 }
 
-/// For an attempt of which nobody knows, right now, whether it took effect.
+/// The problem for an attempt whose outcome is unknown.
 pub(super) fn unknown() -> Problem {
     Problem::unavailable(
         "It is not known yet whether the request took effect. Send it again with the same key: it takes effect once.",
     )
 }
 
-/// A claim that was won, and what has become of it.
+/// An acquired claim, and the stage of its transaction.
 pub(super) struct WonClaim<S: IdempotencyStore> {
     pub(super) edge: Arc<Idempotency<S>>,
     pub(super) request: RequestKey,
@@ -147,7 +147,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
         Self { edge, request, owner, stage: watch::Sender::new(Stage::Open) }
     }
 
-    /// Lets no commit begin any more; how far one has come that did.
+    /// Forbids new commits, and returns the stage of one that has already begun.
     pub(super) async fn close(&self) -> Stage {
         self.stage.send_if_modified(|stage| {
             let open = matches!(stage, Stage::Open);
@@ -181,7 +181,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
         self.settled().await
     }
 
-    /// Waits for a commit that is on its way; no longer than the lease, for then others take over.
+    /// Waits for a commit in progress, at most for the lease, after which other attempts take over.
     async fn settled(&self) -> Stage {
         let mut stage = self.stage.subscribe();
         let settled = stage.wait_for(|stage| !matches!(stage, Stage::Committing));
@@ -191,7 +191,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
         }
     }
 
-    /// Writes the answer and commits, here and now.
+    /// Stores the response and commits, in the current task.
     pub(super) async fn finish(&self, mut tx: S::Tx, whole: BufferedResponse) -> Stage {
         let store = self.edge.outbox.store();
         match store.finish(&mut tx, &self.request, self.owner, &whole.to_answer()).await {

@@ -1,4 +1,4 @@
-//! Takes a body whole, within a size and a time.
+//! Buffers a body, with size and time limits.
 
 use super::Problem;
 use axum::body::Body;
@@ -12,7 +12,7 @@ pub(super) const BODY_BYTES: usize = 64 * 1024;
 /// How long a body may take unless another limit is set.
 pub(super) const BODY_TIME: Duration = Duration::from_secs(10);
 
-/// Says, in a request's extensions, that its body is here already and within the limits.
+/// A request extension: the body is already buffered and within the limits.
 #[derive(Clone, Copy)]
 pub(super) struct Buffered;
 
@@ -21,7 +21,7 @@ pub(super) struct Buffered;
 #[error("the body took longer than {0:?}")]
 pub(super) struct TooSlow(pub(super) Duration);
 
-/// The whole body, or why not.
+/// Reads the whole body.
 pub(super) async fn whole(body: Body, most: usize, time: Duration) -> Result<Bytes, Problem> {
     match tokio::time::timeout(time, read(body, most)).await {
         Ok(read) => read,

@@ -1,13 +1,13 @@
-//! Which requests may claim their key now.
+//! Limits how many requests claim their keys at once.
 //!
 //! ```text
 //!   requests ──▶ w w w w w w ──the oldest and the newest in turn──▶ 16 at the database
 //!                └── time over: 503, and nothing was written
 //! ```
 //!
-//! A claim that was begun has to be finished or taken back, and both cost the database time. So when more requests come
-//! than it can serve, they wait here, where one whose time is over leaves nothing behind. The newest goes on soon, so once
-//! the load is gone nobody waits behind what that has left; and the oldest does, so nobody waits for ever while others come.
+//! A started claim must be finished or released, and both cost database time. Under overload, requests therefore queue
+//! here, where a timeout costs nothing. The queue is served from both ends: the newest request does not wait behind a
+//! stale backlog, and the oldest does not starve.
 
 use std::{
     collections::VecDeque,
@@ -15,7 +15,7 @@ use std::{
 };
 use tokio::sync::oneshot;
 
-/// More make no database faster.
+/// More concurrent claims do not raise throughput.
 const AT_ONCE: usize = 16;
 
 /// The queue of one [`Idempotency`](super::Idempotency) layer.
@@ -39,7 +39,7 @@ impl Default for ClaimQueue {
 }
 
 impl ClaimQueue {
-    /// Waits for a permit. Whoever gives up has left the queue.
+    /// Waits for a permit. Dropping the future leaves the queue.
     pub(super) async fn permit(&self) -> Permit {
         let (give, given) = oneshot::channel();
         {
@@ -51,7 +51,7 @@ impl ClaimQueue {
         given.await.expect("the queue gives each of its waiters a permit")
     }
 
-    /// Gives a free permit to whoever is next.
+    /// Passes a free permit to the next waiter.
     fn pass_on(&self) {
         let next = self.queue().next();
         if let Some(next) = next {

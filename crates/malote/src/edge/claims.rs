@@ -1,15 +1,15 @@
-//! What the edge asks of the store, each within a time: a database that does not answer holds no client.
+//! The edge's calls to the store. Each has a timeout, so that an unresponsive database cannot hang a client.
 
 use super::{Problem, execution::Execution};
 use malote_core::{Claim, Class, IdempotencyStore, StoreError, chain, retry::Backoff};
 use tokio::time::timeout;
 use uuid::Uuid;
 
-/// How often a claim is tried that met another transaction.
+/// How often a claim is tried after transaction conflicts.
 const TRIES: u32 = 5;
 
 impl<S: IdempotencyStore> Execution<S> {
-    /// Claims the request for `owner`, when it is its turn.
+    /// Waits for a permit, then claims the request for `owner`.
     pub(super) async fn claim(&self, owner: Uuid) -> Result<Claim, Problem> {
         let time = self.edge.limits.work_time;
         let mut permit = None;
@@ -54,8 +54,8 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// Frees a claim that came to nothing. That there is none to free is a fault: it was taken under
-    /// another name, or the lease was too short. Goes on by itself when it takes longer than anybody should wait.
+    /// Releases an unused claim, continuing in the background if that is slow. A missing claim is a fault: it was taken
+    /// under another key, or the lease was too short.
     pub(super) async fn release(&self, owner: Uuid) {
         let work = self.clone();
         let freeing = tokio::spawn(async move { work.free(owner).await });
@@ -64,7 +64,7 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// Whether there was a claim to free. Nobody tries for longer than its lease, which frees it, too.
+    /// Returns whether there was a claim to release. Gives up after the lease, whose expiry releases it anyway.
     async fn free(&self, owner: Uuid) -> bool {
         match timeout(self.edge.limits.lease, self.edge.outbox.store().release(&self.request, owner)).await {
             Ok(Ok(freed)) => freed,
@@ -76,12 +76,11 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// Finds out what became of a commit whose own answer was lost: `Won` when it took no effect (the
-    /// key is free then), `Done` when it did, none when the store does not say.
+    /// Resolves a commit whose outcome is unknown: `Won` if it did not commit (the key is then free), `Done` if it did,
+    /// `None` if the store does not respond.
     ///
-    /// A commit that is still on its way holds the claim's row, and the release waits for it. So
-    /// the release decides: it frees the key, and the commit can take no effect any more, or finds
-    /// that there is nothing to free, and the answer is there.
+    /// A commit in progress locks the claim's row, so the release waits for it. Either the release frees the key and
+    /// the commit can no longer succeed, or there is nothing to free and the response is stored.
     pub(super) async fn look_up(&self, owner: Uuid) -> Option<Claim> {
         let looking = async {
             let mut attempt = 1;

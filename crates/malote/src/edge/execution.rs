@@ -1,4 +1,4 @@
-//! From the claim to the answer.
+//! Executes an idempotent request: claim the key, run the handler, store the response.
 //!
 //! ```text
 //!            ┌─ Done ──────▶ the first answer again
@@ -40,7 +40,7 @@ enum HandlerEnd {
 }
 
 impl<S: IdempotencyStore> Execution<S> {
-    /// The answer to the request: an earlier one, a refusal, or what `handler` says.
+    /// Returns a stored response, an error, or the response of `handler`.
     pub(super) async fn answer<F>(self, handler: impl FnOnce(ClaimHandle<S>) -> F + Send) -> Response
     where
         F: Future<Output = Response> + Send,
@@ -80,7 +80,7 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// Waits for the handler, for as long as it may take.
+    /// Waits for the handler, up to its time limit.
     async fn watch(&self, handler: impl Future<Output = Response> + Send) -> HandlerEnd {
         match tokio::time::timeout(self.edge.limits.work_time, AssertUnwindSafe(handler).catch_unwind()).await {
             Ok(Ok(response)) => HandlerEnd::Answered(response),
@@ -111,7 +111,7 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// Keeps a refusal that the handler gave without a commit, in a transaction of its own.
+    /// Stores, in its own transaction, an error response that the handler returned without committing.
     async fn keep(&self, claimed: &Arc<WonClaim<S>>, response: Response) -> Response {
         let whole = match BufferedResponse::of(response, self.edge.limits.work_time).await {
             Ok(whole) => whole,
@@ -139,7 +139,7 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// An answer that is not kept: a fault, a refusal of the moment, or a mistake in the handler.
+    /// A response that is not stored: a server error, a temporary refusal, or a bug in the handler.
     fn passing(&self, response: Response) -> Response {
         let status = response.status();
         if !status.is_client_error() && !status.is_server_error() {
@@ -158,7 +158,7 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// The answer to a request whose commit's own answer was lost; `nothing` if it took no effect.
+    /// The response after a commit with unknown outcome; `nothing` if it did not commit.
     async fn looked_up(&self, owner: Uuid, nothing: Response) -> Response {
         match self.look_up(owner).await {
             Some(Claim::Done(answer)) => self.done(answer.into()),
@@ -185,7 +185,7 @@ impl<S: IdempotencyStore> Execution<S> {
         None
     }
 
-    /// Puts a copy in front, beside the answer's way to the client.
+    /// Caches the response in Redis without delaying the client.
     fn keep_copy(&self, answer: &malote_core::StoredResponse) {
         #[cfg(feature = "redis")]
         if let Some(redis) = self.edge.redis.clone() {
@@ -198,8 +198,8 @@ impl<S: IdempotencyStore> Execution<S> {
     }
 }
 
-/// Refusals that will be the same whenever they are asked for. Not among them: who may ask (401),
-/// what the service knows how to do (405), and what is about the moment (408, 425, 429).
+/// Whether a repeat would get the same client error. Not so for authentication (401), unsupported methods (405) and
+/// temporary conditions (408, 425, 429).
 fn is_final(status: StatusCode) -> bool {
     status.is_client_error() && !matches!(status.as_u16(), 401 | 405 | 408 | 425 | 429)
 }
@@ -214,8 +214,7 @@ fn differs() -> Problem {
     .title("Idempotency key reused")
 }
 
-/// `left` is when it is certain to be over: it may be sooner, but not even a process that was killed
-/// holds the key for longer.
+/// `left` is an upper bound: not even a killed process holds the key for longer.
 fn running(left: Duration) -> Problem {
     Problem::new(
         StatusCode::CONFLICT,

@@ -1,7 +1,6 @@
-//! What names a request, and what tells it from another of the same name.
+//! The key that identifies a request, and the fingerprint that detects reuse of a key for a different request.
 //!
-//! Every name is made here, once per request, and then only passed on: a claim is released under
-//! the very value under which it was taken.
+//! Both are computed once per request, so a claim is always released under the value it was taken with.
 
 use axum::extract::OriginalUri;
 use http::request::Parts;
@@ -13,13 +12,13 @@ use std::{borrow::Cow, fmt::Write};
 /// that no client can make an index entry that the database refuses.
 const MAX_PLAIN_BYTES: usize = 255;
 
-/// Marks a stored hash. What begins like one is hashed too, so nobody can pose as somebody's hash.
+/// Marks a stored hash. Input with this prefix is hashed too, so it cannot impersonate another value's hash.
 const HASHED: &str = "sha256:";
 
-/// Paths that do what another does, each with that other.
+/// Pairs of an alias and its canonical path.
 pub(super) type Aliases = Vec<(String, String)>;
 
-/// The request's name: who asks, for what, under which key.
+/// Builds the request's key from caller, method, path and idempotency key.
 pub(super) fn request(parts: &Parts, aliases: &Aliases, caller: &str, key: String) -> RequestKey {
     let scope = format!("{} {}", parts.method, path(parts, aliases));
     RequestKey { caller: storable(caller), scope: storable(&scope), key }
@@ -38,7 +37,7 @@ fn path<'a>(parts: &'a Parts, aliases: &'a Aliases) -> &'a str {
     alias.map_or(path, |(_, same)| same)
 }
 
-/// What a provider outside is given, so that it too recognises a repeat of this request.
+/// The idempotency key for calls to external providers.
 pub(super) fn operation(service: &str, request: &RequestKey) -> IdempotencyKey {
     IdempotencyKey(hex(&whole(service, request)))
 }

@@ -1,4 +1,4 @@
-//! The layer's settings.
+//! The idempotency layer and its settings.
 
 use super::{Problem, buffer, claim_queue::ClaimQueue, fingerprint, service::IdempotencyService};
 use crate::Outbox;
@@ -7,7 +7,7 @@ use malote_core::IdempotencyStore;
 use std::{sync::Arc, time::Duration};
 use tower::Layer;
 
-/// Who asks: a function of the request's head.
+/// Identifies the caller from the request head.
 type Caller = dyn Fn(&Parts) -> Result<String, Problem> + Send + Sync;
 
 /// Makes POST and PATCH requests take effect once: a [`tower::Layer`] for axum.
@@ -25,19 +25,19 @@ pub struct Idempotency<S> {
     pub(super) redis: Option<super::Redis>,
 }
 
-/// Sizes and times of an [`Idempotency`] layer. How long an answer is kept is the service's to say
-/// ([`Retention::answers`](crate::Retention)), as its janitor removes it.
+/// Size and time limits of an [`Idempotency`] layer. How long responses are stored is set on the service, whose janitor
+/// deletes them: see [`Retention::answers`](crate::Retention).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Largest body of a request, in bytes; larger ones get 413. 64 KiB.
+    /// Maximum size of a request body, in bytes; larger ones get 413. Defaults to 64 KiB.
     pub body_bytes: usize,
-    /// How long a body may take to arrive; slower ones get 408. 10 s.
+    /// Timeout for receiving the body; slower requests get 408. Defaults to 10 s.
     pub body_time: Duration,
-    /// How long the handler may take; then its transaction is rolled back and the client gets 503.
-    /// A commit that has begun is waited for. 10 s.
+    /// Timeout of the handler, after which its transaction is rolled back and the client gets 503. A commit in progress
+    /// is awaited. Defaults to 10 s.
     pub work_time: Duration,
-    /// When the key of a process that died is free for the next attempt, by the database's clock;
-    /// at least twice `work_time`. 30 s.
+    /// How long a crashed process blocks a key, by the database's clock. Must be at least twice `work_time`. Defaults
+    /// to 30 s.
     pub lease: Duration,
 }
 
@@ -66,7 +66,7 @@ pub struct InvalidLimits {
 }
 
 impl<S: IdempotencyStore> Idempotency<S> {
-    /// A layer over the database of `service`, in which the handlers do their work.
+    /// Creates a layer on the database of `service`, which the handlers also use for their own writes.
     pub fn new(store: S, service: &str) -> Self {
         Self {
             outbox: Outbox::new(service, store),
@@ -80,7 +80,7 @@ impl<S: IdempotencyStore> Idempotency<S> {
         }
     }
 
-    /// Other limits.
+    /// Sets the limits. Fails if the lease is shorter than twice the work time.
     pub fn limits(mut self, limits: Limits) -> Result<Self, InvalidLimits> {
         if limits.lease < 2 * limits.work_time {
             return Err(InvalidLimits { lease: limits.lease, work_time: limits.work_time });
@@ -89,24 +89,23 @@ impl<S: IdempotencyStore> Idempotency<S> {
         Ok(self)
     }
 
-    /// Says who asks, from the request's head: an account, a tenant. Keys are apart per caller, and
-    /// no caller learns of another's. A problem (401, say) is the answer.
+    /// Sets the function that identifies the caller, such as an account or tenant, from the request head. Each caller
+    /// has its own key space. If the function returns a problem (401, say), that is the response.
     ///
-    /// Unless this is set everybody is one caller, `anonymous`: fine behind a gateway that serves one
-    /// party, or where keys are random and secret.
+    /// By default all requests share the caller `anonymous`, which is safe behind a gateway that serves one party, or
+    /// if keys are random and secret.
     pub fn caller(mut self, who: impl Fn(&Parts) -> Result<String, Problem> + Send + Sync + 'static) -> Self {
         self.caller = Arc::new(who);
         self
     }
 
-    /// Says that the path `alias` does what `path` does: a key counts for both together, and a request that is sent to
-    /// one after the other takes effect once.
+    /// Declares `alias` equivalent to `path`. They share keys, so a request sent to both takes effect once.
     pub fn alias(mut self, alias: &str, path: &str) -> Self {
         self.aliases.push((alias.into(), path.into()));
         self
     }
 
-    /// Puts Redis in front, with copies of finished answers.
+    /// Caches completed responses in Redis.
     #[cfg(feature = "redis")]
     pub fn redis(mut self, redis: super::Redis) -> Self {
         self.redis = Some(redis);

@@ -1,4 +1,4 @@
-//! A JSON body as a value, and a helpful answer to every body that is none.
+//! A JSON extractor with helpful errors.
 
 use super::{
     Problem,
@@ -13,19 +13,18 @@ use http::{HeaderMap, HeaderValue, StatusCode, header};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::error::Category;
 
-/// How deep arrays and objects may lie in each other.
+/// The maximum nesting of arrays and objects.
 const MAX_DEPTH: usize = 64;
 
-/// A request's JSON body, and, returned from a handler, a JSON answer.
+/// A JSON request body, or a JSON response when returned from a handler.
 ///
-/// Takes `application/json` and `application/*+json`; a missing content type and
-/// `application/x-www-form-urlencoded`, which curl sends unless told otherwise, count as JSON too.
-/// Everything else that is wrong with a body gets a [`Problem`]: 400 with the place of the fault,
-/// 408 when it does not arrive (10 s), 413 when it is too large (64 KiB), 415 for another media
-/// type or a compressed body. Behind an [`Idempotency`](super::Idempotency) layer the layer's limits count.
+/// Accepts `application/json` and `application/*+json`, and also a missing content type or curl's default,
+/// `application/x-www-form-urlencoded`. An invalid body gets a [`Problem`]: 400 with the position of the error, 408 on
+/// timeout (10 s), 413 if it is too large (64 KiB), 415 for another media type or a compressed body. Behind an
+/// [`Idempotency`](super::Idempotency) layer, that layer's limits apply.
 ///
-/// Refused besides what is not JSON: more than 64 levels of nesting, and NUL characters, which
-/// PostgreSQL cannot store in text. Whole numbers are read exactly, up to the range of the type.
+/// Also rejects more than 64 levels of nesting, and NUL characters, which PostgreSQL cannot store in text. Integers are
+/// read exactly, up to the range of the type.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Body<T>(pub T);
 
@@ -61,7 +60,7 @@ fn check_type(headers: &HeaderMap) -> Result<(), Problem> {
     Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, detail).header(header::ACCEPT, json))
 }
 
-/// Unpacking a body would make its size anybody's guess.
+/// Rejects compressed bodies, whose decompressed size is unbounded.
 fn check_coding(headers: &HeaderMap) -> Result<(), Problem> {
     let mut codings = headers.get_all(header::CONTENT_ENCODING).iter().map(HeaderValue::as_bytes);
     if codings.all(|coding| coding.is_empty() || coding.eq_ignore_ascii_case(b"identity")) {
@@ -106,7 +105,7 @@ fn not_an_object() -> Problem {
     bad("The body is JSON, but no object. Send a JSON object, which names its members.".into())
 }
 
-/// What is expected is an object to a client, and not the type that holds it here.
+/// Words the error in JSON terms: clients know objects, not Rust types.
 fn in_terms_of_json(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let Some((before, expected)) = text.rsplit_once("expected struct ") else { return text };

@@ -1,8 +1,7 @@
-//! The HTTP edge: a request takes effect once, however often it is sent.
+//! The HTTP edge: idempotent requests that take effect once, however often they are sent.
 //!
-//! Clients time out, networks lose answers, people press the button again. So a client names its
-//! request with a key and may repeat it at will; the edge sees to it that one attempt takes effect
-//! and that every other one gets the same answer.
+//! Clients time out, responses get lost, users click twice. A client therefore sends an idempotency key and may repeat
+//! the request freely. One attempt takes effect, and all others get the same response.
 //!
 //! ```no_run
 //! # #[cfg(feature = "sqlite")] mod example {
@@ -36,14 +35,13 @@
 //! # }
 //! ```
 //!
-//! A request is first *claimed*, in a short transaction of its own: so a second one can be told that
-//! the first still runs (409) or was another (422), and so a claim whose process died can be taken
-//! over when its lease ends. Then the handler runs, in a task that no client can cancel. Its
-//! transaction ends by writing the answer beside the claim, if the claim is still its own: an
-//! attempt that was overtaken commits nothing. What clients see of it is in `docs/http.md`.
+//! A request is first *claimed* in its own short transaction. A second request with the key then gets 409 while the
+//! first is running, or 422 if it differs; the claim of a crashed process is taken over when its lease expires. The
+//! handler runs in a task that the client cannot cancel. Its transaction stores the response only if it still owns the
+//! claim, so a superseded attempt commits nothing. `docs/http.md` describes the client's view.
 //!
-//! Handlers say no with a [`Problem`]; a lasting no (4xx) is kept and repeated like any answer. A
-//! handler must not answer with success unless it has committed: that is a 500.
+//! Handlers reject a request with a [`Problem`]. A permanent rejection (4xx) is stored and replayed like any response.
+//! A handler that returns success without committing causes a 500.
 
 mod attempt;
 mod buffer;

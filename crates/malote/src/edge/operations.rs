@@ -1,4 +1,4 @@
-//! What every service answers to whoever runs it: whether it lives, whether it is ready, and its metrics.
+//! The liveness, readiness and metrics endpoints.
 
 use super::{Body, Problem};
 use crate::{Health, State};
@@ -10,12 +10,14 @@ use axum::{
 use http::StatusCode;
 use serde_json::{Map, Value, json};
 
-/// Where they are asked.
+/// Their paths.
 pub(super) const PATHS: [&str; 3] = ["/health", "/ready", "/metrics"];
 
-/// Routes to merge into a service's own: `/health` answers while the process lives, `/ready` says whether every
-/// part of the runtime is at work (503 where not), and `/metrics` is there where
-/// [`metrics::install`](crate::telemetry::metrics::install) was called before, or telemetry was begun.
+/// Returns routes to merge into a service's router.
+///
+/// `/health` succeeds while the process is alive. `/ready` reports the state of every part of the runtime, with 503 if
+/// one is not ready. `/metrics` exists if [`metrics::install`](crate::telemetry::metrics::install) was called or
+/// telemetry was initialised beforehand.
 pub fn operations(health: Health) -> Router {
     let routes = Router::new().route(PATHS[0], get(alive)).route(PATHS[1], get(ready)).with_state(health);
     #[cfg(feature = "metrics-prometheus")]
@@ -38,7 +40,7 @@ async fn ready(extract::State(health): extract::State<Health>) -> Response {
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).with("parts", parts).into_response()
 }
 
-/// A state in a word. Why a part fails is in the log: it may name what nobody outside should know.
+/// The state as one word. Reasons go to the log only, because they may reveal internals.
 fn word(state: &State) -> &'static str {
     match state {
         State::Starting => "starting",

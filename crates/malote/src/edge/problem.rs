@@ -6,10 +6,10 @@ use malote_core::{Class, StoreError, chain};
 use serde_json::{Map, Value};
 use std::{borrow::Cow, error::Error, fmt, sync::Arc, time::Duration};
 
-/// What went wrong, for the client.
+/// An HTTP error response in the format of RFC 9457.
 ///
-/// Any error becomes one by `?`: a 503 with `Retry-After` where the store says that it may pass, a
-/// 500 otherwise. The error itself goes to the log and never to the client.
+/// Any error converts with `?`: to a 503 with `Retry-After` if the store classifies it as temporary, otherwise to a
+/// 500. The error itself is logged and never sent to the client.
 ///
 /// ```
 /// use malote::edge::Problem;
@@ -35,14 +35,13 @@ struct ProblemFields {
     source: Option<ErrorCause>,
 }
 
-/// The error behind a 5xx answer, left in the response's extensions: the [`Idempotency`](super::Idempotency)
-/// layer knows the store and can tell what will pass from what will not.
+/// The error behind a 5xx response, kept in its extensions so that the [`Idempotency`](super::Idempotency) layer can
+/// have the store classify it.
 #[derive(Clone)]
 pub(super) struct ErrorCause(pub(super) Arc<dyn Error + Send + Sync>);
 
 impl Problem {
-    /// A problem that its status names well enough (`type` is `about:blank`); `detail` says to a
-    /// person what is wrong with this request and what would help.
+    /// Creates a problem of type `about:blank`. `detail` explains what is wrong with the request and how to fix it.
     pub fn new(status: StatusCode, detail: impl Into<Cow<'static, str>>) -> Self {
         Self(Box::new(ProblemFields {
             status,
@@ -55,37 +54,37 @@ impl Problem {
         }))
     }
 
-    /// The `type`: a URI that names this kind of problem for programs.
+    /// Sets `type`, a URI that identifies this kind of problem.
     pub fn kind(mut self, uri: impl Into<Cow<'static, str>>) -> Self {
         self.0.kind = uri.into();
         self
     }
 
-    /// The `title`: the same for every problem of the kind. The status' own phrase unless it is given.
+    /// Sets `title`, which is the same for every problem of the kind. Defaults to the status's reason phrase.
     pub fn title(mut self, title: impl Into<Cow<'static, str>>) -> Self {
         self.0.title = Some(title.into());
         self
     }
 
-    /// A further member. The five names of the standard are kept for their own use.
+    /// Adds an extension member. The five standard names are reserved.
     pub fn with(mut self, name: impl Into<String>, value: impl Into<Value>) -> Self {
         self.0.members.insert(name.into(), value.into());
         self
     }
 
-    /// A header of the answer.
+    /// Adds a response header.
     pub fn header(mut self, name: HeaderName, value: HeaderValue) -> Self {
         self.0.headers.insert(name, value);
         self
     }
 
-    /// Says when to try again: `Retry-After`, in whole seconds, at least 1.
+    /// Sets `Retry-After`, in whole seconds, at least 1.
     pub fn retry_after(self, wait: Duration) -> Self {
         let seconds = wait.as_secs() + u64::from(wait.subsec_nanos() > 0);
         self.header(header::RETRY_AFTER, seconds.max(1).into())
     }
 
-    /// Says that the connection ends with this answer: the rest of the request was not read.
+    /// Closes the connection after this response, because the rest of the request was not read.
     pub(super) fn close(self) -> Self {
         self.header(header::CONNECTION, HeaderValue::from_static("close"))
     }
@@ -95,17 +94,17 @@ impl Problem {
         self.0.status
     }
 
-    /// The text for a person.
+    /// The human-readable explanation.
     pub fn detail(&self) -> &str {
         &self.0.detail
     }
 
-    /// A fault on our side that may pass.
+    /// A temporary server error.
     pub(super) fn unavailable(detail: impl Into<Cow<'static, str>>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, detail).retry_after(Duration::from_secs(1))
     }
 
-    /// A fault on our side; what it is stays in the log.
+    /// An internal error, whose details stay in the log.
     pub(super) fn internal() -> Self {
         Self::new(
             StatusCode::INTERNAL_SERVER_ERROR,

@@ -1,9 +1,8 @@
-//! Redis in front of the store, for speed alone.
+//! An optional Redis cache of completed responses.
 //!
-//! It holds copies of finished answers, each with its request's fingerprint, and nothing else: no
-//! claim, no lock. Only a copy whose fingerprint fits is used; everything else (whether a request
-//! runs, whether a key was used for another) is asked of the database. So Redis may be empty, slow
-//! or gone at any moment: what that costs is a question to the database.
+//! It holds responses with their request fingerprints, and no claims or locks. Only an entry with a matching
+//! fingerprint is used; the database decides everything else. So Redis may be empty, slow or down at any time, at the
+//! cost of a database query.
 
 use super::fingerprint;
 use bytes::{Buf, BufMut, Bytes};
@@ -30,22 +29,21 @@ const MAX_COPY_BYTES: usize = 64 * 1024;
 /// The first byte of a copy; another layout gets another one.
 const LAYOUT: u8 = 1;
 
-/// A Redis that holds copies of finished answers.
+/// A Redis cache of completed responses.
 #[derive(Clone)]
 pub struct Redis {
     manager: ConnectionManager,
     away_until: Arc<Mutex<Option<Instant>>>,
 }
 
-/// A Redis URL that cannot be used. The URL itself, which may hold a password, is not in it.
+/// An invalid Redis URL. The error omits the URL, which may contain a password.
 #[derive(Debug, thiserror::Error)]
 #[error("the Redis URL cannot be used (redis://[user:password@]host[:port][/database] is expected): {0}")]
 pub struct RedisUrl(#[source] redis::RedisError);
 
 impl Redis {
-    /// The Redis behind a URL such as `redis://127.0.0.1:6379`. It need not be there yet: it is
-    /// connected to when it is first asked, and again whenever the connection breaks. Call it inside
-    /// the async runtime.
+    /// Creates a cache for a URL such as `redis://127.0.0.1:6379`. It connects on first use and reconnects as needed.
+    /// Must be called inside the async runtime.
     pub fn new(url: &str) -> Result<Self, RedisUrl> {
         let client = Client::open(url).map_err(RedisUrl)?;
         let config = ConnectionManagerConfig::new()
@@ -84,7 +82,7 @@ impl Redis {
         self.within(async move { redis.set_ex::<_, _, ()>(name, copy, seconds).await }).await;
     }
 
-    /// Asks Redis, unless it failed a moment ago, and not for long.
+    /// Runs a command with a short timeout, unless Redis failed recently.
     async fn within<T>(&self, asking: impl Future<Output = RedisResult<T>>) -> Option<T> {
         if self.away().is_some_and(|until| Instant::now() < until) {
             return None;

@@ -21,7 +21,7 @@ use tokio::sync::oneshot;
 use tower::{Service, ServiceExt};
 use tracing::Instrument;
 
-/// What [`Idempotency`] makes of a service.
+/// The service produced by the [`Idempotency`] layer.
 pub struct IdempotencyService<S, I> {
     edge: Arc<Idempotency<S>>,
     inner: I,
@@ -70,7 +70,7 @@ where
     }
 }
 
-/// Everything that can be said against a request before anything is written.
+/// Reads and validates a request before anything is written.
 async fn read<S: IdempotencyStore>(
     edge: Arc<Idempotency<S>>,
     request: Request,

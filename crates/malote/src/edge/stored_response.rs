@@ -1,4 +1,4 @@
-//! Answers: as they go to the client, and as they are kept for whoever asks again.
+//! Converts between HTTP responses and their stored form.
 
 use super::{Problem, buffer};
 use axum::{body::Body, response::Response};
@@ -13,7 +13,7 @@ const MAX_ANSWER_BYTES: usize = 1024 * 1024;
 /// Marks an answer that was given before. No standard names it; this name is in use.
 pub(super) const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 
-/// What belongs to one connection or one moment, and what nobody but the first client should see.
+/// Headers that are specific to one connection or time, or private to the first client.
 const NOT_KEPT: [HeaderName; 8] = [
     header::CONNECTION,
     header::CONTENT_LENGTH,
@@ -25,7 +25,7 @@ const NOT_KEPT: [HeaderName; 8] = [
     HeaderName::from_static("keep-alive"),
 ];
 
-/// An answer whose body is here whole.
+/// A response with a fully buffered body.
 #[derive(Clone, Debug)]
 pub(super) struct BufferedResponse {
     pub(super) status: StatusCode,

@@ -1,4 +1,4 @@
-//! The span of a request: the root of what it sets off, or the continuation of the caller's trace.
+//! The span of a request, which starts a trace or continues the caller's.
 
 use axum::{
     extract::{MatchedPath, Request},

@@ -23,10 +23,10 @@ impl Default for RelaySettings {
     }
 }
 
-/// How the outbox is moved.
+/// Relay settings.
 impl<S: Store> Service<S> {
-    /// How many topics have a publisher and a share of the rows under way to themselves, so that
-    /// one that does not answer holds up no other (8 by default). More topics than that share.
+    /// Sets how many topics get their own sender, with its own publisher and in-flight limit, so that a stalled topic
+    /// blocks no other. Further topics share senders. Defaults to 8.
     pub fn senders(mut self, most: usize) -> Self {
         self.settings.sending.senders = most.max(1);
         self
@@ -38,22 +38,22 @@ impl<S: Store> Service<S> {
         self.senders(most)
     }
 
-    /// How long the transport may give no answer to what was sent, before it is sent again by
-    /// another way (60 s by default). Longer than the transport's own limit.
+    /// Sets how long the relay waits for a delivery report before it resends through a new publisher. Should exceed the
+    /// transport's own timeout. Defaults to 60 s.
     pub fn answered_within(mut self, deadline: Duration) -> Self {
         self.settings.sending.deadline = deadline;
         self
     }
 
-    /// Most rows a second that are sent a second time after an outage (2,000 by default), whatever
-    /// the number of replicas: one of them leads.
+    /// Limits how many rows per second are resent after an outage. Only one replica leads, so the limit holds for the
+    /// whole service. Defaults to 2,000.
     pub fn resent_per_second(mut self, rows: u32) -> Self {
         self.settings.sending.again = rows.max(1);
         self
     }
 
-    /// How often the relay lets published rows go, and makes the partitions that will be needed next
-    /// (every 10 s by default; not under 100 ms), however busy it is.
+    /// Sets how often the relay deletes published rows and creates upcoming partitions, regardless of load. Defaults to
+    /// 10 s; the minimum is 100 ms.
     pub fn upkeep_every(mut self, time: Duration) -> Self {
         self.settings.sending.upkeep = time.max(Duration::from_millis(100));
         self

@@ -1,10 +1,9 @@
 //! Running sagas: the coordinator, and the participants that carry out its commands.
 //!
-//! What happens next is decided elsewhere, without I/O ([`Saga::advance`](malote_core::saga::Saga::advance));
-//! here it is carried out. A coordinator is a consumer like any other: an answer, a timer or a notice
-//! comes, and in one transaction the instance changes, its history grows, commands go to the outbox and
-//! timers are set and taken back. So a process that dies loses nothing, and any number of them may
-//! coordinate the same sagas.
+//! [`Saga::advance`](malote_core::saga::Saga::advance) decides without I/O; this module executes its decisions. A
+//! coordinator is an ordinary consumer of answers, timers and notices. For each, one transaction updates the instance
+//! and its history, writes commands to the outbox, and sets and cancels timers. So a crash loses nothing, and any
+//! number of processes may coordinate the same sagas.
 //!
 //! ```text
 //!   start ─┐                             ┌─▶ saga, saga_log
@@ -71,20 +70,21 @@ impl<S: Store> Clone for Sagas<S> {
 }
 
 impl<S: ServiceStore> Sagas<S> {
-    /// None yet; `service` is the name of the service that coordinates them, on its own store.
+    /// Creates an empty set of sagas for the coordinating `service`, on its own store.
     pub fn new(service: &str, store: S) -> Self {
         Self(Arc::new(Coordinator::new(service, store)))
     }
 
-    /// Adds a definition. Several versions of one may stand side by side: an instance ends under the
-    /// version under which it began, new ones begin under the newest.
+    /// Adds a definition. Several versions may coexist: new instances start under the newest, and each finishes under
+    /// the version it started with.
     pub fn define(self, machine: impl Machine) -> Self {
         self.change(|coordinator| coordinator.define(Box::new(machine)))
     }
 
-    /// Adds the handler of a local step, or of a local compensation: it runs within the transaction that
-    /// advances the saga, and its answer goes on from there. When it fails, what it did is undone. The message that
-    /// led to it is tried again; where that is of no use, the saga goes on as after a command that was given up.
+    /// Adds the handler of a local step or compensation. It runs in the transaction that advances the saga.
+    ///
+    /// If it fails, its writes are rolled back and the triggering message is retried. If retrying cannot help, the saga
+    /// continues as after a dead-lettered command.
     pub fn local<M, H>(self, handler: H) -> Self
     where
         M: 'static,
@@ -109,13 +109,15 @@ impl<S: ServiceStore> Sagas<S> {
         Self(coordinator)
     }
 
-    /// Begins a saga in the caller's transaction, under the newest version of its definition: it exists,
-    /// and its first commands are in the outbox, when that commits. False, and nothing written, where one
-    /// of this id has begun before, even if it has ended and been removed.
+    /// Starts a saga in the caller's transaction, under the newest version of its definition. The instance and its
+    /// first commands commit with that transaction.
+    ///
+    /// Returns `false` and writes nothing if a saga with this id was started before, even if it has ended and been
+    /// removed.
     ///
     /// # Errors
-    /// When the store cannot be used, when there is no such definition, when the state cannot be written as JSON, and
-    /// when a local step fails; the transaction is of no use then.
+    /// Fails on a store error, an unknown definition, a state that does not serialize, or a failing local step. The
+    /// transaction must then be rolled back.
     pub async fn start<T: Serialize + Sync>(
         &self,
         tx: &mut S::Tx,
@@ -131,18 +133,17 @@ impl<S: ServiceStore> Sagas<S> {
         self.0.start(tx, saga, id, written?).await
     }
 
-    /// Does what a person asks, now; see [`SagaAction`]. What came of it is in the audit, too.
+    /// Applies an operator's [`SagaAction`] immediately, and records its outcome in the audit log.
     pub async fn act(&self, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<ActionOutcome, StoreError> {
         self.0.act(act, saga, deed).await
     }
 
-    /// An instance as it is stored, outside of any transaction; none where it is not there, or only its
-    /// tombstone.
+    /// Reads a stored instance outside of any transaction. `None` if it does not exist or is a tombstone.
     pub async fn find(&self, id: Uuid) -> Result<Option<Stored>, StoreError> {
         self.0.outbox.store().saga(id).await
     }
 
-    /// An instance with its state; see [`find`](Self::find).
+    /// Like [`find`](Self::find), with the state deserialized.
     pub async fn read<T: DeserializeOwned>(&self, id: Uuid) -> Outcome<Option<Instance<T>>> {
         let stored = self.find(id).await?;
         let typed: Result<Option<Instance<T>>, UnreadableState> = stored.map(Stored::into_typed).transpose();

@@ -3,7 +3,7 @@
 use super::log;
 use tracing_subscriber::layer::Identity;
 
-/// Has nothing to end; with the feature `otel` it sends what was recorded.
+/// Does nothing. With the `otel` feature, it flushes telemetry when dropped.
 pub struct Guard(());
 
 /// Logs to standard error (`RUST_LOG`, `info` by default; `MALOTE_LOG=json` for a JSON object a line), and records metrics

@@ -4,10 +4,9 @@
 //!   POST /payment (SERVER) ─▶ create payment.received.v1 (PRODUCER) ─▶ send … (CLIENT) ─▶ process … (CONSUMER) ─▶ create …
 //! ```
 //!
-//! The making of an envelope is a span whose context travels in the outbox row (`ce_traceparent`);
-//! the relay's send continues it and puts its own context in the record (`traceparent`); the
-//! receiver's processing continues that. Names and attributes follow OpenTelemetry's semantic
-//! conventions for messaging (v1.38, in development).
+//! Creating an envelope records a span whose context is stored in the outbox row (`ce_traceparent`). The relay's send
+//! span continues it and puts its own context in the record (`traceparent`), which the consumer's span continues. Names
+//! and attributes follow OpenTelemetry's semantic conventions for messaging (v1.38, in development).
 
 use malote_core::{Envelope, TraceContext, Tracer};
 use std::sync::Arc;
@@ -23,7 +22,7 @@ pub use local::{Guard, init};
 #[cfg(feature = "otel")]
 pub use otel::{Guard, init};
 
-/// The context of the current span, to be carried on.
+/// Returns the context of the current span, for propagation.
 pub fn current() -> Option<TraceContext> {
     #[cfg(feature = "otel")]
     return otel::current();
@@ -31,7 +30,7 @@ pub fn current() -> Option<TraceContext> {
     None
 }
 
-/// Records the making of envelopes, where tracing is on.
+/// Returns the tracer for new envelopes, if tracing is on.
 pub fn tracer() -> Option<Arc<dyn Tracer>> {
     #[cfg(feature = "otel")]
     return otel::tracer();
@@ -105,7 +104,7 @@ impl Sending {
         }
     }
 
-    /// Says that it did not go well.
+    /// Marks the span as failed.
     pub(crate) fn failed(&mut self, why: &str) {
         #[cfg(feature = "otel")]
         if let Some(span) = &mut self.0 {

@@ -1,12 +1,12 @@
-//! Who has a place in the server.
+//! Limits on concurrent requests and connections.
 //!
 //! ```text
 //!   accepted ──▶ silent ──request──▶ waiting ──▶ served ──answer taken──▶ silent
 //!                  └── closed, the longest silent first, when a newcomer finds no room
 //! ```
 //!
-//! Requests have places, connections only room: a client that says nothing keeps nobody out. Whoever asks how the
-//! process is needs no place, so that a full service is not taken for a dead one.
+//! Only requests occupy a slot, so idle connections cannot lock others out. Health probes need no slot, so that a
+//! saturated service is not mistaken for a dead one.
 
 use axum::body::{Body, HttpBody};
 use bytes::Bytes;
@@ -23,7 +23,7 @@ use std::{
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 
-/// How many requests may wait for a place at least, and how many connections have room beside those with a request.
+/// The minimum length of the request queue, and the allowance for idle connections.
 const SPARE: usize = 64;
 
 pub(super) struct Capacity {
@@ -34,7 +34,7 @@ pub(super) struct Capacity {
     fell_silent: Notify,
 }
 
-/// Connections without a request, by when they fell silent.
+/// Idle connections, by when they became idle.
 #[derive(Default)]
 struct IdleConnections {
     next: u64,
@@ -55,7 +55,8 @@ impl Capacity {
         })
     }
 
-    /// Room for a connection, which another one makes if need be. Never none: it is not closed.
+    /// Acquires a connection permit, closing an idle connection if necessary. Never `None`: the semaphore is not
+    /// closed.
     pub(super) async fn room(&self) -> Option<OwnedSemaphorePermit> {
         loop {
             if let Ok(room) = self.room.clone().try_acquire_owned() {
@@ -76,7 +77,7 @@ impl Capacity {
         }
     }
 
-    /// A place for a request; none where too many wait already.
+    /// Acquires a request slot; `None` if the queue is full.
     pub(super) async fn place(&self) -> Option<OwnedSemaphorePermit> {
         let _waiting = self.waiting.try_acquire().ok()?;
         self.served.clone().acquire_owned().await.ok()
@@ -87,7 +88,7 @@ impl Capacity {
     }
 }
 
-/// A connection's part in it: silent, until it has a request.
+/// Tracks whether a connection is idle.
 pub(super) struct Connection {
     capacity: Arc<Capacity>,
     close: CancellationToken,
@@ -152,7 +153,7 @@ impl Drop for Request {
     }
 }
 
-/// An answer that keeps its request's place until it has been taken.
+/// A response body that holds its request's slot until it is sent.
 pub(super) struct TrackedBody {
     pub(super) body: Body,
     pub(super) _place: Option<OwnedSemaphorePermit>,

@@ -1,4 +1,4 @@
-//! A stream that gives up on a peer that takes nothing.
+//! A stream with a write timeout.
 
 use super::refusal;
 use bytes::{Buf, Bytes};
@@ -14,8 +14,8 @@ use tokio::{
     time::{Instant, Sleep},
 };
 
-/// Fails a write for which the peer makes no room for `time`: its buffers are full and it does not
-/// read. Without that, its connection, and the answer waiting for it, would stay for ever.
+/// Fails a write that is blocked for `time`. Otherwise a peer that stops reading would hold its connection and response
+/// forever.
 pub(super) struct WriteTimeout<T> {
     stream: T,
     time: Duration,

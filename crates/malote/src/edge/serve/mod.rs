@@ -1,8 +1,7 @@
 //! A server that a slow or vanished client cannot hold up.
 //!
-//! `axum::serve` waits for ever for a header or a body that never ends. This one gives every part of
-//! a connection a time: the header (and the pause between two requests), the body, and the client's
-//! taking of the answer; and it stops in order within a grace time.
+//! `axum::serve` waits forever for a header or body that never ends. This server has timeouts for headers, idle
+//! connections, request bodies and response writes, and a bounded graceful shutdown.
 
 mod body;
 mod capacity;
@@ -57,21 +56,21 @@ async fn method_not_allowed(method: Method, uri: Uri) -> Problem {
 
 /// An HTTP/1.1 server with limits.
 ///
-/// Handlers find the client's address as [`ConnectInfo<SocketAddr>`]. What cannot be read as a request
-/// gets a [`Problem`] like everything else.
+/// Handlers get the client's address as [`ConnectInfo<SocketAddr>`]. Malformed requests get a [`Problem`], too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Server {
-    /// How long a request's header may take, and how long a connection may lie idle before the next. 10 s.
+    /// Timeout for a request's headers, and for an idle connection. Defaults to 10 s.
     pub header_time: Duration,
-    /// How long a request's body may take. 30 s.
+    /// Timeout for a request's body. Defaults to 30 s.
     pub body_time: Duration,
-    /// How long a client may take nothing of an answer. 30 s.
+    /// Timeout for a client that stops reading the response. Defaults to 30 s.
     pub write_time: Duration,
-    /// How long requests in work may go on after `stop`, whether or not their client is still there. 5 s.
+    /// How long running requests may continue after `stop`, even if their client has left. Defaults to 5 s.
     pub grace: Duration,
-    /// How many requests are served at once. As many again wait (64 at least), and further ones get 503. A
-    /// connection without a request is closed when a new one needs its room, and `/health`, `/ready` and `/metrics`
-    /// are always answered. 1,024.
+    /// Maximum number of concurrent requests. Defaults to 1,024.
+    ///
+    /// The same number (at least 64) may queue; further ones get 503. Idle connections are closed to make room for new
+    /// ones, and `/health`, `/ready` and `/metrics` are always served.
     pub connections: usize,
 }
 
@@ -87,7 +86,7 @@ impl Default for Server {
     }
 }
 
-/// Where work is counted that goes on without its client, so that the server can wait for it.
+/// Tracks tasks that outlive their client, so that shutdown can wait for them.
 #[derive(Clone, Default)]
 pub(super) struct DetachedTasks(pub(super) TaskTracker);
 
@@ -218,7 +217,7 @@ async fn answer(
     Ok(answer.map(|body| Body::new(TrackedBody { body, _place: place, _request: request })))
 }
 
-/// Nothing was done, and nothing is kept: the connection goes, too.
+/// The response under overload. Nothing was executed or stored, and the connection is closed.
 fn full() -> Response {
     let detail = "The service has as many requests as it can take. Send this one again a little later.";
     ([(header::CONNECTION, "close")], Problem::unavailable(detail)).into_response()

@@ -1,8 +1,8 @@
-//! What hyper answers by itself to a request that is none, with a body that says so.
+//! Adds a problem body to hyper's own responses to malformed requests.
 //!
-//! hyper refuses a head that it cannot read with a bare status and offers no place to add to that. So
-//! its refusal is recognised on its way out: no other answer leaves with one of these statuses and
-//! without a body, for [`with_problem_body`] gives it one.
+//! hyper rejects an unreadable head with a bare status and has no hook to change that. Such a response is therefore
+//! recognised as it is written: no other has one of these statuses without a body, because [`with_problem_body`] adds
+//! one.
 
 use crate::edge::Problem;
 use axum::{

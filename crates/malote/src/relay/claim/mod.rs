@@ -6,13 +6,12 @@
 //!     └── not those that wait ◀── refused rows ◀───┘──▶ dead letters
 //! ```
 //!
-//! Any number of these work side by side, each on rows that nobody else has locked. It cannot promise what the log relay
-//! promises: with more than one of them at work the events of one key may pass each other, since two hold different rows
-//! of it at once; and a table that is ordered by a timestamp may show two rows of one transaction's rivals in another
-//! order than they committed in. Where order matters, run one, or have them take turns.
+//! Any number of claim relays can run at once, each on rows that no other has locked. Ordering is weaker than with
+//! malote's own outbox: two relays may hold rows of the same key and reorder them, and a table ordered by timestamp may
+//! not reflect commit order. If order matters, run one relay, or one at a time.
 //!
-//! A row that cannot be read, or that the transport refuses, holds up no other. It becomes a dead letter, where there is a
-//! place for them; else it is left alone for as long as this relay runs.
+//! An unreadable or rejected row blocks no other. It becomes a dead letter if the source stores them, and is otherwise
+//! skipped until the relay restarts.
 
 mod leader;
 mod producers;
@@ -60,7 +59,7 @@ enum PollOutcome {
 }
 
 impl<C: ClaimSource> ClaimRelay<C> {
-    /// Moves `source` to `transport`, up to 100 rows at a time.
+    /// Creates a relay from `source` to `transport`, with batches of up to 100 rows.
     pub fn new(source: C, transport: Arc<dyn Transport>) -> Self {
         Self {
             source,
@@ -73,29 +72,30 @@ impl<C: ClaimSource> ClaimRelay<C> {
         }
     }
 
-    /// Most rows in one claim.
+    /// Sets the maximum number of rows in one claim.
     pub fn batch(mut self, most: u32) -> Self {
         self.batch = most.max(1);
         self
     }
 
-    /// Longest pause between two looks at an idle table.
+    /// Sets the maximum interval between polls of an idle table.
     pub fn idle_poll(mut self, longest: Duration) -> Self {
         self.idle_poll = longest;
         self
     }
 
-    /// How long a row that the transport refuses waits before it is tried again, and how often it is
-    /// tried. After the last refusal it is a dead letter. Unless this is set the first refusal is the last: a transport
-    /// refuses only what it will never take. Where there is no place for dead letters a row is tried 10 times, after 1 s
-    /// to 5 min; then that is logged as an error, and the row is left alone until the relay is started again.
+    /// Sets the backoff and number of attempts for rows that the transport rejects. After the last attempt, the row
+    /// becomes a dead letter.
+    ///
+    /// Defaults to one attempt, since rejections are permanent. If the source stores no dead letters, the default is 10
+    /// attempts with waits of 1 s to 5 min; the relay then logs an error and skips the row until it restarts.
     pub fn refused(mut self, wait: Backoff, attempts: u32) -> Self {
         self.refused = Some((wait, attempts.max(1)));
         self
     }
 
-    /// How long the transport may give no answer to what was sent, before it is sent again by
-    /// another producer (60 s by default). Longer than the transport's own limit.
+    /// Sets how long the relay waits for a delivery report before it resends through a new producer. Should exceed the
+    /// transport's own timeout. Defaults to 60 s.
     pub fn answered_within(mut self, deadline: Duration) -> Self {
         self.deadline = deadline;
         self

@@ -29,8 +29,7 @@ pub(crate) fn consumed(system: &'static str, group: &Arc<str>, deliveries: &[Del
     }
 }
 
-/// The same reports of a batch that was just handed to the transport; when they are there, what was sent
-/// is counted, with the class of error where it did not get there, and how long it took.
+/// Wraps a batch's reports to record the number of sent messages, their error classes and the duration.
 pub(crate) fn sending(system: &'static str, batch: &[Envelope], reports: Reports) -> Reports {
     let begun = Instant::now();
     let mut topics: Vec<String> = Vec::new();

@@ -1,4 +1,4 @@
-//! Metrics: the [table of all](ALL), and the way to Prometheus and OpenTelemetry.
+//! Metrics: their [definitions](ALL), and export to Prometheus and OpenTelemetry.
 //!
 //! ```text
 //!                                                        ┌──▶ Prometheus' text, for /metrics
@@ -6,8 +6,8 @@
 //!                                                        └──▶ OpenTelemetry ──▶ OTLP
 //! ```
 //!
-//! The library only records. Where an application has set a recorder of its own before, that one gets
-//! everything, and [`ALL`] says what there is.
+//! The library only records. If the application has installed its own recorder, that one receives all metrics; [`ALL`]
+//! lists them.
 
 pub(crate) mod messaging;
 #[cfg(feature = "metrics-prometheus")]
@@ -21,8 +21,7 @@ pub use table::{ALL, Kind, Metric, Unit, find};
 #[cfg(all(feature = "metrics-prometheus", feature = "otel"))]
 pub(in crate::telemetry) use prometheus::install_beside;
 
-/// Lets counters of a service start at nothing, not with their first event: from the outside a series
-/// that appears has not grown.
+/// Initialises a service's counters to zero, because the first sample of a new series does not count as an increase.
 pub(crate) fn begin(service: &str) {
     for metric in ALL.iter().filter(|metric| metric.kind == Kind::Counter) {
         if let [label @ ("service" | "consumer")] = *metric.labels {
@@ -31,7 +30,7 @@ pub(crate) fn begin(service: &str) {
     }
 }
 
-/// Tells a recorder what is to come, before it is set.
+/// Registers the metric descriptions with a recorder before it is installed.
 #[cfg(any(feature = "metrics-prometheus", feature = "otel"))]
 pub(in crate::telemetry) fn describe(recorder: &impl metrics::Recorder) {
     for Metric { name, kind, unit, help, .. } in ALL {
@@ -56,7 +55,7 @@ pub(in crate::telemetry) fn set(recorder: impl metrics::Recorder + Sync + 'stati
     Ok(())
 }
 
-/// The process has a recorder already, set by somebody else.
+/// The process already has a metrics recorder.
 #[cfg(any(feature = "metrics-prometheus", feature = "otel"))]
 #[derive(Debug, thiserror::Error)]
 #[error("a recorder of metrics is set already, and this one is not used")]

@@ -24,14 +24,14 @@ static INSTALLED: RwLock<Option<Metrics>> = RwLock::new(None);
 pub struct Metrics(PrometheusHandle);
 
 impl Metrics {
-    /// All metrics as they are now, as text for Prometheus.
+    /// Renders all metrics in Prometheus' text format.
     pub fn render(&self) -> String {
         self.0.render()
     }
 }
 
-/// Records all metrics from now on, to be rendered. Once for a process: a second call returns what the
-/// first one did. [`telemetry::init`](crate::telemetry::init) does it too, and exports them.
+/// Installs the Prometheus recorder for this process. A second call returns the same handle.
+/// [`telemetry::init`](crate::telemetry::init) also installs it, and exports the metrics.
 ///
 /// ```
 /// let metrics = malote::telemetry::metrics::install()?;
@@ -47,7 +47,7 @@ pub fn installed() -> Option<Metrics> {
     INSTALLED.read().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
-/// As [`install`]; `other` is told everything too.
+/// Like [`install`], and also forwards to `other`.
 pub(in crate::telemetry) fn install_beside(
     other: Option<impl Recorder + Sync + 'static>,
 ) -> Result<Metrics, RecorderAlreadySet> {

@@ -1,39 +1,39 @@
-//! Every metric, once. A new one begins here: tests compare what the code records, the page `docs/operating/metrics.md`,
-//! the alarms and the dashboard with this table.
+//! The definitions of all metrics. Add a new one here first: tests check the code, `docs/operating/metrics.md`, the
+//! alarms and the dashboard against this table.
 //!
-//! A label has few values, known in advance: services, consumers, topics, classes. What grows with
-//! the traffic (an id, a key, an error's text) is found by the command line, not here.
+//! Labels have low cardinality: services, consumers, topics, classes. Use the command line for ids, keys and error
+//! texts.
 
 /// A metric.
 #[derive(Clone, Copy, Debug)]
 pub struct Metric {
-    /// As it is recorded, and exported by OTLP.
+    /// The name under which it is recorded and exported by OTLP.
     pub name: &'static str,
-    /// How its values are to be read.
+    /// Its type.
     pub kind: Kind,
-    /// What its values count.
+    /// Its unit.
     pub unit: Unit,
-    /// What its series are told apart by.
+    /// Its label names.
     pub labels: &'static [&'static str],
-    /// What it says.
+    /// Its description.
     pub help: &'static str,
 }
 
-/// How a metric's values are to be read.
+/// The type of a metric.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Kind {
-    /// It grows, from nothing at each start of the process.
+    /// Increases from zero at each process start.
     Counter,
-    /// It is how things stand.
+    /// A current value.
     Gauge,
-    /// Values by the bucket they fall into; the upper bounds of the buckets.
+    /// A distribution, with the upper bounds of its buckets.
     Histogram(&'static [f64]),
 }
 
-/// What values count.
+/// The unit of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {
-    /// Things.
+    /// A dimensionless count.
     Count,
     /// Seconds.
     Seconds,
@@ -42,7 +42,7 @@ pub enum Unit {
 }
 
 impl Kind {
-    /// In Prometheus' words.
+    /// The name Prometheus uses for it.
     pub fn name(self) -> &'static str {
         match self {
             Self::Counter => "counter",
@@ -63,7 +63,7 @@ impl Unit {
 }
 
 impl Metric {
-    /// Its name at Prometheus: unit and `_total` are said at the end, dots are underscores.
+    /// Its Prometheus name, with unit and `_total` suffixes and underscores for dots.
     pub fn prometheus(&self) -> String {
         let mut name = self.name.replace('.', "_");
         let total = (self.kind == Kind::Counter).then_some("_total");

@@ -17,8 +17,8 @@ impl Signal {
         }
     }
 
-    /// Where it goes, if anywhere. What is wrong with the variables is said on standard error: an exporter finds it at
-    /// its first export, and does not tell.
+    /// The export endpoint, if any. Invalid variables are reported on standard error, because the exporter would fail
+    /// silently.
     pub(super) fn endpoint(self) -> Option<String> {
         self.endpoint_by(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty())).unwrap_or_else(
             |wrong| {

@@ -25,7 +25,7 @@ use endpoint::Signal;
 
 static ON: AtomicBool = AtomicBool::new(false);
 
-/// Ends the export in good order when dropped: what was recorded is sent.
+/// Flushes telemetry and shuts the exporters down when dropped.
 pub struct Guard {
     traces: Option<SdkTracerProvider>,
     metrics: Option<SdkMeterProvider>,
@@ -42,13 +42,14 @@ impl Drop for Guard {
     }
 }
 
-/// Logs to standard error (`RUST_LOG`, `info` by default; `MALOTE_LOG=json` for a JSON object a line), records metrics
-/// ([`metrics::installed`](super::metrics::installed) renders them) and, when
-/// `OTEL_EXPORTER_OTLP_ENDPOINT` is set (or `…_TRACES_ENDPOINT`, `…_METRICS_ENDPOINT`), exports traces and metrics
-/// there by OTLP over gRPC, with TLS at an `https://` address; `OTEL_METRICS_EXPORTER=none` exports traces only. What
-/// is wrong with these variables is said on
-/// standard error. Call it once, inside the async runtime; keep the
-/// guard until the end.
+/// Initialises logs, metrics and traces. Call it once, inside the async runtime, and keep the guard until exit.
+///
+/// Logs go to standard error (`RUST_LOG`, `info` by default; `MALOTE_LOG=json` for JSON lines).
+/// [`metrics::installed`](super::metrics::installed) renders the metrics.
+///
+/// If `OTEL_EXPORTER_OTLP_ENDPOINT` (or `…_TRACES_ENDPOINT`, `…_METRICS_ENDPOINT`) is set, traces and metrics are
+/// exported by OTLP over gRPC, with TLS for `https://`. `OTEL_METRICS_EXPORTER=none` exports traces only. Invalid
+/// variables are reported on standard error.
 pub fn init(service: &str) -> Guard {
     let resource = Resource::builder().with_service_name(service.to_owned()).build();
     let traces = Signal::Traces.endpoint().and_then(|endpoint| provider(resource.clone(), &endpoint));
