@@ -1,8 +1,7 @@
-//! Flows that have to end: what begins with one event of a service leads to one of others, within a time.
+//! Detects stuck flows: an event that must be followed by one of several others within a time.
 //!
-//! In a choreography nobody holds the whole sequence, so nobody misses an outcome that never comes. The service that begins
-//! a flow can: its store writes a row with the first event, and removes it with the one that ends the flow. What is still
-//! there after its time stands still.
+//! In a choreography no service sees the whole sequence, so a missing outcome goes unnoticed. The service that begins a
+//! flow therefore writes a row with the first event and deletes it with the last. An overdue row is a stuck flow.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -25,7 +24,7 @@ pub struct Expectation {
 }
 
 impl Expectation {
-    /// Stands among the types that a release handles ([`Release::types`](crate::Release::types)): it notices the ends of
+    /// Returns the marker in [`Release::types`](crate::Release::types) which shows that a release detects the end of
     /// such flows.
     pub fn mark(&self) -> String {
         format!("flow {}", self.begins)
@@ -52,7 +51,7 @@ pub struct FlowKey {
     pub key: String,
 }
 
-/// What published events change about flows. What ends does so before anything begins.
+/// The flows that a batch of published events ends and begins. Ends apply first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FlowChanges {
     /// These have ended.
@@ -66,14 +65,14 @@ pub struct FlowChanges {
 pub struct Expectations(RwLock<Vec<Expectation>>);
 
 impl Expectations {
-    /// Adds one; it takes the place of what its service has said of the same flows before.
+    /// Adds an expectation, replacing the service's earlier one for the same flows.
     pub fn add(&self, new: Expectation) {
         let mut all = self.0.write().unwrap_or_else(PoisonError::into_inner);
         all.retain(|old| (&old.consumer, &old.begins) != (&new.consumer, &new.begins));
         all.push(new);
     }
 
-    /// What these events change, by id, type and key, in the order in which they are published.
+    /// Returns the changes caused by these events (id, type, key), given in publishing order.
     pub fn changes<'e>(&self, published: impl Iterator<Item = (Uuid, &'e str, &'e str)>) -> FlowChanges {
         let (all, mut changes) = (self.0.read().unwrap_or_else(PoisonError::into_inner), FlowChanges::default());
         if all.is_empty() {

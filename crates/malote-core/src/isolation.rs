@@ -23,12 +23,12 @@ pub const CONFLICTS: u32 = 5;
 /// How often a transaction may be lost after its handlers have run, before one of its messages is taken for the cause.
 pub const LOSSES: u32 = 3;
 
-/// Decides for one batch. Its members are its messages, named by their place in it.
+/// The isolation state of one batch. Its members are the messages, by index.
 #[derive(Debug)]
 pub struct Isolation {
     /// What is left to run, in order; the next one last.
     left: Vec<Range<usize>>,
-    /// Whether members are kept apart.
+    /// Whether members are isolated by savepoints.
     apart: bool,
     conflicts: u32,
     /// Lost transactions of the whole batch. From the [`LOSSES`]th on, the run is split in half.
@@ -36,8 +36,8 @@ pub struct Isolation {
     stalls: u32,
 }
 
-/// How many members share a transaction: few at first, then as many as are done in a short time. What a transaction
-/// has changed is locked until its end, on SQLite the whole store, and a process that stops or dies does it again.
+/// How many messages share a transaction: few at first, then as many as finish quickly. A transaction holds its locks
+/// until it ends (on SQLite, the whole store), and is repeated after a stop or crash.
 #[derive(Clone, Copy, Debug)]
 pub struct TransactionSize(pub usize);
 
@@ -66,7 +66,7 @@ impl Default for TransactionSize {
 pub enum NextPart {
     /// Run these in one transaction.
     Together(Range<usize>),
-    /// Run these in one transaction, so that one that fails takes none of the others along.
+    /// Run these in one transaction, isolated from each other by savepoints.
     Apart(Range<usize>),
     /// Nothing is left.
     Done,

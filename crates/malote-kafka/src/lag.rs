@@ -1,7 +1,7 @@
-//! What a group has not acknowledged, whoever has the partitions, or nobody.
+//! Measures a consumer group's lag, regardless of who owns the partitions.
 //!
-//! Not every offset holds a record: a transaction leaves its mark behind the last one, and nobody acknowledges
-//! that. So the first record that waits is read, of all partitions at once, by a client that belongs to no group.
+//! Offsets alone overstate it, because transaction markers are never acknowledged. So a client outside the group
+//! fetches the first pending record of all partitions at once.
 
 use crate::{config::Builder, log::LoggingContext};
 use malote_core::{PartitionBacklog, PartitionLag, TransportError};
@@ -19,7 +19,7 @@ use std::{
 
 /// How long the broker may take to answer.
 const ASKED: Duration = Duration::from_secs(5);
-/// Between two looks at what has come.
+/// The poll interval.
 const SOON: Duration = Duration::from_millis(5);
 
 impl ConsumerContext for LoggingContext {}
@@ -27,7 +27,7 @@ impl ConsumerContext for LoggingContext {}
 type LagConsumer = Arc<BaseConsumer<LoggingContext>>;
 type LagReader = Arc<Mutex<LagConsumer>>;
 
-/// The clients that look, by group.
+/// The measuring clients, by group.
 #[derive(Default)]
 pub(crate) struct LagReaders(Mutex<HashMap<String, LagReader>>);
 
@@ -102,7 +102,7 @@ fn look(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Vec<P
     read
 }
 
-/// A partition with offsets that nobody has acknowledged.
+/// A partition with unacknowledged offsets.
 struct LaggingPartition {
     topic: String,
     partition: i32,
@@ -157,8 +157,8 @@ fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<Pa
     Ok(unread)
 }
 
-/// Takes the client's own reports for `time`. It tells of each broker that it does not reach, also of those
-/// that nobody needs; what is asked of it has an answer of its own.
+/// Drains the client's events for `time`. They report every unreachable broker, even irrelevant ones; requests return
+/// their own errors.
 fn drain_events(reader: &LagConsumer, time: Duration) {
     let end = Instant::now() + time;
     while reader.poll(end.saturating_duration_since(Instant::now()).min(SOON)).is_some() && Instant::now() < end {}

@@ -1,8 +1,7 @@
 //! malote over Apache Kafka.
 //!
-//! Kafka keeps what malote promises only under certain settings, and librdkafka's defaults are not
-//! those. This adapter fixes them, refuses the ones that would take a promise away, and hides the
-//! rest of the client behind the three ports of [`malote_core`].
+//! malote's guarantees need settings that are not librdkafka's defaults. This adapter sets them, rejects conflicting
+//! ones, and hides the client behind the three transport ports of [`malote_core`].
 //!
 //! ```text
 //!   relay ─▶ Publisher ─▶ librdkafka ─▶ topic ─▶ librdkafka ─▶ member thread ─▶ buffer ─▶ consumer
@@ -10,9 +9,8 @@
 //!               └── reports ◀─┘ a lane's thread     └── commits ◀──┘  └── acknowledgements ◀─┘
 //! ```
 //!
-//! - **Sending**: idempotent, acks=all, gapless. Every record gets its own report. The first record
-//!   that fails ends its publisher, so that nothing later overtakes it; whoever sends takes a new
-//!   one and sends again what has no report.
+//! - **Sending**: idempotent, acks=all, gapless. Every record gets its own report. The first failure ends the
+//!   publisher, so that no later record overtakes it; the relay creates a new one and resends the unconfirmed records.
 //! - **Partitions**: computed here over a pinned count ([`malote_core::partition`]), so a topic that
 //!   grows changes nothing until the count is raised on purpose.
 //! - **Receiving**: a thread per member polls whatever the handlers do. Acknowledgements count only
@@ -78,7 +76,7 @@ impl Kafka {
         Builder::from_url(url)?.connect()
     }
 
-    /// Starts from a list of brokers, `host:port` by comma.
+    /// Returns a builder for a comma-separated list of `host:port`.
     pub fn builder(bootstrap: impl Into<String>) -> Builder {
         Builder::new(bootstrap)
     }
@@ -96,9 +94,8 @@ impl Kafka {
         self.shared.config.partitions
     }
 
-    /// Topics that were found with more partitions than the pinned count, with what they have. Their
-    /// further partitions get nothing from malote; that is harmless and still worth an alarm, since
-    /// other producers may use them.
+    /// Returns topics that have more partitions than the pinned count, with their actual count. malote does not write
+    /// to the extra partitions; that is harmless, but worth an alarm because other producers may.
     pub fn outgrown(&self) -> Vec<(String, u32)> {
         self.shared.topics.outgrown()
     }

@@ -1,7 +1,7 @@
-//! The client's own words, rationed.
+//! Rate-limited logging of librdkafka's messages.
 //!
-//! While a broker is away librdkafka reports each failed attempt to reach it, several times a second
-//! and once per client. One line per kind in a while says the same.
+//! While a broker is down, every client logs several failed connections per second. One line per kind and interval is
+//! enough.
 
 use rdkafka::{ClientContext, config::RDKafkaLogLevel, error::KafkaError};
 use std::{
@@ -12,14 +12,14 @@ use std::{
 
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Counts what was kept back, by kind.
+/// Counts suppressed messages by kind.
 #[derive(Default)]
 pub(crate) struct LogLimiter {
     said: Mutex<HashMap<String, (Instant, u64)>>,
 }
 
 impl LogLimiter {
-    /// How many of this kind were kept back since the last time, or `None` to keep this one back too.
+    /// Returns how many of this kind were suppressed since the last one, or `None` to suppress this one.
     pub(crate) fn take(&self, kind: &str) -> Option<u64> {
         let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();

@@ -1,8 +1,7 @@
-//! Topics: created on purpose, and only compared afterwards.
+//! Creates topics explicitly, and monitors their partition counts.
 //!
-//! A topic that a broker creates by accident has whatever partition count the broker likes, and a
-//! count that changes moves keys. So each topic is created explicitly with the pinned count before
-//! anything is sent to it, and looked at again now and then.
+//! An auto-created topic gets the broker's default partition count, and a different count moves keys. So each topic is
+//! created with the pinned count before the first send, and checked periodically.
 
 use crate::{
     config::{Builder, ConfigError, refused},

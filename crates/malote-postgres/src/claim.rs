@@ -1,8 +1,7 @@
-//! Which lanes are tried next, and how many.
+//! Claims due lanes for retries, within the retry budget.
 //!
-//! A claim is one transaction of four short statements: fill the consumer's bucket, which makes its
-//! claimers take turns; lock lanes that are due; claim their heads, in a snapshot that is younger than
-//! the locks; look when it is worth asking again.
+//! A claim is one transaction of four short statements: refill the consumer's token bucket, which serialises its
+//! claimers; lock the due lanes; claim their heads in a snapshot newer than the locks; compute the next due time.
 
 use crate::{
     error::class_of_commit,
@@ -15,7 +14,7 @@ use std::time::Duration;
 
 /// Lanes that are looked at for one that needs no token, when there is none.
 const LOOKED_AT: i64 = 2_000;
-/// Until somebody who is at a lane that is due has got on with it.
+/// The delay before a due lane that is in use is tried again.
 pub(crate) const SOON: Duration = Duration::from_millis(100);
 
 impl Inner {
@@ -64,7 +63,7 @@ impl Inner {
         Self::claimed(tx, heads, None).await
     }
 
-    /// Commits a claim; one of which nobody knows whether it was committed is to be given back.
+    /// Commits a claim. If the outcome is unknown, the caller must release it.
     async fn claimed(
         tx: sqlx::Transaction<'_, sqlx::Postgres>,
         heads: Vec<Parked>,

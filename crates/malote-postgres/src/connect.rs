@@ -1,14 +1,13 @@
 //! The connection pool, and how a connection gets back into it.
 //!
-//! Two things are checked when a connection returns, whoever borrowed it:
+//! Every returned connection is checked for two things:
 //!
 //! * It must not be inside a transaction. A `begin` that was given up half-way leaves one open that
 //!   nobody will ever commit (launchbadge/sqlx 4385), and the next borrower's writes would go into it.
 //!   The check is `BEGIN; ROLLBACK` in one message: it ends whatever was open, and warns of nothing
 //!   where nothing was. It costs the borrower no time; the connection comes back a little later.
-//! * It must be younger than the last sign that the server was gone, stopping or demoted. One failed
-//!   statement so replaces all connections of its age, and they are not tested before each use.
-//!   Beside that none gets older than a quarter of an hour.
+//! * It must be newer than the last sign that the server was down, stopping or demoted. One failed statement thus
+//!   replaces all older connections, and none needs a test before use. The maximum lifetime is 15 minutes.
 
 use crate::{
     Problem,
@@ -39,16 +38,16 @@ use std::{
 };
 use tokio::sync::{Notify, Semaphore};
 
-/// No connection is older: what a failover moved behind a name is found by a new one.
+/// The maximum lifetime of a connection, so that a failover behind a DNS name is noticed.
 pub(crate) const OLDEST: Duration = Duration::from_secs(15 * 60);
 
 /// How long a connection may take to end what was left running on it, before it is thrown away.
 const CLEANING: Duration = Duration::from_secs(10);
 
-/// How many connections transactions from outside leave to the service's own tasks, where there are more.
+/// Connections reserved for background tasks, if the pool is larger.
 const OWN: u32 = 2;
 
-/// For one more connection, made to hear why there is none.
+/// The timeout of the extra connection that diagnoses a connection failure.
 pub(crate) const SINGLE: Duration = Duration::from_secs(2);
 
 /// Settings of a [`Postgres`].
@@ -65,8 +64,8 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// For a database, by `postgres://user:password@host:port/database`. There may be several hosts, apart by commas, of
-    /// which one takes writes: with `?target_session_attrs=read-write` that one is found, also after a failover.
+    /// Creates a builder for `postgres://user:password@host:port/database`. With several comma-separated hosts and
+    /// `?target_session_attrs=read-write`, it finds the primary, also after a failover.
     pub fn new(url: impl Into<String>) -> Self {
         Self {
             url: url.into(),
@@ -87,50 +86,50 @@ impl Builder {
         self
     }
 
-    /// The most connections, 10 by default, of which transactions from outside leave two to the service's own
-    /// tasks. Beside these the relay has up to two of its own, and one listens for the wake-up.
+    /// Sets the pool size. Defaults to 10, of which two are reserved for background tasks. In addition, the relay uses
+    /// up to two connections, and one listens for wake-ups.
     #[must_use]
     pub fn connections(mut self, most: u32) -> Self {
         self.connections = most.max(1);
         self
     }
 
-    /// How long to wait for a free connection; 10 seconds by default.
+    /// Sets how long to wait for a free connection. Defaults to 10 s.
     #[must_use]
     pub fn patience(mut self, longest: Duration) -> Self {
         self.patience = longest;
         self
     }
 
-    /// Says at once that a server refuses connections, as a person wants to know it. A service asks again for as long as its
-    /// patience lasts, which is the default: its server may just be starting.
+    /// Fails immediately if the server refuses connections, as suits an interactive tool. By default, connecting is
+    /// retried for the time set by [`patience`](Self::patience), since the server may be starting.
     #[must_use]
     pub fn at_once(mut self, yes: bool) -> Self {
         self.at_once = yes;
         self
     }
 
-    /// Says that a pooler in transaction mode (PgBouncer) stands between. Then each verb runs in a
-    /// transaction of its own, which forgets the prepared statements of whoever had the server
-    /// connection before; and there is no `LISTEN`, so the relay relies on its polling when the writer
-    /// is another process. A service's own statements work inside a `Tx`; on [`Postgres::pool`] only
-    /// those without arguments do. Slower; off by default.
+    /// Enables support for a pooler in transaction mode, such as PgBouncer. Slower; off by default.
+    ///
+    /// Each store operation then runs in its own transaction, which discards the server connection's earlier prepared
+    /// statements. `LISTEN` is not used, so the relay polls for rows from other processes. Your own statements work
+    /// inside a `Tx`; on [`Postgres::pool`], only those without parameters do.
     #[must_use]
     pub fn behind_pooler(mut self, is: bool) -> Self {
         self.behind_pooler = is;
         self
     }
 
-    /// Positions per partition of the outbox; 250,000 by default. Rows leave a partition at a time. It
-    /// should be more than a service writes in a few seconds.
+    /// Sets the number of positions per outbox partition, the unit in which rows are deleted. It should exceed a few
+    /// seconds of writes. Defaults to 250,000.
     #[must_use]
     pub fn partition_rows(mut self, rows: i64) -> Self {
         self.partition_rows = rows.max(1);
         self
     }
 
-    /// For how long rows of the outbox stay after they were published, so that they can be replayed; a day by
-    /// default, zero for not at all. They leave a partition at a time, so it is at least so long.
+    /// Sets how long published rows are kept for replay. Defaults to a day; zero keeps none. This is a minimum, because
+    /// rows are deleted by partition.
     #[must_use]
     pub fn keep_outbox(mut self, long: Duration) -> Self {
         self.keep_outbox = long;
@@ -258,7 +257,7 @@ impl Builder {
     }
 }
 
-/// How many of these connections those from outside may have at once; the others are there for the service's own tasks.
+/// How many connections external callers may hold at once; the rest are for background tasks.
 fn places(connections: u32) -> usize {
     connections.saturating_sub(OWN).max(1) as usize
 }
@@ -276,8 +275,7 @@ async fn keep_alive(connection: &mut PgConnection) -> Result<(), sqlx::Error> {
     connection.execute(include_str!("../sql/keep_alive.sql")).await.map(drop)
 }
 
-/// Where a server is looked for, in words. A URL in which the password was not written as it has to be may be read
-/// in a way that takes a part of it for something else; then nothing is said.
+/// Describes the hosts for an error message, unless an unescaped password may have been parsed as part of one.
 fn describe_hosts(hosts: &[PgConnectOptions]) -> String {
     let Some(first) = hosts.first() else { return String::new() };
     let database = first.get_database().unwrap_or_else(|| first.get_username());
@@ -300,8 +298,8 @@ async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
     }
 }
 
-/// Whether two sessions meet the same server process, or one session meets two: then what a session
-/// prepares is lost or found by somebody else.
+/// Detects a pooler: two sessions share a backend, or one session sees two. Prepared statements would then be lost or
+/// mixed up.
 pub(crate) async fn shares_backend(first: &mut PgConnection, options: &PgConnectOptions) -> Result<bool, sqlx::Error> {
     let before = backend(first).await?;
     let mut second = options.connect().await?;
@@ -332,7 +330,7 @@ async fn clean(connection: &mut PgConnection, behind_pooler: bool) -> Result<(),
     connection.execute("BEGIN; ROLLBACK").now_or_never().transpose().map(drop)
 }
 
-/// The driver knows no password for a key, and tells of a parameter that it does not know with its value.
+/// Removes the key password, which the driver does not support and would log as an unknown parameter.
 fn without_key_password(url: &str) -> String {
     let Some((place, parameters)) = url.split_once('?') else { return url.to_owned() };
     let is_known = |parameter: &&str| !parameter.to_ascii_lowercase().starts_with("sslpassword=");

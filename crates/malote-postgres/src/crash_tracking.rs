@@ -1,4 +1,4 @@
-//! Who is at which partition, and what has begun and not ended: what kills its process leaves a trace.
+//! Records partition owners and unfinished runs, to identify messages that crash their process.
 
 use crate::{Tx, record::text, sql::Statement, store::Inner};
 use malote_core::{ProcessId, StoreError};

@@ -1,4 +1,4 @@
-//! What was given up, by whom, and what a person may do with it.
+//! Stores, reads and discards dead letters.
 
 use crate::{
     Tx,
@@ -14,7 +14,7 @@ use malote_core::{
 use sqlx::{PgConnection, Row};
 
 impl Inner {
-    /// Writes a dead letter; `hold`: its lane is held because of it, until a person decides.
+    /// Stores a dead letter. With `hold`, it blocks its lane until an operator acts.
     pub(crate) async fn give_up(&self, tx: &mut Tx, dead: &DeadLetter, hold: bool) -> Result<(), StoreError> {
         let written = self.write_letter(tx, dead, hold).await;
         written.map_err(|error| self.failed(format!("setting aside for {}", dead.by), error))
@@ -34,15 +34,15 @@ impl Inner {
         Ok(())
     }
 
-    /// Says in the outbox that a row was refused, where it is one of malote's own.
+    /// Marks the row as rejected, if it is in malote's own outbox.
     async fn refuse(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), sqlx::Error> {
         let Some(seq) = dead.offset else { return Ok(()) };
         let query = self.sql.refuse.query().bind(seq).bind(text(&dead.by.to_string())).bind(text(&dead.what));
         query.execute(&mut **tx).await.map(drop)
     }
 
-    /// False when the same thing had been given up before. This must not fail over what the record holds, or it would come
-    /// again for ever: text is freed of what PostgreSQL cannot hold, all else is kept as bytes.
+    /// Returns `false` if the dead letter already existed. The record's content must not make this fail, or it would be
+    /// redelivered forever: text is sanitised and everything else is stored as bytes.
     pub(crate) async fn insert_dead(
         &self,
         connection: &mut PgConnection,
@@ -83,7 +83,7 @@ impl Inner {
         keep.execute(&mut **tx).await.map(drop)
     }
 
-    /// Reads a letter in order to act upon it; nobody else does meanwhile. None when there is none of that number.
+    /// Reads and locks a dead letter, if it exists.
     pub(crate) async fn letter(&self, connection: &mut PgConnection, id: i64) -> Result<Option<Letter>, sqlx::Error> {
         let locking = self.sql.dead_letter.with(&[("WHERE id = $1", "WHERE id = $1 FOR UPDATE")]);
         let row = locking.query().bind(id).fetch_optional(connection).await?;
@@ -94,7 +94,7 @@ impl Inner {
         self.sql.remove_dead.query().bind(id).execute(connection).await.map(drop)
     }
 
-    /// Gives a letter up for good: nobody waits for its event any more.
+    /// Discards a dead letter, and unblocks its lane.
     pub(crate) async fn discard_dead(&self, connection: &mut PgConnection, letter: &Letter) -> Result<(), sqlx::Error> {
         if let Some(consumer) = letter.dead.by.consumer() {
             self.mark_inbox(connection, consumer, letter.admission().as_slice(), DISCARDED).await?;

@@ -1,4 +1,4 @@
-//! What PostgreSQL's errors mean for whoever wants to try again.
+//! Classifies PostgreSQL errors for retries.
 //!
 //! Decided by SQLSTATE, never by wording, which is translated and changes. The table:
 //!
@@ -14,11 +14,10 @@
 //! | 22, 23 else, anything else | final | the same tomorrow |
 //! | 40003, or the connection is lost during COMMIT | unknown | it may have taken effect |
 //!
-//! Transient errors are tried a bounded number of times, so a mistake among them ends as well. That is why a
-//! unique violation may be one: of two events that race for a key the second may pass at its next attempt,
-//! when the first one's row is to be seen and the handler takes the other way. If it never passes, it is
-//! a dead letter after the last attempt; never a conflict, which is not counted, and never a duplicate,
-//! which only the inbox's own key tells, without an error.
+//! Transient errors are retried a limited number of times, so a permanent one among them still ends as a dead letter.
+//! That lets a unique violation be transient: the loser of a race for a key may succeed once it sees the winner's row.
+//! It is never a conflict, whose retries are not counted, and never a duplicate, which only the inbox's key detects,
+//! without an error.
 
 use malote_core::{Class, InvalidEvent, StoreError};
 use sqlx::{
@@ -27,7 +26,7 @@ use sqlx::{
 };
 use std::{error::Error, fmt, iter::successors};
 
-/// What went wrong, where the database's own error does not say enough.
+/// Errors of the PostgreSQL store, with more context than the driver gives.
 #[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum Problem {
@@ -52,7 +51,7 @@ pub enum Problem {
         "the connection goes through a pooler in transaction mode, where prepared statements get lost: set `behind_pooler` (Builder::behind_pooler), or connect to the server directly"
     )]
     Pooler,
-    /// A copy of another server.
+    /// The server is a read-only standby.
     #[error(
         "the server is a standby, which takes no writes: connect to the primary, or name several hosts and add target_session_attrs=read-write to the URL"
     )]
@@ -62,7 +61,7 @@ pub enum Problem {
         "{0}; is there a pooler in transaction mode between? Then set `behind_pooler` (Builder::behind_pooler), or connect to the server directly"
     )]
     Statements(#[source] sqlx::Error),
-    /// The transaction was dead already (25P02).
+    /// The transaction was already aborted (25P02).
     #[error(
         "{0}: an earlier statement of this transaction failed and its error was not passed on. After an error PostgreSQL accepts nothing but a rollback; do what may fail inside `tx.attempt()`"
     )]
@@ -70,23 +69,23 @@ pub enum Problem {
     /// An attempt within the transaction was dropped half-way.
     #[error("a `tx.attempt()` was dropped before it was done, so nobody knows what belongs to the transaction")]
     Unended,
-    /// What was to be said could never be delivered.
+    /// The event could never be delivered.
     #[error(transparent)]
     Unfit(#[from] InvalidEvent),
-    /// A table of somebody else's that is not there.
+    /// An adopted table does not exist.
     #[error(
         "there is no table {0} in this database, or none that this role may see; names count as they are written here, and \
          PostgreSQL makes small letters of those that stand without quotes in a statement"
     )]
     Table(String),
-    /// A table of somebody else's that is not as it was described.
+    /// An adopted table does not match its layout.
     #[error("the table {table} has no column {missing}; it has {there}")]
     Columns {
         /// The table.
         table: String,
         /// The columns that the settings name, and that are not there.
         missing: String,
-        /// The columns that are.
+        /// The columns that exist.
         there: String,
     },
     /// A payload column of a type that is not known.
@@ -138,7 +137,7 @@ impl Problem {
         }
     }
 
-    /// Whether the server did not let this user in: a wrong name or password, or no right to come from here.
+    /// Whether authentication failed: a wrong user or password, or a host that is not allowed.
     pub fn refuses_login(&self) -> bool {
         matches!(self, Self::Database(error) if sqlstate(error).is_some_and(|state| state.starts_with("28")))
     }
@@ -176,8 +175,8 @@ fn class_of_refusal(refusal: &dyn DatabaseError) -> Class {
     }
 }
 
-/// Whether a prepared statement gives other columns by now (`SELECT *`, and one was added). The server refuses it for as
-/// long as it is prepared, with the code of everything that it cannot do; only the place that says so tells them apart.
+/// Whether a prepared statement's result columns have changed, as after adding one under `SELECT *`. The error persists
+/// until it is prepared again, and has a generic code; only the reporting routine identifies it.
 fn is_stale_plan(refusal: &dyn DatabaseError) -> bool {
     let refusal = refusal.try_downcast_ref::<PgDatabaseError>();
     let is_stale =
@@ -197,8 +196,7 @@ fn class_of_state(state: &str) -> Class {
     }
 }
 
-/// What an error means that came out of a handler by `?`. An error that is not of the database says
-/// nothing about itself, so it is worth another try.
+/// Classifies an error that a handler propagated with `?`. Errors from outside the database are retried.
 pub(crate) fn classify(error: &(dyn Error + Send + Sync + 'static)) -> Class {
     let known = |error: &(dyn Error + 'static)| {
         let of_store = error.downcast_ref().map(|error: &StoreError| error.class);
@@ -237,7 +235,7 @@ pub(crate) fn spoils_connection(error: &(dyn Error + 'static)) -> bool {
     })
 }
 
-/// What an error of COMMIT means: a refusal is a refusal, but whoever lost the connection does not know.
+/// Classifies an error of COMMIT. After a lost connection the outcome is unknown.
 pub(crate) fn class_of_commit(error: &sqlx::Error) -> Class {
     let database = error.as_database_error().and_then(|e| e.try_downcast_ref::<PgDatabaseError>());
     match database {

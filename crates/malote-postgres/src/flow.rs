@@ -1,4 +1,4 @@
-//! Flows that have to end: their rows come and go with events.
+//! Tracks expected flows: events insert and delete their rows.
 
 use crate::{
     record::{self, text},

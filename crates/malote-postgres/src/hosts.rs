@@ -1,7 +1,7 @@
 //! Several hosts in one URL: `postgres://user@one:5432,two:5432/shop?target_session_attrs=read-write`.
 //!
-//! The driver knows one host at a time. So they are tried in turn here, and the pools are led to the first that will do;
-//! when a connection is lost, or its server takes no writes any more, the hosts are tried again.
+//! The driver supports one host. This module tries each in turn and points the pools at the first suitable one, and
+//! repeats that when a connection is lost or the server becomes read-only.
 
 use crate::{Problem, connect::SINGLE, store::Inner};
 use sqlx::{ConnectOptions, Connection, Executor, Row, postgres::PgConnectOptions};

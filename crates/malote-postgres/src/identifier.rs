@@ -1,4 +1,4 @@
-//! Names that become part of a statement.
+//! Validated SQL identifiers.
 //!
 //! A placeholder cannot stand for a table, so names of schemas, tables and columns are put into the
 //! text. They come from settings only, must match a strict pattern, and are quoted all the same.

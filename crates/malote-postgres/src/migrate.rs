@@ -27,13 +27,13 @@ pub(crate) const KNOWN: i64 = MIGRATIONS[MIGRATIONS.len() - 1].0 as i64;
 const AGAIN: Duration = Duration::from_millis(500);
 
 impl Postgres {
-    /// Brings malote's tables to this version. Any number of processes may do it at once and as often
-    /// as they like; one that is killed half-way leaves nothing behind. A database that is ahead of
-    /// this version is left as it is. Returns how many steps this call took.
+    /// Migrates malote's tables to this version, and returns the number of migrations applied.
+    ///
+    /// Idempotent, and safe to run from several processes at once; an interrupted migration rolls back. A database with
+    /// a newer schema is left unchanged.
     ///
     /// # Errors
-    /// When a statement fails, a missing right for one: it must be allowed to create the schema, or
-    /// the schema must be its own. When the server is a standby, which takes no writes.
+    /// Fails if the server is a standby or a statement fails. The role must own the schema or be allowed to create it.
     pub async fn migrate(&self) -> Result<u32, StoreError> {
         // what a standby answers to a statement that writes looks as if it would pass
         Store::takes_writes(self).await?;

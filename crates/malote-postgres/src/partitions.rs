@@ -1,16 +1,16 @@
-//! The keeper: partitions ahead, old rows gone.
+//! Partition maintenance: creates upcoming partitions and drops old ones.
 //!
 //! ```text
 //!   emptied, dropped │   published   │ floor ▸ being read │ last position ▸   made ahead   │ DEFAULT
 //!   ─────────────────┴───────────────┴────────────────────┴────────────────────────────────┴────────
 //! ```
 //!
-//! No step may make a payment wait for longer than an instant, or fail it. So a partition is made
-//! apart and attached; an old one is emptied first, which locks nothing but itself, and dropped when
-//! the lock on the whole outbox is to be had, both when its rows have been kept for as long as they are
-//! to be (a replay sends them again); rows without a partition go to DEFAULT. Each step is a
-//! transaction of its own with short limits, under a lock that makes it the only keeper. A step that
-//! does not get its lock is left for the next time. Why so: docs/decisions/0007-partitions-of-the-outbox.md.
+//! Maintenance must never fail a writer or block it for long. A new partition is created standalone and then attached.
+//! Once an old one's replay retention has passed it is emptied, which locks only itself, and dropped when the outbox's
+//! lock is available. Rows without a partition go to DEFAULT.
+//!
+//! Each step is its own transaction with short timeouts, under a lock that excludes other maintainers; a step that
+//! cannot get its lock is left for the next run. See docs/decisions/0007-partitions-of-the-outbox.md.
 
 use crate::{
     sql::Statement,
@@ -31,7 +31,7 @@ const EMPTY: usize = 16;
 /// Days of the inbox that should lie ahead.
 const DAYS: i32 = 4;
 
-/// The lower bound of a partition and its upper one, which it does not hold.
+/// A partition's inclusive lower and exclusive upper bound.
 type Bounds = (String, String);
 
 /// A partition and its bounds.
@@ -48,10 +48,10 @@ impl Partition {
     }
 }
 
-/// What a step came to.
+/// The outcome of a maintenance step.
 pub(crate) enum DdlOutcome {
     Done,
-    /// Somebody was in the way.
+    /// Blocked by another session.
     Later,
 }
 
@@ -145,7 +145,7 @@ impl Inner {
         rows.iter().map(|row| Ok((row.try_get("first")?, row.try_get("beyond")?))).collect()
     }
 
-    /// Lets go of what lies at or below `floor`.
+    /// Removes rows at or below `floor`.
     async fn remove_up_to(&self, floor: i64, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
         let mut session = self.session().await?;
         let partitions = self.partitions(&mut session, "outbox").await?;
@@ -234,7 +234,7 @@ impl Inner {
         rows.iter().map(partition).collect()
     }
 
-    /// Runs statements in a transaction of their own, as the only keeper, with short limits.
+    /// Runs statements in their own transaction, under the maintenance lock and with short timeouts.
     pub(crate) async fn step(&self, statements: &Statement) -> Result<DdlOutcome, sqlx::Error> {
         let mut tx = self.begin().await?;
         let ours: bool = tx.fetch_one(self.sql.partition_lock.text()).await?.try_get("ours")?;
@@ -257,7 +257,7 @@ impl Inner {
     }
 }
 
-/// A lock that was not to be had in time, rows of the range in DEFAULT, or a keeper of another version.
+/// A lock timeout, rows of the range in DEFAULT, or concurrent maintenance by another version.
 fn is_in_the_way(error: &sqlx::Error) -> bool {
     let code = error.as_database_error().and_then(|e| e.code());
     matches!(code.as_deref(), Some("55P03" | "57014" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))

@@ -57,7 +57,7 @@ impl Inner {
         Ok(saved)
     }
 
-    /// While the relay at work is in this process, no other is told of new rows. A janitor has a lease, too.
+    /// While this process leads the relay, commits need not notify other processes. The janitor's lease does not count.
     fn leads(&self, name: &str, lasts: Option<Duration>) {
         if !name.starts_with("janitor ") {
             self.wake.leads(lasts);

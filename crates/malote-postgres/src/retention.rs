@@ -1,9 +1,8 @@
-//! What leaves the store, and when.
+//! Deletes expired rows.
 //!
-//! A day of the inbox goes as a partition, emptied and then dropped, when all of it is done. A day of which
-//! something is parked or dead loses its other rows in batches. Both its own day and the moment at which
-//! it was handled have to be old enough: an event may come long after its day, and a duplicate of it
-//! as long after that.
+//! An inbox partition holds one day, and is emptied and dropped once all its rows are done. If some are parked or dead,
+//! the others are deleted in batches. Both the event's day and its handling time must be old enough, because an event
+//! may arrive late, and its duplicate later still.
 
 use crate::{
     Postgres,

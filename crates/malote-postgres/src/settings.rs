@@ -1,10 +1,10 @@
-//! What processes write down of themselves, for people to see.
+//! Settings that processes store about themselves, for operators.
 
 use crate::{record::text, store::Inner};
 use malote_core::inspect::{LeaderProcess, TableRelay};
 use sqlx::Row;
 
-/// Under it stand the processes that publish tables of somebody else's: `publishes:SCHEMA.TABLE:PID@HOST`.
+/// The prefix for relays of adopted tables: `publishes:SCHEMA.TABLE:PID@HOST`.
 const PUBLISHES: &str = "publishes:";
 
 impl Inner {

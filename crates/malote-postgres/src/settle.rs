@@ -1,4 +1,4 @@
-//! The end of attempts at messages of lanes.
+//! Records the outcomes of retries, and advances their lanes.
 //!
 //! ```text
 //!   lock the lanes + take out what was handled ──▶ is there another? ──yes──▶ claimed, or due
@@ -7,10 +7,9 @@
 //!      nothing                            lock the lane, look again ──none──▶ the lane goes
 //! ```
 //!
-//! A lane is locked against those who put something behind only when it looks empty, and looked at
-//! again in a snapshot that is younger than the lock. Somebody who is about to put something there is not
-//! waited for: what the attempt has changed stays locked meanwhile, and they may be waiting for just that.
-//! Then the lane stays as it is for a moment, and a claim ends it.
+//! A lane is locked against appends only when it appears empty, and is then rechecked in a newer snapshot. A concurrent
+//! appender is not waited for, because it may be waiting for this attempt's locks. The lane then stays until a later
+//! claim removes it.
 
 use crate::{
     Tx,
@@ -58,7 +57,7 @@ impl Inner {
         Ok(Some(lanes.iter().map(follows).collect()))
     }
 
-    /// Locks the lanes. False when one of them is somebody else's by now, or a message has gone.
+    /// Locks the lanes. Returns `false` if a claim was lost or a message no longer exists.
     async fn remove_settled(
         &self,
         tx: &mut Tx,
@@ -76,7 +75,7 @@ impl Inner {
         Ok(lanes_there == lanes.len() as i64 && messages_there == messages.len() as i64)
     }
 
-    /// Keeps how attempts failed at messages that wait no longer, each with its name and its key.
+    /// Stores the failure histories of messages that are no longer parked, by reference and key.
     pub(crate) async fn keep_failed_attempts<'m>(
         &self,
         connection: &mut PgConnection,
@@ -96,7 +95,7 @@ impl Inner {
         keep.execute(connection).await.map(drop)
     }
 
-    /// Those of which no attempt has begun.
+    /// Releases messages that were not attempted.
     async fn hand_back(&self, tx: &mut Tx, consumer: &str, messages: &[&Parked]) -> Result<(), sqlx::Error> {
         if messages.is_empty() {
             return Ok(());
@@ -156,7 +155,7 @@ impl Inner {
         Ok(next)
     }
 
-    /// Ends lanes that look empty, those of which nobody is at it; the others are due a little later.
+    /// Removes empty lanes that are not in use, and postpones the others briefly.
     pub(crate) async fn end_empty(
         &self,
         connection: &mut PgConnection,

@@ -17,7 +17,7 @@ impl Statement {
         Self(body.replace("malote.", &format!("{}.", schema.quoted())).into())
     }
 
-    /// A statement on a table of somebody else's: names, checked and quoted, stand where braces are.
+    /// A statement on an adopted table, with validated and quoted names substituted for braces.
     pub(crate) fn of(text: &str, words: &[(&str, String)]) -> Self {
         let lines: Vec<&str> = text.lines().filter(|line| !line.starts_with("--")).collect();
         let fill = |text: String, (word, by): &(&str, String)| text.replace(&format!("{{{word}}}"), by);

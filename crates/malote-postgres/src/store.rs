@@ -49,8 +49,8 @@ pub struct Postgres {
 /// What the clones share.
 pub(crate) struct Inner {
     pub(crate) pool: PgPool,
-    /// A place for each connection that those from outside may have at once. They wait here, so that the service's own
-    /// tasks find few before them in the pool's queue, however many come.
+    /// One permit per connection available to external callers. They queue here, which keeps the pool's queue short for
+    /// background tasks.
     pub(crate) places: Arc<Semaphore>,
     /// The relay's own connections.
     pub(crate) relay: PgPool,
@@ -79,7 +79,7 @@ impl Postgres {
         Builder::new(url).connect().await
     }
 
-    /// Settings before the connection.
+    /// Returns a builder for other settings.
     pub fn builder(url: impl Into<String>) -> Builder {
         Builder::new(url)
     }
@@ -99,10 +99,10 @@ impl Postgres {
         self.inner.schema.as_str()
     }
 
-    /// Begins a transaction (`READ COMMITTED`). Giving up on the future leaves no transaction open.
+    /// Begins a `READ COMMITTED` transaction. Cancel safe: dropping the future leaves no transaction open.
     ///
     /// # Errors
-    /// When no connection can be had.
+    /// Fails if no connection is available.
     pub async fn begin(&self, sealer: Sealer) -> Result<Tx, StoreError> {
         Tx::begin(self.inner.clone(), sealer, None).await
     }
@@ -122,7 +122,7 @@ impl Inner {
         Problem::from(error).while_doing(doing)
     }
 
-    /// Waits for one of the places of those from outside, for as long as for a connection.
+    /// Waits for an external caller's permit, with the pool's timeout.
     pub(crate) async fn place(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
         let places = self.places.clone();
         let place = tokio::time::timeout(self.pool.options().get_acquire_timeout(), places.acquire_owned()).await;
@@ -151,7 +151,7 @@ impl Inner {
         begin
     }
 
-    /// A connection for one verb that is no part of a transaction.
+    /// A connection for one operation outside of a transaction.
     pub(crate) async fn session(&self) -> Result<Session, sqlx::Error> {
         // Preparing and running are two messages, which a pooler keeps together in a transaction only.
         if self.behind_pooler {
@@ -160,7 +160,7 @@ impl Inner {
         Ok(Session::Plain(boxed(self.pool.acquire()).await?))
     }
 
-    /// A connection for one verb of the relay.
+    /// A connection for one operation of the relay.
     pub(crate) async fn relay_session(&self) -> Result<Session, sqlx::Error> {
         if self.behind_pooler {
             return self.session().await;
@@ -169,7 +169,7 @@ impl Inner {
     }
 }
 
-/// Which limits sessions have by themselves, as the newest one has told.
+/// The timeouts that sessions have by default, as reported by the newest one.
 #[derive(Default)]
 pub(crate) struct OwnLimits {
     statement: AtomicBool,
@@ -213,8 +213,8 @@ impl Limits {
     }
 }
 
-/// What may have to open a connection is large. Whoever waits for it would be as large, and so would all who wait for
-/// them: without optimisation more than a stack can hold.
+/// Boxes a future that may open a connection. It is large, and would make its callers overflow the stack in unoptimised
+/// builds.
 fn boxed<T>(connecting: impl Future<Output = T> + Send) -> impl Future<Output = T> + Send {
     Box::pin(connecting)
 }

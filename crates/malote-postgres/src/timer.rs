@@ -1,4 +1,4 @@
-//! Envelopes that are not due yet. Due by the database's clock alone.
+//! Scheduled envelopes, timed by the database's clock.
 
 use crate::{
     Postgres, Problem,

@@ -112,8 +112,8 @@ impl Tx {
         Ok(id)
     }
 
-    /// Says something later, in this transaction: after a time or at one, by the database's clock, never
-    /// before it. Returns the envelope's id, by which it can be taken back until then.
+    /// Schedules the event in this transaction, for after a delay or at a time by the database's clock. It is never
+    /// sent early. Returns the envelope's id, for [`Tx::cancel`].
     ///
     /// # Errors
     /// See [`Tx::publish`].
@@ -124,7 +124,7 @@ impl Tx {
         Ok(id)
     }
 
-    /// Takes back what was scheduled, in this transaction; false when it has been sent, or taken back.
+    /// Cancels a scheduled event in this transaction. Returns `false` if it was already sent or cancelled.
     ///
     /// # Errors
     /// When the statement fails.
@@ -170,7 +170,7 @@ impl Tx {
         Ok(())
     }
 
-    /// Rolls back. Dropping does the same without saying how it went.
+    /// Rolls back. Unlike dropping the transaction, this reports errors.
     ///
     /// # Errors
     /// When the connection is lost; then the server rolls back by itself.
@@ -180,9 +180,8 @@ impl Tx {
         ended.map(drop).map_err(|error| self.inner.failed("rolling back a transaction", error))
     }
 
-    /// Does something that may fail without spoiling the transaction (a savepoint). When it fails,
-    /// what it did is undone and what came before stays. The outer result says whether the savepoint
-    /// itself went well, the inner one is `work`'s own.
+    /// Runs `work` under a savepoint. If it fails, only its own changes are rolled back and the transaction stays
+    /// usable. The outer result is the savepoint's, the inner one that of `work`.
     ///
     /// ```no_run
     /// # async fn f(tx: &mut malote_postgres::Tx) -> Result<(), Box<dyn std::error::Error>> {
@@ -211,7 +210,7 @@ impl Tx {
         done.map(drop).map_err(|error| self.inner.failed("attempting a part of a transaction", error))
     }
 
-    /// Changes what is published from here on is sealed with.
+    /// Returns the sealer, to change the cause of events published from now on.
     pub fn sealer(&mut self) -> &mut Sealer {
         &mut self.sealer
     }

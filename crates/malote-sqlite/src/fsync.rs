@@ -1,7 +1,7 @@
-//! When what was committed is on the disk.
+//! Makes commits durable with a shared fsync.
 //!
-//! SQLite can wait for the disk in each commit (`synchronous=FULL`), while nobody else may write. So it only writes there
-//! (`NORMAL`), and the wait comes after it, one for all who wait:
+//! With `synchronous=FULL`, SQLite syncs while holding the write lock. The store uses `NORMAL` instead and syncs after
+//! the commit, once for all waiters:
 //!
 //! ```text
 //!   COMMIT a ─┐
@@ -9,8 +9,8 @@
 //!        COMMIT c ──────▶ sync ─▶ c
 //! ```
 //!
-//! In between others can see what a power cut may still take back. So whatever leaves the file waits, too: an outbox row
-//! for the transport, an answer for a client.
+//! Until then, readers can see data that a power cut would lose. So anything that leaves the process waits for the sync
+//! too: outbox rows and responses to clients.
 
 use std::{
     ffi::OsString,
@@ -22,7 +22,7 @@ use std::{
 };
 use tokio::sync::oneshot;
 
-/// When the write-ahead log was last written to, and how long ago that was when somebody looked.
+/// The modification time of the write-ahead log, and its age when observed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct LastWrite {
     at: SystemTime,
@@ -30,10 +30,10 @@ pub(crate) struct LastWrite {
 }
 
 impl LastWrite {
-    /// Whether whoever asked SQLite for commits after the look `before` need not ask again.
+    /// Whether a check for commits made after `before` is still valid.
     ///
-    /// A commit shows a while after it was written, for its writer may wait for the disk in between, and some systems keep
-    /// whole seconds only. So the same time says nothing any more once the write is ten times as old.
+    /// A commit becomes visible some time after its write, and some file systems have one-second timestamps. So an
+    /// unchanged time is trusted only until the write is ten times as old.
     pub(crate) fn is_still(self, before: Option<Self>) -> bool {
         before.is_some_and(|before| self.at == before.at && self.age < before.age * 10)
     }
@@ -59,8 +59,8 @@ impl Wal {
         Some(LastWrite { at, age: at.elapsed().ok()? })
     }
 
-    /// Waits for the disk. A system that could not write a part does not try that again, and says of all that comes later
-    /// that it is there. So after a failure there is no other answer until the process starts anew.
+    /// Syncs the log. A failure is permanent until restart, because the OS drops the failed pages and reports success
+    /// afterwards.
     pub(crate) fn sync(&self) -> io::Result<()> {
         let synced = match self.failed.get() {
             Some(why) => return Err(io::Error::other(why.clone())),
@@ -84,7 +84,7 @@ impl Wal {
     }
 }
 
-/// Gathers those who wait for the same disk.
+/// Lets concurrent commits share one fsync.
 #[derive(Clone)]
 pub(crate) struct GroupSync(Arc<SyncState>);
 
@@ -96,7 +96,7 @@ struct SyncState {
 #[derive(Default)]
 struct SyncWaiters {
     calls: Vec<oneshot::Sender<Result<(), String>>>,
-    /// Whether somebody syncs, and will see to new calls after it.
+    /// Whether a sync is running, which will also serve new waiters afterwards.
     at_work: bool,
 }
 

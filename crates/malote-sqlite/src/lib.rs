@@ -1,8 +1,8 @@
 //! malote on SQLite: a store, and a durable log as transport.
 //!
-//! On the first day there is neither a database server nor a broker. [`Sqlite`] keeps a service's
-//! state, outbox and inbox in one file; [`Embedded`] carries envelopes between services in another,
-//! for one process or for several on one machine. The promises are those of PostgreSQL and Kafka.
+//! Neither needs a server. [`Sqlite`] keeps a service's state, outbox and inbox in one file; [`Embedded`] carries
+//! envelopes between services in another, for one or more processes on one machine. The guarantees are the same as with
+//! PostgreSQL and Kafka.
 //!
 //! ```text
 //!   service ──Tx──▶ its own file (state, outbox, inbox) ──relay──▶ Embedded (one log file) ──▶ services

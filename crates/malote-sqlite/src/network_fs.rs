@@ -1,17 +1,16 @@
-//! Files that do not lie on a disk of this machine. The processes of one file share memory beside it, which no other machine
-//! sees: so SQLite's WAL does not work there.
+//! Detects network file systems. SQLite's WAL relies on shared memory, which does not work across machines.
 
 use malote_core::inspect::Grade::{self, Fault, Warning};
 use std::path::Path;
 
-/// Says so when a file is opened there. It is opened: where one host alone uses it, it may work.
+/// Warns about a file on a network file system. It is still opened, since use from a single host may work.
 pub(crate) fn warn(file: &Path) {
     if let Some((_, why)) = fault(file) {
         tracing::warn!(path = %file.display(), "the file lies on {why}");
     }
 }
 
-/// By the numbers of Linux' `statfs(2)`. Of what is a warning only, nobody can tell what is behind it.
+/// By Linux `statfs(2)` type. A warning means that the backing storage is unknown.
 const NETWORKS: [(u32, Grade, &str); 14] = [
     (0x0000_6969, Fault, "NFS"),
     (0x0000_517b, Fault, "SMB"),

@@ -1,15 +1,15 @@
 //! When scheduled messages that are due may be sent.
 //!
-//! Most of them are deadlines: they say that an answer did not come. Only a service that was ready, and has handled what
-//! had come by then, can know that:
+//! Most scheduled messages are deadlines, which claim that an answer did not arrive. A service can only know that if it
+//! was running and has handled everything received by then:
 //!
 //! ```text
 //!   due ──▶ at work for a while? ──yes──▶ has it handled what had come by then? ──yes──▶ fires
 //!                 │ no: waits                        │ no: waits                 after an outage spread over a minute
 //! ```
 //!
-//! Nothing of this is stored. Each process judges by what it has seen itself, and the first one that is sure fires:
-//! so one that was just started holds up nothing beside another that was there all the time.
+//! This state is not stored. Each process decides from its own observations, and the first that is certain fires, so a
+//! newly started process does not delay a long-running one.
 
 use crate::{PartitionLag, Schedule};
 use chrono::{DateTime, Utc};
@@ -18,16 +18,15 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long a service must have been ready again before deadlines fire: meanwhile its commands go out, and participants
-/// that were away with it answer.
+/// The grace period after an outage, in which commands go out and recovering participants answer.
 pub const SETTLED: Duration = Duration::from_secs(15);
-/// How long an outage holds deadlines up at most, from its beginning, or from when the first process saw it.
+/// The longest time an outage delays deadlines, from its start or from when it was first observed.
 pub const OUTAGE: Duration = Duration::from_secs(240);
 /// What became due in an outage fires within this time after it.
 pub const SPREAD: Duration = Duration::from_secs(60);
-/// How long deadlines wait at most for the consumer to handle what had come.
+/// The longest time deadlines wait for the consumer to catch up.
 pub const LAG: Duration = Duration::from_secs(300);
-/// A process that has not looked for this long was away itself.
+/// A longer gap between polls counts as an outage of this process.
 const AWAY: Duration = Duration::from_secs(5);
 /// The shortest time between two marks.
 const APART: Duration = Duration::from_secs(1);
@@ -35,7 +34,7 @@ const APART: Duration = Duration::from_secs(1);
 /// What one process knows of a service's deadlines.
 #[derive(Debug, Default)]
 pub struct Deadlines {
-    /// The database's clock at the last look.
+    /// The database's clock at the last poll.
     looked: Option<DateTime<Utc>>,
     /// Whether it was at work before, or something has waited since before its start.
     began: bool,
@@ -54,7 +53,7 @@ pub struct Firing {
     pub most: Option<u64>,
 }
 
-/// A time in which the service was not at work.
+/// A period in which the service was not working.
 #[derive(Clone, Copy, Debug)]
 struct Outage {
     first: Instant,
@@ -68,7 +67,7 @@ impl Outage {
     }
 }
 
-/// What had come by a moment: the ends of the partitions of which something was unread.
+/// The end offsets, at one moment, of the partitions that had unread records.
 #[derive(Debug)]
 struct Watermark {
     at: Instant,
@@ -77,7 +76,7 @@ struct Watermark {
 }
 
 impl Deadlines {
-    /// Takes in whether the service is at work. To be called at each look at the schedule.
+    /// Records whether the service is working. Call it at each poll of the schedule.
     pub fn look(&mut self, at: Instant, schedule: &Schedule, works: bool) {
         let away = match self.looked.replace(schedule.now) {
             // of a schedule on which nothing is near, nothing was missed
@@ -91,7 +90,7 @@ impl Deadlines {
         }
     }
 
-    /// What may fire of what is due; `unread` is what waits for the service, asked after the schedule was looked at.
+    /// Decides which due envelopes may fire. `unread` is the consumer's lag, queried after the schedule.
     pub fn firing(&mut self, at: Instant, schedule: &Schedule, unread: &[PartitionLag]) -> Option<Firing> {
         let got_on = self.mark(at, schedule.now, unread);
         let until = self.handled?;
@@ -108,7 +107,7 @@ impl Deadlines {
         }
     }
 
-    /// Notes what has come by now, and how far the service has got with what had come before; says whether it has got on.
+    /// Records a watermark and the progress towards earlier ones. Returns whether there was progress.
     fn mark(&mut self, at: Instant, clock: DateTime<Utc>, unread: &[PartitionLag]) -> bool {
         if unread.is_empty() || self.marks.back().is_none_or(|last| at >= last.at + APART) {
             let end = |first: &PartitionLag| first.offset.saturating_add_unsigned(first.records);

@@ -8,35 +8,35 @@ use std::time::Duration;
 /// How to redrive.
 #[derive(Clone, Copy, Debug)]
 pub struct Redrive {
-    /// Only says what it would do.
+    /// Report what would be done, without doing it.
     pub dry: bool,
     /// How many become due each second, at most; 0 for all at once.
     pub per_second: u32,
-    /// Also those of whose lane something newer has been handled since.
+    /// Also redrive dead letters whose key has had a newer message handled since.
     pub although_newer: bool,
 }
 
 /// How to replay.
 #[derive(Clone, Debug)]
 pub struct Replay {
-    /// Only says what it would do.
+    /// Report what would be done, without doing it.
     pub dry: bool,
     /// To this topic instead of their own.
     pub topic: Option<String>,
-    /// For this consumer only; the others pass over them.
+    /// For this consumer only; the others skip them.
     pub consumer: Option<String>,
     /// The most rows to send.
     pub most: u32,
-    /// Also events that are so old that consumers may have forgotten them: those would take effect again.
+    /// Also replay events that consumers may no longer deduplicate, and that could therefore take effect again.
     pub although_forgotten: bool,
 }
 
 impl Replay {
-    /// How old an event may be to be sent again, as long as no process of the service has written down what its own
-    /// settings allow: what the default ones do.
+    /// The maximum age of a replayed event under default settings. Used until a process of the service has stored its
+    /// own.
     pub const YOUNG: Duration = Duration::from_secs(5 * 24 * 3600);
 
-    /// Refuses what could never arrive, before a row is looked at.
+    /// Rejects options under which nothing could be delivered.
     ///
     /// # Errors
     ///
@@ -54,7 +54,7 @@ impl Replay {
         Err(StoreError { doing: doing.to_owned(), class: Class::Final, source: wrong.into() })
     }
 
-    /// Says in the error that broke a replay off how many rows had been sent by then: it is done in steps, and each stays.
+    /// Adds the number of rows already sent to the error that aborted a replay. Completed steps are not rolled back.
     pub fn broke_off(error: StoreError, sent: u64) -> StoreError {
         let doing = match sent {
             0 => error.doing,
@@ -67,16 +67,16 @@ impl Replay {
     }
 }
 
-/// What came of an act.
+/// The result of an operator action.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Acted {
-    /// How many rows it was done to (would be, in a dry run).
+    /// The number of affected rows; in a dry run, of those that would be.
     pub done: u64,
-    /// Which ones it was not done to, and why.
+    /// The rows that were skipped, with reasons.
     pub refused: Vec<Refused>,
 }
 
-/// Something that was not done.
+/// A row that an action skipped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Refused {
     /// The dead letter's number, or the row's position.
@@ -88,8 +88,8 @@ pub struct Refused {
 }
 
 impl Refused {
-    /// A dead letter of whose key `newer` messages were handled since it was given up, or one is being handled just now;
-    /// `None` where it may be redriven unasked.
+    /// Refuses a dead letter if `newer` messages with its key were handled since, or one is in flight. `None` if it may
+    /// be redriven without confirmation.
     pub fn stale(id: i64, newer: i64, under_way: bool) -> Option<Self> {
         let why = match newer {
             1 => "1 newer message of its key was handled since: confirm, or discard it".to_owned(),
@@ -103,8 +103,7 @@ impl Refused {
         Some(Self { id, why, stale: true })
     }
 
-    /// The rows of the outbox at these positions, whose events are older than what consumers are sure to remember; none
-    /// where there are none.
+    /// Refuses these outbox rows as too old for consumers to deduplicate. `None` if `rows` is empty.
     pub fn forgotten(rows: &[i64], since: DateTime<Utc>) -> Option<Self> {
         let since = since.to_rfc3339_opts(SecondsFormat::Secs, true);
         let these = match rows.len() {

@@ -1,4 +1,4 @@
-//! How the audit words the targets and results of acts. It names keys by their hash only.
+//! The texts of the audit log. Keys appear only as hashes.
 
 use super::{Acted, Filter, Replay};
 use crate::cut_reason;
@@ -7,29 +7,29 @@ use uuid::Uuid;
 
 const OF_KEY: &str = " of a key with the hash ";
 
-/// Stands for a key where people's acts are written down: that is kept longer than what they erased.
+/// Replaces a key in the audit log, which outlives erased data.
 pub(super) fn key_hash(key: &str) -> String {
     Uuid::new_v5(&Uuid::NAMESPACE_OID, key.as_bytes()).to_string()
 }
 
-/// A key in words that do not tell it.
+/// Describes a key by its hash.
 pub fn hidden_key(key: &str) -> String {
     format!("key with the hash {}", key_hash(key))
 }
 
-/// What the target of an act says of its key, after all else. What waits in a lane of its own within its key has two.
+/// The suffix of a target that identifies its keys. A message whose lane is narrower than its key has two.
 pub fn of_key(keys: &BTreeSet<&str>) -> String {
     let hashes: Vec<_> = keys.iter().map(|key| key_hash(key)).collect();
     if hashes.is_empty() { String::new() } else { format!("{OF_KEY}{}", hashes.join(" ")) }
 }
 
-/// A target for people who know what it was: without the hash of a key that comes after all else.
+/// Strips the trailing key hash from a target.
 pub fn without_key(target: &str) -> &str {
     target.split_once(OF_KEY).map_or(target, |(rest, _)| rest)
 }
 
 impl Filter {
-    /// What an act on some of `rows` was aimed at.
+    /// The audit target of an action on the selected `rows`.
     pub fn target(&self, rows: &str) -> String {
         let mut words = vec![rows.to_owned()];
         words.extend(self.key.as_deref().map(hidden_key));
@@ -48,7 +48,7 @@ impl Filter {
 }
 
 impl Replay {
-    /// What it was aimed at.
+    /// The audit target of a replay.
     pub fn target(&self, filter: &Filter) -> String {
         let mut words = filter.target("outbox rows");
         for (name, to) in [("to topic", &self.topic), ("for consumer", &self.consumer)] {
@@ -68,12 +68,12 @@ fn count(number: u64, one: &str, several: &str) -> String {
 }
 
 impl Acted {
-    /// What came of making parked messages due.
+    /// The audit outcome of making parked messages due.
     pub fn due_now(keys: u64) -> String {
         format!("{} due now", count(keys, "parked key is", "parked keys are"))
     }
 
-    /// What came of erasing a key.
+    /// The audit outcome of erasing a key.
     pub fn erased(dead: u64, parked: u64) -> String {
         let dead = count(dead, "dead letter", "dead letters");
         format!("{dead} emptied, {} removed", count(parked, "parked message", "parked messages"))

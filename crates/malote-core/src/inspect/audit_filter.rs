@@ -1,4 +1,4 @@
-//! Chooses acts from the audit.
+//! Filters the audit log.
 
 use super::{AuditRow, audit::key_hash};
 use chrono::{DateTime, Utc};
@@ -8,10 +8,10 @@ const BEGINNING: usize = 4;
 /// The length of an id as text.
 const ID: usize = 36;
 
-/// Chooses acts; what is not given chooses all. All that is given has to hold.
+/// Selects audit entries. All set fields must match.
 #[derive(Clone, Debug, Default)]
 pub struct AuditFilter {
-    /// The ordering key of what was acted on; or its event, or its saga, or the first digits of these.
+    /// The target's ordering key, or its event or saga id, or a prefix of such an id.
     pub key: Option<String>,
     /// Who acted.
     pub actor: Option<String>,
@@ -29,7 +29,7 @@ impl AuditFilter {
         self.key.as_deref().map(key_hash)
     }
 
-    /// Whether an act is meant.
+    /// Whether an entry matches.
     pub fn has(&self, row: &AuditRow) -> bool {
         let is = |wanted: &Option<String>, found: &str| wanted.as_ref().is_none_or(|wanted| wanted == found);
         is(&self.actor, &row.actor)

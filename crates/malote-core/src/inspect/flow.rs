@@ -1,4 +1,4 @@
-//! What is asked about flows: what became of the events of one at a service, and which ones do not end.
+//! Rows for tracing a flow through a service, and for listing stuck flows.
 
 use crate::{History, RawRecord, inspect::Shown};
 use bytes::Bytes;
@@ -22,7 +22,7 @@ pub struct HandledRow {
     pub at: DateTime<Utc>,
 }
 
-/// How attempts at a message failed.
+/// The failure history of a message.
 #[derive(Clone, Debug, Serialize)]
 pub struct FailedAttemptsRow {
     /// Its consumer.
@@ -46,7 +46,7 @@ pub struct RequestRow {
     pub status: u32,
     /// When it was answered.
     pub at: DateTime<Utc>,
-    /// What in the answer may name what it began: the end of its `Location`, and texts of its JSON.
+    /// Candidate keys of the flow it started: the last segment of `Location`, and strings in the JSON body.
     pub names: Vec<String>,
 }
 
@@ -93,7 +93,7 @@ pub struct FlowRow {
     pub due_at: DateTime<Utc>,
 }
 
-/// What an event says.
+/// An event's payload.
 #[derive(Clone, Debug, Serialize)]
 pub struct PayloadRow {
     /// The event.

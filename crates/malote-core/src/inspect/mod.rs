@@ -30,30 +30,29 @@ use crate::{
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-/// What comes of asking a store.
+/// The future returned by the methods of [`Inspect`].
 pub type InspectFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// The former name of [`InspectFuture`].
 #[deprecated(note = "is called `InspectFuture`")]
 pub type Asked<'a, T> = InspectFuture<'a, T>;
 
-/// Looks at a store, and acts on it for a person.
+/// Queries a store, and applies operator actions to it.
 pub trait Inspect: Send + Sync + 'static {
-    /// The version of malote's tables, 0 where there are none, and the one that this library knows. The only look
-    /// that works whatever version they are of.
+    /// Returns the schema version of malote's tables (0 if there are none) and the version this library expects. The
+    /// only method that works with any schema version.
     fn tables(&self) -> InspectFuture<'_, (i64, i64)>;
-    /// How everything stands, in bounded time.
+    /// Returns the overall status, in bounded time.
     fn status(&self) -> InspectFuture<'_, Status>;
-    /// Who publishes the outbox, and how far that has come; as in [`status`](Self::status), which has more to count.
+    /// Returns the relays' leases and cursors. Cheaper than the full [`status`](Self::status).
     fn relays(&self) -> InspectFuture<'_, Vec<RelayStatus>> {
         Box::pin(async move { Ok(self.status().await?.relays) })
     }
-    /// The consumers for which something has come that waits to be handled.
+    /// Returns the consumers that have a backlog.
     fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// How the flows stand that were to end within a time ([`Expectation`](crate::Expectation)): those that have not, and
-    /// those that ended late.
+    /// Counts overdue flows and flows that ended late; see [`Expectation`](crate::Expectation).
     fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
@@ -67,12 +66,11 @@ pub trait Inspect: Send + Sync + 'static {
     fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         Box::pin(async move { Ok(latest(self.outbox(filter, u32::MAX).await?, most)) })
     }
-    /// Which of the rows of the outbox at these positions will not be published, because the transport refused them or
-    /// nobody could read them.
+    /// Returns which of these outbox positions will never be published, because the row was rejected or is unreadable.
     fn refused<'a>(&'a self, _positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// What the events at these positions of the outbox say.
+    /// Returns the payloads at these outbox positions.
     fn payloads<'a>(&'a self, _positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
@@ -84,19 +82,18 @@ pub trait Inspect: Send + Sync + 'static {
     }
     /// Dead letters, in the order in which they were given up, at most `most`.
     fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>>;
-    /// The same of those with a number above this one: what there may be any number of is gone through in steps.
+    /// Like [`dead`](Self::dead), for ids above `above`. Use it to paginate.
     fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(async move {
             let rows = self.dead(filter, u32::MAX).await?;
             Ok(rows.into_iter().filter(|row| row.id > above).take(most as usize).collect())
         })
     }
-    /// Dead letters, the one that was given up last first, at most `most`.
+    /// Dead letters, newest first, at most `most`.
     fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(async move { Ok(latest(self.dead(filter, u32::MAX).await?, most)) })
     }
-    /// The keys of rows, or the ids of their events, that begin with a text, in order, at most `most`: what somebody may
-    /// mean who typed a beginning only. A store that cannot say so knows of none.
+    /// Completes a prefix to at most `most` keys or event ids, in order. The default returns none.
     fn complete<'a>(
         &'a self,
         _rows: Rows,
@@ -110,9 +107,9 @@ pub trait Inspect: Send + Sync + 'static {
     fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>>;
     /// Envelopes that are not due yet, the next one first.
     fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>>;
-    /// Those of these envelopes that are not due yet: what a saga's timers are set to.
+    /// Returns those of these envelopes that are still scheduled, such as a saga's timers.
     fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>>;
-    /// Those of these keys' envelopes that are not due yet, at most `most`: the deadlines of a flow.
+    /// Returns up to `most` scheduled envelopes with these keys, such as a flow's deadlines.
     fn scheduled_for<'a>(&'a self, _keys: &'a [String], _most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
@@ -124,7 +121,7 @@ pub trait Inspect: Send + Sync + 'static {
     fn requests<'a>(&'a self, _key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// How the attempts at these parked messages went, each named as in [`ParkedRow::what`].
+    /// Returns the failure histories of parked messages, by [`ParkedRow::what`].
     fn failed_attempts<'a>(&'a self, _parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
@@ -133,13 +130,13 @@ pub trait Inspect: Send + Sync + 'static {
     fn setbacks<'a>(&'a self, parked: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
         self.failed_attempts(parked)
     }
-    /// The same of those that are parked no more, because one attempt succeeded or a person discarded them.
+    /// Returns the failure histories of messages that were eventually handled or discarded.
     fn recovered<'a>(&'a self, _what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// Acts of people, the latest first.
+    /// Returns the audit log, newest first.
     fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>>;
-    /// Those that a filter chooses, the latest first, at most `most`.
+    /// Returns up to `most` matching audit entries, newest first.
     fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> InspectFuture<'a, Vec<AuditRow>> {
         Box::pin(async move {
             let rows = self.audit(u32::MAX).await?;
@@ -152,46 +149,46 @@ pub trait Inspect: Send + Sync + 'static {
     fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
         Box::pin(async move { Ok(latest(self.sagas(filter, u32::MAX).await?, most)) })
     }
-    /// The ids of sagas from `first` to `last`, in order, at most `most`: what an id's beginning may mean.
+    /// Returns up to `most` saga ids from `first` to `last`, in order, to resolve an id prefix.
     fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> InspectFuture<'_, Vec<Uuid>>;
     /// One saga; none where it is not there, or only its tombstone.
     fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>>;
     /// The history of a saga from its beginning.
     fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>>;
-    /// The definitions that processes of the service said they have code for, by name and version.
+    /// Returns the definitions announced by the service's processes, by name and version.
     fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>>;
-    /// Asks for an act on a saga, and returns its number: a coordinator of the service deals with it, at
-    /// once when one is at work. Refuses an empty actor or reason, and an instance that is not there.
+    /// Requests a [`SagaAction`] and returns the request's id. A coordinator of the service applies it, at once if one
+    /// is running. Fails for an empty actor or reason, or an unknown instance.
     fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64>;
-    /// Acts on a saga that were asked for, and that no coordinator has dealt with, the oldest first.
+    /// Returns the pending actions of a saga, oldest first.
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>>;
-    /// What came of an act; none as long as no coordinator has dealt with it.
+    /// Returns the outcome of a requested action, or `None` while it is pending.
     fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>>;
-    /// What processes wrote down of themselves ([`Store::keep_settings`](crate::Store::keep_settings)) under names that begin
-    /// so: [`RetryLimits`] and [`LeaderProcess`] make sense of it.
+    /// Returns the settings with this prefix, as stored by [`Store::keep_settings`](crate::Store::keep_settings).
+    /// [`RetryLimits`] and [`LeaderProcess`] decode them.
     fn settings<'a>(&'a self, _prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// The processes that publish outbox tables that malote did not make, or did so last, by table.
+    /// Returns the current or last relay process of each adopted table.
     fn table_relays(&self) -> InspectFuture<'_, Vec<TableRelay>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
-    /// Looks for what is wrong with the database, its settings and malote's tables in it.
+    /// Checks the database, its settings and malote's tables for problems.
     fn doctor(&self) -> InspectFuture<'_, Vec<Finding>>;
 
-    /// Puts dead letters back: to their consumer's lanes, or to the outbox for those of a relay, in the
-    /// order in which they were given up. A key that is held is let go with its dead letter in front.
+    /// Returns dead letters, oldest first, to their consumer's lanes or, for a relay's, to the outbox. A held key is
+    /// released with its dead letter in front.
     fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted>;
-    /// Gives dead letters up for good. A key that was held for one goes on.
+    /// Discards dead letters permanently, and releases the keys they held.
     fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
     /// Makes the next attempt at parked messages due now.
     fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
-    /// Sends rows again that the outbox still keeps, under their own ids.
+    /// Resends rows that are still in the outbox, with their original ids.
     fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted>;
-    /// Removes what is kept of a key in dead letters and parked messages: payload, headers, key, errors.
+    /// Erases a key's data from dead letters and parked messages: payload, headers, key and errors.
     fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted>;
-    /// Writes down, in a transaction of its own, what is not one act of this port: a clean-up by hand, which is many
-    /// transactions. `name` is the act's, such as `prune`; `target` and `outcome` are words.
+    /// Writes an audit entry in its own transaction, for an action outside this trait, such as a manual `prune` that
+    /// spans many transactions. `target` and `outcome` are free text.
     fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()>;
 }
 
@@ -199,7 +196,7 @@ fn latest<T>(rows: Vec<T>, most: u32) -> Vec<T> {
     rows.into_iter().rev().take(most as usize).collect()
 }
 
-/// Who acts, and why. Both are written down; whether they may is not asked here, see [`Right`].
+/// The operator behind an action and their reason, for the audit log. This is not authorization; see [`Right`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Act {
     /// Such as a login name.
@@ -209,7 +206,7 @@ pub struct Act {
 }
 
 impl Act {
-    /// Refuses an act without a name or a reason: both are looked for in the audit one day.
+    /// Rejects an empty actor or reason, since the audit log needs both.
     ///
     /// # Errors
     /// [`Class::Final`], with what is lacking.
@@ -224,7 +221,7 @@ impl Act {
     }
 }
 
-/// What a person, or a program for one, may do where access is divided up. No right includes another.
+/// A permission of an operator or their program. No right implies another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Right {
     /// See states, counts, ids, keys and errors.
@@ -241,7 +238,7 @@ impl Right {
     /// All of them.
     pub const ALL: [Self; 4] = [Self::View, Self::ViewPayload, Self::Act, Self::Administer];
 
-    /// Its name where people write and read it.
+    /// Returns the name used in settings and output.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::View => "view",
@@ -252,7 +249,7 @@ impl Right {
     }
 }
 
-/// Rows that people choose by [`Filter`].
+/// The kinds of rows that a [`Filter`] selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Rows {
@@ -264,13 +261,13 @@ pub enum Rows {
     Dead,
 }
 
-/// By what people name rows.
+/// The field by which a row is looked up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Named {
     /// The ordering key.
     Key,
-    /// The id of the event, or of its conversation.
+    /// The event id or correlation id.
     Event,
 }
 
@@ -289,7 +286,7 @@ impl Rows {
     }
 }
 
-/// Chooses rows; what is not given chooses all. All that is given has to hold.
+/// Selects rows. All set fields must match.
 #[derive(Clone, Debug, Default)]
 pub struct Filter {
     /// Dead letters by their number.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 const ERASED: &str = "its record was erased: discard it";
 
-/// A dead letter that is acted upon.
+/// A dead letter loaded for a redrive or discard.
 #[derive(Clone, Debug)]
 pub struct Letter {
     /// Its number.
@@ -16,7 +16,7 @@ pub struct Letter {
     pub dead: DeadLetter,
     /// How many messages of its key had been handled by then.
     pub passed_before: i64,
-    /// Whether its key is held until a person decides.
+    /// Whether its key is blocked until an operator acts.
     pub holds_key: bool,
     /// Its place among the parked messages when it is redriven.
     pub place: i64,
@@ -24,7 +24,7 @@ pub struct Letter {
     pub now: DateTime<Utc>,
 }
 
-/// How far the lane is to which a letter would come back.
+/// The state of the lane to which a dead letter would return.
 #[derive(Clone, Copy, Debug)]
 pub struct LaneProgress {
     /// How many messages have been handled in it.
@@ -36,11 +36,11 @@ pub struct LaneProgress {
 }
 
 impl LaneProgress {
-    /// Of a lane that is not there: nothing waits.
+    /// The state of a lane that does not exist.
     pub const FREE: Self = Self { passed: 0, under_way: false, next: true };
 }
 
-/// What came of redriving a letter.
+/// The outcome of redriving a dead letter.
 #[derive(Clone, Debug)]
 pub enum Redriven {
     /// It waits in its lane; `next` if it is the first there.
@@ -55,7 +55,7 @@ pub enum Redriven {
 }
 
 impl Redriven {
-    /// As the audit has it.
+    /// The outcome's text in the audit log.
     pub fn outcome(&self) -> &str {
         match self {
             Self::Parked { .. } => "parked",
@@ -108,24 +108,24 @@ impl Letter {
         Redriven::Refused(Refused { id: self.id, why: why.into(), stale: false })
     }
 
-    /// Why a consumer's letter may not go back to its lane: nothing is left of it.
+    /// Refuses a consumer's dead letter whose record was erased.
     pub fn erased(&self) -> Option<Redriven> {
         self.is_empty().then(|| self.refuse(ERASED))
     }
 
-    /// Why it may not go back to a lane that is so far: something newer was handled, and nobody has confirmed it.
+    /// Refuses the redrive if a newer message was handled and the operator has not confirmed.
     pub fn overtaken(&self, lane: &LaneProgress, how: Redrive) -> Option<Redriven> {
         let newer = if self.dead.key.is_some() { lane.passed - self.passed_before } else { 0 };
         let stale = Refused::stale(self.id, newer, lane.under_way).filter(|_| !how.although_newer);
         stale.map(Redriven::Refused)
     }
 
-    /// Why it may not go back to a lane where it is already.
+    /// Refuses the redrive because the message is already parked.
     pub fn parked_already(&self) -> Redriven {
         self.refuse("it is parked already: discard the dead letter")
     }
 
-    /// What happened to it, and that it is redriven.
+    /// Returns its history, with this redrive appended.
     pub fn history(&self, act: &Act) -> History {
         let mut history = self.dead.history.clone();
         history.push(FailureRecord::act(self.now, "redriven", &format!("{}: {}", act.actor, act.reason)));

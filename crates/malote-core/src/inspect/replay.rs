@@ -15,7 +15,7 @@ pub struct Replaying {
     how: Replay,
     /// Whether rows are meant that are not published yet.
     pending: bool,
-    /// Since when consumers are sure to remember what they handled; none where that does not matter.
+    /// The start of the period in which consumers certainly deduplicate; `None` if that is not checked.
     since: Option<DateTime<Utc>>,
     above: i64,
     last: i64,
@@ -25,7 +25,7 @@ pub struct Replaying {
 }
 
 impl Replaying {
-    /// Goes through the rows up to the `last` one there is now: the copies come behind it, and are not copied again.
+    /// Starts a replay that ends at position `last`, so that the appended copies are not copied again.
     pub fn new(how: Replay, pending: bool, last: i64, since: Option<DateTime<Utc>>) -> Self {
         let (sent, forgotten, acted) = Default::default();
         Self { how, pending, since, above: 0, last, sent, forgotten, acted }
@@ -41,8 +41,7 @@ impl Replaying {
         self.acted.done
     }
 
-    /// Which of the rows that follow are to be read: those that the relay has dealt with, be it that they were `refused`;
-    /// or the others where those are meant.
+    /// Selects which of the next rows to read: published and `refused` ones, or pending ones if those were requested.
     pub fn look(&mut self, rows: &[OutboxRow], refused: &[i64]) -> Window {
         self.above = rows.last().map_or(self.last, |row| row.seq);
         let mut window = Window { high: i64::MAX, gaps: Default::default(), limit: rows.len() };
@@ -59,8 +58,8 @@ impl Replaying {
         window
     }
 
-    /// What is sent of the rows that were read. A copy from an earlier replay is as old as its event; of an event that lies
-    /// there twice, one goes.
+    /// Selects the envelopes to send. A copy from an earlier replay has its event's age, and an event that occurs twice
+    /// is sent once.
     pub fn choose(&mut self, read: Read) -> Vec<Envelope> {
         if let Some(last) = read.rows.last().filter(|_| read.cut) {
             self.above = last.seq;
@@ -101,12 +100,12 @@ impl Replaying {
         Ok(event)
     }
 
-    /// What is written down of a step.
+    /// The audit outcome of one step.
     pub fn outcome(sent: &[Envelope]) -> String {
         format!("{} rows sent again", sent.len())
     }
 
-    /// What came of it, and what is written down of the rows that were refused.
+    /// Returns the result, and the audit text for refused rows.
     pub fn end(self) -> (Acted, Option<String>) {
         let (mut acted, forgotten) = (self.acted, Vec::from_iter(self.forgotten));
         acted.refused.extend(self.since.and_then(|since| Refused::forgotten(&forgotten, since)));

@@ -1,4 +1,4 @@
-//! What is listed, row by row.
+//! The rows of operator listings.
 
 use crate::{History, Lane, RawRecord};
 use chrono::{DateTime, Utc};
@@ -45,7 +45,7 @@ pub struct ParkedRow {
     pub parked_at: DateTime<Utc>,
     /// When the next attempt is due; none for one that waits behind another, or is held.
     pub due_at: Option<DateTime<Utc>>,
-    /// Whether the lane is held until a person decides.
+    /// Whether the lane is blocked until an operator acts.
     pub held: bool,
     /// Class of the last failure.
     pub class: Option<String>,
@@ -71,9 +71,9 @@ impl From<Lane> for LaneText {
 /// A dead letter, without its record.
 #[derive(Clone, Debug, Serialize)]
 pub struct DeadRow {
-    /// Its number, for the acts.
+    /// Its id, for redrive and discard.
     pub id: i64,
-    /// Who gave up.
+    /// The consumer or relay that dead-lettered it.
     pub by: String,
     /// Envelope id, or place.
     pub what: String,
@@ -84,9 +84,9 @@ pub struct DeadRow {
     pub topic: String,
     /// Ordering key, where it could be read.
     pub key: Option<String>,
-    /// Where it lay, where that is known.
+    /// Its partition, if known.
     pub partition: Option<i32>,
-    /// Where it lay, where that is known.
+    /// Its offset, if known.
     pub offset: Option<i64>,
     /// Class of the last failure.
     pub class: String,
@@ -94,9 +94,9 @@ pub struct DeadRow {
     pub reason: String,
     /// Attempts in all.
     pub attempts: u32,
-    /// What happened.
+    /// Its failures and redrives.
     pub history: History,
-    /// The conversation it belongs to.
+    /// Its correlation id.
     pub correlation_id: Option<String>,
     /// The trace in which it was written (`traceparent`).
     pub trace: Option<String>,
@@ -104,7 +104,7 @@ pub struct DeadRow {
     pub first_at: DateTime<Utc>,
     /// When it was given up.
     pub last_at: DateTime<Utc>,
-    /// Whether its key is held until a person decides.
+    /// Whether its key is blocked until an operator acts.
     pub holds_key: bool,
     /// How many messages of its key were handled after it was given up.
     pub newer: u64,
@@ -128,7 +128,7 @@ pub struct ScheduledRow {
     pub due_at: DateTime<Utc>,
 }
 
-/// What a person did.
+/// An entry of the audit log.
 #[derive(Clone, Debug, Serialize)]
 pub struct AuditRow {
     /// Number.
@@ -139,15 +139,15 @@ pub struct AuditRow {
     pub actor: String,
     /// Which act, such as `redrive`.
     pub act: String,
-    /// To what.
+    /// The target.
     pub target: String,
     /// Why, in their words.
     pub reason: String,
-    /// What came of it.
+    /// The outcome.
     pub outcome: String,
 }
 
-/// A record for a person to look at.
+/// A record formatted for display.
 #[derive(Clone, Debug, Serialize)]
 pub struct Shown {
     /// Headers, as text where they are text.
@@ -157,7 +157,7 @@ pub struct Shown {
 }
 
 impl Shown {
-    /// Of a record.
+    /// Formats a record.
     pub fn of(record: &RawRecord) -> Self {
         let text = |bytes: &[u8]| match std::str::from_utf8(bytes) {
             Ok(text) => text.to_owned(),

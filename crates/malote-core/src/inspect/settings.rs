@@ -1,4 +1,4 @@
-//! What processes of a service write down of themselves, for people who have only the database: numbers under names.
+//! Named numbers that a service's processes store about themselves, for tools with only database access.
 
 use crate::retry::Policy;
 use serde::Serialize;
@@ -9,22 +9,22 @@ use std::{collections::BTreeMap, fmt, iter::once, time::Duration};
 pub struct RetryLimits(BTreeMap<String, i64>);
 
 impl RetryLimits {
-    /// Names of them begin so.
+    /// The prefix of these settings.
     pub const PREFIX: &str = "retry:";
 
-    /// The names of those of one consumer begin so, and of no other: it is quoted.
+    /// The prefix of one consumer's settings. The name is quoted, so that it matches no other consumer.
     pub fn prefix_of(consumer: &str) -> String {
         format!("{}{consumer:?}:", Self::PREFIX)
     }
 
-    /// What a consumer writes down of the policy for a type.
+    /// Encodes the policy for one type as settings.
     pub fn settings(consumer: &str, kind: &str, policy: &Policy) -> [(String, i64); 2] {
         let prefix = Self::prefix_of(consumer);
         let seconds = policy.within.as_secs().try_into().unwrap_or(i64::MAX);
         [(format!("{prefix}attempts:{kind}"), policy.attempts.into()), (format!("{prefix}seconds:{kind}"), seconds)]
     }
 
-    /// Of what a store has.
+    /// Decodes stored settings.
     pub fn of(settings: Vec<(String, i64)>) -> Self {
         Self(settings.into_iter().collect())
     }
@@ -43,26 +43,26 @@ impl RetryLimits {
 pub struct LeaderProcess {
     /// The machine, container or pod.
     pub host: String,
-    /// Its number there.
+    /// Its process id.
     pub pid: u32,
-    /// Whether it is a relay of its own, and no process of the service.
+    /// Whether it is a standalone relay rather than a process of the service.
     pub only_relay: bool,
 }
 
 impl LeaderProcess {
-    /// Names of them begin so. An outbox has one leader, whatever its relays are called.
+    /// The prefix of these settings. An outbox has one leader, regardless of its relays' names.
     pub const PREFIX: &str = "leader:";
 
     /// Stands beside the name of one that only publishes.
     const ONLY_RELAY: &str = "leader:only-relay";
 
-    /// What it writes down when it takes a lease of this epoch.
+    /// Encodes the process as the holder of the lease with this epoch.
     pub fn settings(&self, epoch: i64) -> Vec<(String, i64)> {
         let only_relay = self.only_relay.then(|| (Self::ONLY_RELAY.to_owned(), epoch));
         once((format!("{}{self:#}", Self::PREFIX), epoch)).chain(only_relay).collect()
     }
 
-    /// The one that took the lease of this epoch; a process of an earlier release writes down nothing.
+    /// Decodes the holder of the lease with this epoch. Earlier releases do not record one.
     pub fn of(settings: &[(String, i64)], epoch: i64) -> Option<Self> {
         let said = || settings.iter().filter(|(_, of)| *of == epoch).map(|(name, _)| name.as_str());
         let process = said().find_map(|name| Self::read(name.strip_prefix(Self::PREFIX)?))?;

@@ -1,25 +1,25 @@
-//! How everything stands.
+//! The status of a store.
 
 use super::LeaderProcess;
 use crate::saga::{SagaCount, SagaVersion};
 use serde::Serialize;
 use uuid::Uuid;
 
-/// How everything stands. What there may be any number of is counted up to a limit, so that a look takes no longer the
-/// worse it stands: a count above [`Status::COUNTED`] means "more than that".
+/// The status of a store. Counts are capped so that the query time stays bounded: a count above [`Status::COUNTED`]
+/// means "more than that".
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Status {
     /// The outbox.
     pub outbox: OutboxStatus,
-    /// Who moves it.
+    /// Its relays.
     pub relays: Vec<RelayStatus>,
-    /// Every consumer of which something waits or is dead.
+    /// The consumers with parked messages or dead letters.
     pub consumers: Vec<ConsumerStatus>,
     /// Dead letters of relays.
     pub relay_dead: u64,
     /// Sagas by definition, version and status.
     pub sagas: Vec<SagaCount>,
-    /// The definitions and versions of sagas that processes said they have code for, and when last.
+    /// The saga versions announced by processes, and when.
     pub saga_versions: Vec<SagaVersion>,
     /// Acts on sagas that no coordinator has dealt with.
     pub open_acts: u64,
@@ -40,7 +40,7 @@ impl Status {
     pub const COUNTED: u64 = 100_000;
 }
 
-/// How the outbox stands.
+/// The status of the outbox.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct OutboxStatus {
     /// Rows that are visible and not published; above 100,000 an estimate by positions.
@@ -49,9 +49,9 @@ pub struct OutboxStatus {
     pub oldest_seconds: Option<f64>,
     /// The last position that was handed out.
     pub last: i64,
-    /// Positions below the cursor that nobody has filled yet.
+    /// Unfilled positions below the cursor.
     pub gaps: u64,
-    /// The event type and key of the oldest of them.
+    /// The event type and key of the oldest pending row.
     pub oldest: Option<(String, String)>,
 }
 
@@ -60,7 +60,7 @@ pub struct OutboxStatus {
 pub struct RelayStatus {
     /// Its name.
     pub name: String,
-    /// Which start of which process leads.
+    /// The leader's [`ProcessId`](crate::ProcessId).
     pub incarnation: Option<Uuid>,
     /// Grows with each change of the leader.
     pub epoch: i64,
@@ -72,18 +72,18 @@ pub struct RelayStatus {
     pub gaps: u64,
 }
 
-/// A process that publishes an outbox table that malote did not make, or did so last.
+/// The current or last relay process of an adopted table.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TableRelay {
     /// `SCHEMA.TABLE`.
     pub table: String,
     /// The process.
     pub process: LeaderProcess,
-    /// Whether it has not stopped since, nor been silent for long.
+    /// Whether it is still running and has reported recently.
     pub leads: bool,
 }
 
-/// What waits and what is dead of one consumer.
+/// The parked messages and dead letters of one consumer.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ConsumerStatus {
     /// Its name.
@@ -92,7 +92,7 @@ pub struct ConsumerStatus {
     pub parked_keys: u64,
     /// Messages that are parked, those behind a head included.
     pub parked_messages: u64,
-    /// Keys that are held until a person decides.
+    /// Keys that are blocked until an operator acts.
     pub held_keys: u64,
     /// Age of the oldest parked message, in seconds.
     pub oldest_parked_seconds: Option<f64>,
@@ -114,7 +114,7 @@ pub struct UnhandledType {
     pub oldest_seconds: f64,
 }
 
-/// What has come for a consumer and waits to be handled, as one of its processes saw it last.
+/// A consumer's backlog on the transport, as last observed by one of its processes.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Backlog {
     /// The consumer's name.
@@ -125,7 +125,7 @@ pub struct Backlog {
     pub oldest_seconds: f64,
 }
 
-/// How the flows stand that begin with one type of event, and were to end within a time.
+/// Overdue and late flows that begin with one event type.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct FlowStatus {
     /// The service that begins them, and expects their end.
@@ -141,7 +141,7 @@ pub struct FlowStatus {
     pub late: u64,
 }
 
-/// Who keeps old row versions alive.
+/// A transaction or slot that keeps old row versions alive.
 #[derive(Clone, Debug, Serialize)]
 pub struct Holder {
     /// How long it has been open, in seconds.
@@ -150,18 +150,18 @@ pub struct Holder {
     pub who: String,
 }
 
-/// Something that a look at the database found.
+/// The result of one check of the database.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// How bad it is.
+    /// Its severity.
     pub grade: Grade,
-    /// What was looked at, such as `clock`.
+    /// What was checked, such as `clock`.
     pub what: String,
     /// What was found, and what to do about it where there is something to do.
     pub says: String,
 }
 
-/// How bad a finding is.
+/// The severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Grade {

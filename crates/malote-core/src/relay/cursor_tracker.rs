@@ -1,11 +1,12 @@
-//! The cursor of one relay: what was read, what is under way, which gaps are open.
+//! The cursor of one relay: rows read, rows in flight, and open gaps.
 
 use super::{Cursor, Ranges};
 
 /// The most bounds that are kept apart, however long a transaction keeps gaps open.
 const BOUNDS: usize = 100;
 
-/// Keeps the cursor of a relay while it holds its lease. It is told what was read and confirmed, and does nothing itself.
+/// Tracks the cursor of a relay while it holds its lease. The caller reports reads and delivery reports; the tracker
+/// does no I/O.
 #[derive(Clone, Debug)]
 pub struct CursorTracker {
     /// The highest position read.
@@ -47,8 +48,8 @@ pub struct Observation<'a> {
 pub struct Ticket(());
 
 impl CursorTracker {
-    /// Takes up where a cursor stands. Every gap gets a fresh bound: bounds are not stored, since
-    /// transaction ids start anew on a restored database.
+    /// Resumes from a stored cursor. Every gap gets a fresh bound: bounds are not stored, because transaction ids
+    /// restart in a restored database.
     pub fn resume(cursor: Cursor) -> Self {
         Self { high: cursor.high, unbound: cursor.gaps, asked: None, bounded: Vec::new(), outstanding: Ranges::new() }
     }
@@ -58,7 +59,7 @@ impl CursorTracker {
         Window { high: self.high, gaps: self.gaps(), limit }
     }
 
-    /// Takes in what a read showed. The rows it showed are now under way.
+    /// Records a read. Its rows are now in flight.
     pub fn observe(&mut self, seen: &Observation<'_>) {
         // A read that was cut short says nothing about what lies above its last row.
         let cut = seen.positions.len() >= seen.window.limit;
@@ -126,14 +127,14 @@ impl CursorTracker {
         self.bounded.push((bound, gaps));
     }
 
-    /// The bound could not be had; the gaps wait for another.
+    /// Records that no bound was obtained; the gaps wait for another.
     pub fn unasked(&mut self, _ticket: Ticket) {
         if let Some(gaps) = self.asked.take() {
             self.unbound.extend(&gaps);
         }
     }
 
-    /// Rows that have their own report: published, or refused for good and set aside.
+    /// Settles rows that were published or dead-lettered.
     pub fn settle(&mut self, positions: &[i64]) {
         for (from, to) in runs(positions) {
             self.outstanding.remove(from, to);
@@ -150,13 +151,13 @@ impl CursorTracker {
         self.outstanding.subtract(rows);
     }
 
-    /// The cursor that may be stored now. Whoever resumes from it reads again all that has no report.
+    /// Returns the cursor to store. A relay that resumes from it rereads every unconfirmed row.
     pub fn cursor(&self) -> Cursor {
         self.cursor_beside(&Ranges::new(), usize::MAX)
     }
 
-    /// The same when these rows are open, too. Rows that are under way or open are told in at most
-    /// `parts` ranges; where that is too few, some that are settled are read again by whoever resumes.
+    /// Like `cursor`, with `open` unconfirmed too. Unconfirmed rows are merged into at most `parts` ranges, so a
+    /// resuming relay may reread some settled ones.
     pub(super) fn cursor_beside(&self, open: &Ranges, parts: usize) -> Cursor {
         let mut open = open.clone();
         open.extend(&self.outstanding);

@@ -1,4 +1,4 @@
-//! What the relay may publish, and what it may forget.
+//! The relay's decisions: which rows to send, and how far the cursor may advance.
 //!
 //! The outbox is a log. Its positions are handed out when a row is written, but rows become visible
 //! when their transaction commits, in another order; a cursor that only remembers the highest
@@ -12,11 +12,10 @@
 //!    5 was rolled back: closed once every transaction that could have filled it has ended
 //! ```
 //!
-//! A gap may be closed when two facts are known. Its *bound* is the id of a transaction that began
-//! after the read which first saw the gap; whoever took the missing position had an id by then, a
-//! smaller one (the outbox's column order sees to it). And a later reading snapshot in which
-//! everything below the bound has ended still does not show the row. [`CursorTracker`] keeps account
-//! of this, and [`SendScheduler`] decides which of the rows may be sent now: each topic has a share of its own.
+//! A gap's *bound* is the id of a transaction that began after the read that first saw the gap. The writer of the
+//! missing position already had a smaller id by then, which the outbox's column order ensures. The gap closes once a
+//! snapshot in which all transactions below the bound have ended still does not show the row. [`CursorTracker`] tracks
+//! this, and [`SendScheduler`] decides which rows to send now, with an in-flight limit per topic.
 
 mod cursor_tracker;
 mod pace;

@@ -1,16 +1,15 @@
 //! How fast rows are sent after an outage.
 //!
-//! When a destination comes back after an outage, everything that waited for it goes out at once,
-//! from everybody, and it falls over again. So a sender that was in doubt starts with a small batch
-//! that grows with what is stored ([`Pace`]), and what is sent again is sent at a bounded rate
-//! ([`ResendBudget`]). A relay has one leader, so neither grows with the number of replicas.
+//! A broker that recovers from an outage can be overwhelmed by the accumulated backlog. So after an unknown delivery
+//! outcome a sender starts with a small batch that grows with each confirmation ([`Pace`]), and resends are rate
+//! limited ([`ResendBudget`]). Only one relay leads, so neither depends on the number of replicas.
 
 use std::time::Duration;
 
-/// Rows that are sent first after a doubt.
+/// The initial batch after an unknown outcome.
 const FIRST: usize = 16;
 
-/// How many rows of a sender may be under way: all of its share, or less after a doubt.
+/// A sender's in-flight limit: its full share, or less during a slow start.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pace {
     now: usize,
@@ -31,7 +30,7 @@ impl Pace {
         self.now = self.now.min(share);
     }
 
-    /// Something is in doubt: begin anew, small.
+    /// Begins a slow start.
     pub(super) fn shrink(&mut self) {
         self.now = FIRST.min(self.share);
     }
@@ -46,7 +45,7 @@ impl Pace {
     }
 }
 
-/// Limits how many rows a second are sent once more; a tenth of that may go at once.
+/// A token bucket for resent rows, with a burst of a tenth of a second's rate.
 #[derive(Clone, Copy, Debug)]
 pub struct ResendBudget {
     per_second: f64,
@@ -56,7 +55,7 @@ pub struct ResendBudget {
 }
 
 impl ResendBudget {
-    /// Begins with nothing saved at `now`. At least one row a second is allowed.
+    /// Creates an empty bucket at `now`. The rate is at least one row per second.
     pub fn new(per_second: u32, now: Duration) -> Self {
         Self { per_second: f64::from(per_second.max(1)), saved: 0.0, at: now }
     }

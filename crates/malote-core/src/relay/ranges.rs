@@ -101,8 +101,7 @@ impl Ranges {
         Self(first)
     }
 
-    /// Merges ranges over the smallest holes between them until about `parts` are left; it then has
-    /// members that it had not.
+    /// Merges ranges across the smallest holes until about `parts` remain. This adds members.
     pub fn coarsen(&mut self, parts: usize) {
         if self.0.len() <= parts.max(1) {
             return;

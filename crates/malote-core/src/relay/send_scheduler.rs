@@ -1,9 +1,8 @@
-//! Which of the rows that were read may go out now, and which have to wait for their destination.
+//! Decides which rows are sent now, and which wait for their topic's sender.
 //!
-//! Topics are on different machines, and one that does not answer must not hold up the others. So
-//! each has a sender with a share of its own. A row whose sender is full, or shut after a doubt, is *held*:
-//! it is not handed over and not kept in memory; its position stays open, and it is read again when
-//! its sender moves. A doubt is the same: what was under way without a report is held.
+//! A stalled topic must not block the others, so each has a sender with its own in-flight limit. A row whose sender is
+//! full, or closed after an unknown delivery outcome, is *held*: it is dropped from memory, its position stays open,
+//! and it is reread when the sender has room. Rows in flight without a report are held likewise.
 //!
 //! ```text
 //!   read ─┬─▶ sender a ──▶ under way ──▶ report ──▶ settled
@@ -59,7 +58,7 @@ pub struct Sorted {
 }
 
 impl SendScheduler {
-    /// Takes up where a cursor stands, with at most `most` senders of `share` rows each.
+    /// Resumes from a stored cursor, with at most `most` senders of `share` rows each.
     pub fn resume(cursor: Cursor, most: usize, share: usize) -> Self {
         let tracker = CursorTracker::resume(cursor);
         Self { tracker, senders: Vec::new(), topics: BTreeMap::new(), most: most.max(1), share: share.max(1) }
@@ -138,13 +137,13 @@ impl SendScheduler {
         self.senders.iter().enumerate().filter(move |(_, sender)| full(sender)).map(|(number, _)| number)
     }
 
-    /// The sender has not moved for a while: the others go on without it until it has caught up.
+    /// Marks a sender as slow: the others stop waiting for it until it has caught up.
     pub fn is_slow(&mut self, sender: usize) {
         self.senders[sender].slow = true;
     }
 
-    /// Takes in what a read showed: each row's position and sender; none for a row that goes nowhere
-    /// (it cannot be read, and is to be set aside).
+    /// Records a read, given each row's position and sender. An unreadable row has no sender and is to be
+    /// dead-lettered.
     pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> Sorted {
         let wanted = self.wanted(rows);
         let under_way: Vec<bool> = rows.iter().map(|row| self.tracker.is_under_way(row.0)).collect();
@@ -185,24 +184,23 @@ impl SendScheduler {
         sender.is_none_or(|sender| self.senders[sender].admit(at))
     }
 
-    /// These rows of a sender have their report: they are stored.
+    /// Records that the transport stored these rows.
     pub fn stored(&mut self, sender: usize, positions: &[i64]) {
         self.senders[sender].reported(positions);
         self.tracker.settle(positions);
     }
 
-    /// These rows of a sender have their report: refused for good. They stay open until they are set aside.
+    /// Records that the transport rejected these rows permanently. They stay open until they are dead-lettered.
     pub fn refused(&mut self, sender: usize, positions: &[i64]) {
         self.senders[sender].reported(positions);
     }
 
-    /// These rows are set aside.
+    /// Records that these rows were dead-lettered.
     pub fn set_aside(&mut self, positions: &[i64]) {
         self.tracker.settle(positions);
     }
 
-    /// What is under way in a sender will have no report. It is sent again, slowly at first, once the
-    /// sender is opened.
+    /// Closes a sender whose rows in flight will get no report. They are resent, slowly at first, once it is reopened.
     pub fn doubt(&mut self, sender: usize) {
         let sender = &mut self.senders[sender];
         let back = std::mem::take(&mut sender.under_way);
@@ -213,20 +211,20 @@ impl SendScheduler {
         sender.pace.shrink();
     }
 
-    /// A sender that was in doubt may send again.
+    /// Reopens a sender that [`doubt`](Self::doubt) closed.
     pub fn open(&mut self, sender: usize) {
         self.senders[sender].shut = false;
         self.senders[sender].catch_up();
     }
 
-    /// The cursor that may be stored now. Whoever resumes from it reads again all that has no report.
+    /// Returns the cursor to store. A relay that resumes from it rereads every unconfirmed row.
     pub fn cursor(&self) -> Cursor {
         let mut open = Ranges::new();
         self.senders.iter().for_each(|sender| open.extend(&sender.held));
         self.tracker.cursor_beside(&open, PARTS)
     }
 
-    /// All open gaps: positions that nobody has seen yet.
+    /// Returns the open gaps: positions at which no read has seen a row.
     pub fn gaps(&self) -> Ranges {
         self.tracker.gaps()
     }

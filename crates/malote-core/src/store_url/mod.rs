@@ -1,4 +1,4 @@
-//! Where a service's database is, as people write it.
+//! Parses the location of a service's database.
 //!
 //! ```text
 //!   ledger.db, ./x, /x, ~/x ───────────────▶ Sqlite: a path, as it is
@@ -7,8 +7,8 @@
 //!   host=… user=…, Host=…;Username=… ──────▶ Postgres
 //! ```
 //!
-//! What is none of these is refused with its cause. Text that may hold a password is never taken for a path, because a
-//! path becomes a file's name, and is never quoted.
+//! Anything else is rejected with a reason. Text that may contain a password is never quoted, and never treated as a
+//! path, which would become a file name.
 
 mod key_value;
 mod postgres;
@@ -35,7 +35,7 @@ impl fmt::Debug for StoreUrl {
     }
 }
 
-/// Why a text does not say where a database is. Quotes nothing that may be secret.
+/// An invalid database location. The message contains no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct UnreadableUrl(String);
@@ -83,7 +83,7 @@ fn scheme(text: &str) -> Option<(&str, &str)> {
     is.then(|| (known.into_iter().find(|known| name.eq_ignore_ascii_case(known)).unwrap_or(name), rest))
 }
 
-/// A setting without what editors, shells and files leave around it: blanks, line ends, a byte-order mark, quotes.
+/// Trims whitespace, a byte-order mark and quotes from a setting.
 pub fn bare(text: &str) -> &str {
     let blank = |c: char| c.is_whitespace() || c == '\u{feff}';
     let text = text.trim_matches(blank);

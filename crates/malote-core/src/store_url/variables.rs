@@ -1,17 +1,17 @@
-//! Environment variables in the text that says where a database is.
+//! Expands environment variables in a database location.
 
 use super::{bare, key_value, part, postgres::login_end};
 
 /// The text with the values in it.
 pub struct Filled {
-    /// Each value is what the variable holds.
+    /// The text with each value taken literally.
     pub text: String,
-    /// Where a value may have been written for a URL already (`%2F` for a slash): the text that takes it so.
+    /// The alternative reading, if a value may already be percent-encoded (`%2F` for a slash).
     pub coded: Option<String>,
 }
 
-/// Puts values in the place of `${NAME}`, and of `${NAME:-what counts without it}`. Passwords may hold any character,
-/// so each is written as its place wants it.
+/// Expands `${NAME}` and `${NAME:-default}`. Each value is escaped for its position, since passwords may contain any
+/// character.
 ///
 /// # Errors
 /// When a variable is not set, with its name.

@@ -1,5 +1,4 @@
-//! What a flow may lack. Its declarations show what is there, and not whether more is needed: so this is advice, and
-//! each of it can be answered by a declaration.
+//! Hints about what a flow may be missing. They are not errors, and a declaration silences each.
 
 use super::{Flow, Map, Reaction, Route, ServiceFlow};
 use std::collections::BTreeSet;
@@ -8,48 +7,48 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Advice {
-    /// A reaction has one way to end what another service began, and none to say that it cannot be done.
+    /// A handler can report success to the service that began a flow, but not failure.
     #[error(
         "{service} answers {event} with {ending} only, so {asker} never hears that it could not be done: have the \
          handler return another event then (see events!), or declare that there is no such case, \
          with .cannot_fail::<…>() at {service}"
     )]
     NoRefusal {
-        /// Who answers.
+        /// The answering service.
         service: String,
-        /// To what.
+        /// The event it handles.
         event: String,
-        /// With what.
+        /// Its only answer.
         ending: String,
-        /// Who began it.
+        /// The service that began the flow.
         asker: String,
     },
-    /// A service waits for others, and nothing tells it when they are silent.
+    /// A service waits for others without a timeout.
     #[error(
         "{asker} waits for {}, and nothing happens if that does not come: have it schedule an event to itself \
          (tx.schedule) that it handles, and declare that with .emits::<…>()",
         .endings.join(" or ")
     )]
     NoDeadline {
-        /// Who waits.
+        /// The waiting service.
         asker: String,
-        /// For what.
+        /// The events it waits for.
         endings: Vec<String>,
     },
     /// A step of a saga waits without a limit.
     #[error("saga {saga} of {service} waits for ever in its step {step:?}: say .within(…) there")]
     Unlimited {
-        /// Whose saga.
+        /// The coordinating service.
         service: String,
-        /// Which.
+        /// The saga.
         saga: String,
-        /// In which step.
+        /// The step.
         step: String,
     },
 }
 
 impl Map {
-    /// What the flow may lack. Nothing is wrong with one that is given advice.
+    /// Returns hints about what the flow may be missing. They are not errors.
     pub fn advice(&self) -> Vec<Advice> {
         let mut found = Vec::new();
         for service in &self.flow.services {
@@ -70,7 +69,7 @@ impl Map {
     }
 }
 
-/// Whether a service handles what only it says, unasked: what it has scheduled.
+/// Whether a service consumes an event that it schedules for itself.
 fn reminds_itself(service: &ServiceFlow) -> bool {
     heard(service).any(|event| service.emits.iter().any(|own| own.name == event))
 }

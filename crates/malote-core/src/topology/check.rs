@@ -11,31 +11,31 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Fault {
-    /// Emitted, and nobody listens.
+    /// An event has no consumer.
     #[error("{service} emits {event}, and nobody consumes it: add a handler, or declare it with .terminal::<…>()")]
     Unconsumed {
-        /// Who emits.
+        /// The emitting service.
         service: String,
-        /// What.
+        /// The event type.
         event: String,
     },
-    /// A saga sends a command that nobody handles.
+    /// A saga's command has no handler.
     #[error(
         "saga {saga} of {service} asks for {command} in its step {step:?}, and nobody handles it: add .command(…) to the service that listens to {topic}"
     )]
     Unhandled {
-        /// Whose saga.
+        /// The coordinating service.
         service: String,
-        /// Which.
+        /// The saga.
         saga: String,
-        /// In which step, or for which step's undoing.
+        /// The step, or the step being compensated.
         step: String,
-        /// What.
+        /// The command type.
         command: String,
-        /// Where it travels.
+        /// Its topic.
         topic: String,
     },
-    /// A saga takes answers to a command that are not those of whoever handles it.
+    /// A saga and a participant disagree on a command's answers.
     #[error(
         "saga {saga} awaits {awaited} as the answer to {command}, and {handler} gives {given}: both have to use one contract"
     )]
@@ -44,11 +44,11 @@ pub enum Fault {
         saga: String,
         /// The command.
         command: String,
-        /// What is awaited.
+        /// The answers the saga expects.
         awaited: String,
-        /// Who handles it.
+        /// The participant.
         handler: String,
-        /// What that one gives.
+        /// The answers the participant gives.
         given: String,
     },
     /// A definition that its own service would refuse to start with.
@@ -59,14 +59,14 @@ pub enum Fault {
         /// What is wrong, and what to do.
         what: String,
     },
-    /// Waited for, and nobody emits it.
+    /// A consumed event has no producer.
     #[error(
         "{service} consumes {event}, and nobody emits it: add the service that does, or declare it with .emits::<…>() where an edge sends it"
     )]
     Unemitted {
-        /// Who waits.
+        /// The consuming service.
         service: String,
-        /// For what.
+        /// The event type.
         event: String,
     },
     /// One type on two topics.
@@ -96,7 +96,7 @@ pub enum Fault {
         /// The other one's key.
         other_key: String,
     },
-    /// Events that lead to each other for ever.
+    /// An endless cycle of events.
     #[error(
         "{} never ends, as each of these always follows from the one before: have one of the handlers return nothing \
          when it is done (an Option), or another event",
@@ -150,7 +150,7 @@ impl Flow {
         found
     }
 
-    /// What a service's sagas ask for that nobody does, or answers otherwise.
+    /// Finds saga commands that have no handler, or mismatched answers.
     fn saga_faults(&self, service: &ServiceFlow) -> Vec<Fault> {
         let mut faults = Vec::new();
         for (outline, step, asks) in commands(service) {

@@ -1,4 +1,4 @@
-//! What services say of the events between them, beside who consumes and emits what.
+//! Event contracts: the keys, schemas and guarantees that services declare.
 
 use super::{Flow, ServiceFlow};
 use crate::{Event, saga::Command};
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// What a service says of an event that it consumes or emits. What is not said is not known, and never a fault.
+/// A service's declarations about an event that it consumes or emits. Omitting one is never an error.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Contract {
@@ -25,31 +25,31 @@ pub struct Contract {
 }
 
 impl Contract {
-    /// What the type says.
+    /// Returns the contract declared by `E`.
     pub fn of<E: Event>() -> Self {
         Self { key: E::keyed_by().map(str::to_owned), schema: E::payload_schema(), ..Self::default() }
     }
 }
 
-/// What one service says of its events, by their types.
+/// One service's contracts, by event type.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Contracts(BTreeMap<String, Contract>);
 
 impl Contracts {
-    /// Adds what the type says.
+    /// Adds the contract of `E`.
     pub fn add<E: Event>(&mut self) {
         self.declare(E::TYPE, Contract::of::<E>());
     }
 
-    /// Adds what the type of a command and those of its answers say.
+    /// Adds the contracts of a command and its answers.
     pub fn add_command<C: Command>(&mut self) {
         self.add::<C>();
         self.add::<C::Done>();
         self.add::<C::Refused>();
     }
 
-    /// Adds something to what is said of a type.
+    /// Merges `more` into the contract of a type.
     pub fn declare(&mut self, event: &str, more: Contract) {
         if more == Contract::default() {
             return;
@@ -61,26 +61,26 @@ impl Contracts {
         known.cannot_fail |= more.cannot_fail;
     }
 
-    /// Adds what another one says.
+    /// Merges another set of contracts.
     pub fn extend(&mut self, other: Self) {
         other.0.into_iter().for_each(|(event, contract)| self.declare(&event, contract));
     }
 
-    /// What is said of a type.
+    /// Returns the contract of a type.
     pub fn get(&self, event: &str) -> Option<&Contract> {
         self.0.get(event)
     }
 
-    /// Every type of which something is said.
+    /// Iterates over types and their contracts.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &Contract)> {
         self.0.iter().map(|(event, contract)| (event.as_str(), contract))
     }
 }
 
-/// A flow, and what its services say of their events: the document that `malote map` reads.
+/// A flow with its services' contracts: the document that `malote map` reads.
 ///
-/// That of a [`Flow`] alone is one, too; then less can be checked. Programs build flows member by member, so what is said
-/// of events stands beside them.
+/// A serialized [`Flow`] is a valid map without contracts, which allows fewer checks. Contracts are separate because
+/// programs construct flows field by field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Document")]
 #[non_exhaustive]
@@ -88,12 +88,12 @@ pub struct Map {
     /// Who consumes and emits what.
     #[serde(flatten)]
     pub flow: Flow,
-    /// What is said of the events, by service.
+    /// The contracts, by service.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub contracts: BTreeMap<String, Contracts>,
 }
 
-/// As it is read: a flattened member would lose the line of what is wrong.
+/// The form for deserializing, since `flatten` would lose the line numbers of errors.
 #[derive(Deserialize)]
 struct Document {
     services: Vec<ServiceFlow>,
@@ -108,7 +108,7 @@ impl From<Document> for Map {
 }
 
 impl Map {
-    /// Adds a service, with what it says of its events.
+    /// Adds a service and its contracts.
     pub fn add(&mut self, service: ServiceFlow, contracts: Contracts) {
         if contracts != Contracts::default() {
             self.contracts.entry(service.name.clone()).or_default().extend(contracts);
@@ -124,7 +124,7 @@ impl Map {
         }
     }
 
-    /// What a service says of a type; what goes without saying where it says nothing.
+    /// Returns a service's contract for a type, or the default.
     pub fn contract(&self, service: &str, event: &str) -> Contract {
         self.contracts.get(service).and_then(|known| known.get(event)).cloned().unwrap_or_default()
     }

@@ -1,4 +1,4 @@
-//! A flow for people: as lines of text, and as pictures.
+//! Renders a flow as text, Mermaid or Graphviz.
 
 use super::{Flow, Reaction, ServiceFlow};
 use crate::EventType;
@@ -39,7 +39,7 @@ impl Flow {
         })
     }
 
-    /// What each service tells each other one, and what nobody hears, in the order of the services.
+    /// The events between each pair of services, and unconsumed ones, in service order.
     fn arrows(&self) -> Arrows<'_> {
         let mut arrows = Arrows::new();
         for (from, service) in self.services.iter().enumerate() {

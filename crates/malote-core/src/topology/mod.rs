@@ -1,7 +1,7 @@
 //! The flow, as the handlers declare it: who consumes what and emits what.
 //!
-//! In a choreography nobody holds the whole sequence; it only emerges from who listens to what. So it
-//! is taken from the handlers' own types, checked, and drawn.
+//! In a choreography no service holds the whole sequence; it emerges from the subscriptions. This module derives it
+//! from the handlers' types, checks it and draws it.
 
 mod advice;
 mod check;
@@ -31,16 +31,16 @@ pub struct ServiceFlow {
     /// What it reacts to.
     #[serde(default)]
     pub routes: Vec<Route>,
-    /// What it emits without being asked by an event: from its edge.
+    /// The events it publishes outside of handlers.
     #[serde(default)]
     pub emits: Vec<EventType>,
-    /// Events of its own that nobody is expected to consume.
+    /// Its events that need no consumer.
     #[serde(default)]
     pub terminal: Vec<EventType>,
     /// The sagas that it coordinates, every version of each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sagas: Vec<Outline>,
-    /// What is wrong with its sagas, as its own start would say.
+    /// Errors in its saga definitions that would prevent it from starting.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<String>,
 }

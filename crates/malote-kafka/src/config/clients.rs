@@ -1,4 +1,4 @@
-//! The configuration of each kind of client: what malote needs, and what was set beside it.
+//! The configuration of each kind of client: malote's required settings plus the user's.
 
 use super::{
     Builder, ConfigError,
@@ -13,7 +13,7 @@ use rdkafka::{
 const UNPACKED: u32 = 32;
 
 impl Builder {
-    /// Lets librdkafka look at the settings of every kind of client.
+    /// Has librdkafka validate the settings of every kind of client.
     pub(crate) fn check(&self) -> Result<(), ConfigError> {
         for config in [self.producer(false), self.consumer("check", 1024)] {
             config.create_native_config().map_err(refused)?;

@@ -1,8 +1,7 @@
-//! What can be set, what is fixed, and what is refused.
+//! The transport's settings.
 //!
-//! Any setting of librdkafka can be passed through, TLS and SASL above all. A few of them carry
-//! malote's promises: those are fixed here, and a wish for another value is an error that says which
-//! promise it would break, rather than a surprise in production.
+//! Any librdkafka setting can be passed through, notably TLS and SASL. The few that malote's guarantees depend on are
+//! fixed; overriding one is an error that names the guarantee it would break.
 
 mod clients;
 mod settings;
@@ -36,7 +35,7 @@ pub enum ConfigError {
         /// What it would break, or what to use instead.
         why: &'static str,
     },
-    /// A setting of malote's own that has no such value.
+    /// An invalid value for one of malote's own settings.
     #[error("{key} in the Kafka URL is {expected}")]
     Value {
         /// The parameter.
@@ -117,68 +116,70 @@ impl Builder {
         })
     }
 
-    /// The number of partitions that a topic is created with and over which keys are spread; 6 unless
-    /// set. A topic that has more keeps this count; one that has fewer is an error. At least 1.
+    /// Sets the partition count for creating topics and distributing keys. Defaults to 6; the minimum is 1.
+    ///
+    /// If a topic has more partitions, only this many are used. Fewer is an error.
     pub fn partitions(mut self, count: u32) -> Self {
         self.partitions = count.max(1);
         self
     }
 
-    /// The number of copies that a topic is created with; what the brokers are set to
-    /// (`default.replication.factor`) unless said here. With 1, the loss of a disk loses records: use 3, and
-    /// `min.insync.replicas=2` on the brokers.
+    /// Sets the replication factor of new topics. Defaults to the brokers' `default.replication.factor`.
+    ///
+    /// With 1, losing a disk loses records: use 3, and `min.insync.replicas=2` on the brokers.
     pub fn replication(mut self, copies: u16) -> Self {
         self.replication = copies.max(1).into();
         self
     }
 
-    /// How long a record may be without an answer before it is reported as unknown; 30 s unless set.
+    /// Sets the timeout after which an unacknowledged record is reported as unknown. Defaults to 30 s.
     pub fn delivery_limit(mut self, limit: Duration) -> Self {
         self.delivery_limit = limit;
         self
     }
 
-    /// How often a publisher looks whether its topics have grown; 60 s unless set.
+    /// Sets how often a publisher checks its topics for added partitions. Defaults to 60 s.
     pub fn watch_partitions(mut self, every: Duration) -> Self {
         self.watch = every;
         self
     }
 
-    /// How long acknowledgements are gathered before they are committed; 50 ms unless set. A member
-    /// that dies has the records of that time delivered again.
+    /// Sets the interval between offset commits. After a crash, the records of that interval are redelivered. Defaults
+    /// to 50 ms.
     pub fn commit_every(mut self, time: Duration) -> Self {
         self.commit_every = time;
         self
     }
 
-    /// How this client is called in the broker's logs and quotas; `malote` unless set.
+    /// Sets the client id for the broker's logs and quotas. Defaults to `malote`.
     pub fn client_id(self, id: impl Into<String>) -> Self {
         self.set("client.id", id)
     }
 
-    /// Static membership: a member that comes back under this name within the session keeps its
-    /// partitions without a rebalance. Unique among the members of a group.
+    /// Enables static membership: a member that rejoins with this id within the session timeout keeps its partitions
+    /// without a rebalance. The id must be unique in the group.
     pub fn instance(self, id: impl Into<String>) -> Self {
         self.set("group.instance.id", id)
     }
 
-    /// How long a silent member keeps its partitions; librdkafka's 45 s unless set.
+    /// Sets the session timeout, after which an unresponsive member loses its partitions. Defaults to librdkafka's 45
+    /// s.
     pub fn session(self, timeout: Duration) -> Self {
         let heartbeat = (timeout / 5).max(Duration::from_millis(100));
         self.set("session.timeout.ms", timeout.as_millis().to_string())
             .set("heartbeat.interval.ms", heartbeat.as_millis().to_string())
     }
 
-    /// Bounds what a publisher holds in memory: records, and KiB of them. 50,000 and 65,536 (64 MiB)
-    /// unless set. A full buffer makes a sender wait.
+    /// Limits a publisher's buffer, in records and KiB. Sending waits while it is full. Defaults to 50,000 and 65,536
+    /// (64 MiB).
     pub fn buffer(self, records: u32, kib: u32) -> Self {
         self.set("queue.buffering.max.messages", records.max(1).to_string())
             .set("queue.buffering.max.kbytes", kib.max(1).to_string())
     }
 
-    /// Any setting of librdkafka by its name, such as `security.protocol`, `sasl.password` or
-    /// `ssl.ca.location`. Those that would break a promise are refused by [`Builder::connect`]. Where librdkafka has two
-    /// names for one setting, such as `linger.ms` and `queue.buffering.max.ms`, the last one that is set counts.
+    /// Sets a librdkafka property, such as `security.protocol`, `sasl.password` or `ssl.ca.location`.
+    /// [`Builder::connect`] rejects those that would break a guarantee. Among aliases, such as `linger.ms` and
+    /// `queue.buffering.max.ms`, the last one set wins.
     pub fn set(mut self, key: impl Into<String>, value: impl Into<String>) -> Self {
         let key = key.into();
         for other in settings::names(&key) {
@@ -188,7 +189,7 @@ impl Builder {
         self
     }
 
-    /// Checks the settings. No broker is asked yet: clients connect when they are used.
+    /// Validates the settings. Clients connect on first use.
     ///
     /// # Errors
     /// When a setting is unknown, malformed or not allowed.

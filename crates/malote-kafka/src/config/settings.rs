@@ -1,4 +1,4 @@
-//! What is known of librdkafka's settings: second names, fixed values, and who takes which.
+//! Tables of librdkafka's settings: aliases, fixed values, and which client each applies to.
 
 use super::ConfigError;
 

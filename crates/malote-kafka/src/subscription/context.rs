@@ -1,4 +1,4 @@
-//! What the client calls while it is polled: partitions come and go, commits succeed or fail.
+//! The consumer's rebalance and commit callbacks.
 
 use super::shared::{SharedState, TopicPartition};
 use crate::log::LogLimiter;
@@ -27,7 +27,7 @@ pub(super) struct GroupContext {
     /// The consumer that this is the context of.
     pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
     queues: Mutex<PartitionQueues>,
-    /// How often the group has given it a share, be it none.
+    /// The number of assignments received, including empty ones.
     shares: AtomicU32,
     thread: Thread,
 }

@@ -1,9 +1,8 @@
-//! Records that a group has not read and that are gone.
+//! Detects records that were deleted before the group read them.
 //!
-//! The client goes on at the oldest record that is left, without a word. So the first record of each
-//! assignment is compared with the position that the group had committed. Offsets have holes on a broker
-//! (marks of transactions, compaction), so only what lies below the oldest offset of the partition is
-//! missing.
+//! The client silently skips to the oldest remaining record, so the first record of each assignment is compared with
+//! the committed offset. Transaction markers and compaction leave holes, so only offsets below the partition's start
+//! count as lost.
 
 use super::{context::GroupContext, shared::SharedState};
 use malote_core::Delivery;
@@ -14,10 +13,10 @@ use rdkafka::{
 };
 use std::time::Duration;
 
-/// How long the broker may take to answer; without an answer nothing is told.
+/// The timeout of the query; on timeout nothing is reported.
 const ASKED: Duration = Duration::from_secs(5);
 
-/// Tells which records are missing before the first one of an assignment, if so.
+/// Reports records lost before the first one of an assignment.
 pub(super) fn warn(consumer: &BaseConsumer<GroupContext>, group: &str, ledger: &SharedState, first: &Delivery) {
     let place = &first.place;
     if place.offset == 0 || !ledger.is_first(&(place.topic.clone(), place.partition)) {

@@ -33,7 +33,7 @@ use std::{
 };
 use tokio::sync::oneshot;
 
-/// The longest time between two looks at the main queue.
+/// The maximum interval between polls of the main queue.
 const EVERY: Duration = Duration::from_millis(50);
 /// How many records of one partition are read before the next one gets its turn.
 const STRIDE: usize = 200;

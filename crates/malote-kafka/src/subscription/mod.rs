@@ -21,7 +21,7 @@ use shared::SharedState;
 use std::{sync::Arc, time::Duration};
 use unassigned::UnassignedWatch;
 
-/// How long leaving the group in good order may take.
+/// The timeout for leaving the group.
 const FAREWELL: Duration = Duration::from_secs(10);
 
 pub(crate) struct KafkaSubscription {

@@ -1,4 +1,4 @@
-//! What the member's thread and the consumer share: records that wait, and how far each partition is.
+//! State shared between the member's thread and the consumer: buffered records and per-partition offsets.
 
 use malote_core::{Delivery, RecordOffset, TransportError};
 use std::{
@@ -28,9 +28,9 @@ pub(super) struct SharedState {
 struct Partitions {
     buffer: VecDeque<Delivery>,
     bytes: usize,
-    /// Partitions of which nothing is given.
+    /// Paused partitions.
     held: HashSet<TopicPartition>,
-    /// What waits of those, in records and bytes.
+    /// Their buffered records and bytes.
     aside: (usize, usize),
     assigned: HashMap<TopicPartition, PartitionProgress>,
     failed: Option<String>,
@@ -64,8 +64,8 @@ impl SharedState {
             .insert(at, PartitionProgress { assignment, acknowledged: None, committed: None, met: false });
     }
 
-    /// The partition is no longer this member's: what waits of it is dropped, what is acknowledged
-    /// later is ignored. Gives the offset that is still to be committed.
+    /// Revokes a partition: drops its buffered records and ignores later acknowledgements. Returns the offset still to
+    /// commit.
     pub(super) fn revoke(&self, at: &TopicPartition) -> Option<i64> {
         let mut locked = self.locked();
         let progress = locked.assigned.remove(at);
@@ -101,7 +101,7 @@ impl SharedState {
         self.locked().is_full()
     }
 
-    /// Gives nothing of these, and again of all others.
+    /// Pauses these partitions and resumes all others.
     pub(super) fn hold(&self, partitions: &[TopicPartition]) {
         let mut locked = self.locked();
         locked.held = partitions.iter().cloned().collect();
@@ -139,7 +139,7 @@ impl SharedState {
         Ok(Some((taken, was_full && !locked.is_full())))
     }
 
-    /// The member can receive nothing any more; told when what waits has been taken.
+    /// Records a fatal error, which is returned once the buffer is drained.
     pub(super) fn fail(&self, why: String) {
         self.locked().failed.get_or_insert(why);
         self.arrived.notify_one();

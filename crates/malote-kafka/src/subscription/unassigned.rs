@@ -1,15 +1,15 @@
-//! Partitions that nobody in the group has.
+//! Recovers partitions that an interrupted rebalance left unassigned.
 //!
 //! ```text
 //!   one rebalance: who has too many gives some up ──▶ asks for another one: the others get them
 //! ```
 //!
-//! A member with a lasting name that dies in between and comes back is taken for the one that died: it gets
-//! the share that was left to it, and nobody asks for the second rebalance. So such a member looks, once it
-//! has its share, whether each partition of its topics has an owner. If one has none for a while, it leaves
-//! and joins again, which is a rebalance. Of other members the group notices that they died.
+//! A static member that crashes between the two rebalances and rejoins gets its reduced assignment back, and no member
+//! triggers the second rebalance. So a static member checks after its assignment that every partition of its topics has
+//! an owner. If one stays unassigned, it leaves and rejoins to force a rebalance. The group itself detects crashes of
+//! dynamic members.
 //!
-//! Every broker is asked, and one that is away has the question wait for as long as it may. So another thread asks.
+//! The query goes to every broker and blocks until its timeout if one is down, so it runs on a separate thread.
 
 use super::context::GroupContext;
 use crate::log::LoggingContext;
@@ -28,17 +28,17 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Between two looks.
+/// The interval between checks.
 const EVERY: Duration = Duration::from_secs(1);
-/// A living member asks for the second rebalance at once, so after this many looks nobody will.
+/// A live member triggers the second rebalance at once, so after this many checks none will.
 const LOOKS: u32 = 3;
 /// How long the broker may take to answer.
 const ASKED: Duration = Duration::from_secs(5);
 
-/// The partitions without an owner; nothing while the group is on the move.
+/// The unassigned partitions; `None` during a rebalance.
 type Ownerless = KafkaResult<Option<BTreeSet<(String, i32)>>>;
 
-/// What a member with a lasting name has seen of its group.
+/// A static member's observations of its group.
 pub(super) struct UnassignedWatch {
     admin: Arc<AdminClient<LoggingContext>>,
     topics: Vec<String>,
@@ -52,7 +52,7 @@ impl UnassignedWatch {
         Self { admin, topics, next: Instant::now(), asked: None, seen: 0 }
     }
 
-    /// Looks when it is time to, without waiting, and says whether that was the last time.
+    /// Checks if due, without blocking. Returns whether this was the last check.
     pub(super) fn look(&mut self, consumer: &BaseConsumer<GroupContext>) -> bool {
         let context = consumer.context();
         match context.shares() {

@@ -1,10 +1,10 @@
-//! Where things are in a table of somebody else's.
+//! The layout of an adopted outbox table.
 
 use super::Adopted;
 use crate::Postgres;
 use malote_core::StoreError;
 
-/// Where things are in a table of somebody else's. All names are identifiers of `[A-Za-z0-9_]`, and are quoted.
+/// The table and columns of an adopted outbox. Names must match `[A-Za-z0-9_]`, and are quoted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Layout {
     /// The table's schema.
@@ -19,8 +19,7 @@ pub struct Layout {
     pub topic: Topic,
     /// Column with the ordering key. A row without one has a key to itself.
     pub key: String,
-    /// Column with the payload: `json`, `jsonb`, text or `bytea`. PostgreSQL has re-written a `jsonb`
-    /// already; what it holds is published as it says it.
+    /// Column with the payload: `json`, `jsonb`, text or `bytea`. `jsonb` is published in PostgreSQL's normalised form.
     pub payload: String,
     /// Column by which rows are ordered: a time, or a number that grows. Without one no order is promised, not
     /// even that of one key: PostgreSQL puts new rows where it finds room.
@@ -68,10 +67,9 @@ impl Layout {
     /// The columns that Debezium's outbox router reads, `id, aggregatetype, aggregateid, type,
     /// payload`; the topic is `outbox.event.<aggregatetype>`, and published rows are deleted.
     ///
-    /// Whoever writes them has to leave them there. Debezium's extension for Quarkus deletes each row in the
-    /// transaction that inserts it, which the write-ahead log shows and a table does not: set
-    /// `quarkus.debezium-outbox.remove-after-insert=false`. Its table has a column `timestamp`; set
-    /// [`order`](Self::order) to that, or to another column of yours.
+    /// Writers must leave the rows in the table. Debezium's Quarkus extension deletes each row in the inserting
+    /// transaction, so that only the write-ahead log shows it: set `quarkus.debezium-outbox.remove-after-insert=false`.
+    /// Set [`order`](Self::order) to its `timestamp` column, or to one of yours.
     pub fn debezium(table: &str) -> Self {
         Self {
             schema: "public".into(),
@@ -87,7 +85,7 @@ impl Layout {
     }
 }
 
-/// How a table is taken over, beside where things are in it.
+/// A builder for [`Adopted`], with options beyond the layout.
 #[derive(Clone, Debug)]
 pub struct Adoption {
     pub(super) layout: Layout,
@@ -97,13 +95,15 @@ pub struct Adoption {
 }
 
 impl Adoption {
-    /// Of a table with this layout.
+    /// Creates a builder for a table with this layout.
     pub fn of(layout: Layout) -> Self {
         Self { layout, source: None, media_type: None, one_at_a_time: false }
     }
 
-    /// The `source` of the events, `DATABASE/SCHEMA/TABLE` unless set. Source and id name an event, so it must differ
-    /// between tables whose ids may be the same: two databases of one name, say.
+    /// Sets the `source` of the events. Defaults to `DATABASE/SCHEMA/TABLE`.
+    ///
+    /// Source and id identify an event, so tables whose ids may collide need different sources: two databases with the
+    /// same name, for example.
     #[must_use]
     pub fn source(mut self, source: impl Into<String>) -> Self {
         self.source = Some(source.into());
@@ -126,7 +126,7 @@ impl Adoption {
         self
     }
 
-    /// Looks at the table and gets ready.
+    /// Validates the table and prepares its statements.
     ///
     /// # Errors
     /// As for [`Adopted::open`].

@@ -1,8 +1,8 @@
 //! Serving an outbox table that exists already: claim, publish, mark.
 //!
-//! Rows are locked with `FOR UPDATE SKIP LOCKED`, published, and marked in the same transaction, so
-//! any number of replicas share the work without knowing of each other. It is there to bring an
-//! existing service along; malote's own outbox is better in every other way. What this mode cannot do:
+//! Rows are locked with `FOR UPDATE SKIP LOCKED`, published and marked in one transaction, so any number of replicas
+//! share the work without coordination. Use it to migrate an existing service; malote's own outbox is otherwise the
+//! better choice. Its limits:
 //!
 //! * **Order.** With several relays at work at the same time, two batches of one key are published in any order, unless they
 //!   take turns ([`Adoption::one_at_a_time`]). Even then the order is that of the layout's column: of a time column, the order
@@ -12,7 +12,8 @@
 //! * **Short transactions.** The rows stay locked, and the transaction open, while they are published.
 //! * **Attributes.** Such a table has no place for trace or cause.
 //!
-//! At least once holds as ever: a crash between publishing and marking publishes again, under the same id.
+//! Delivery is at least once: after a crash between publishing and marking, the row is published again with the same
+//! id.
 //!
 //! A row that cannot be read or sent becomes a dead letter, where malote's tables are there (`malote migrate`). It stays in
 //! its table as it is, and `skipped` keeps it from being claimed until the letter is redriven.
@@ -65,7 +66,7 @@ pub struct Claimed {
 }
 
 impl Adopted {
-    /// Looks at the table and gets ready. [`Adoption`] has more settings.
+    /// Validates the table and prepares its statements. [`Adoption`] has more settings.
     ///
     /// # Errors
     /// When a name is not valid, the table or a column is not there, or the payload is of another type.
@@ -154,7 +155,7 @@ impl Adopted {
         claimed.tx.commit().await
     }
 
-    /// How the table stands, and how many rows were ever inserted and deleted.
+    /// Returns the table's status, and its total inserts and deletes.
     async fn look(&self) -> Result<(TableStatus, (i64, i64)), sqlx::Error> {
         let mut session = self.inner.inspection_session().await?;
         let counted = i64::try_from(Status::COUNTED).unwrap_or(i64::MAX);
@@ -169,7 +170,7 @@ impl Adopted {
         Ok((standing, (row.try_get("inserted")?, row.try_get("deleted")?)))
     }
 
-    /// Forgets rows of dead letters that somebody has dealt with in the table itself.
+    /// Stops skipping rows that were resolved directly in the table.
     async fn forget(&self) -> Result<(), sqlx::Error> {
         let Some(statement) = &self.sql.skipped_gone else { return Ok(()) };
         let mut session = self.inner.session().await?;
@@ -177,7 +178,7 @@ impl Adopted {
         session.done().await
     }
 
-    /// Says so when rows come and go without ever being seen.
+    /// Warns if rows are inserted and deleted without ever being visible.
     fn warning(&self, pending: u64, (inserted, deleted): (i64, i64)) -> Option<String> {
         let (inserted, deleted) = (inserted - self.before.0, deleted - self.before.1);
         let vanish = self.deletes && pending == 0 && inserted > 0 && deleted >= inserted;
@@ -210,7 +211,7 @@ impl ClaimSource for Adopted {
         self.settle(claimed, published, &[]).await
     }
 
-    /// Whoever writes to the table does not say so: polling has to do.
+    /// Writers of an adopted table send no notification, so the relay only polls.
     async fn woken(&self) {
         std::future::pending().await
     }

@@ -1,4 +1,4 @@
-//! A row of somebody else's table as an envelope.
+//! Converts a row of an adopted table to an envelope.
 
 use bytes::Bytes;
 use chrono::{DateTime, Utc};

@@ -1,4 +1,4 @@
-//! The statements for a table of somebody else's, made from its layout and its catalogue.
+//! Builds the statements for an adopted table from its layout and the catalogue.
 
 use super::{Layout, Mark, Topic, row::Payload};
 use crate::{Problem, identifier::Identifier, sql::Statement, store::Inner};

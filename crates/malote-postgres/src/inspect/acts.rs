@@ -1,4 +1,4 @@
-//! Acts, each with its line in the audit, in the transaction that does it.
+//! Operator actions. Each writes its audit entry in the same transaction.
 
 use super::filtered;
 use crate::{
@@ -13,7 +13,7 @@ use std::iter;
 pub(super) const MOST: u32 = 1_000_000;
 
 impl Inner {
-    /// Writes an act down, in the transaction that does it.
+    /// Writes an audit entry in the action's transaction.
     pub(crate) async fn note(
         &self,
         connection: &mut PgConnection,
@@ -26,7 +26,7 @@ impl Inner {
         query.bind(text(&act.reason)).bind(text(outcome)).execute(connection).await.map(drop)
     }
 
-    /// Writes an act down that was many transactions of its own.
+    /// Writes the audit entry of an action that spanned several transactions.
     pub(super) async fn note_alone(
         &self,
         act: &Act,
@@ -82,7 +82,7 @@ impl Inner {
     }
 }
 
-/// Ends an act; one that only says what it would do leaves nothing behind.
+/// Commits an action, or rolls back a dry run.
 pub(super) async fn end(tx: Transaction<'static, Db>, dry: bool) -> Result<(), sqlx::Error> {
     if dry { tx.rollback().await } else { tx.commit().await }
 }

@@ -1,4 +1,4 @@
-//! What is wrong with the server, its settings, and the way to it.
+//! Checks of the server, its settings and the connection.
 
 use super::doctor_tables::CheckResult;
 use crate::{connect::shares_backend, store::Inner};

@@ -1,11 +1,11 @@
-//! What is wrong with malote's tables, and what their neighbours do to them.
+//! Checks of malote's tables, and of other sessions' effects on them.
 
 use super::doctor::{fault, fine, warning};
 use crate::{migrate, store::Inner};
 use malote_core::{BoxFuture, inspect::Finding};
 use sqlx::Row;
 
-/// A look at one thing.
+/// The findings of one check.
 pub(super) type CheckResult<'a> = BoxFuture<'a, Result<Vec<Finding>, sqlx::Error>>;
 
 /// An older transaction than this keeps vacuum from its work.

@@ -1,4 +1,4 @@
-//! What became of the events of one flow.
+//! Queries that trace the events of one flow.
 
 use crate::{record::text, store::Inner};
 use malote_core::inspect::{FailedAttemptsRow, HandledRow, PayloadRow, RequestRow, ScheduledRow};

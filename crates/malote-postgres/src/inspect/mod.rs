@@ -1,8 +1,7 @@
-//! What operators ask of the store, and do with it. It works on the database alone.
+//! Operator queries and actions. They need only the database.
 //!
-//! Looks are transactions that read along the indexes and end in bounded time. An act on a dead letter is
-//! a transaction of its own, with its row of `audit`, or one for all letters of a lane: the next of them
-//! must not look stale because the first was handled meanwhile.
+//! Queries use indexes and finish in bounded time. An action uses one transaction, including its audit entry, per dead
+//! letter or per lane: a later dead letter of a lane must not look stale because the first was handled meanwhile.
 
 mod acts;
 mod doctor;
@@ -235,14 +234,14 @@ impl Inner {
         }
     }
 
-    /// A transaction to look around in.
+    /// Begins a transaction for operator queries.
     pub(crate) async fn inspection_session(&self) -> Result<Session, sqlx::Error> {
         let mut tx = self.begin().await?;
         tx.execute(self.sql.look.text()).await?;
         Ok(Session::Within(tx))
     }
 
-    /// What a statement finds that only reads.
+    /// Runs a read-only query and decodes its rows.
     pub(crate) async fn find<T: FromRow>(&self, query: PgQuery<'_>) -> Result<Vec<T>, sqlx::Error> {
         let mut session = self.inspection_session().await?;
         let rows = query.fetch_all(&mut *session).await?;

@@ -1,7 +1,7 @@
-//! Dead letters that get another chance.
+//! Redrives dead letters.
 //!
-//! A letter of a consumer goes back into its lane, in front of what waits there: all that is newer. A letter of a relay
-//! goes back to the outbox. What happened to it comes along, so that a second failure shows both.
+//! A consumer's dead letter returns to the front of its lane, ahead of newer messages; a relay's returns to the outbox.
+//! It keeps its history, so a second failure shows both.
 
 use super::acts::{MOST, end};
 use crate::{
@@ -58,7 +58,7 @@ impl Inner {
         Ok(groups)
     }
 
-    /// `None` when somebody else has acted upon it meanwhile.
+    /// `None` if another action has already removed it.
     async fn put_back(
         &self,
         connection: &mut PgConnection,
@@ -114,8 +114,8 @@ impl Inner {
         Ok(Redriven::Parked { next: lane.next })
     }
 
-    /// Waits for those who handle something of the lane, so that what they count is seen: the next statement sees it. A
-    /// lane that goes in this very instant is made anew.
+    /// Locks the lane, so that the next statement sees the counts of concurrent handlers. Recreates a lane that is
+    /// deleted concurrently.
     async fn lock_lane(
         &self,
         connection: &mut PgConnection,
@@ -133,8 +133,7 @@ impl Inner {
         }
     }
 
-    /// A letter of a relay goes to the outbox again; or its row is claimed again, where that is still in a table of somebody
-    /// else's.
+    /// Returns a relay's dead letter to the outbox, or makes its row in an adopted table claimable again.
     async fn send_again(&self, connection: &mut PgConnection, letter: &Letter) -> Result<Redriven, StoreError> {
         let failed = |error| self.failed("sending a dead letter again", error);
         let by = letter.dead.by.to_string();

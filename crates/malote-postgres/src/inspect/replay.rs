@@ -1,5 +1,4 @@
-//! Sending again what the outbox still keeps: copies at its end, under their own ids and times, so that
-//! whoever has handled them already passes over them.
+//! Replays outbox rows by appending copies with the original ids and times, so that consumers deduplicate them.
 //!
 //! In steps, each a short transaction with its row in `audit`. A long one would hold a gap open between any two rows that
 //! others write meanwhile, until the relay has as many gaps as it keeps and takes no new rows.

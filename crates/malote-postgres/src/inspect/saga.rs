@@ -1,4 +1,4 @@
-//! Sagas, for people. What they ask to be done is written down here, and done by a coordinator of the service.
+//! Saga queries for operators. Actions are only requested here; a coordinator of the service applies them.
 
 use crate::{
     Problem,
@@ -91,7 +91,7 @@ impl Inner {
         Ok(self.find(self.sql.deed_outcome.query().bind(id)).await?.pop())
     }
 
-    /// How many are how far, by definition, version and status.
+    /// Counts instances by definition, version and status.
     pub(super) async fn saga_counts(&self, connection: &mut PgConnection) -> Result<Vec<SagaCount>, sqlx::Error> {
         let mut all = Vec::new();
         for (ended, most) in SagaCount::LIMITS {

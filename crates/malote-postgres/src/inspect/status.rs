@@ -1,4 +1,4 @@
-//! How everything stands.
+//! The status queries.
 
 use crate::{error::sqlstate, migrate, record, store::Inner};
 use malote_core::inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, Holder, OutboxStatus, RelayStatus, Status};
@@ -67,7 +67,7 @@ impl Inner {
         rows.iter().map(record::read).collect()
     }
 
-    /// None for a role that may only look and has no right to a table yet, because that came after the role.
+    /// Returns no rows if a read-only role lacks access to a table that was created after it.
     pub(crate) async fn rows_if_allowed(&self, query: Query<'_, Db, PgArguments>) -> Result<Vec<PgRow>, sqlx::Error> {
         let mut session = self.session().await?;
         match query.fetch_all(&mut *session).await {

@@ -1,4 +1,4 @@
-//! Topics, and what is appended to them.
+//! Creates topics and appends records.
 
 use super::{frame, log, queue::Job, writer::LogTx};
 use bytes::Bytes;

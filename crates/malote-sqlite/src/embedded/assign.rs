@@ -1,7 +1,7 @@
-//! Who should have which partition: decided, not done.
+//! The partition assignor, as a pure function.
 //!
-//! Topic by topic, each member gets as many partitions as any other or one more. Whoever has a
-//! partition keeps it as far as that allows, so that little moves when a member comes or goes.
+//! Per topic, members' partition counts differ by at most one. Assignment is sticky, so few partitions move when a
+//! member joins or leaves.
 
 use std::collections::{BTreeMap, HashMap};
 

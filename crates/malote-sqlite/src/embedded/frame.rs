@@ -34,8 +34,8 @@ pub(super) fn read(mut rest: Bytes) -> Option<Vec<(String, Bytes)>> {
     Some(headers)
 }
 
-/// A row `at, key, headers, payload` as a record. A damaged one is delivered all the same, marked so that
-/// nobody takes it for an event: its consumer sets it aside, and what lies behind it goes on.
+/// Decodes a row `at, key, headers, payload`. A corrupt row is delivered with a mark, so that its consumer dead-letters
+/// it and continues.
 pub(super) fn record(row: &Row<'_>) -> rusqlite::Result<RawRecord> {
     // outer none: something that we would not have written
     let part = |column| -> rusqlite::Result<Option<Option<Bytes>>> {

@@ -1,4 +1,4 @@
-//! Consumer groups: who is a member, who has which partition, and how far the group has come.
+//! Consumer groups: membership, assignments and committed offsets.
 //!
 //! ```text
 //!   join ──▶ targets decided anew ──▶ free partitions go to their target at once
@@ -37,7 +37,7 @@ fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX / 4).min(i64::MAX / 4)
 }
 
-/// Adds a member to a group, and gives it what nobody has.
+/// Adds a member to a group, and assigns it unowned partitions.
 pub(super) fn join(
     log: &mut LogTx<'_>,
     name: &str,
@@ -69,7 +69,7 @@ fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
     statement.query_row([name], |row| row.get(0)).optional()
 }
 
-/// Renews memberships, in one statement. Says which of these live on, and in which of their groups somebody does not.
+/// Renews memberships in one statement. Returns those still alive, and their groups that have expired members.
 pub(super) fn renew(
     log: &Connection,
     members: &[Membership],
@@ -104,7 +104,7 @@ pub(super) fn leave(log: &mut LogTx<'_>, who: Membership) -> rusqlite::Result<()
     rebalance(log, who.group)
 }
 
-/// Decides who should have what, and gives what nobody has to those who should.
+/// Computes the target assignment, and applies it to unowned partitions.
 fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/members.sql"))?;
     let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;

@@ -1,8 +1,8 @@
-//! What the members of this process need together: signs of life, the records and assignments that a commit brings them,
-//! and a look at what other processes have done.
+//! Background work for the members of this process: heartbeats, delivery of committed records and assignments, and
+//! polling for other processes' changes.
 //!
-//! The file's change counter, asked for by the connection that writes, counts the commits of others only. While none are
-//! at work beside this one it is asked for a few times a second; else every few milliseconds when there is something to do.
+//! On the write connection, the file's change counter counts only other connections' commits. It is polled a few times
+//! per second while this process is alone, and otherwise every few milliseconds under load.
 
 use super::{
     Builder,
@@ -20,12 +20,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Between two looks at the file.
+/// The shortest poll interval.
 const SHORTEST_LOOK: Duration = Duration::from_millis(2);
 const LONGEST_LOOK: Duration = Duration::from_millis(100);
 /// The same while no other process has been seen.
 const ALONE: Duration = Duration::from_millis(250);
-/// Where nobody reads.
+/// The poll interval without members.
 const NO_LOOK: Duration = Duration::from_secs(60);
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
@@ -35,7 +35,7 @@ pub(super) struct Heartbeats {
     partitions: u32,
     lease: Duration,
     handover: Duration,
-    /// When signs of life are due, and the next look.
+    /// When the next heartbeat and poll are due.
     beats: Instant,
     looks: Instant,
     pace: Duration,
@@ -105,12 +105,12 @@ impl Heartbeats {
         self.notify_members(members, writer)
     }
 
-    /// Whether another process is at work: its members give signs of life.
+    /// Whether members of another process are sending heartbeats.
     fn has_other_processes(&self) -> bool {
         self.others.is_some_and(|others| others.elapsed() < self.lease)
     }
 
-    /// Gives members what was appended, and their assignments where those are others.
+    /// Delivers appended records and changed assignments to the members.
     fn notify_members(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let changed = std::mem::take(&mut writer.changed);
         if !changed.appended.is_empty() {
@@ -124,7 +124,7 @@ impl Heartbeats {
         if changed.groups.is_empty() { Ok(()) } else { assign(members, &changed.groups, writer.connection()?) }
     }
 
-    /// Signs of life. A member that was taken for dead meanwhile joins again.
+    /// Sends heartbeats. A member that has expired rejoins.
     fn renew(&self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let joined = |member: &Arc<Member>| Some((member.clone(), member.state().who?));
         let joined: Vec<(Arc<Member>, Membership)> = members.iter().filter_map(joined).collect();

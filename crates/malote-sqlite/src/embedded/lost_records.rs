@@ -1,12 +1,12 @@
-//! Records that a group has not read and that are gone.
+//! Detects records that were deleted before the group read them.
 //!
-//! Retention removes nothing that a group still needs, and a new group starts at the oldest record that is
-//! left. But a person may remove records by hand, or put an older file back. Offsets have no holes, so it
-//! shows, and the group goes on at the oldest record that is left, never at the end.
+//! Retention never deletes records that a group needs, and a new group starts at the oldest. But an operator may delete
+//! records or restore an older file. Offsets are contiguous, so the loss is detected, and the group continues at the
+//! oldest remaining record, never at the end.
 
 use malote_core::RawRecord;
 
-/// Tells which records are missing before the first one of those that were read from an offset on.
+/// Reports records missing between `from` and the first row read.
 pub(super) fn warn(group: &str, topic: &str, partition: i32, from: i64, rows: &[(i64, RawRecord)]) {
     let Some((oldest, _)) = rows.first().filter(|(offset, _)| *offset > from) else { return };
     tracing::error!(

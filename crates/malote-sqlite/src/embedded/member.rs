@@ -1,4 +1,4 @@
-//! A member of a group in this process: what it has, and what was read ahead for it.
+//! A group member in this process: its partitions and its read-ahead buffer.
 //!
 //! ```text
 //!   appended here ──────────┐ at the offset that comes next
@@ -43,7 +43,7 @@ pub(super) struct MemberState {
     owned: BTreeMap<i64, Owned>,
     buffer: VecDeque<Buffered>,
     bytes: usize,
-    /// Partitions of which nothing is given.
+    /// Paused partitions.
     paused: HashSet<i64>,
     pub(super) failure: Option<TransportError>,
     /// The partition that was read last.
@@ -154,7 +154,7 @@ impl MemberState {
         taken
     }
 
-    /// Gives nothing of these, and again of all others.
+    /// Pauses these partitions and resumes all others.
     pub(super) fn hold(&mut self, partitions: &[(String, i32)]) {
         let is_paused = |owned: &Owned| partitions.iter().any(|(topic, n)| owned.number == *n && owned.topic == *topic);
         self.paused =
@@ -170,7 +170,7 @@ impl MemberState {
         open.fold((0, 0), |(records, bytes), buffered| (records + 1, bytes + buffered.size))
     }
 
-    /// Whether there is room for a stretch. Whoever appends leaves as much to those partitions that are behind.
+    /// Whether another read fits. Appends leave this much room for lagging partitions.
     fn has_room(records: usize, bytes: usize) -> bool {
         records + AT_ONCE <= MOST_RECORDS && bytes < MOST_BYTES
     }

@@ -1,8 +1,8 @@
-//! A durable log with consumer groups, in one SQLite file: the transport of the first day.
+//! A durable log with consumer groups in one SQLite file: a transport that needs no broker.
 //!
-//! It carries envelopes between the services of one process, or of several processes on one machine,
-//! and promises what Kafka promises: a record that was reported as stored survives a power cut, order
-//! per key, at least once, groups whose members share partitions and take over from each other.
+//! It connects services in one or more processes on one machine, with Kafka's guarantees: acknowledged records survive
+//! a power cut, delivery is at least once and in order per key, and group members share partitions and take over from
+//! each other.
 //!
 //! ```text
 //!   publisher ─┐                              ┌── reports
@@ -12,10 +12,9 @@
 //!                                     file ──▶ reader (a thread) ──▶ members that are behind
 //! ```
 //!
-//! One thread writes. What waits in its queue is committed together, so the disk is waited for once
-//! for many; a report is given after that commit and never before. Then the members of this process have
-//! the records without a look at the file. Other processes have a writer of their own; SQLite's write lock
-//! orders them, and each notices the others' commits by the file's change counter.
+//! One thread writes, and commits queued jobs together so that they share an fsync. Reports follow the commit, and
+//! members in this process then get the records from memory. Other processes have their own writer; SQLite's write lock
+//! serialises them, and each detects the others' commits by the file's change counter.
 
 mod append;
 mod assign;
@@ -85,15 +84,13 @@ impl Builder {
         self
     }
 
-    /// How long a member of a group counts as alive without a sign of life; 3 s by default. It gives
-    /// three in that time.
+    /// Sets the session timeout of a group member, which sends three heartbeats in that time. Defaults to 3 s.
     pub fn lease(mut self, lease: Duration) -> Self {
         self.lease = lease.max(Duration::from_millis(30));
         self
     }
 
-    /// How long a living member may hold on to a partition that another should have, while it has
-    /// records of it that are not acknowledged; 60 s by default.
+    /// Sets how long a member with unacknowledged records may keep a partition that was reassigned. Defaults to 60 s.
     pub fn handover(mut self, handover: Duration) -> Self {
         self.handover = handover;
         self
@@ -105,7 +102,7 @@ impl Builder {
         self
     }
 
-    /// Opens the log, and makes its file when it is not there.
+    /// Opens the log, creating its file if necessary.
     pub async fn open(self, path: impl AsRef<Path>) -> Result<Embedded, TransportError> {
         let path = path.as_ref().to_owned();
         let doing = format!("opening the log {}", path.display());
@@ -135,15 +132,15 @@ impl Embedded {
         self.0.writer.close().await;
     }
 
-    /// Removes some records that are old enough and that every group has acknowledged; says how many.
-    /// Happens by itself now and then.
+    /// Deletes a batch of expired records that every group has acknowledged, and returns their number. Also runs
+    /// periodically by itself.
     pub async fn retain(&self) -> Result<u64, TransportError> {
         let keep = self.0.settings.keep;
         let removed = self.0.writer.ask(true, move |log| retention::retain(log, keep)).await;
         removed.map_err(|e| TransportError::transient("removing old records", e))
     }
 
-    /// Forgets a group that is not coming back, so that it keeps no records. False when there is none.
+    /// Deletes a retired group, so that it no longer retains records. Returns `false` if it does not exist.
     pub async fn forget_group(&self, group: &str) -> Result<bool, TransportError> {
         let name = group.to_owned();
         let forgotten = self.0.writer.ask(true, move |log| groups::forget(log, &name)).await;
@@ -206,7 +203,7 @@ impl Transport for Embedded {
     }
 }
 
-/// A way in. The queue keeps the order of its calls.
+/// A publisher. The queue preserves the order of its calls.
 struct LogPublisher {
     log: Embedded,
 }

@@ -1,4 +1,4 @@
-//! What waits to be written, and who waits for it.
+//! The writer's job queue.
 
 use super::writer::LogTx;
 use std::sync::{Arc, mpsc};
@@ -11,13 +11,13 @@ pub(super) const MOST_JOBS: usize = 4096;
 pub(super) trait Job: Send {
     /// Does it. May be called again after a rollback.
     fn run(&mut self, log: &mut LogTx<'_>) -> rusqlite::Result<()>;
-    /// Tells whoever waits that it is committed, or why it is not.
+    /// Reports the commit or its failure to the waiting caller.
     fn over(self: Box<Self>, committed: Result<(), &str>);
     /// Bytes it adds.
     fn size(&self) -> usize {
         0
     }
-    /// Whether the commit has to reach the disk before anybody is told.
+    /// Whether the commit must be synced before it is reported.
     fn durable(&self) -> bool {
         true
     }
@@ -65,7 +65,7 @@ impl JobQueue {
         self.jobs.send(QueuedJob { job: Box::new(job), _place: Some(place) }).map_err(stopped)
     }
 
-    /// Has something done and waits for the commit.
+    /// Runs a job and waits for its commit.
     pub(super) async fn ask<T, W>(&self, durable: bool, work: W) -> Result<T, NotWritten>
     where
         T: Send + 'static,
@@ -87,7 +87,7 @@ impl JobQueue {
         answer.await.map_err(stopped)?
     }
 
-    /// Has something done for which nobody waits, or only later.
+    /// Enqueues a job without waiting for it.
     pub(super) fn post<W>(&self, mut work: W) -> oneshot::Receiver<Result<(), NotWritten>>
     where
         W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<()> + Send + 'static,
@@ -105,7 +105,7 @@ impl JobQueue {
         self.ended().await;
     }
 
-    /// Waits for the end of the writer, whyever it comes.
+    /// Waits until the writer exits, for any reason.
     pub(super) async fn ended(&self) -> NotWritten {
         let mut running = self.running.clone();
         while running.changed().await.is_ok() {}

@@ -1,5 +1,5 @@
-//! The thread that reads the file, for members that are behind: that have just joined, had no room, or get what another
-//! process wrote. Each has a stretch in turn.
+//! The thread that reads the file for lagging members: those that just joined, had a full buffer, or receive another
+//! process's records. It serves them round-robin.
 
 use super::{
     frame, log, lost_records,
@@ -19,7 +19,7 @@ use std::{
     time::Duration,
 };
 
-/// Bytes after which a stretch ends.
+/// The maximum size of one read.
 const MOST_BYTES: usize = 4 << 20;
 /// After a read that failed.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -65,7 +65,7 @@ impl Drop for LogReader {
     }
 }
 
-/// A stretch for each member that is behind; false if none is.
+/// Reads once for each lagging member; `false` if there is none.
 fn read(connection: &Connection, members: &Members) -> bool {
     let mut any = false;
     for member in members.list() {
@@ -88,7 +88,7 @@ fn read(connection: &Connection, members: &Members) -> bool {
     any
 }
 
-/// The records of a stretch, and whether there may be more behind them.
+/// Reads a range, and returns whether more records may follow.
 fn records(connection: &Connection, stretch: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch.sql"))?;
     let ReadRange { partition, from, .. } = stretch;

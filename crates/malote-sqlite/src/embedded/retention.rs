@@ -1,4 +1,4 @@
-//! Letting old records go: a bounded number at a time, and never one that a group still needs.
+//! Deletes old records in bounded batches, except those that a group still needs.
 
 use super::{log, writer::LogTx};
 use std::time::Duration;

@@ -93,7 +93,7 @@ impl Subscription for Subscriber {
 }
 
 impl Subscriber {
-    /// Takes its leave of the group, once.
+    /// Leaves the group, once.
     fn leave(&mut self) -> Option<oneshot::Receiver<Result<(), NotWritten>>> {
         self.inner.members.remove(&self.member);
         let who = self.member.state().who.take()?;

@@ -1,9 +1,8 @@
 //! The one thread that writes.
 //!
-//! It takes what waits in its queue, runs all of it in one transaction, commits, and only then tells
-//! those who wait. While it commits, the next ones gather: the busier the log, the more share a commit.
-//! When something in a transaction fails it is rolled back and its members run one by one, so that one
-//! does not take the others along.
+//! It runs all queued jobs in one transaction and notifies their callers after the commit. New jobs queue meanwhile, so
+//! batches grow with the load. If a transaction fails, it is rolled back and its jobs run one by one to isolate the
+//! failure.
 //!
 //! Between commits it does what the members of this process need together (heartbeat.rs).
 
@@ -48,7 +47,7 @@ pub(super) struct LogTx<'c> {
 #[derive(Default)]
 pub(super) struct Changed {
     pub(super) appended: Vec<Appended>,
-    /// Groups whose assignments are others.
+    /// Groups whose assignments changed.
     pub(super) groups: HashSet<i64>,
 }
 
@@ -83,8 +82,8 @@ pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Resul
     Ok(jobs)
 }
 
-/// What waits now. Those who were told of the last commit are about to hand over their next job, so
-/// they are let run as long as that brings some.
+/// Collects the queued jobs. Callers woken by the last commit are about to submit more, so it yields while that
+/// produces any.
 fn gather(first: Box<dyn Job>, queue: &Receiver<QueuedJob>) -> Vec<Box<dyn Job>> {
     let mut size = first.size();
     let mut jobs = vec![first];

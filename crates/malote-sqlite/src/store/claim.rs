@@ -1,9 +1,8 @@
-//! Which lanes are tried next, and how many.
+//! Claims due lanes for retries, within the retry budget.
 //!
-//! The longest overdue comes first, so what always fails cannot keep anybody else waiting: its own next
-//! attempt is behind everything that is due by then. Second and later attempts take from a bucket that
-//! all processes of the consumer share; a message that only waited for its turn takes nothing. A message over
-//! which a process may have died is claimed with no other such.
+//! The most overdue lane comes first, so a message that always fails cannot starve others. Retries take a token from a
+//! bucket shared by all processes of the consumer; first attempts of queued messages are free. A claim holds at most
+//! one crash suspect.
 
 use super::{Sqlite, WriterKind, failed, record, relay::millis, timer::still_ahead};
 use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError};

@@ -1,5 +1,5 @@
-//! Claims on requests that came to nothing are freed together ([`GroupCommit`]): when a service has more requests than it can
-//! serve, it gives many up at once, and those that can still be served wait for none of them.
+//! Releases unused request claims in a [`GroupCommit`]. An overloaded service abandons many requests at once, which
+//! must not delay those it can still serve.
 
 use super::{
     Sqlite, WriterKind, failed,

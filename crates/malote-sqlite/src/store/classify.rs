@@ -1,4 +1,4 @@
-//! What an error means, by SQLite's own result codes and never by its text.
+//! Classifies SQLite errors by result code, never by text.
 //!
 //! | code | class | why |
 //! |---|---|---|
@@ -46,7 +46,7 @@ fn primary(error: &sqlx::Error) -> Option<i32> {
     extended(error).map(|code| code & 0xff)
 }
 
-/// Whether somebody else holds the lock.
+/// Whether another connection holds the lock.
 pub(super) fn is_busy(error: &sqlx::Error) -> bool {
     matches!(primary(error), Some(code::BUSY | code::LOCKED))
 }
@@ -84,7 +84,7 @@ fn of_sqlx(error: &sqlx::Error) -> Class {
     }
 }
 
-/// What the failure of a COMMIT means: after most of them nobody knows.
+/// Classifies an error of COMMIT. Most leave the outcome unknown.
 pub(super) fn of_commit(error: &sqlx::Error) -> Class {
     match primary(error) {
         Some(code::BUSY | code::LOCKED) => Class::Conflict,
@@ -99,9 +99,9 @@ pub(super) fn blames_rows(error: &StoreError) -> bool {
     error.source.downcast_ref().and_then(primary) == Some(code::CONSTRAINT)
 }
 
-/// What an error means that came out of a handler; the first of its causes that is known decides.
+/// Classifies a handler's error by the first of its causes that is recognised.
 ///
-/// An error that is not of the database says nothing about itself, so it is worth another try.
+/// Errors from outside the database are retried.
 pub(super) fn of(error: &(dyn Error + Send + Sync + 'static)) -> Class {
     let mut next: Option<&(dyn Error + 'static)> = Some(error);
     while let Some(error) = next {

@@ -1,7 +1,7 @@
-//! Who has which partition, and which runs have begun: what tells of a process that died over a message.
+//! Records partition owners and unfinished runs, to identify messages that crash their process.
 //!
-//! It is written in commits that do not wait for the disk. What is to be noticed is the death of a
-//! process; a power cut ends all of them, and then the worst is a message that is tried once more.
+//! These commits are not synced. They only need to survive a process crash; after a power cut, the worst case is one
+//! extra attempt.
 
 use super::{Sqlite, WriterKind, failed, record};
 use malote_core::{ProcessId, StoreError};

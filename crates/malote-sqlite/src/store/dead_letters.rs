@@ -1,4 +1,4 @@
-//! What was given up, by whom, and what a person may do with it.
+//! Stores, reads and discards dead letters.
 
 use super::{
     failed, inbox,
@@ -9,7 +9,7 @@ use malote_core::{DeadLetter, StoreError, inspect::Letter};
 use serde_json::json;
 use sqlx::{SqlSafeStr, SqliteConnection, query};
 
-/// Writes a dead letter; `hold`: its lane is held because of it, until a person decides.
+/// Stores a dead letter. With `hold`, it blocks its lane until an operator acts.
 pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: bool) -> Result<(), StoreError> {
     let doing = || format!("setting aside {:?}", dead.what);
     let by = dead.by.to_string();
@@ -105,7 +105,7 @@ pub(super) async fn remove(tx: &mut SqliteConnection, letter: &Letter, wait: i64
     settle::end_lanes(tx, &consumer, &json!([[topic, key]])).await
 }
 
-/// Gives a letter up for good: nobody waits for its event any more.
+/// Discards a dead letter, and unblocks its lane.
 pub(super) async fn discard(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), StoreError> {
     remove(tx, letter, 0).await?;
     let Some(consumer) = letter.dead.by.consumer() else { return Ok(()) };

@@ -1,4 +1,4 @@
-//! Flows that have to end: their rows come and go with events.
+//! Tracks expected flows: events insert and delete their rows.
 
 use super::{Sqlite, failed, outbox, record, relay::millis};
 use malote_core::{Envelope, FlowChanges, FlowKey, StoreError};

@@ -1,4 +1,4 @@
-//! What many ask for while somebody writes shares the next turn.
+//! Combines concurrent small writes under one write permit.
 //!
 //! ```text
 //!   a ─┐
@@ -6,7 +6,7 @@
 //!        c ──────▶ turn: c
 //! ```
 //!
-//! If each took a turn to write, the more came at once, the longer all others would wait for theirs.
+//! With a permit each, a burst of them would delay every other writer.
 
 use super::failed;
 use malote_core::{StoreError, chain};
@@ -16,13 +16,13 @@ use tokio::sync::{
     oneshot,
 };
 
-/// Where things are handed in that the next turn writes. Closed when that has come.
+/// The entry to the next group. It closes when that group is taken.
 pub(super) struct GroupCommit<T, A>(Mutex<Option<UnboundedSender<PendingWrite<T, A>>>>);
 
-/// What has been handed in, and goes on to be until it is [taken](Self::take).
+/// A group of writes, which grows until it is [taken](Self::take).
 pub(super) struct WriteGroup<T, A>(UnboundedReceiver<PendingWrite<T, A>>);
 
-/// Something to be written, and who waits for what comes of it.
+/// A write, and the channel for its result.
 pub(super) struct PendingWrite<T, A> {
     pub(super) what: T,
     tell: oneshot::Sender<Result<A, StoreError>>,
@@ -35,7 +35,7 @@ impl<T, A> Default for GroupCommit<T, A> {
 }
 
 impl<T, A> GroupCommit<T, A> {
-    /// Hands something in, and says what came of it. `write` takes a turn for all that are handed in by then.
+    /// Submits a write and returns its result. `write` takes one permit for the whole group.
     pub(super) async fn ask<W>(
         &self,
         doing: &str,
@@ -70,7 +70,7 @@ impl<T, A> GroupCommit<T, A> {
 }
 
 impl<T, A> WriteGroup<T, A> {
-    /// All of it. What comes from now on has the turn after this one.
+    /// Closes the group and returns its writes. Later ones join the next group.
     pub(super) async fn take(mut self) -> Vec<PendingWrite<T, A>> {
         self.0.close();
         let mut all = Vec::new();
@@ -82,12 +82,12 @@ impl<T, A> WriteGroup<T, A> {
 }
 
 impl<T, A> PendingWrite<T, A> {
-    /// Whether somebody still waits for it.
+    /// Whether its caller is still waiting.
     pub(super) fn is_awaited(&self) -> bool {
         !self.tell.is_closed()
     }
 
-    /// Tells each its own answer, or all of them what went wrong.
+    /// Sends each caller its result, or the error to all.
     pub(super) fn reply_all(all: Vec<Self>, answers: Result<Vec<A>, StoreError>) {
         // some have given up
         match answers {

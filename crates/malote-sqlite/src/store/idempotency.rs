@@ -18,7 +18,7 @@ const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 /// Requests that one statement claims: SQLite takes 32,766 values.
 const TOGETHER: usize = 1_000;
 
-/// Requests that are to be claimed. Each client would else need two turns to write for a request, and one of them is short.
+/// Claims waiting to be written. Without grouping, each request would queue for two write permits.
 pub(super) type PendingClaims = GroupCommit<ClaimRequest, bool>;
 
 /// A request, its fingerprint, and who claims it for how long.
@@ -45,7 +45,7 @@ impl Sqlite {
         PendingWrite::reply_all(requests, won);
     }
 
-    /// Says of each request whether it was to be had. One that nobody waits for any more is not claimed: it may have been
+    /// Returns for each request whether it was claimed. Abandoned requests are skipped, since they may have been
     /// released already.
     async fn insert_claims(&self, requests: &[PendingWrite<ClaimRequest, bool>]) -> Result<Vec<bool>, StoreError> {
         let wanted = requests.iter().filter(|request| request.is_awaited()).map(|request| &request.what);

@@ -1,4 +1,4 @@
-//! What a consumer has handled.
+//! The inbox: which events a consumer has handled.
 
 use super::{failed, record};
 use malote_core::{
@@ -11,7 +11,7 @@ use std::collections::HashSet;
 
 pub(super) use malote_core::inbox::{DEAD, DISCARDED, DONE, PARKED};
 
-/// Says with them whether all lanes are known to be free.
+/// Also returns whether all lanes are known to be free.
 pub(super) async fn admit_events(
     tx: &mut SqliteConnection,
     consumer: &str,
@@ -105,7 +105,7 @@ async fn sources(
     Ok((known, free))
 }
 
-/// Says what became of events. Ones that are not in the inbox are passed over.
+/// Sets the state of inbox rows, skipping those that do not exist.
 pub(super) async fn mark(
     tx: &mut SqliteConnection,
     consumer: &str,

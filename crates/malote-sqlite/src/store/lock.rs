@@ -1,4 +1,4 @@
-//! The write lock: a turn within the process, then `BEGIN IMMEDIATE` among the processes.
+//! The write lock: a permit within the process, then `BEGIN IMMEDIATE` among processes.
 //!
 //! ```text
 //!   lock() ── turn ──▶ BEGIN IMMEDIATE, again while busy ──▶ Locked ── commit() ──▶ a task: COMMIT
@@ -7,15 +7,13 @@
 //!                                                                  is passed on
 //! ```
 //!
-//! A BEGIN that is sent as a statement like any other stays open when its caller gives up, and the
-//! next user of the connection writes into a transaction that nobody commits. So it goes through
-//! sqlx's own way to begin, which is taken back; and a connection that is still found in a transaction
-//! by whoever comes next is replaced.
+//! A BEGIN sent as a plain statement stays open if its caller is cancelled, and the next user would write into a
+//! transaction that is never committed. So it goes through sqlx's own begin, which rolls back on cancellation; a
+//! connection still found in a transaction is replaced.
 //!
-//! The connection goes from one to the next with the turn. A pool would ask it whether it is well each time, which costs
-//! as much as a statement.
+//! The connection is passed on with the permit. A pool would ping it each time, which costs as much as a statement.
 //!
-//! The lock is passed on as soon as a commit is written. Whoever asked for it waits for the disk, too (fsync.rs).
+//! The lock is released as soon as the commit is written; the committer then waits for the sync (fsync.rs).
 
 use super::{Sqlite, WriterKind, classify, failed, record::Query, tx::commit_failed, write_queue::WritePermit};
 use malote_core::{BoxFuture, Class, StoreError, retry::Backoff};
@@ -29,7 +27,7 @@ use tokio::{sync::OwnedMutexGuard, time::Instant};
 
 const BEGINNING: &str = "beginning a transaction";
 
-/// Says what begins and ends transactions, of which sqlx tells nothing.
+/// Logs transaction boundaries, which sqlx does not.
 macro_rules! tell {
     ($statement:literal) => {
         tracing::debug!(target: "malote_sqlite::store::statements", $statement)
@@ -51,13 +49,12 @@ pub(super) struct Locked {
 }
 
 impl Sqlite {
-    /// Takes a turn, then the write lock.
+    /// Takes a permit, then the write lock.
     pub(super) async fn lock(&self, who: WriterKind) -> Result<Locked, StoreError> {
         self.lock_for(who, true).await
     }
 
-    /// The same for a commit that need not wait for the disk: what it writes is there after the death
-    /// of the process, and its loss in a power cut, which ends every process, does no harm.
+    /// Like `lock`, without a sync: for writes that must survive a process crash but may be lost in a power cut.
     pub(super) async fn lock_light(&self, who: WriterKind) -> Result<Locked, StoreError> {
         self.lock_for(who, false).await
     }
@@ -75,7 +72,7 @@ impl Sqlite {
         Ok(changed)
     }
 
-    /// The same for what changes nothing that anybody looks for.
+    /// Like `write`, without invalidating the poll cache.
     pub(super) async fn write_uncounted(
         &self,
         who: WriterKind,
@@ -111,8 +108,8 @@ impl Sqlite {
         connected.map(drop).map_err(failed("connecting"))
     }
 
-    /// The connection that writes, and what came of a first `attempt` with it: that is made again and again while another
-    /// process has the lock.
+    /// Runs `attempt` on the write connection, retrying while another process holds the lock. Returns the connection
+    /// and the result.
     pub(super) async fn writer<T>(
         &self,
         attempt: impl for<'w> Fn(&'w mut SqliteConnection) -> BoxFuture<'w, Result<T, sqlx::Error>> + Send,
@@ -208,7 +205,7 @@ impl Locked {
 }
 
 impl Drop for Locked {
-    /// Queues the rollback at once; whoever has the connection next waits for it.
+    /// Queues the rollback; the connection's next user waits for it.
     fn drop(&mut self) {
         if self.open {
             SqliteTransactionManager::start_rollback(self);

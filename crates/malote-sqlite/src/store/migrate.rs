@@ -1,9 +1,8 @@
-//! Numbered steps, forward only, each in one transaction of its own.
+//! Migrations: numbered, forward only, each in its own transaction.
 //!
-//! The transaction takes the write lock at its start and asks only then which step is next, so
-//! several processes may do this at once: each step is taken by one of them, and a process that is
-//! killed leaves whole steps behind. A file that a newer version has brought further is left as it
-//! is; steps are written so that the version before can live with them.
+//! The transaction takes the write lock before it reads the version, so concurrent processes apply each migration once,
+//! and a crash leaves none half applied. A file with a newer schema is left unchanged; migrations stay compatible with
+//! the previous version.
 
 use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;

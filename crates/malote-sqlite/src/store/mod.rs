@@ -1,10 +1,8 @@
 //! A service's own database as one SQLite file.
 //!
-//! SQLite lets one connection write at a time. A second writer is told "locked", and a reader that
-//! becomes a writer after somebody else has committed is told so for ever. None of this is the
-//! caller's business, so here it cannot happen: every transaction that can write takes the write lock
-//! at its start, those of one process take turns on one connection (write_queue.rs), and those of other
-//! processes are waited for.
+//! SQLite allows one writer at a time. A second gets "locked", and a reader cannot upgrade once another connection has
+//! committed. This store hides both: every write transaction takes the lock when it begins, transactions of one process
+//! queue for one connection (write_queue.rs), and other processes are waited for.
 //!
 //! ```text
 //!   begin ──▶ turn ──▶ writer ──BEGIN IMMEDIATE──▶ Tx ──COMMIT──▶ relay is woken
@@ -76,7 +74,7 @@ pub struct Sqlite(Arc<Inner>);
 
 struct Inner {
     path: PathBuf,
-    /// The one connection that writes, used in a turn only; how it is opened, and how its transaction stands.
+    /// The single write connection, used only with a permit; its options; and its transaction's state.
     writer: Arc<Mutex<Option<SqliteConnection>>>,
     options: SqliteConnectOptions,
     writing: tx_guard::TxGuard,
@@ -121,14 +119,14 @@ impl Default for Builder {
 }
 
 impl Builder {
-    /// Whether a commit waits for the disk, which is the default. Without it a power cut may take back the
-    /// last commits; a crash of the process takes back nothing either way.
+    /// Sets whether commits wait for an fsync. On by default. Without it, a power cut may lose the last commits; a
+    /// process crash loses none either way.
     pub fn sync_every_commit(mut self, yes: bool) -> Self {
         self.sync_every_commit = yes;
         self
     }
 
-    /// How many connections read beside the writer; 4 by default.
+    /// Sets the number of read connections. Defaults to 4.
     pub fn readers(mut self, readers: u32) -> Self {
         self.readers = readers.max(1);
         self
@@ -141,21 +139,20 @@ impl Builder {
         self
     }
 
-    /// How long the rows of the outbox are kept after they were written, published ones, so that they
-    /// can be sent again; 24 h by default, and zero removes them as soon as they are published.
+    /// Sets how long published rows are kept for replay, counted from when they were written. Defaults to 24 h; zero
+    /// deletes them once published.
     pub fn keep_outbox(mut self, keep: Duration) -> Self {
         self.keep_outbox = keep;
         self
     }
 
-    /// Whether a file that is not there is made, which is the default. A tool that looks at a service
-    /// from outside makes none.
+    /// Sets whether a missing file is created. On by default; inspection tools turn it off.
     pub fn create(mut self, yes: bool) -> Self {
         self.create = yes;
         self
     }
 
-    /// Opens the file, and makes it when it is not there. Takes a path or a `sqlite:` URL.
+    /// Opens a path or `sqlite:` URL, by default creating the file if necessary.
     pub async fn open(self, url_or_path: &str) -> Result<Sqlite, StoreError> {
         let doing = || format!("opening the SQLite file {url_or_path:?}");
         let options = path::options(url_or_path).map_err(failed(doing()))?;
@@ -212,7 +209,7 @@ impl Sqlite {
         Builder::default().open(url_or_path).await
     }
 
-    /// Whether a file is there and has malote's tables, in whichever version. Changes and makes nothing.
+    /// Returns whether a file contains malote's tables, in any version, without modifying or creating it.
     ///
     /// # Errors
     /// When there is no such file, or it cannot be read as a database.
@@ -230,19 +227,18 @@ impl Sqlite {
         Builder::default()
     }
 
-    /// Connections for the service's own queries outside of a transaction. They read only: writing
-    /// is what [`Store::begin`] is for.
+    /// Returns a read-only pool for queries outside of a transaction. To write, use [`Store::begin`].
     pub fn pool(&self) -> &SqlitePool {
         &self.0.readers
     }
 
-    /// Brings malote's tables up to this version of the library. May be run by several processes at
-    /// once, and again at any time. Returns how many steps it took.
+    /// Migrates malote's tables to this version, and returns the number of migrations applied. Idempotent, and safe to
+    /// run from several processes at once.
     pub async fn migrate(&self) -> Result<u32, StoreError> {
         migrate::migrate(self).await
     }
 
-    /// Waits until all that was committed is on the disk. What cannot be found out may be there or not.
+    /// Waits until all commits are synced. On error, their durability is unknown.
     async fn synced(&self, doing: &str) -> Result<(), StoreError> {
         let Some(syncs) = &self.0.syncs else { return Ok(()) };
         let failed =

@@ -1,4 +1,4 @@
-//! Which file somebody means.
+//! Resolves a path or `sqlite:` URL to a file.
 
 use sqlx::sqlite::SqliteConnectOptions;
 use std::{
@@ -7,8 +7,7 @@ use std::{
     str::FromStr,
 };
 
-/// A path is meant as it is written. In a `sqlite:` URL `%41` is an `A`, and `?` begins the settings; but people also
-/// write `sqlite:` before a path, so what is there as it is written is meant.
+/// A path is literal. A `sqlite:` URL is percent-decoded and `?` starts its options, unless the literal path exists.
 pub(super) fn options(url_or_path: &str) -> Result<SqliteConnectOptions, sqlx::Error> {
     if !url_or_path.starts_with("sqlite:") {
         return Ok(SqliteConnectOptions::new().filename(expand_home(Path::new(url_or_path))));

@@ -1,7 +1,7 @@
-//! What was found the last time, as long as nobody has written since.
+//! Caches the results of polling queries until the next commit.
 //!
-//! The tasks of a service look for work now and then, and in a quiet service they find the same each time. Whether anybody
-//! has written is known without a statement, as a rule:
+//! Background tasks poll for work, and in an idle service always get the same result. Whether anything was committed is
+//! usually known without a statement:
 //!
 //! ```text
 //!   a commit of this process? ──counted
@@ -11,7 +11,7 @@
 //! So a commit of another process is found at the next look, or, if its writer takes its time between writing and committing,
 //! after ten times as long ([`LastWrite::is_still`]).
 //!
-//! That this process renews its own lease is not counted: nobody finds anything else because of it.
+//! Renewing this process's own lease does not invalidate the cache, since it changes no result.
 
 use super::Sqlite;
 use crate::fsync::LastWrite;
@@ -40,7 +40,7 @@ struct LastCheck {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct CommitCount(u64, u64);
 
-/// What was found, by what was looked for.
+/// The cached results, by query.
 #[derive(Default)]
 pub(super) struct PollCache {
     pub(super) others: ExternalCommits,
@@ -67,7 +67,7 @@ impl PollCache {
     }
 }
 
-/// What a look found.
+/// The cached result of one query.
 pub(super) struct Cached<T>(Mutex<Option<CacheEntry<T>>>);
 
 struct CacheEntry<T> {
@@ -107,8 +107,8 @@ impl ExternalCommits {
 }
 
 impl Sqlite {
-    /// What was found for this question, if nobody has written since. `still` says what that is by now, so long after it;
-    /// none where it has to be looked up.
+    /// Returns the cached result if nothing was committed since. `still` adjusts it for the elapsed time, or returns
+    /// `None` to force a query.
     pub(super) async fn recall<T: Clone>(
         &self,
         memory: &Cached<T>,
@@ -128,7 +128,7 @@ impl Sqlite {
         (before == self.mark()).then_some(what)
     }
 
-    /// To be taken before a look: what is committed meanwhile may be seen by it or not.
+    /// Call it before the query, which may or may not see concurrent commits.
     pub(super) fn mark(&self) -> CommitCount {
         CommitCount(self.commits(), self.0.poll_cache.others.seen().changes)
     }

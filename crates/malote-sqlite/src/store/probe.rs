@@ -1,4 +1,4 @@
-//! A look at a file that may be anybody's.
+//! Inspects an unknown file without modifying it.
 //!
 //! [`Sqlite::open`](super::Sqlite::open) makes files and turns the write-ahead log on; a tool that looks for
 //! services must do neither to files that are not malote's.
@@ -25,7 +25,7 @@ pub(super) async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> 
     })
 }
 
-/// Beside a file with a write-ahead log SQLite has to write even to read it, unless somebody has it open.
+/// Reading a WAL database needs write access to its directory, unless another process has it open.
 fn permission_hint(error: &sqlx::Error) -> Option<String> {
     const READ_ONLY: i32 = 8;
     // the lowest byte is the kind, those above it say more

@@ -65,7 +65,7 @@ pub(super) fn read<T: FromRow>(row: &SqliteRow) -> Result<T, sqlx::Error> {
 pub(super) type Query<'q> = sqlx::query::Query<'q, sqlx::Sqlite, SqliteArguments>;
 
 impl Sqlite {
-    /// What a statement finds that only reads.
+    /// Runs a read-only query and decodes its rows.
     pub(super) async fn find<T: FromRow>(&self, doing: &str, query: Query<'_>) -> Result<Vec<T>, StoreError> {
         let rows = query.fetch_all(&self.0.readers).await.map_err(failed(doing))?;
         rows.iter().map(read).collect::<Result<_, _>>().map_err(failed(doing))

@@ -1,4 +1,4 @@
-//! Letting old rows go, a bounded number at a time.
+//! Deletes expired rows in bounded batches.
 
 use super::{
     Sqlite, WriterKind, dead_letters, failed, record,

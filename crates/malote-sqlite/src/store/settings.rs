@@ -1,4 +1,4 @@
-//! What processes write down of themselves, for people to see.
+//! Settings that processes store about themselves, for operators.
 
 use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;

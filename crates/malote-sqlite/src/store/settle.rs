@@ -1,4 +1,4 @@
-//! How attempts at messages of lanes came out, in the transaction that made them.
+//! Records the outcomes of retries in their own attempt's transaction, and advances their lanes.
 
 use super::{
     claim::{self, Follows},
@@ -46,7 +46,7 @@ pub(super) async fn settle(
     Ok(Some(lanes.iter().map(follows).collect()))
 }
 
-/// Keeps how attempts failed at messages that wait no longer, each with its name and its key.
+/// Stores the failure histories of messages that are no longer parked, by reference and key.
 pub(super) async fn keep_failed_attempts<'m>(
     tx: &mut SqliteConnection,
     consumer: &str,
@@ -66,7 +66,7 @@ pub(super) async fn keep_failed_attempts<'m>(
     Ok(())
 }
 
-/// Whether all these lanes are still claimed by whoever tried them.
+/// Whether the claims on all these lanes are still held.
 async fn are_held(tx: &mut SqliteConnection, consumer: &str, lanes: &[Attempted<'_>]) -> Result<bool, StoreError> {
     let heads = lanes.iter().map(|lane| &lane.claimed[0]);
     let claims = heads.map(|head| json!([head.lane.topic, head.lane.key, head.epoch]));
@@ -108,8 +108,7 @@ async fn postpone(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -
     Ok(kept.rows_affected() == heads.len() as u64)
 }
 
-/// What follows in lanes, under the same claim: what only waited. One over which a process may have died follows
-/// another such.
+/// Claims the queued messages that follow, under the same claim. A crash suspect may follow another suspect.
 async fn follow(
     tx: &mut SqliteConnection,
     consumer: &str,

@@ -1,4 +1,4 @@
-//! Envelopes that are not due yet, by the database's clock alone.
+//! Scheduled envelopes, timed by the database's clock.
 
 use super::{Sqlite, WriterKind, failed, flow, relay::millis};
 use chrono::{DateTime, Utc};
@@ -64,8 +64,7 @@ impl TimerStore for Sqlite {
     }
 }
 
-/// How a schedule stands so long after it was looked at; none once something is due by then, which the database's clock
-/// is asked.
+/// Ages a cached schedule by `since`. `None` once an envelope may be due, which the database's clock must decide.
 fn not_due(Schedule { now, due, next }: Schedule, since: Duration) -> Option<Schedule> {
     let next = still_ahead(next, since)?;
     (due == 0).then_some(Schedule { now: now + since, due, next })
@@ -116,7 +115,7 @@ async fn next(store: &Sqlite) -> Result<Option<Duration>, StoreError> {
     Ok(due.map(left))
 }
 
-/// None of them is left of what is late.
+/// The remaining time, or zero if overdue.
 fn left(millis: i64) -> Duration {
     Duration::from_millis(u64::try_from(millis).unwrap_or(0))
 }

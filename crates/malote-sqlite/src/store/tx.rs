@@ -1,7 +1,7 @@
 //! A transaction that can write, from its first statement on.
 //!
-//! Whoever gives up on a begin or drops a transaction leaves no transaction open behind; whoever gives
-//! up on a commit stops waiting for it, and it is done all the same.
+//! Cancelling a begin or dropping a transaction leaves nothing open. A commit completes even if its caller stops
+//! waiting.
 
 use super::{Sqlite, WriterKind, classify, failed, lock::Locked};
 use malote_core::{Class, Envelope, Event, InvalidEvent, Message, Sealer, StoreError, Transaction, When};
@@ -61,9 +61,8 @@ impl Tx {
         Ok(id)
     }
 
-    /// Says in this transaction that something is to happen later: after a [`Duration`](std::time::Duration)
-    /// or at a time, by the database's clock, never before. Returns the envelope's id, for
-    /// [`Tx::cancel`].
+    /// Schedules the event in this transaction, for after a delay or at a time by the database's clock. It is never
+    /// sent early. Returns the envelope's id, for [`Tx::cancel`].
     ///
     /// # Errors
     /// As [`Tx::publish`].
@@ -74,7 +73,7 @@ impl Tx {
         Ok(id)
     }
 
-    /// Takes back, in this transaction, what was scheduled; false when it has been sent already.
+    /// Cancels a scheduled event in this transaction. Returns `false` if it was already sent or cancelled.
     ///
     /// # Errors
     /// When the statement fails.
@@ -91,9 +90,8 @@ impl Tx {
         Message::of(event).and_then(|message| self.sealer.seal(message)).map_err(unfit)
     }
 
-    /// Does a part of the transaction that may fail by itself (a savepoint): what it did is undone
-    /// when it returns an error, and what came before stays. Dropped half-way, it takes the whole
-    /// transaction with it.
+    /// Runs `work` under a savepoint. If it fails, only its own changes are rolled back. If the future is dropped
+    /// before it finishes, the whole transaction is lost.
     ///
     /// ```no_run
     /// # async fn f(tx: &mut malote_sqlite::Tx) -> Result<(), Box<dyn std::error::Error>> {
@@ -145,7 +143,7 @@ impl Tx {
             .await
     }
 
-    /// Rolls back. Dropping does the same without saying how it went.
+    /// Rolls back. Unlike dropping the transaction, this reports errors.
     ///
     /// # Errors
     /// When the statement fails; the connection is then used no more.
@@ -153,7 +151,7 @@ impl Tx {
         self.locked.rollback("rolling back a transaction").await
     }
 
-    /// Changes what is published from here on is sealed with.
+    /// Returns the sealer, to change the cause of events published from now on.
     pub fn sealer(&mut self) -> &mut Sealer {
         &mut self.sealer
     }

@@ -1,9 +1,8 @@
-//! A transaction that ended before its time, and what is written after it.
+//! Prevents writes from being committed after a transaction has ended early.
 //!
-//! With some errors (a full disk, `ON CONFLICT ROLLBACK`, `RAISE(ROLLBACK)`) SQLite rolls back the whole
-//! transaction by itself; a handler may also say `ROLLBACK` or `COMMIT`. Each statement after that would be a
-//! transaction of its own, kept whatever becomes of the message. So SQLite asks here before each commit, and
-//! hears yes only for the COMMIT that belongs to a transaction that is still the one that was begun.
+//! SQLite rolls back the whole transaction on some errors (a full disk, `ON CONFLICT ROLLBACK`, `RAISE(ROLLBACK)`), and
+//! a handler may execute `ROLLBACK` or `COMMIT`. Later statements would then autocommit regardless of the message's
+//! outcome. A commit hook therefore allows only the store's own COMMIT of the original transaction.
 
 use malote_core::{Class, StoreError};
 use sqlx::SqliteConnection;
@@ -12,7 +11,7 @@ use std::sync::{
     atomic::{AtomicU8, Ordering},
 };
 
-/// What SQLite had to say to a commit that was refused here.
+/// SQLite's result code when the commit hook refuses.
 pub(super) const REFUSED: i32 = 531;
 
 /// No transaction of ours: nothing is refused.
@@ -24,7 +23,7 @@ const ENDED: u8 = 2;
 /// Being committed.
 const COMMITTING: u8 = 3;
 
-/// How the one transaction of a connection stands. Its connection tells, in the order of its statements.
+/// The state of a connection's transaction, updated by its hooks in statement order.
 #[derive(Clone, Default)]
 pub(super) struct TxGuard(Arc<AtomicU8>);
 
@@ -62,7 +61,7 @@ impl TxGuard {
     }
 }
 
-/// What is said of it.
+/// The error for a transaction that ended early.
 pub(super) fn ended(doing: &str) -> StoreError {
     let source = "the transaction was over already: an error that was swallowed, or a statement, had rolled it back \
                   as a whole. Nothing of it is kept";

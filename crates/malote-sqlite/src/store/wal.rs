@@ -1,9 +1,8 @@
-//! The write-ahead log, kept small.
+//! Checkpoints that keep the write-ahead log small.
 //!
-//! SQLite starts its log anew only at a moment at which nobody reads from it. Where readers overlap,
-//! that moment never comes by itself and the log grows without bound. So it is made: this process
-//! writes nothing, everything is folded into the file, readers that come then read the file alone, and
-//! once the last of the former readers is done the log is cut. That takes as long as one reader does.
+//! SQLite resets the log only when no reader uses it, so overlapping readers make it grow without bound. To force a
+//! reset, this process pauses its writes and checkpoints; new readers then use only the database file, and the log is
+//! truncated when the last old reader finishes. That takes as long as one read.
 
 use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
@@ -15,16 +14,16 @@ use std::{
 };
 use tokio::time::Instant;
 
-/// A log that is larger than this has its moment made.
+/// A larger log forces a reset.
 const LARGE: u64 = 16 << 20;
-/// For how long writers of this process wait for that moment, at most.
+/// How long this process pauses writes for a reset, at most.
 const MOMENT: Duration = Duration::from_millis(500);
-/// Between two looks whether it has come.
+/// The interval between attempts to reset.
 const LOOK: Duration = Duration::from_millis(2);
-/// Commits between two looks at the size.
+/// Commits between size checks.
 const COMMITS: u64 = 64;
 
-/// When to look.
+/// Schedules the size checks.
 #[derive(Debug, Default)]
 pub(super) struct Checkpoints {
     commits: AtomicU64,
@@ -64,7 +63,7 @@ impl Sqlite {
         }
     }
 
-    /// Folds the log into the file, and cuts it when it is large.
+    /// Checkpoints the log, and truncates it if it is large.
     pub(super) async fn checkpoint(&self) -> Result<(), StoreError> {
         let doing = "folding the write-ahead log into the file";
         let _permit = self.0.write_queue.take(WriterKind::Task).await;

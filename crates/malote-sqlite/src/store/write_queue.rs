@@ -1,4 +1,4 @@
-//! Whose turn it is to write: a request's, or that of one of the service's own tasks.
+//! Schedules the write lock fairly between requests and background tasks.
 //!
 //! ```text
 //!   requests ──▶ r r r r r r ─┐
@@ -6,9 +6,8 @@
 //!   tasks ─────▶ T T ─────────┘
 //! ```
 //!
-//! In one queue a task would wait for every request before it: the more clients there are, the less is done of
-//! what they ask for, and they never notice. So tasks have a queue of their own, and where somebody waits in both,
-//! each has half of the time. A long turn of a task, a batch, keeps requests waiting once and not each time.
+//! In a single queue, more clients would silently starve the tasks that do the work they request. So each kind has its
+//! own queue, and under contention gets half of the time. A long batch delays requests once, not repeatedly.
 
 use std::{
     collections::VecDeque,
@@ -17,12 +16,12 @@ use std::{
 };
 use tokio::sync::oneshot::{self, error::RecvError};
 
-/// Who wants to write.
+/// Selects the queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WriterKind {
-    /// Somebody from outside: a client, an operator.
+    /// An external caller: a client or an operator.
     Request,
-    /// What the service does by itself: it consumes, relays, retries, cleans up.
+    /// A background task: consumer, relay, retries or janitor.
     Task,
 }
 
@@ -48,7 +47,7 @@ pub(super) struct WritePermit {
 }
 
 impl WriteQueue {
-    /// Waits for a turn. Fails only while the store goes away.
+    /// Waits for a permit. Fails only while the store is being dropped.
     pub(super) async fn take(&self, who: WriterKind) -> Result<WritePermit, RecvError> {
         let (give, permit) = oneshot::channel();
         self.queues().of(who).push_back(give);
@@ -56,7 +55,7 @@ impl WriteQueue {
         permit.await
     }
 
-    /// Gives the turn to the next one, if nobody has it.
+    /// Passes the permit to the next waiter, if it is free.
     fn pass_on(&self) {
         loop {
             let Some((who, next)) = self.queues().next() else { return };
@@ -88,7 +87,7 @@ impl Waiters {
         }
     }
 
-    /// Takes the next one out of its queue, if nobody has the turn.
+    /// Dequeues the next waiter, if the permit is free.
     fn next(&mut self) -> Option<(WriterKind, oneshot::Sender<WritePermit>)> {
         if self.taken {
             return None;

@@ -1,7 +1,7 @@
-//! Acts, each with its line in the audit, in the transaction that does it.
+//! Operator actions. Each writes its audit entry in the same transaction.
 //!
-//! An act on many rows is done in steps, so that a service that writes never waits long behind a person.
-//! Each step is whole: rows and audit, or neither. A dry run does the same and rolls it back.
+//! Large actions run in steps, so that they never block the service's writes for long. Each step commits its rows and
+//! audit entry together. A dry run does the same and rolls back.
 
 use super::{
     super::{Sqlite, WriterKind, dead_letters, failed, lock::Locked, settle},
@@ -18,7 +18,7 @@ use std::{collections::BTreeSet, iter};
 /// Rows of one step.
 pub(super) const STEP: u32 = 200;
 
-/// Writes an act down, in the transaction that does it.
+/// Writes an audit entry in the action's transaction.
 pub(in super::super) async fn note(
     tx: &mut SqliteConnection,
     act: &Act,
@@ -31,7 +31,7 @@ pub(in super::super) async fn note(
     written.map(drop).map_err(failed(format!("writing down: {name}")))
 }
 
-/// Writes an act down that was many transactions of its own.
+/// Writes the audit entry of an action that spanned several transactions.
 pub(super) async fn note_alone(
     store: &Sqlite,
     act: &Act,
@@ -45,7 +45,7 @@ pub(super) async fn note_alone(
     end(tx, false, || ()).await
 }
 
-/// Ends an act; one that only says what it would do leaves nothing behind.
+/// Commits an action, or rolls back a dry run.
 pub(super) async fn end(tx: Locked, dry: bool, then: impl FnOnce() + Send + 'static) -> Result<(), StoreError> {
     let doing = "ending an act";
     if dry { tx.rollback(doing).await } else { tx.commit(doing, then).await }

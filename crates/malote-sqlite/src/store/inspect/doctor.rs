@@ -1,4 +1,4 @@
-//! What is wrong with the file, its settings, and malote's tables in it.
+//! Checks of the file, its settings and malote's tables.
 
 use super::{
     super::{Sqlite, WriterKind, migrate},
@@ -13,9 +13,9 @@ use sqlx::SqliteConnection;
 use std::{os::unix::fs::MetadataExt, path::Path, time::Duration};
 use tokio::time::timeout;
 
-/// A file that is larger is not read through: that would take longer than a person waits.
+/// Larger files are not scanned, because it takes too long.
 const READ_THROUGH: u64 = 512 << 20;
-/// Whoever has the write lock for this long keeps others waiting.
+/// Holding the write lock this long delays other writers.
 const LONG: Duration = Duration::from_secs(2);
 /// A log that is larger has a reader that stays, or readers that never leave a moment free.
 const LARGE_LOG: u64 = 64 << 20;
@@ -128,7 +128,7 @@ async fn clock(reader: &mut SqliteConnection) -> Finding {
     }
 }
 
-/// Takes the write lock and gives it back: whether it may, and whether somebody keeps it.
+/// Takes and releases the write lock, to check permissions and contention.
 async fn lock(store: &Sqlite) -> Finding {
     match timeout(LONG, store.lock(WriterKind::Request)).await {
         Ok(Ok(tx)) => match tx.rollback("giving the write lock back").await {

@@ -1,4 +1,4 @@
-//! What became of the events of one flow.
+//! Queries that trace the events of one flow.
 
 use super::super::Sqlite;
 use malote_core::{

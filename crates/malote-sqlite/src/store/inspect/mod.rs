@@ -1,5 +1,4 @@
-//! What people may ask and do. Looking reads, and blocks nobody; acting takes the write lock like
-//! everybody, in steps that keep nobody waiting for long.
+//! Operator queries and actions. Queries block no writer; actions take the write lock in short steps.
 
 mod acts;
 mod doctor;

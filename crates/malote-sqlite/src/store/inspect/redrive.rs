@@ -1,7 +1,7 @@
-//! Dead letters that get another chance.
+//! Redrives dead letters.
 //!
-//! A letter of a consumer goes back into its lane, in front of what waits there: all that is newer. A letter of a relay
-//! goes back to the outbox. What happened to it comes along, so that a second failure shows both.
+//! A consumer's dead letter returns to the front of its lane, ahead of newer messages; a relay's returns to the outbox.
+//! It keeps its history, so a second failure shows both.
 
 use super::{
     super::{Sqlite, WriterKind, dead_letters, failed, inbox, outbox, record, relay::millis, settle},

@@ -1,5 +1,4 @@
-//! Sending again what the outbox still keeps: copies at its end, under their own ids and times, so that
-//! whoever has handled them already passes over them.
+//! Replays outbox rows by appending copies with the original ids and times, so that consumers deduplicate them.
 
 use super::{
     super::{Sqlite, WriterKind, failed, outbox, relay::seconds},

@@ -1,4 +1,4 @@
-//! Sagas, for people. What they ask to be done is written down here, and done by a coordinator of the service.
+//! Saga queries for operators. Actions are only requested here; a coordinator of the service applies them.
 
 use super::super::{Sqlite, WriterKind, failed, record, relay::millis};
 use malote_core::{
@@ -90,7 +90,7 @@ pub(super) async fn outcome(store: &Sqlite, number: i64) -> Result<Option<Action
     Ok(store.find("asking what came of an act", row).await?.pop())
 }
 
-/// How many are how far, by definition, version and status.
+/// Counts instances by definition, version and status.
 pub(super) async fn counts(reader: &mut SqliteConnection) -> Result<Vec<SagaCount>, sqlx::Error> {
     let mut all = Vec::new();
     for (ended, most) in SagaCount::LIMITS {

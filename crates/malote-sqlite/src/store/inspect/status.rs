@@ -1,4 +1,4 @@
-//! How everything stands.
+//! The status queries.
 
 use super::{
     super::{Sqlite, failed, migrate},
@@ -30,8 +30,7 @@ pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
     Ok(Status { relays: relays(store).await?, wal_bytes: Some(store.wal_bytes().unwrap_or(0)), ..status })
 }
 
-/// How everything stands so long after a look, if nobody has written `since`: the same is there, and is older. What is
-/// scheduled may be due by then.
+/// Ages a cached status by `since`, given that nothing was written. Scheduled envelopes may have become due.
 fn still_quiet(mut status: Status, since: Duration) -> Option<Status> {
     let since = since.as_secs_f64();
     let consumers = status.consumers.iter_mut().filter_map(|consumer| consumer.oldest_parked_seconds.as_mut());

@@ -1,4 +1,4 @@
-//! What people ask to be done to an instance, and what came of it.
+//! Operator actions on sagas, and their outcomes.
 
 use super::super::{Sqlite, Tx, failed, inspect, record};
 use malote_core::{

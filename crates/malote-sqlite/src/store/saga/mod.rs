@@ -1,8 +1,7 @@
-//! Sagas, acts on them, and what participants were asked.
+//! Saga instances, operator actions, and participants' operations.
 //!
-//! Everything happens under the write lock, which a transaction has from its first statement on: nobody else
-//! changes what it has read. The revision is checked all the same, since an instance may have been read
-//! in another transaction than the one that writes it.
+//! A transaction holds the write lock from its start, so nothing it reads can change. The revision is still checked,
+//! because an instance may have been read in an earlier transaction.
 
 mod act;
 mod instance;

@@ -1,4 +1,4 @@
-//! What this service was asked as a participant of sagas, and what it answered.
+//! The operations this service has received as a saga participant, and its answers.
 
 use super::super::{
     Tx, failed,
