@@ -1,4 +1,4 @@
-//! What some names were in 0.1.0. Programs that still say so compile, with a hint at today's name.
+//! Former names of public items. Programs that use them still compile, with a hint at the current name.
 
 use crate::{
     ClaimExclusions, DeadLetter, FailureRecord, PartitionBacklog, PartitionLag, RecordOffset, RetryState,

@@ -128,7 +128,7 @@ fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<Pa
     let (mut list, mut waiting) = (TopicPartitionList::with_capacity(behind.len()), Vec::new());
     for of in behind {
         list.add_partition_offset(&of.topic, of.partition, Offset::Offset(of.from))?;
-        // each has a queue of its own before anything comes: the end of a partition is told without its topic
+        // split the queues before the first fetch, because an end-of-partition event lacks the topic
         waiting.extend(reader.split_partition_queue(&of.topic, of.partition).map(|queue| (of, queue)));
     }
     if !waiting.is_empty() {

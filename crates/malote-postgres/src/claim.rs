@@ -36,7 +36,7 @@ impl Inner {
         } else if full {
             Some(Duration::ZERO)
         } else {
-            // somebody is at it, or the tokens are used up
+            // the lane is in use, or the tokens are used up
             let token = Duration::try_from_secs_f64(1.0 / ask.budget.per_second).unwrap_or(Duration::from_secs(1));
             Some(token.clamp(Duration::from_millis(1), SOON.max(token.min(Duration::from_secs(1)))))
         };

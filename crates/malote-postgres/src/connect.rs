@@ -240,7 +240,7 @@ impl Builder {
             answer.map_err(|_| sqlx::Error::Io(none()))??.close().await?;
         }
         let mut connection = match pool.acquire().await {
-            // the pool went on trying, and does not say what came of it
+            // the pool kept retrying, and hides the underlying error
             Err(sqlx::Error::PoolTimedOut) => {
                 return Err(connect_error(options).await.into());
             }
@@ -372,7 +372,7 @@ impl ConnectionCutoff {
             self.since.fetch_max(now, Ordering::Relaxed);
             self.lost.notify_one();
         }
-        // nobody answers where new connections are led to
+        // the current host is unreachable
         if matches!(error.downcast_ref(), Some(sqlx::Error::PoolTimedOut)) {
             self.lost.notify_one();
         }

@@ -86,7 +86,7 @@ impl Inner {
 
     async fn is_applied(&self, tx: &mut PgConnection, version: i32) -> Result<bool, sqlx::Error> {
         let (schema, plain) = (self.schema.quoted(), self.schema.as_str());
-        // The schema may have been made for us by somebody with more rights.
+        // A more privileged role may have created the schema for us.
         let exists = format!("SELECT FROM pg_namespace WHERE nspname = '{plain}'");
         if tx.fetch_optional(AssertSqlSafe(exists)).await?.is_none() {
             tx.execute(AssertSqlSafe(format!("CREATE SCHEMA {schema}"))).await?;

@@ -97,7 +97,7 @@ impl Inner {
 fn answer(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
     let Some(epoch) = row.try_get::<Option<i64>, _>("epoch")? else {
         let held: i64 = row.try_get("held_for")?;
-        // Nothing left means that somebody else was faster in this instant.
+        // No time left means that another process has just won the race.
         let held = Duration::from_micros(held.max(0).cast_unsigned());
         return Ok(LeaseOutcome::Theirs(held.max(lasts / 10)));
     };

@@ -144,7 +144,7 @@ impl Inner {
         // nothing then, and is the mark by which `append.sql` knows this transaction.
         let mut begin = "BEGIN ISOLATION LEVEL READ COMMITTED DEFERRABLE".to_owned();
         if self.behind_pooler {
-            // The driver names its statements, and whoever had this server connection before did so, too.
+            // The driver's statement names would collide with those of the server connection's previous user.
             begin.push_str("; DEALLOCATE ALL");
         }
         limits.set_in(&mut begin, &self.own_limits);

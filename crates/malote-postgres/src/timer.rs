@@ -87,7 +87,7 @@ impl Inner {
         };
         let next = self.next_scheduled(&mut tx).await?;
         tx.commit().await?;
-        // what somebody else is at is not worth asking for again at once
+        // another process is firing them, so do not poll again at once
         let pause = if moved == 0 { Duration::from_millis(10) } else { Duration::ZERO };
         Ok(Fired { moved: moved.try_into().unwrap_or(u32::MAX), next: next.map(|next| next.max(pause)) })
     }

@@ -98,7 +98,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
                 Ok(None) => stands(None),
                 Ok(Some(waiting)) => {
                     let unread = &PartitionBacklog::unread(waiting.clone());
-                    // while the transport was away, or this process was suspended, nobody could get on
+                    // time in which the transport was down or this process was suspended does not count
                     let since = std::mem::replace(&mut looked, Instant::now()).elapsed().min(every * 2);
                     stands(self.note(unread, &mut seen, since, limit(unread)).as_deref());
                     let oldest = oldest(waiting, &seen);
@@ -106,7 +106,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
                     let waits = unread.iter().map(|first| first.records).sum::<u64>();
                     pauses.looked(waits > 0);
                     if (waits, waited) != (0, 0) {
-                        // for people only, who find the last one until then
+                        // informational: if it fails, operators see the previous value
                         let kept = self.service.store.keep_backlog(name, waits, oldest);
                         let _ = tokio::time::timeout(OFTEN, kept).await;
                     }

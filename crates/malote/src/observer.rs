@@ -46,7 +46,7 @@ impl<S: ServiceStore> Observer<S> {
             self.record_sagas(&status, &sagas);
             self.record_flows().await?;
             health.set(&format!("{} outbox", self.service.name), self.progress(&status));
-            // a runtime may be told to wait for a sign of life for no longer than a second
+            // the stall limit may be as short as a second
             let resting = async {
                 for _ in 0..10 {
                     tokio::time::sleep(EVERY / 10).await;

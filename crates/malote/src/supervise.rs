@@ -134,11 +134,11 @@ async fn watch(heartbeat: &Heartbeat, task: impl Future<Output = Ended> + Send +
         ended = &mut task => how(ended),
         () = heartbeat.stops() => {
             let why = format!("it did not advance for {:?}", heartbeat.0.part.limit);
-            // said before it is cut off: one that blocks its thread goes on until that lets go of it
+            // log first: a task that blocks its thread cannot be aborted until it yields
             tracing::error!(part = heartbeat.0.name, "{why}: it is being stopped, and starts again once it has ended");
             heartbeat.failing(&*why);
             task.abort();
-            // two of one kind must never be at work side by side
+            // two instances of a task must never overlap
             match (&mut task).await {
                 Err(ended) if ended.is_cancelled() => why,
                 ended => how(ended),

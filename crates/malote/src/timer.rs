@@ -79,7 +79,7 @@ impl<S: TimerStore> TimerTask<S> {
         if schedule.due == 0 {
             return Ok(schedule.next.unwrap_or(IDLE).clamp(Duration::from_millis(1), IDLE));
         }
-        // what nobody can tell of is not waited for
+        // unknown lag does not delay timers
         let unread = unread.ok().flatten().unwrap_or_default();
         match deadlines.firing(at, &schedule, &unread) {
             Some(firing) => self.fire(firing).await,

@@ -103,7 +103,7 @@ impl<E> Received<E> {
     /// Returns the saga operation of this message, and for a compensation the operation it undoes. `None` outside of a
     /// saga.
     pub fn address(&self) -> Option<Address> {
-        // a command that says badly whose it is comes to no handler
+        // a command with an invalid address never reaches a handler
         Address::of(&self.envelope).ok().flatten()
     }
 }

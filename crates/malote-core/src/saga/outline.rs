@@ -233,8 +233,7 @@ impl Outline {
                 }
             }
         }
-        // An answer may come when the saga has turned back already; that is told of the steps that nothing
-        // else undoes.
+        // An answer may arrive after compensation has begun; list that for the steps that nothing else undoes.
         for step in &self.steps {
             let undone = step.undone_by.iter().filter(|undo| !undo.local).map(|undo| &undo.asks.command);
             let untold: Vec<EventType> =

@@ -34,7 +34,7 @@ fn are_of_net(text: &str) -> bool {
     text.split_once(';').is_some_and(|(first, _)| first.matches('=').count() == 1)
 }
 
-/// The URL that says the same.
+/// The equivalent URL.
 pub(super) fn url(text: &str) -> Result<String, UnreadableUrl> {
     let expected = "host=db port=5432 user=app password='…' dbname=ledger is expected";
     let pairs = pairs(text).ok_or_else(|| UnreadableUrl(format!("a quote or a = is missing; {expected}")))?;

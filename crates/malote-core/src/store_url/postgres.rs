@@ -1,4 +1,4 @@
-//! URLs of PostgreSQL, in which people write passwords as they are.
+//! PostgreSQL URLs whose passwords may be unescaped.
 
 use super::{UnreadableUrl, percent};
 use std::net::Ipv6Addr;

@@ -108,7 +108,7 @@ fn values_are_written_as_their_place_wants_them() {
         assert_eq!(read(&filled.text), meant, "{text}");
         assert_eq!(filled.coded, None, "{text}");
     }
-    // written for a URL or not: nobody can tell, so both are there
+    // it may or may not be percent-encoded, so both readings are returned
     let both = filled("postgres://app:${CODED}@h/d", &variable).expect("set");
     assert_eq!(both.text, "postgres://app:a%252Fb@h/d");
     assert_eq!(both.coded.as_deref(), Some("postgres://app:a%2Fb@h/d"));

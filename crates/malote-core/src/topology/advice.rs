@@ -126,7 +126,7 @@ impl<'f> FlowStart<'f> {
         let reached = self.others.iter().filter(|(_, route)| self.follows.contains(route.consumes.name.as_str()));
         let mut endings = Vec::new();
         for (service, route) in reached.filter(|(service, route)| may_fail(service, route)) {
-            // what it says from its edge may be a refusal, too
+            // an event published outside of a handler may be a refusal, too
             let ways = route.emits.iter().chain(&service.emits).map(|event| event.name.as_str());
             let ways: BTreeSet<_> = ways.filter(|event| self.leads_back.contains(event)).collect();
             let ends = route.emits.iter().map(|event| event.name.as_str()).filter(|event| self.heard.contains(event));

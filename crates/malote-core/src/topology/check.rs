@@ -229,7 +229,7 @@ impl Map {
                 path.push(event);
                 event = next[event].1;
             }
-            // what leads into a circle that was told is no circle of its own
+            // a path into a cycle that was already reported is not a new cycle
             let Some(begin) = path.iter().position(|passed| *passed == event) else { continue };
             let circle = path[begin..].iter().flat_map(|event| [(*event).clone(), next[event].0.clone()]);
             found.push(Fault::Endless(circle.chain([event.clone()]).collect()));

@@ -43,7 +43,7 @@ impl Builder {
             .set("topic.metadata.refresh.interval.ms", "30000")
             // a broker would make it with whatever partition count it likes
             .set("allow.auto.create.topics", "false")
-            // what is asked for with `debug` is said, as `malote::kafka` at the level of debug
+            // output requested with `debug` is logged as `malote::kafka` at debug level
             .set_log_level(match self.settings.contains_key("debug") {
                 true => RDKafkaLogLevel::Debug,
                 false => RDKafkaLogLevel::Warning,

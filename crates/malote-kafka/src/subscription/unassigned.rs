@@ -91,7 +91,7 @@ impl UnassignedWatch {
         let (told, asked) = sync_channel(1);
         let (admin, group, topics) = (self.admin.clone(), group.to_owned(), self.topics.clone());
         let asking = move || {
-            // nobody hears it if the member has left meanwhile
+            // the member may have left meanwhile
             let _ = told.send(find(&admin, &group, &topics));
         };
         // where no thread can be had the channel is closed, and it is asked again

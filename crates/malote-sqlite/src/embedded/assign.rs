@@ -19,7 +19,7 @@ pub(super) fn assign(readers: &[(i64, i64)], shares: &[PartitionOwner]) -> Vec<P
     for share in shares {
         topics.entry(share.topic).or_default().push(share.clone());
     }
-    // over all topics, so that whoever has least takes what is left over
+    // over all topics, so that the least loaded member takes the remainder
     let mut total: HashMap<i64, usize> = HashMap::new();
     let mut decided = Vec::with_capacity(shares.len());
     for (topic, mut shares) in topics {

@@ -93,7 +93,7 @@ impl JobQueue {
         W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<()> + Send + 'static,
     {
         let (job, answer) = Call::new(false, move |log: &mut LogTx<'_>| work(log), |()| ());
-        // a writer that has stopped tells by the answer
+        // if the writer has stopped, the reply channel reports it
         let _ = self.jobs.send(QueuedJob { job: Box::new(job), _place: None });
         answer
     }
@@ -159,7 +159,7 @@ where
             (Err(reason), _) => Err(NotWritten(reason.into())),
             (Ok(()), None) => Err(NotWritten("nothing was done".into())),
         };
-        // nobody may be waiting any more
+        // the caller may be gone
         let _ = self.reply.send(result);
     }
     fn durable(&self) -> bool {

@@ -59,7 +59,7 @@ impl Drop for LogReader {
         self.ends.store(true, Ordering::Release);
         if let Some(thread) = self.thread.take() {
             thread.thread().unpark();
-            // a panic of it has been told
+            // a panic has already been reported
             let _ = thread.join();
         }
     }

@@ -14,7 +14,7 @@ pub(super) async fn subscribe(
     let (partitions, lease) = (inner.settings.partitions, inner.settings.lease);
     let (name, topics) = (group.to_owned(), topics.to_vec());
     let join = move |log: &mut LogTx<'_>| groups::join(log, &name, &topics, partitions, lease);
-    // made by the writer: if nobody waits for it any more, it leaves the group at once
+    // created by the writer, so that it leaves the group at once if the caller is gone
     let joined = inner.writer.ask_then(true, join, move |who| {
         member.state().who = Some(who);
         joining.members.add(&member);

@@ -75,7 +75,7 @@ pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Resul
     let name = "malote-log-writer".to_owned();
     let started = thread::Builder::new().name(name).spawn(move || {
         writer.work(&queue, &mut presence);
-        // before its end is told: nothing is taken any more
+        // stop accepting jobs before the exit is signalled
         drop(queue);
     });
     started.map_err(|e| TransportError::transient("starting the log's writer", e))?;

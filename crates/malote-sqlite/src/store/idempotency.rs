@@ -73,7 +73,7 @@ impl IdempotencyStore for Sqlite {
     ) -> Result<Claim, StoreError> {
         let doing = CLAIMING;
         let wanted = (request.clone(), *fingerprint, owner, lease);
-        // a claim ends with its process, and the answer is committed after it: nobody waits for the disk
+        // no sync: a claim ends with its process, and the response commits after it
         if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
             return Ok(Claim::Won);
         }
@@ -92,7 +92,7 @@ impl IdempotencyStore for Sqlite {
         })?;
         let standing = record::read(&row).map_err(failed(doing))?;
         if let Claim::Done(_) = standing {
-            // it is about to be told once more
+            // the response must be durable before it is replayed
             self.synced(doing).await?;
         }
         Ok(standing)

@@ -118,7 +118,7 @@ impl Sqlite {
         let end = Instant::now() + self.0.lock_wait;
         let mut attempts = 0;
         loop {
-            // boxed, as it may have to open the connection: whoever waits for it would be as large
+            // boxed, because opening the connection is a large future that would inflate every caller
             let attempted = match Box::pin(self.ready(&mut writer)).await {
                 Ok(connection) => attempt(connection).await,
                 Err(error) => Err(error),
@@ -213,7 +213,7 @@ impl Drop for Locked {
     }
 }
 
-// nobody takes it out of there while a transaction is open
+// the connection is never taken while a transaction is open
 const OPEN: &str = "a transaction has its connection";
 
 impl Deref for Locked {

@@ -163,7 +163,7 @@ impl Builder {
         let options = options
             .create_if_missing(self.create)
             .journal_mode(SqliteJournalMode::Wal)
-            // whoever commits waits for the disk afterwards, with others
+            // commits share an fsync afterwards
             .synchronous(SqliteSynchronous::Normal)
             .foreign_keys(true)
             // a WAL that grew under a long reader gives its space back
@@ -257,7 +257,7 @@ impl Sqlite {
         let _permit = self.0.write_queue.take(WriterKind::Request).await;
         self.0.readers.close().await;
         if let Some(writer) = self.0.writer.lock().await.take() {
-            // what it could not do at the end, whoever opens the file next does
+            // the next open finishes any cleanup that fails here
             let _ = writer.close().await;
         }
     }

@@ -139,7 +139,7 @@ impl Sqlite {
         if written.is_some_and(|write| write.is_still(self.0.poll_cache.others.seen().written)) {
             return;
         }
-        // whoever has the connection now is about to write, and a transaction that was given up may be at a long statement
+        // do not wait: the holder is about to write, or is an abandoned transaction in a long statement
         let mut writer = self.0.writer.try_lock().ok();
         let version = match writer.as_deref_mut() {
             Some(Some(writer)) if !writer.is_in_transaction() => {

@@ -64,7 +64,7 @@ pub(super) async fn save(
     lasts: Duration,
 ) -> Result<SaveOutcome, StoreError> {
     let doing = format!("storing the cursor of relay {:?}", lease.name);
-    // an older cursor sends some rows again, which the inbox knows: nobody waits for the disk
+    // no sync: an older cursor only resends rows, which the inbox deduplicates
     let save = || {
         sqlx::query(include_str!("../../sql/save.sql"))
             .bind(&lease.name)

@@ -67,7 +67,7 @@ impl Sqlite {
     pub(super) async fn checkpoint(&self) -> Result<(), StoreError> {
         let doing = "folding the write-ahead log into the file";
         let _permit = self.0.write_queue.take(WriterKind::Task).await;
-        // waits for nobody and makes nobody wait
+        // a passive checkpoint neither waits nor blocks
         let fold = self.writer(|writer| Box::pin(sqlx::query("PRAGMA wal_checkpoint(PASSIVE)").execute(writer)));
         fold.await.map_err(failed(doing))?;
         if self.wal_bytes().is_none_or(|bytes| bytes <= LARGE) {

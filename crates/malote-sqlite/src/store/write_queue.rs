@@ -60,7 +60,7 @@ impl WriteQueue {
         loop {
             let Some((who, next)) = self.queues().next() else { return };
             let permit = WritePermit { who, since: Instant::now(), write_queue: Some(self.clone()) };
-            // whoever gave up just now has not had it
+            // a waiter that was just cancelled has not used the permit
             let Err(mut unwanted) = next.send(permit) else { return };
             unwanted.write_queue = None;
             self.queues().taken = false;

@@ -86,7 +86,7 @@ fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Problem> {
         return Err(bad("The body is empty. Send a JSON object.".into()));
     }
     scan(text.as_bytes())?;
-    // serde would take an array's members in their order; nobody who is asked for an object means that
+    // serde would read an array as the struct's fields in order, which no client intends
     let is_array = text.trim_start().starts_with('[');
     match serde_json::from_str(text) {
         Ok(_) if is_array => Err(not_an_object()),

@@ -49,7 +49,7 @@ async fn outbox_by(
     above: i64,
     most: u32,
 ) -> Result<Vec<OutboxRow>, StoreError> {
-    // nobody gave a row up, and no row has failed
+    // outbox rows have neither a `by` nor a failure class
     if filter.by.is_some() || filter.class.is_some() {
         return Ok(Vec::new());
     }

@@ -59,7 +59,7 @@ async fn look(store: &Sqlite) -> Result<Status, StoreError> {
         open_acts: open_acts.unsigned_abs(),
         scheduled: scheduled.unsigned_abs(),
         scheduled_late_seconds: rest.try_get::<Option<i64>, _>("late").map_err(failed(DOING))?.map(seconds),
-        // SQLite does not tell who reads; a reader that stays shows in the size of the log
+        // SQLite does not expose its readers; a long one shows in the size of the log
         oldest_transaction: None,
         wal_bytes: None,
         tables: (version(&mut reader).await.map_err(failed(DOING))?, migrate::KNOWN),

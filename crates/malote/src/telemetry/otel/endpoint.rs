@@ -33,7 +33,7 @@ impl Signal {
         if variable(&format!("OTEL_{word}_EXPORTER")).is_some_and(|exporter| exporter.trim() == "none") {
             return Ok(None);
         }
-        // what is said of one signal counts before what is said of all
+        // a signal's own variable overrides the general one
         let said = |what: &str| {
             let names = [format!("OTEL_EXPORTER_OTLP_{word}_{what}"), format!("OTEL_EXPORTER_OTLP_{what}")];
             names.into_iter().find_map(|name| variable(&name).map(|value| (value.trim().to_owned(), name)))
