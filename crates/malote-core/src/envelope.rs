@@ -250,7 +250,7 @@ impl Envelope {
     }
 }
 
-/// Shows everything but the payload, which may hold what nobody should read in a log.
+/// Shows everything but the payload, which may be private.
 impl fmt::Debug for Envelope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Envelope")

@@ -23,6 +23,7 @@ pub trait Transport: Send + Sync + 'static {
 
     /// Returns the lag of `group` in each partition of these topics that has unacknowledged records, regardless of
     /// which process owns it. `None` if the transport cannot tell.
+    #[doc(alias = "lag")]
     fn unread<'a>(
         &'a self,
         _group: &'a str,

@@ -343,7 +343,7 @@ pub(crate) struct ConnectionCutoff {
     start: Instant,
     /// Microseconds since `start`.
     since: AtomicU64,
-    /// Told when a server may be lost, and at the end.
+    /// Notified when a server may be lost, and at the end.
     lost: Arc<Notify>,
 }
 

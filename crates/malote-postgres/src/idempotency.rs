@@ -71,7 +71,7 @@ impl Inner {
                 Some(Claim::Running(left)) if left.is_zero() => {
                     let query = self.sql.take_over.query().bind(name(request)).bind(fingerprint.as_slice());
                     let taken = query.bind(owner).bind(micros(lease)).execute(&mut *session).await?;
-                    // Nothing was taken when its owner, or another heir, was faster: ask what came of it.
+                    // If the owner or another attempt won the race, read the claim again.
                     (taken.rows_affected() == 1).then_some(Claim::Won)
                 }
                 decided => decided,

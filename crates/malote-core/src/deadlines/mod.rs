@@ -36,7 +36,7 @@ const APART: Duration = Duration::from_secs(1);
 pub struct Deadlines {
     /// The database's clock at the last poll.
     looked: Option<DateTime<Utc>>,
-    /// Whether it was at work before, or something has waited since before its start.
+    /// Whether it was running before, or something has waited since before its start.
     began: bool,
     outage: Option<Outage>,
     marks: VecDeque<Watermark>,

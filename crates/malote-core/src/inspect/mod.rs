@@ -159,10 +159,13 @@ pub trait Inspect: Send + Sync + 'static {
     fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>>;
     /// Requests a [`SagaAction`] and returns the request's id. A coordinator of the service applies it, at once if one
     /// is running. Fails for an empty actor or reason, or an unknown instance.
+    #[doc(alias = "request_action")]
     fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64>;
     /// Returns the pending actions of a saga, oldest first.
+    #[doc(alias = "pending_actions")]
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>>;
     /// Returns the outcome of a requested action, or `None` while it is pending.
+    #[doc(alias = "action_outcome")]
     fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>>;
     /// Returns the settings with this prefix, as stored by [`Store::keep_settings`](crate::Store::keep_settings).
     /// [`RetryLimits`] and [`LeaderProcess`] decode them.

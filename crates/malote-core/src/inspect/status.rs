@@ -64,7 +64,7 @@ pub struct RelayStatus {
     pub incarnation: Option<Uuid>,
     /// Grows with each change of the leader.
     pub epoch: i64,
-    /// For how long the lease is still held, in seconds; none when nobody holds it.
+    /// For how long the lease is still held, in seconds; `None` if it is free.
     pub lease_seconds: Option<f64>,
     /// The highest position read.
     pub high: i64,

@@ -102,7 +102,7 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    /// Writes down a definite answer; its timer is needed no more.
+    /// Records a definite answer and cancels its timer.
     fn definite(&mut self, at: LegIndex, direction: Direction, answer: Answered, reason: Option<String>) {
         let what = match answer {
             Answered::Done => EntryKind::Done,

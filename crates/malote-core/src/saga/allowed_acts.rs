@@ -49,7 +49,7 @@ impl Outline {
             || (reached == pivot && instance.legs.iter().filter(|leg| stage(leg) == Some(pivot)).all(refused))
     }
 
-    /// Whether something undoes a leg, at least when a person asks, or there is nothing to undo.
+    /// Whether something undoes a leg, at least on request, or there is nothing to undo.
     fn undoes(&self, leg: &Leg) -> bool {
         let step = self.steps.iter().find(|step| step.name == leg.id.step);
         matches!(leg.state, StepState::Refused { .. } | StepState::LeftOut)

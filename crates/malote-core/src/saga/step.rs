@@ -253,7 +253,7 @@ impl<S> StepDef<S> {
         std::iter::once(&self.forward).chain(self.undos.iter().map(|undo| &undo.exchange))
     }
 
-    /// Whether it can be undone without a person's asking.
+    /// Whether it can be compensated automatically.
     pub fn undoes_itself(&self) -> bool {
         self.undos.iter().any(|undo| !undo.on_request)
     }

@@ -174,7 +174,7 @@ impl<'a, S> Transition<'a, S> {
         self.decision.verdict = Verdict::Ignored(why);
     }
 
-    /// A person's act that is not possible.
+    /// Denies an operator action.
     pub fn deny(&mut self, why: impl Into<String>) {
         self.decision.verdict = Verdict::Denied(why.into());
     }

@@ -109,6 +109,7 @@ pub trait Store: Clone + Send + Sync + 'static {
     fn seen(&self, consumer: &str, events: &[Admission]) -> impl Future<Output = Result<Vec<bool>, StoreError>> + Send;
 
     /// Stores a dead letter and marks its inbox row, if any, as `dead`. Storing it twice yields one row.
+    #[doc(alias = "dead_letter")]
     fn set_aside(&self, tx: &mut Self::Tx, dead: &DeadLetter) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Registers an expectation. From now on, publishing the first event of such a flow also writes a row in the same

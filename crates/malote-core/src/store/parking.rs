@@ -321,6 +321,7 @@ pub trait ParkingStore: Store {
 
     /// Registers `who` as the owner of these partitions (topic, number), in its own transaction. Returns for each
     /// whether the previous owner failed to release it, and so may have crashed on one of its next records.
+    #[doc(alias = "own_partitions")]
     fn take_custody(
         &self,
         consumer: &str,

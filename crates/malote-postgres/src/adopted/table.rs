@@ -55,7 +55,7 @@ impl Table {
         })
     }
 
-    /// `SCHEMA.TABLE`, for people.
+    /// `SCHEMA.TABLE`, for display.
     pub(super) fn name(&self) -> String {
         format!("{}.{}", self.schema.as_str(), self.table.as_str())
     }

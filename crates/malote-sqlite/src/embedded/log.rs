@@ -122,7 +122,7 @@ pub(super) fn is_locked(error: &rusqlite::Error) -> bool {
     matches!(error.sqlite_error_code(), Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked))
 }
 
-/// A file that cannot be used; whether it may pass is told by the code.
+/// A file that cannot be used; its result code decides whether that is transient.
 fn refused(path: &Path, error: rusqlite::Error) -> TransportError {
     let doing = format!("opening the log {}", path.display());
     match error.sqlite_error_code() {

@@ -127,7 +127,7 @@ impl Embedded {
     }
 
     /// Waits until everything that was handed over so far is committed or reported, and closes the
-    /// file for all clones. Its WAL goes away with that, unless somebody else has the file open.
+    /// file for all clones. Its WAL goes away with that, unless the file is open elsewhere.
     pub async fn close(self) {
         self.0.writer.close().await;
     }

@@ -110,7 +110,7 @@ pub(super) struct LogWriter {
     /// How many there have been.
     connections: u32,
     topics: TopicCache,
-    /// What was committed, and the members have not been told.
+    /// Committed changes not yet delivered to the members.
     pub(super) changed: Changed,
     pub(super) wal: Wal,
     retention: Duration,

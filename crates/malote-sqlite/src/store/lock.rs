@@ -3,7 +3,7 @@
 //! ```text
 //!   lock() ── turn ──▶ BEGIN IMMEDIATE, again while busy ──▶ Locked ── commit() ──▶ a task: COMMIT
 //!     │ given up half-way                                      │ dropped
-//!     └── sqlx's thread rolls back what nobody has taken       └── ROLLBACK, queued before the turn
+//!     └── sqlx's thread rolls back what nobody has taken       └── ROLLBACK, queued before the permit
 //!                                                                  is passed on
 //! ```
 //!

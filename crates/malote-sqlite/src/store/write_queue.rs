@@ -42,7 +42,7 @@ struct Waiters {
 pub(super) struct WritePermit {
     who: WriterKind,
     since: Instant,
-    /// None when nobody took it.
+    /// `None` if the waiter was cancelled.
     write_queue: Option<WriteQueue>,
 }
 
