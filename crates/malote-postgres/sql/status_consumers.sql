@@ -13,9 +13,10 @@ WITH RECURSIVE lane AS (
     UNION
     SELECT substr(by, 10) FROM dead WHERE by LIKE 'consumer %'
 )
-SELECT c.name, parked.keys AS parked_keys, parked.messages AS parked_messages, held.keys AS held_keys, dead.letters AS dead,
+SELECT c.name AS consumer, parked.keys AS parked_keys, parked.messages AS parked_messages, held.keys AS held_keys,
+       dead.letters AS dead,
        (SELECT greatest(0, extract(epoch FROM malote.clock() - p.parked_at))::float8 FROM malote.parked p
-         WHERE p.consumer = c.name ORDER BY p.parked_at LIMIT 1) AS oldest_parked_seconds
+         WHERE p.consumer = c.name ORDER BY p.parked_at LIMIT 1) AS age
   FROM consumer c
  CROSS JOIN LATERAL (
        SELECT count(*) AS keys, coalesce(sum(k.messages), 0)::int8 AS messages

@@ -11,7 +11,7 @@ WITH RECURSIVE waiting AS (
 )
 SELECT w.consumer, w.type, counted.keys,
        (SELECT greatest(0, extract(epoch FROM malote.clock() - p.parked_at))::float8 FROM malote.parked p
-         WHERE p.consumer = w.consumer AND p.type = w.type AND p.class = 'unhandled' ORDER BY p.n LIMIT 1) AS oldest_seconds
+         WHERE p.consumer = w.consumer AND p.type = w.type AND p.class = 'unhandled' ORDER BY p.n LIMIT 1) AS age
   FROM waiting w
  CROSS JOIN LATERAL (
        SELECT count(*) AS keys FROM (SELECT FROM malote.parked p

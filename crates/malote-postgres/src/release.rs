@@ -5,7 +5,6 @@ use crate::{
     store::{Inner, micros},
 };
 use malote_core::{Release, inspect::UnhandledType};
-use sqlx::{Row, postgres::PgRow};
 
 impl Inner {
     pub(crate) async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), sqlx::Error> {
@@ -28,14 +27,6 @@ impl Inner {
         let mut session = self.session().await?;
         let rows = self.sql.unhandled.query().bind(most).fetch_all(&mut *session).await?;
         session.done().await?;
-        let of = |row: &PgRow| {
-            Ok(UnhandledType {
-                consumer: row.try_get("consumer")?,
-                kind: row.try_get("type")?,
-                keys: row.try_get::<i64, _>("keys")?.unsigned_abs(),
-                oldest_seconds: row.try_get("oldest_seconds")?,
-            })
-        };
-        rows.iter().map(of).collect()
+        rows.iter().map(record::read).collect()
     }
 }

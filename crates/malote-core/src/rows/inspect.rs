@@ -1,9 +1,9 @@
-//! Rows that people look at.
+//! Decodes the rows of operator queries.
 
 use super::{Columns, FromRow, Unreadable};
 use crate::inspect::{
-    AuditRow, DeadRow, FailedAttemptsRow, FlowRow, FlowStatus, HandledRow, LaneText, OutboxRow, ParkedRow, PayloadRow,
-    RequestRow, ScheduledRow,
+    AuditRow, Backlog, ConsumerStatus, DeadRow, FailedAttemptsRow, FlowRow, FlowStatus, HandledRow, LaneText,
+    OutboxRow, ParkedRow, PayloadRow, RequestRow, ScheduledRow, UnhandledType,
 };
 use bytes::Bytes;
 use std::time::Duration;
@@ -147,4 +147,43 @@ impl FromRow for PayloadRow {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         Ok(Self::of(row.get("id")?, row.get::<Bytes>("payload")?.into()))
     }
+}
+
+impl FromRow for ConsumerStatus {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            name: row.get("consumer")?,
+            parked_keys: row.get("parked_keys")?,
+            parked_messages: row.get("parked_messages")?,
+            held_keys: row.get("held_keys")?,
+            oldest_parked_seconds: row.get::<Option<_>>("age")?.map(seconds),
+            dead: row.get("dead")?,
+        })
+    }
+}
+
+impl FromRow for UnhandledType {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            consumer: row.get("consumer")?,
+            kind: row.get("type")?,
+            keys: row.get("keys")?,
+            oldest_seconds: seconds(row.get("age")?),
+        })
+    }
+}
+
+impl FromRow for Backlog {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            consumer: row.get("consumer")?,
+            messages: row.get("messages")?,
+            oldest_seconds: seconds(row.get("age")?),
+        })
+    }
+}
+
+/// Rounds once, where `as_secs_f64` rounds twice and can leave stray digits in JSON.
+fn seconds(age: Duration) -> f64 {
+    age.as_nanos() as f64 / 1e9
 }

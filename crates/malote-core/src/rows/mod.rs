@@ -8,6 +8,7 @@ mod saga;
 mod store;
 
 pub use outbox::{Attributes, Written};
+pub use saga::{SagaLogColumns, saga_steps};
 
 use crate::{History, RawRecord, saga::LegId};
 use bytes::Bytes;

@@ -1,15 +1,17 @@
 //! Rows about sagas.
 
-use super::{Column, Columns, FromRow, Unreadable, Value};
+use super::{Column, Columns, FromRow, Unreadable, Value, text};
 use crate::{
-    Message,
+    Message, cut_reason,
     inspect::Act,
     saga::{
         ActionOutcome, Direction, Entry, EntryKind, Loaded, LogRow, OpenAction, Outline, Recalled, RequestedAction,
         SagaCount, SagaRow, SagaVersion, Status, Stored,
     },
 };
+use serde::Serialize;
 use std::time::Duration;
+use uuid::Uuid;
 
 /// What is stored as one word.
 macro_rules! words {
@@ -135,5 +137,41 @@ impl FromRow for SagaVersion {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let seen_seconds = row.get::<Duration>("age")?.as_secs_f64();
         Ok(Self { definition: row.get("definition")?, version: row.get("version")?, seen_seconds })
+    }
+}
+
+/// Returns the column `saga.steps`: the names of the pending and blocking steps, as a JSON array.
+pub fn saga_steps(instance: &Stored) -> String {
+    serde_json::Value::from_iter(instance.waiting().iter().map(|leg| text(&leg.to_string()))).to_string()
+}
+
+/// An [`Entry`] as the columns of `saga_log`, with texts that every database can store.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the fields are those of `Entry`")]
+pub struct SagaLogColumns {
+    pub n: i64,
+    pub what: String,
+    pub leg: Option<String>,
+    pub direction: Option<&'static str>,
+    pub attempt: Option<i64>,
+    pub envelope: Option<Uuid>,
+    pub reason: Option<String>,
+    pub actor: Option<String>,
+}
+
+impl From<&Entry> for SagaLogColumns {
+    fn from(entry: &Entry) -> Self {
+        Self {
+            n: entry.n.cast_signed(),
+            // serde's name, by which it is read back; `as_str` is for display
+            what: serde_json::json!(entry.what).as_str().unwrap_or_default().to_owned(),
+            leg: entry.leg.as_ref().map(|leg| text(&leg.to_string())),
+            direction: entry.direction.map(Direction::as_str),
+            attempt: entry.attempt.map(i64::from),
+            envelope: entry.envelope,
+            reason: entry.reason.as_deref().map(cut_reason),
+            actor: entry.actor.as_deref().map(cut_reason),
+        }
     }
 }

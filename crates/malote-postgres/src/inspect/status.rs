@@ -1,7 +1,7 @@
 //! The status queries.
 
 use crate::{error::sqlstate, migrate, record, store::Inner};
-use malote_core::inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, Holder, OutboxStatus, RelayStatus, Status};
+use malote_core::inspect::{Backlog, FlowRow, FlowStatus, Holder, OutboxStatus, RelayStatus, Status};
 use sqlx::{
     PgConnection, Postgres as Db, Row,
     postgres::{PgArguments, PgRow},
@@ -25,7 +25,7 @@ impl Inner {
         Ok(Status {
             outbox: outbox_status(&outbox)?,
             relays: relays.iter().map(relay).collect::<Result<_, _>>()?,
-            consumers: consumers.iter().map(consumer).collect::<Result<_, _>>()?,
+            consumers: consumers.iter().map(record::read).collect::<Result<_, _>>()?,
             relay_dead: number(&rest, "relay_dead")?,
             sagas,
             saga_versions,
@@ -47,14 +47,7 @@ impl Inner {
 
     pub(super) async fn backlogs(&self) -> Result<Vec<Backlog>, sqlx::Error> {
         let rows = self.rows_if_allowed(self.sql.status_backlogs.query()).await?;
-        let each = rows.iter().map(|row| {
-            Ok(Backlog {
-                consumer: row.try_get("consumer")?,
-                messages: number(row, "messages")?,
-                oldest_seconds: row.try_get("oldest_seconds")?,
-            })
-        });
-        each.collect()
+        rows.iter().map(record::read).collect()
     }
 
     pub(super) async fn flows(&self) -> Result<Vec<FlowStatus>, sqlx::Error> {
@@ -116,16 +109,5 @@ fn relay(row: &PgRow) -> Result<RelayStatus, sqlx::Error> {
         lease_seconds: row.try_get("lease_seconds")?,
         high: row.try_get("high")?,
         gaps: number(row, "gaps")?,
-    })
-}
-
-fn consumer(row: &PgRow) -> Result<ConsumerStatus, sqlx::Error> {
-    Ok(ConsumerStatus {
-        name: row.try_get("name")?,
-        parked_keys: number(row, "parked_keys")?,
-        parked_messages: number(row, "parked_messages")?,
-        held_keys: number(row, "held_keys")?,
-        oldest_parked_seconds: row.try_get("oldest_parked_seconds")?,
-        dead: number(row, "dead")?,
     })
 }

@@ -8,10 +8,9 @@ use crate::{
 };
 use malote_core::{
     cut_reason,
+    rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };
-use serde::Serialize;
-use serde_json::{Value, json};
 use uuid::Uuid;
 
 impl Inner {
@@ -43,8 +42,7 @@ impl Inner {
             return Ok(());
         }
         let trace = tx.sealer().cause.trace.as_ref().map(|trace| text(&trace.parent));
-        let log_query = log_query(&self.sql.append_saga_log, id, trace, log)?;
-        log_query.execute(&mut **tx).await.map(drop)
+        log_query(&self.sql.append_saga_log, id, trace, log).execute(&mut **tx).await.map(drop)
     }
 
     pub(super) async fn define_sagas(&self, outlines: &[Outline]) -> Result<(), sqlx::Error> {
@@ -73,41 +71,24 @@ fn instance_query<'q>(statement: &'q Statement, instance: &'q Stored) -> Result<
         .bind(&instance.state)
         .bind(serde_json::to_string(&instance.legs).map_err(unwritable)?)
         .bind(instance.entries.cast_signed())
-        .bind(steps(instance))
+        .bind(saga_steps(instance))
         .bind(instance.status.is_final()))
 }
 
-fn log_query<'q>(
-    statement: &'q Statement,
-    id: Uuid,
-    trace: Option<String>,
-    log: &[Entry],
-) -> Result<Query<'q>, sqlx::Error> {
-    let words = |word: fn(&Entry) -> Option<String>| log.iter().map(word).collect::<Vec<_>>();
-    Ok(statement
+fn log_query<'q>(statement: &'q Statement, id: Uuid, trace: Option<String>, log: &[Entry]) -> Query<'q> {
+    let rows: Vec<_> = log.iter().map(SagaLogColumns::from).collect();
+    statement
         .query()
         .bind(id)
         .bind(trace)
-        .bind(log.iter().map(|entry| entry.n.cast_signed()).collect::<Vec<_>>())
-        .bind(log.iter().map(|entry| name(&entry.what)).collect::<Result<Vec<_>, _>>()?)
-        .bind(words(|entry| entry.leg.as_ref().map(|leg| text(&leg.to_string()))))
-        .bind(words(|entry| entry.direction.map(|direction| direction.as_str().to_owned())))
-        .bind(log.iter().map(|entry| entry.attempt.map(i64::from)).collect::<Vec<_>>())
-        .bind(log.iter().map(|entry| entry.envelope).collect::<Vec<_>>())
-        .bind(words(|entry| entry.reason.as_deref().map(cut_reason)))
-        .bind(words(|entry| entry.actor.as_deref().map(cut_reason))))
-}
-
-/// The names of the steps that wait, as JSON that a statement can look into.
-fn steps(instance: &Stored) -> String {
-    json!(instance.waiting().iter().map(|leg| text(&leg.to_string())).collect::<Vec<_>>()).to_string()
-}
-
-fn name(value: &impl Serialize) -> Result<String, sqlx::Error> {
-    match serde_json::to_value(value).map_err(unwritable)? {
-        Value::String(name) => Ok(name),
-        other => Ok(other.to_string()),
-    }
+        .bind(Vec::from_iter(rows.iter().map(|row| row.n)))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.what.as_str())))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.leg.as_deref())))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.direction)))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.attempt)))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.envelope)))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.reason.as_deref())))
+        .bind(Vec::from_iter(rows.iter().map(|row| row.actor.as_deref())))
 }
 
 pub(crate) fn unwritable(error: serde_json::Error) -> sqlx::Error {

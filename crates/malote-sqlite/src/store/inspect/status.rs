@@ -1,7 +1,7 @@
 //! The status queries.
 
 use super::{
-    super::{Sqlite, failed, migrate},
+    super::{Sqlite, failed, migrate, record},
     saga,
 };
 use malote_core::{
@@ -106,18 +106,7 @@ pub(super) async fn relays(store: &Sqlite) -> Result<Vec<RelayStatus>, StoreErro
 
 async fn consumers(reader: &mut SqliteConnection) -> Result<Vec<ConsumerStatus>, sqlx::Error> {
     let rows = query(include_str!("../../../sql/status_consumers.sql")).bind(COUNTED + 1).fetch_all(reader).await?;
-    let each = rows.iter().map(|row| {
-        let count = |name| Ok::<_, sqlx::Error>(row.try_get::<i64, _>(name)?.unsigned_abs());
-        Ok(ConsumerStatus {
-            name: row.try_get("consumer")?,
-            parked_keys: count("parked_keys")?,
-            parked_messages: count("parked_messages")?,
-            held_keys: count("held_keys")?,
-            oldest_parked_seconds: row.try_get::<Option<i64>, _>("age")?.map(seconds),
-            dead: count("dead")?,
-        })
-    });
-    each.collect()
+    rows.iter().map(record::read).collect()
 }
 
 /// The types of which messages wait for a process that handles them.
@@ -134,15 +123,7 @@ pub(super) async fn unhandled(store: &Sqlite) -> Result<Vec<UnhandledType>, Stor
     if rows.is_empty() {
         nothing.keep("", before, ());
     }
-    let each = rows.iter().map(|row| {
-        Ok(UnhandledType {
-            consumer: row.try_get("consumer")?,
-            kind: row.try_get("type")?,
-            keys: row.try_get::<i64, _>("keys")?.unsigned_abs(),
-            oldest_seconds: seconds(row.try_get("age")?),
-        })
-    });
-    each.collect::<Result<_, sqlx::Error>>().map_err(failed(doing))
+    rows.iter().map(record::read).collect::<Result<_, sqlx::Error>>().map_err(failed(doing))
 }
 
 pub(super) async fn backlogs(store: &Sqlite) -> Result<Vec<Backlog>, StoreError> {
@@ -150,14 +131,7 @@ pub(super) async fn backlogs(store: &Sqlite) -> Result<Vec<Backlog>, StoreError>
     let mut reader = store.reader(doing).await?;
     let rows = query(include_str!("../../../sql/status_backlogs.sql")).fetch_all(&mut *reader).await;
     let rows = rows.map_err(failed(doing))?;
-    let each = rows.iter().map(|row| {
-        Ok(Backlog {
-            consumer: row.try_get("consumer")?,
-            messages: row.try_get::<i64, _>("messages")?.unsigned_abs(),
-            oldest_seconds: seconds(row.try_get("age")?),
-        })
-    });
-    each.collect::<Result<_, _>>().map_err(failed(doing))
+    rows.iter().map(record::read).collect::<Result<_, _>>().map_err(failed(doing))
 }
 
 pub(super) async fn flows(store: &Sqlite) -> Result<Vec<FlowStatus>, StoreError> {

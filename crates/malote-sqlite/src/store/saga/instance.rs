@@ -1,15 +1,12 @@
 //! Instances with their history, and the definitions that there is code for.
 
-use super::super::{
-    Sqlite, Tx, WriterKind, failed,
-    record::{self, text},
-};
+use super::super::{Sqlite, Tx, WriterKind, failed, record};
 use malote_core::{
     StoreError, cut_reason,
+    rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };
-use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use sqlx::{SqliteConnection, query, sqlite::SqliteArguments};
 use uuid::Uuid;
 
@@ -51,29 +48,16 @@ async fn append_log(tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), StoreErr
         return Ok(());
     }
     let doing = || format!("writing the history of saga {id}");
-    let entries = log.iter().map(log_row).collect::<Result<Vec<Value>, _>>().map_err(failed(doing()))?;
+    let entries: Vec<_> = log.iter().map(SagaLogColumns::from).collect();
     let trace = tx.sealer().cause.trace.as_ref().map(|trace| trace.parent.clone());
     query(include_str!("../../../sql/append_saga_log.sql"))
         .bind(id.to_string())
         .bind(trace)
-        .bind(Value::Array(entries).to_string())
+        .bind(json!(entries).to_string())
         .execute(&mut **tx)
         .await
         .map_err(failed(doing()))?;
     Ok(())
-}
-
-fn log_row(entry: &Entry) -> Result<Value, sqlx::Error> {
-    Ok(json!({
-        "n": entry.n,
-        "what": name(&entry.what)?,
-        "leg": entry.leg.as_ref().map(|leg| text(&leg.to_string())),
-        "direction": entry.direction.map(|direction| direction.as_str()),
-        "attempt": entry.attempt,
-        "envelope": entry.envelope,
-        "reason": entry.reason.as_deref().map(cut_reason),
-        "actor": entry.actor.as_deref().map(cut_reason),
-    }))
 }
 
 pub(super) async fn define(store: &Sqlite, outlines: &[Outline]) -> Result<(), StoreError> {
@@ -120,7 +104,6 @@ type Query<'q> = sqlx::query::Query<'q, sqlx::Sqlite, SqliteArguments>;
 
 /// What is written of an instance, new or changed.
 fn instance_query<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
-    let steps: Vec<String> = instance.waiting().iter().map(|leg| text(&leg.to_string())).collect();
     Ok(statement
         .bind(instance.id.to_string())
         .bind(instance.revision.cast_signed())
@@ -131,7 +114,7 @@ fn instance_query<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Quer
         .bind(&instance.state)
         .bind(serde_json::to_string(&instance.legs).map_err(unwritable)?)
         .bind(instance.entries.cast_signed())
-        .bind(json!(steps).to_string())
+        .bind(saga_steps(instance))
         .bind(instance.status.is_final()))
 }
 
@@ -144,10 +127,6 @@ pub(in super::super) async fn stored(
         Loaded::Present(instance) => Some(*instance),
         Loaded::Absent | Loaded::Tombstone(_) => None,
     })
-}
-
-fn name(value: &impl Serialize) -> Result<Value, sqlx::Error> {
-    serde_json::to_value(value).map_err(unwritable)
 }
 
 fn unwritable(error: serde_json::Error) -> sqlx::Error {
