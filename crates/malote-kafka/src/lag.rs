@@ -18,7 +18,7 @@ use std::{
 };
 
 /// How long the broker may take to answer.
-const ASKED: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The poll interval.
 const SOON: Duration = Duration::from_millis(5);
 
@@ -43,7 +43,7 @@ impl LagReaders {
             |e: KafkaError| TransportError::transient(format!("asking what the group {group:?} has not read"), e);
         let reader = self.reader(config, group).map_err(failed)?;
         let looking = tokio::task::spawn_blocking(move || {
-            look(&reader.lock().unwrap_or_else(PoisonError::into_inner), &partitions)
+            measure(&reader.lock().unwrap_or_else(PoisonError::into_inner), &partitions)
         });
         looking.await.map_err(|e| TransportError::transient("looking at a group", e))?.map_err(failed)
     }
@@ -58,11 +58,11 @@ impl LagReaders {
     }
 }
 
-fn look(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Vec<PartitionBacklog>> {
+fn measure(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Vec<PartitionBacklog>> {
     if partitions.is_empty() {
         return Ok(Vec::new());
     }
-    drain_events(reader, ASKED / 50);
+    drain_events(reader, QUERY_TIMEOUT / 50);
     let all = |offset: Offset| {
         let mut list = TopicPartitionList::new();
         for (topic, count) in partitions {
@@ -72,11 +72,11 @@ fn look(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Vec<P
         }
         Ok::<_, KafkaError>(list)
     };
-    let committed = reader.committed_offsets(all(Offset::Invalid)?, ASKED)?;
+    let committed = reader.committed_offsets(all(Offset::Invalid)?, QUERY_TIMEOUT)?;
     // by these "times" the broker gives the ends of a partition; of a new one not every broker knows who leads it
-    let last = Instant::now() + ASKED;
+    let last = Instant::now() + QUERY_TIMEOUT;
     let told = |at: Offset| loop {
-        match reader.offsets_for_times(all(at)?, ASKED) {
+        match reader.offsets_for_times(all(at)?, QUERY_TIMEOUT) {
             Err(KafkaError::MetadataFetch(RDKafkaErrorCode::NotLeaderForPartition)) if Instant::now() < last => {
                 drain_events(reader, SOON);
             }
@@ -134,7 +134,7 @@ fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<Pa
     if !waiting.is_empty() {
         reader.assign(&list)?;
     }
-    let (mut unread, end) = (Vec::new(), Instant::now() + ASKED);
+    let (mut unread, end) = (Vec::new(), Instant::now() + QUERY_TIMEOUT);
     let mut why = KafkaError::MessageConsumption(RDKafkaErrorCode::OperationTimedOut);
     while !waiting.is_empty() {
         if Instant::now() > end {

@@ -11,13 +11,13 @@
 
 use crate::{
     Problem,
-    error::spoils_connection,
+    error::invalidates_connection,
     hosts::Hosts,
     identifier::Identifier,
     reader::Reader,
     spares::Spares,
     sql::Statements,
-    store::{Inner, OwnLimits, Postgres},
+    store::{Inner, Postgres, SessionTimeouts},
     wake::Wake,
 };
 use futures::FutureExt;
@@ -148,20 +148,20 @@ impl Builder {
         let failed = |problem: Problem| problem.while_doing(format!("{doing}{}", describe_hosts(hosts.all())));
         let patience = if self.at_once { Duration::ZERO } else { self.patience };
         let options = hosts.first(patience).await.map_err(failed)?;
-        let trust = Arc::new(ConnectionCutoff::default());
-        let own_limits = Arc::new(OwnLimits::default());
-        let pool = self.pool(&options, &trust, &own_limits);
-        let relay = self.relay_pool(&options, &trust);
+        let cutoff = Arc::new(ConnectionCutoff::default());
+        let own_limits = Arc::new(SessionTimeouts::default());
+        let pool = self.pool(&options, &cutoff, &own_limits);
+        let relay = self.relay_pool(&options, &cutoff);
         self.check(&pool, &options).await.map_err(failed)?;
-        let lost = trust.lost.clone();
+        let lost = cutoff.lost.clone();
         let store = Postgres::new(Inner {
-            places: Arc::new(Semaphore::new(places(self.connections))),
+            request_permits: Arc::new(Semaphore::new(request_permits(self.connections))),
             pool,
             relay,
             sql: Statements::new(&schema),
             wake: Wake::new(&schema, (!self.behind_pooler).then_some(options)),
             schema,
-            trust,
+            cutoff,
             own_limits,
             behind_pooler: self.behind_pooler,
             partition_rows: self.partition_rows,
@@ -188,8 +188,13 @@ impl Builder {
         Ok(options.extra_float_digits(None).disable_statement_logging())
     }
 
-    fn pool(&self, options: &PgConnectOptions, trust: &Arc<ConnectionCutoff>, own_limits: &Arc<OwnLimits>) -> PgPool {
-        let (before, after, own_limits) = (trust.clone(), trust.clone(), own_limits.clone());
+    fn pool(
+        &self,
+        options: &PgConnectOptions,
+        cutoff: &Arc<ConnectionCutoff>,
+        own_limits: &Arc<SessionTimeouts>,
+    ) -> PgPool {
+        let (before, after, own_limits) = (cutoff.clone(), cutoff.clone(), own_limits.clone());
         let behind_pooler = self.behind_pooler;
         PgPoolOptions::new()
             .max_connections(self.connections)
@@ -218,8 +223,8 @@ impl Builder {
 
     /// The relay's own connections: it must get on while the handlers use all others. Nothing but its
     /// few statements runs on them, so they need no check when they return.
-    fn relay_pool(&self, options: &PgConnectOptions, trust: &Arc<ConnectionCutoff>) -> PgPool {
-        let before = trust.clone();
+    fn relay_pool(&self, options: &PgConnectOptions, cutoff: &Arc<ConnectionCutoff>) -> PgPool {
+        let before = cutoff.clone();
         PgPoolOptions::new()
             .max_connections(2)
             .acquire_timeout(self.patience)
@@ -258,7 +263,7 @@ impl Builder {
 }
 
 /// How many connections external callers may hold at once; the rest are for background tasks.
-fn places(connections: u32) -> usize {
+fn request_permits(connections: u32) -> usize {
     connections.saturating_sub(OWN).max(1) as usize
 }
 
@@ -367,7 +372,7 @@ impl ConnectionCutoff {
 
     /// Takes note of an error: if it says that the server is gone, what is older than now is replaced.
     pub(crate) fn learn(&self, error: &(dyn Error + 'static)) {
-        if spoils_connection(error) {
+        if invalidates_connection(error) {
             let now = self.start.elapsed().as_micros().try_into().unwrap_or(u64::MAX);
             self.since.fetch_max(now, Ordering::Relaxed);
             self.lost.notify_one();

@@ -223,7 +223,7 @@ pub(crate) fn blames_rows(error: &StoreError) -> bool {
 
 /// Whether the connection that said this should be replaced, and with it those that are as old: the
 /// server is gone or stopping, has been demoted and takes no writes, or a table has changed under prepared statements.
-pub(crate) fn spoils_connection(error: &(dyn Error + 'static)) -> bool {
+pub(crate) fn invalidates_connection(error: &(dyn Error + 'static)) -> bool {
     use sqlx::Error as E;
     let is_lost = |state: &str| state == "25006" || state.starts_with("57P") || state.starts_with("08");
     let refused =

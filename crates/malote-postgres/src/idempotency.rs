@@ -40,7 +40,7 @@ impl IdempotencyStore for Postgres {
 
     async fn release(&self, request: &RequestKey, owner: Uuid) -> Result<bool, StoreError> {
         let release = async {
-            let _place = self.inner.place().await?;
+            let _place = self.inner.request_permit().await?;
             let mut session = self.inner.session().await?;
             let query = self.inner.sql.release.query().bind(name(request)).bind(owner);
             let freed = query.execute(&mut *session).await?.rows_affected();
@@ -58,7 +58,7 @@ impl Inner {
         owner: Uuid,
         lease: Duration,
     ) -> Result<Claim, sqlx::Error> {
-        let _place = self.place().await?;
+        let _place = self.request_permit().await?;
         loop {
             let mut session = self.session().await?;
             let query = self.sql.claim.query().bind(name(request));

@@ -248,7 +248,7 @@ impl Inner {
         };
         match done {
             Ok(()) => Ok(DdlOutcome::Done),
-            Err(error) if is_in_the_way(&error) => {
+            Err(error) if is_blocked(&error) => {
                 tracing::debug!(%error, "a step of upkeep is left for the next time");
                 Ok(DdlOutcome::Later)
             }
@@ -258,7 +258,7 @@ impl Inner {
 }
 
 /// A lock timeout, rows of the range in DEFAULT, or concurrent maintenance by another version.
-fn is_in_the_way(error: &sqlx::Error) -> bool {
+fn is_blocked(error: &sqlx::Error) -> bool {
     let code = error.as_database_error().and_then(|e| e.code());
     matches!(code.as_deref(), Some("55P03" | "57014" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))
 }

@@ -16,7 +16,7 @@ pub(crate) struct Reader(Mutex<Option<(Instant, Session)>>);
 impl Inner {
     pub(crate) async fn reader(&self) -> Result<(Instant, Session), sqlx::Error> {
         let kept = self.reader.lock().take();
-        let is_good = |(since, _): &(Instant, _)| since.elapsed() < KEPT && self.trust.covers(since.elapsed());
+        let is_good = |(since, _): &(Instant, _)| since.elapsed() < KEPT && self.cutoff.covers(since.elapsed());
         match kept.filter(is_good) {
             Some(kept) => Ok(kept),
             None => Ok((Instant::now(), self.relay_session().await?)),

@@ -4,7 +4,7 @@
 //! and a busy service wants it again at once. So it stays here for a moment. No transaction is open on it meanwhile, though
 //! sqlx believes so.
 
-use crate::store::{Inner, Limits};
+use crate::store::{Inner, TxTimeouts};
 use futures::FutureExt;
 use sqlx::{AssertSqlSafe, Executor, Postgres as Db};
 use std::{
@@ -44,10 +44,10 @@ pub(crate) type Begun = (sqlx::Transaction<'static, Db>, Instant);
 
 impl Inner {
     /// Begins a transaction on a connection that is here, if there is one and it is alive.
-    pub(crate) async fn begin_again(&self, limits: Limits) -> Option<Begun> {
+    pub(crate) async fn begin_again(&self, limits: TxTimeouts) -> Option<Begun> {
         let (mut open, left) = self.spare()?;
         if let Err(error) = open.execute(AssertSqlSafe(self.begin_statement(limits))).await {
-            self.trust.learn(&error);
+            self.cutoff.learn(&error);
             self.spares.lock().waiting.clear();
             return None;
         }
@@ -58,7 +58,7 @@ impl Inner {
         // whoever closes the pool waits for all of its connections
         while !self.pool.is_closed() {
             let mut spare = self.spares.lock().waiting.pop()?;
-            if spare.open.as_ref().is_some_and(|(_, left)| self.trust.covers(left.elapsed())) {
+            if spare.open.as_ref().is_some_and(|(_, left)| self.cutoff.covers(left.elapsed())) {
                 return spare.open.take();
             }
         }

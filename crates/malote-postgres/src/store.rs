@@ -51,14 +51,14 @@ pub(crate) struct Inner {
     pub(crate) pool: PgPool,
     /// One permit per connection available to external callers. They queue here, which keeps the pool's queue short for
     /// background tasks.
-    pub(crate) places: Arc<Semaphore>,
+    pub(crate) request_permits: Arc<Semaphore>,
     /// The relay's own connections.
     pub(crate) relay: PgPool,
     pub(crate) sql: Statements,
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
-    pub(crate) trust: Arc<ConnectionCutoff>,
-    pub(crate) own_limits: Arc<OwnLimits>,
+    pub(crate) cutoff: Arc<ConnectionCutoff>,
+    pub(crate) own_limits: Arc<SessionTimeouts>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
     pub(crate) keep_outbox: Duration,
@@ -118,28 +118,29 @@ impl Inner {
 
     /// Makes an error of the driver the store's, and takes note of what it says about the connection.
     pub(crate) fn failed(&self, doing: impl Into<String>, error: sqlx::Error) -> StoreError {
-        self.trust.learn(&error);
+        self.cutoff.learn(&error);
         Problem::from(error).while_doing(doing)
     }
 
     /// Waits for an external caller's permit, with the pool's timeout.
-    pub(crate) async fn place(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
-        let places = self.places.clone();
-        let place = tokio::time::timeout(self.pool.options().get_acquire_timeout(), places.acquire_owned()).await;
+    pub(crate) async fn request_permit(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
+        let request_permits = self.request_permits.clone();
+        let place =
+            tokio::time::timeout(self.pool.options().get_acquire_timeout(), request_permits.acquire_owned()).await;
         place.map_err(|_| sqlx::Error::PoolTimedOut)?.map_err(|_| sqlx::Error::PoolClosed)
     }
 
     /// A transaction of malote's own, whose statements follow each other.
     pub(crate) async fn begin(&self) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
-        self.begin_within(Limits { statement: None, idle: Some(ABANDONED) }).await
+        self.begin_within(TxTimeouts { statement: None, idle: Some(ABANDONED) }).await
     }
 
     /// A transaction on a connection of the pool, which the server ends when it is over its limits. All in one message.
-    pub(crate) async fn begin_within(&self, limits: Limits) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
+    pub(crate) async fn begin_within(&self, limits: TxTimeouts) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
         boxed(self.pool.begin_with(AssertSqlSafe(self.begin_statement(limits)))).await
     }
 
-    pub(crate) fn begin_statement(&self, limits: Limits) -> String {
+    pub(crate) fn begin_statement(&self, limits: TxTimeouts) -> String {
         // Read committed, whatever the database's default is: `admit` and the lanes reason about it. Deferrable changes
         // nothing then, and is the mark by which `append.sql` knows this transaction.
         let mut begin = "BEGIN ISOLATION LEVEL READ COMMITTED DEFERRABLE".to_owned();
@@ -171,12 +172,12 @@ impl Inner {
 
 /// The timeouts that sessions have by default, as reported by the newest one.
 #[derive(Default)]
-pub(crate) struct OwnLimits {
+pub(crate) struct SessionTimeouts {
     statement: AtomicBool,
     idle: AtomicBool,
 }
 
-impl OwnLimits {
+impl SessionTimeouts {
     pub(crate) async fn ask(&self, connection: &mut PgConnection) -> Result<(), sqlx::Error> {
         // by the simple protocol, which prepares nothing
         let row = connection.fetch_one(include_str!("../sql/own_limits.sql")).await?;
@@ -188,21 +189,21 @@ impl OwnLimits {
 
 /// How long a transaction may keep others waiting. Limits of the transaction, which hold behind a pooler, too.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Limits {
+pub(crate) struct TxTimeouts {
     /// For one statement.
     pub(crate) statement: Option<Duration>,
     /// Between two statements. A process that stands still, or a machine that is gone, ends nothing by itself.
     pub(crate) idle: Option<Duration>,
 }
 
-impl Limits {
+impl TxTimeouts {
     /// For work that is given up by its own process after `most`.
     pub(crate) fn of_work(most: Duration) -> Self {
         Self { statement: Some(most), idle: Some(most.saturating_add(LATE)) }
     }
 
     /// Adds what sets them to the beginning of a transaction. Those that the session has by itself stay.
-    fn set_in(self, begin: &mut String, own: &OwnLimits) {
+    fn set_in(self, begin: &mut String, own: &SessionTimeouts) {
         let limits = [("statement_timeout", self.statement), ("idle_in_transaction_session_timeout", self.idle)];
         for ((name, limit), own) in limits.into_iter().zip([&own.statement, &own.idle]) {
             if let Some(limit) = limit.filter(|_| !own.load(Ordering::Relaxed)) {
@@ -269,7 +270,7 @@ impl Store for Postgres {
     }
 
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class {
-        self.inner.trust.learn(error);
+        self.inner.cutoff.learn(error);
         error::classify(error)
     }
 

@@ -21,7 +21,7 @@ impl TimerStore for Postgres {
     }
 
     async fn due(&self) -> Result<Schedule, StoreError> {
-        self.inner.look_at_schedule().await.map_err(|error| self.inner.failed("looking for what is due", error))
+        self.inner.read_schedule().await.map_err(|error| self.inner.failed("looking for what is due", error))
     }
 }
 
@@ -59,7 +59,7 @@ impl Inner {
         Ok(fired)
     }
 
-    async fn look_at_schedule(&self) -> Result<Schedule, sqlx::Error> {
+    async fn read_schedule(&self) -> Result<Schedule, sqlx::Error> {
         let mut session = self.session().await?;
         let row = self.sql.scheduled_due.query().fetch_one(&mut *session).await?;
         session.done().await?;

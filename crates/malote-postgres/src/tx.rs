@@ -18,7 +18,7 @@ use crate::{
     Problem,
     error::class_of_commit,
     spares::Begun,
-    store::{Inner, Limits},
+    store::{Inner, TxTimeouts},
 };
 use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When};
 use sqlx::{Connection, Executor, PgConnection, postgres::PgQueryResult};
@@ -61,9 +61,9 @@ impl Tx {
     pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, most: Option<Duration>) -> Result<Self, StoreError> {
         let place = match most {
             Some(_) => None,
-            None => Some(inner.place().await.map_err(|error| inner.failed("beginning a transaction", error))?),
+            None => Some(inner.request_permit().await.map_err(|error| inner.failed("beginning a transaction", error))?),
         };
-        let limits = most.map(Limits::of_work).unwrap_or_default();
+        let limits = most.map(TxTimeouts::of_work).unwrap_or_default();
         let open = match inner.begin_again(limits).await {
             Some(begun) => begun,
             None => {
@@ -89,12 +89,12 @@ impl Tx {
 
     /// On a connection of the pool, which does not test them before use. Nothing has been done yet, so when this one turns
     /// out to be dead the next, which is a fresh one, may do it.
-    async fn begin_anew(inner: &Inner, limits: Limits) -> Result<Begun, sqlx::Error> {
+    async fn begin_anew(inner: &Inner, limits: TxTimeouts) -> Result<Begun, sqlx::Error> {
         // before the begin: if the server is given up meanwhile, this connection is not to be trusted either
         let mut left = Instant::now();
         let mut open = inner.begin_within(limits).await;
         if let Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) = &open {
-            inner.trust.learn(error);
+            inner.cutoff.learn(error);
             left = Instant::now();
             open = inner.begin_within(limits).await;
         }

@@ -26,8 +26,8 @@ pub struct Service<S: Store> {
     pub(crate) name: Arc<str>,
     pub(crate) store: S,
     pub(crate) transport: Arc<dyn Transport>,
-    pub(crate) routes: HashMap<String, Entry<S>>,
-    pub(crate) guard: Option<Guard>,
+    pub(crate) routes: HashMap<String, Registration<S>>,
+    pub(crate) guard: Option<GuardFn>,
     pub(crate) settings: Settings,
     pub(crate) faults: Vec<String>,
     pub(crate) sagas: Option<Sagas<S>>,
@@ -38,10 +38,10 @@ pub struct Service<S: Store> {
 }
 
 /// Runs before every handler and effect; see [`Service::guard`].
-pub(crate) type Guard = Box<dyn Fn(&Envelope) -> Outcome + Send + Sync>;
+pub(crate) type GuardFn = Box<dyn Fn(&Envelope) -> Outcome + Send + Sync>;
 
 /// The handler of one event type, and its retry policy.
-pub(crate) struct Entry<S: Store> {
+pub(crate) struct Registration<S: Store> {
     pub handler: AnyHandler<S>,
     pub policy: Option<Policy>,
     /// Where to notify the saga when a message of this type is dead-lettered.
@@ -146,16 +146,16 @@ impl<S: Store> Service<S> {
         contract.always_followed = O::is_certain();
         self.contracts.declare(E::TYPE, contract);
         let route = Route { consumes: EventType::of::<E>(), by, emits };
-        self.routed(route, Entry { handler, policy, answers: None })
+        self.routed(route, Registration { handler, policy, answers: None })
     }
 
-    fn routed(mut self, route: Route, entry: Entry<S>) -> Self {
+    fn routed(mut self, route: Route, entry: Registration<S>) -> Self {
         self.react_to(&route.consumes.name, entry);
         self.flow.routes.push(route);
         self
     }
 
-    fn react_to(&mut self, kind: &str, entry: Entry<S>) {
+    fn react_to(&mut self, kind: &str, entry: Registration<S>) {
         if self.routes.insert(kind.to_owned(), entry).is_some() {
             self.faults.push(format!("service {} has two handlers for {kind}: one must do", self.name));
         }
@@ -386,7 +386,7 @@ impl<S: ServiceStore> Service<S> {
             self = self.cannot_fail::<C>();
         }
         let answers = Some(Box::new(ReplyTo::Asker(C::Done::topic().to_owned())));
-        self.routed(Route { consumes: EventType::of::<C>(), by, emits }, Entry { handler, policy, answers })
+        self.routed(Route { consumes: EventType::of::<C>(), by, emits }, Registration { handler, policy, answers })
     }
 
     /// Makes this service the coordinator of these sagas: it gets their answers and timers.
@@ -402,7 +402,7 @@ impl<S: ServiceStore> Service<S> {
         let timers = timer_type(&self.name).topic;
         let entry = || {
             let handler = AnyHandler::Handler(Box::new(CoordinatorHandler(coordinator.clone())));
-            Entry { handler, policy: None, answers: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
+            Registration { handler, policy: None, answers: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
         };
         self.react_to(GIVEN_UP, entry());
         self.flow.emits.extend(coordinator.emits());

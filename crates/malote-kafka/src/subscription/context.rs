@@ -22,7 +22,7 @@ pub(super) type PartitionQueues = HashMap<TopicPartition, Arc<PartitionQueue<Gro
 
 pub(super) struct GroupContext {
     pub(super) group: String,
-    pub(super) ledger: Arc<SharedState>,
+    pub(super) shared_state: Arc<SharedState>,
     pub(super) limiter: LogLimiter,
     /// The consumer that this is the context of.
     pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
@@ -34,9 +34,9 @@ pub(super) struct GroupContext {
 
 impl GroupContext {
     /// `thread` is woken when a partition has records.
-    pub(super) fn new(group: String, ledger: Arc<SharedState>, thread: Thread) -> Self {
+    pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread) -> Self {
         let (limiter, consumer, queues, shares) = Default::default();
-        Self { group, ledger, limiter, consumer, queues, shares, thread }
+        Self { group, shared_state, limiter, consumer, queues, shares, thread }
     }
 
     pub(super) fn shares(&self) -> u32 {
@@ -53,7 +53,7 @@ impl GroupContext {
         let Some(consumer) = self.consumer.get().and_then(Weak::upgrade) else { return };
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());
-            self.ledger.assign(at.clone());
+            self.shared_state.assign(at.clone());
             if let Some(mut queue) = consumer.split_partition_queue(&at.0, at.1) {
                 let thread = self.thread.clone();
                 queue.set_nonempty_callback(move || thread.unpark());
@@ -69,7 +69,7 @@ impl GroupContext {
             let at = (element.topic().to_owned(), element.partition());
             let queue = self.queues().remove(&at);
             drop(queue);
-            due.extend(self.ledger.revoke(&at).map(|offset| (at, offset)));
+            due.extend(self.shared_state.revoke(&at).map(|offset| (at, offset)));
         }
         if due.is_empty() || consumer.assignment_lost() {
             return;
@@ -106,7 +106,7 @@ impl ConsumerContext for GroupContext {
         if !failed.is_empty() {
             let why = result.err().map_or_else(String::new, |error| error.to_string());
             self.limiter.warn("commit", format_args!("{why}; it is tried again"));
-            self.ledger.undo(failed.into_iter());
+            self.shared_state.undo(failed.into_iter());
         }
     }
 }
@@ -126,7 +126,7 @@ impl ClientContext for GroupContext {
             RDKafkaErrorCode::InvalidSessionTimeout,
         ];
         if error.rdkafka_error_code().is_some_and(|code| lasting.contains(&code)) {
-            self.ledger.fail(why.to_owned());
+            self.shared_state.fail(why.to_owned());
         }
     }
 }

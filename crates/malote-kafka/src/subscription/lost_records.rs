@@ -14,12 +14,12 @@ use rdkafka::{
 use std::time::Duration;
 
 /// The timeout of the query; on timeout nothing is reported.
-const ASKED: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Reports records lost before the first one of an assignment.
-pub(super) fn warn(consumer: &BaseConsumer<GroupContext>, group: &str, ledger: &SharedState, first: &Delivery) {
+pub(super) fn warn(consumer: &BaseConsumer<GroupContext>, group: &str, shared_state: &SharedState, first: &Delivery) {
     let place = &first.place;
-    if place.offset == 0 || !ledger.is_first(&(place.topic.clone(), place.partition)) {
+    if place.offset == 0 || !shared_state.is_first(&(place.topic.clone(), place.partition)) {
         return;
     }
     match missing(consumer, &place.topic, place.partition, place.offset) {
@@ -46,14 +46,14 @@ fn missing(
 ) -> KafkaResult<Option<(i64, i64)>> {
     let mut asked = TopicPartitionList::with_capacity(1);
     asked.add_partition(topic, partition);
-    let committed = consumer.committed_offsets(asked, ASKED)?;
+    let committed = consumer.committed_offsets(asked, QUERY_TIMEOUT)?;
     let Some(Offset::Offset(from)) = committed.find_partition(topic, partition).map(|element| element.offset()) else {
         return Ok(None);
     };
     if from >= found {
         return Ok(None);
     }
-    let (oldest, _) = consumer.fetch_watermarks(topic, partition, ASKED)?;
+    let (oldest, _) = consumer.fetch_watermarks(topic, partition, QUERY_TIMEOUT)?;
     let end = oldest.min(found);
     Ok((end > from).then(|| (from, end - 1)))
 }

@@ -51,7 +51,7 @@ impl MemberThread {
     pub(super) async fn start(
         config: ClientConfig,
         topics: Vec<String>,
-        ledger: Arc<SharedState>,
+        shared_state: Arc<SharedState>,
         commit_every: Duration,
         unowned: Option<UnassignedWatch>,
     ) -> Result<Self, String> {
@@ -62,7 +62,7 @@ impl MemberThread {
         let thread = thread::Builder::new()
             .name("malote-kafka-in".into())
             .spawn(move || {
-                let joined = join(&config, &topics, ledger);
+                let joined = join(&config, &topics, shared_state);
                 let _ = ready.send(joined.as_ref().map(|_| ()).map_err(Clone::clone));
                 if let Ok(consumer) = joined {
                     serve(consumer, &asked, commit_every, unowned);
@@ -97,9 +97,9 @@ impl Drop for MemberThread {
 
 type GroupClient = Arc<BaseConsumer<GroupContext>>;
 
-fn join(config: &ClientConfig, topics: &[String], ledger: Arc<SharedState>) -> Result<GroupClient, String> {
+fn join(config: &ClientConfig, topics: &[String], shared_state: Arc<SharedState>) -> Result<GroupClient, String> {
     let group = config.get("group.id").unwrap_or_default().to_owned();
-    let context = GroupContext::new(group, ledger, thread::current());
+    let context = GroupContext::new(group, shared_state, thread::current());
     let refused = |e: KafkaError| crate::config::refused(e).to_string();
     let mut consumer: BaseConsumer<GroupContext> = config.create_with_context(context).map_err(refused)?;
     let me = thread::current();
@@ -125,7 +125,7 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut u
             commit(&consumer, CommitMode::Async);
             committed = Instant::now();
         }
-        unowned.take_if(|unowned| unowned.look(&consumer));
+        unowned.take_if(|unowned| unowned.check(&consumer));
         if !more {
             thread::park_timeout(EVERY);
         }
@@ -140,21 +140,21 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut u
 /// Moves records from the partitions' queues to the buffer while there is room; says whether there
 /// may be more. The partition that found none has the first turn when there is room again.
 fn read(consumer: &GroupClient, turn: &mut usize) -> bool {
-    let ledger = &consumer.context().ledger;
+    let shared_state = &consumer.context().shared_state;
     let queues = consumer.context().queues();
-    let open = queues.iter().filter(|(at, _)| !ledger.is_held(at));
+    let open = queues.iter().filter(|(at, _)| !shared_state.is_held(at));
     let mut open: Vec<_> = open.map(|(_, queue)| queue.clone()).collect();
     drop(queues);
     let first = *turn % open.len().max(1);
     open.rotate_left(first);
     let mut more = false;
     for (after, queue) in open.into_iter().enumerate() {
-        if ledger.is_full() {
+        if shared_state.is_full() {
             *turn = first + after;
             break;
         }
         let mut taken = 0;
-        while taken < STRIDE && !ledger.is_full() {
+        while taken < STRIDE && !shared_state.is_full() {
             match queue.poll(Duration::ZERO) {
                 Some(polled) => receive(consumer, polled),
                 None => break,
@@ -172,23 +172,23 @@ fn receive(consumer: &GroupClient, polled: KafkaResult<BorrowedMessage<'_>>) {
         // one of a former assignment finds no place and is dropped
         Ok(message) => {
             let delivery = delivery(&message);
-            lost_records::warn(consumer, &context.group, &context.ledger, &delivery);
-            context.ledger.push(delivery);
+            lost_records::warn(consumer, &context.group, &context.shared_state, &delivery);
+            context.shared_state.push(delivery);
         }
-        Err(KafkaError::MessageConsumptionFatal(code)) => context.ledger.fail(code.to_string()),
+        Err(KafkaError::MessageConsumptionFatal(code)) => context.shared_state.fail(code.to_string()),
         Err(error) => context.limiter.warn("receiving", format_args!("{error}")),
     }
 }
 
 fn commit(consumer: &GroupClient, mode: CommitMode) {
     let context = consumer.context();
-    let due = context.ledger.due();
+    let due = context.shared_state.due();
     if due.is_empty() {
         return;
     }
     if let Err(error) = consumer.commit(&offsets(&due), mode) {
         context.limiter.warn("commit", format_args!("{error}; it is tried again"));
-        context.ledger.undo(due.into_iter().map(|(at, _)| at));
+        context.shared_state.undo(due.into_iter().map(|(at, _)| at));
     }
 }
 

@@ -22,34 +22,35 @@ use std::{sync::Arc, time::Duration};
 use unassigned::UnassignedWatch;
 
 /// The timeout for leaving the group.
-const FAREWELL: Duration = Duration::from_secs(10);
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct KafkaSubscription {
-    ledger: Arc<SharedState>,
+    shared_state: Arc<SharedState>,
     member: MemberThread,
     _read_ahead: Reservation,
 }
 
 impl KafkaSubscription {
     pub(crate) async fn join(shared: &KafkaShared, group: &str, topics: &[String]) -> Result<Self, TransportError> {
-        let ledger = Arc::new(SharedState::new(shared.assignments.clone()));
+        let shared_state = Arc::new(SharedState::new(shared.assignments.clone()));
         let partitions =
             topics.iter().map(|topic| shared.topics.count(topic).unwrap_or(shared.config.partitions)).sum();
         let read_ahead = shared.read_ahead.take();
         let config = shared.config.consumer(group, read_ahead.of_each(partitions));
         let named = config.get("group.instance.id").is_some();
         let unowned = named.then(|| UnassignedWatch::new(shared.topics.admin(), topics.to_vec()));
-        let member = MemberThread::start(config, topics.to_vec(), ledger.clone(), shared.config.commit_every, unowned)
-            .await
-            .map_err(|e| TransportError::lasting(format!("joining the group {group:?}"), e))?;
-        Ok(Self { ledger, member, _read_ahead: read_ahead })
+        let member =
+            MemberThread::start(config, topics.to_vec(), shared_state.clone(), shared.config.commit_every, unowned)
+                .await
+                .map_err(|e| TransportError::lasting(format!("joining the group {group:?}"), e))?;
+        Ok(Self { shared_state, member, _read_ahead: read_ahead })
     }
 }
 
 impl Subscription for KafkaSubscription {
     fn next(&mut self, most: usize) -> BoxFuture<'_, Result<Vec<Delivery>, TransportError>> {
         Box::pin(async move {
-            let (deliveries, made_room) = self.ledger.take(most).await?;
+            let (deliveries, made_room) = self.shared_state.take(most).await?;
             if made_room {
                 self.member.wake();
             }
@@ -58,19 +59,19 @@ impl Subscription for KafkaSubscription {
     }
 
     fn hold(&mut self, partitions: &[(String, i32)]) {
-        self.ledger.hold(partitions);
+        self.shared_state.hold(partitions);
         self.member.wake();
     }
 
     fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
         // the member's thread commits them with its next look
-        self.ledger.acknowledge(handled);
+        self.shared_state.acknowledge(handled);
         Box::pin(std::future::ready(Ok(())))
     }
 
     fn close(self: Box<Self>) -> BoxFuture<'static, ()> {
         Box::pin(async move {
-            if tokio::time::timeout(FAREWELL, self.member.stop()).await.is_err() {
+            if tokio::time::timeout(LEAVE_TIMEOUT, self.member.stop()).await.is_err() {
                 tracing::warn!(target: "malote::kafka", "leaving the group takes long; it goes on in the background");
             }
         })

@@ -232,10 +232,10 @@ mod tests {
     use super::*;
     use malote_core::RawRecord;
 
-    fn ledger() -> SharedState {
-        let ledger = SharedState::new(Arc::default());
-        ledger.assign(("t".into(), 0));
-        ledger
+    fn shared_state() -> SharedState {
+        let shared_state = SharedState::new(Arc::default());
+        shared_state.assign(("t".into(), 0));
+        shared_state
     }
 
     fn delivery(offset: i64) -> Delivery {
@@ -245,50 +245,50 @@ mod tests {
 
     #[tokio::test]
     async fn a_full_ledger_takes_no_more_until_something_is_taken() {
-        let ledger = ledger();
+        let shared_state = shared_state();
         let mut offsets = 0..;
-        while !ledger.is_full() {
+        while !shared_state.is_full() {
             let offset = offsets.next().unwrap();
             assert!(offset < 1_000_000, "it is never full");
-            ledger.push(delivery(offset));
+            shared_state.push(delivery(offset));
         }
-        let (taken, made_room) = ledger.take(10).await.unwrap();
+        let (taken, made_room) = shared_state.take(10).await.unwrap();
         assert_eq!((taken.len(), made_room), (10, true));
-        assert!(!ledger.is_full());
-        let (rest, made_room) = ledger.take(usize::MAX).await.unwrap();
+        assert!(!shared_state.is_full());
+        let (rest, made_room) = shared_state.take(usize::MAX).await.unwrap();
         assert!(!made_room, "it had room before");
         assert!(taken.iter().chain(&rest).map(|d| d.place.offset).eq(0..offsets.start), "in order, none lost");
     }
 
     #[tokio::test]
     async fn a_record_of_no_assignment_has_no_place() {
-        let ledger = ledger();
+        let shared_state = shared_state();
         let stray = RecordOffset { partition: 1, ..delivery(0).place };
-        assert!(!ledger.push(Delivery { place: stray, ..delivery(0) }));
+        assert!(!shared_state.push(Delivery { place: stray, ..delivery(0) }));
     }
 
     #[tokio::test]
     async fn the_highest_acknowledged_offset_is_due_once_and_again_after_a_failure() {
-        let ledger = ledger();
-        ledger.push(delivery(4));
-        ledger.push(delivery(5));
-        let (taken, _) = ledger.take(2).await.unwrap();
-        ledger.acknowledge(&[taken[1].place.clone()]);
-        ledger.acknowledge(&[taken[0].place.clone()]);
+        let shared_state = shared_state();
+        shared_state.push(delivery(4));
+        shared_state.push(delivery(5));
+        let (taken, _) = shared_state.take(2).await.unwrap();
+        shared_state.acknowledge(&[taken[1].place.clone()]);
+        shared_state.acknowledge(&[taken[0].place.clone()]);
         let at = ("t".to_owned(), 0);
-        assert_eq!(ledger.due(), [(at.clone(), 6)]);
-        assert_eq!(ledger.due(), []);
-        ledger.undo([at.clone()].into_iter());
-        assert_eq!(ledger.due(), [(at, 6)]);
+        assert_eq!(shared_state.due(), [(at.clone(), 6)]);
+        assert_eq!(shared_state.due(), []);
+        shared_state.undo([at.clone()].into_iter());
+        assert_eq!(shared_state.due(), [(at, 6)]);
     }
 
     #[tokio::test]
     async fn what_waits_is_given_before_a_failure_is_told() {
-        let ledger = ledger();
-        ledger.push(delivery(0));
-        ledger.fail("no more".into());
-        assert_eq!(ledger.take(9).await.unwrap().0.len(), 1);
-        assert!(ledger.take(9).await.is_err());
-        assert!(ledger.take(9).await.is_err());
+        let shared_state = shared_state();
+        shared_state.push(delivery(0));
+        shared_state.fail("no more".into());
+        assert_eq!(shared_state.take(9).await.unwrap().0.len(), 1);
+        assert!(shared_state.take(9).await.is_err());
+        assert!(shared_state.take(9).await.is_err());
     }
 }

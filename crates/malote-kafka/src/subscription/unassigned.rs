@@ -31,9 +31,9 @@ use std::{
 /// The interval between checks.
 const EVERY: Duration = Duration::from_secs(1);
 /// A live member triggers the second rebalance at once, so after this many checks none will.
-const LOOKS: u32 = 3;
+const CHECKS: u32 = 3;
 /// How long the broker may take to answer.
-const ASKED: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The unassigned partitions; `None` during a rebalance.
 type Ownerless = KafkaResult<Option<BTreeSet<(String, i32)>>>;
@@ -53,7 +53,7 @@ impl UnassignedWatch {
     }
 
     /// Checks if due, without blocking. Returns whether this was the last check.
-    pub(super) fn look(&mut self, consumer: &BaseConsumer<GroupContext>) -> bool {
+    pub(super) fn check(&mut self, consumer: &BaseConsumer<GroupContext>) -> bool {
         let context = consumer.context();
         match context.shares() {
             0 => return false,
@@ -66,7 +66,7 @@ impl UnassignedWatch {
             Ok(Some(unowned)) if unowned.is_empty() => true,
             Ok(Some(unowned)) => {
                 self.seen += 1;
-                self.seen >= LOOKS && self.join_again(consumer, &unowned)
+                self.seen >= CHECKS && self.join_again(consumer, &unowned)
             }
             // it is being rebalanced
             Ok(None) => false,
@@ -104,7 +104,7 @@ impl UnassignedWatch {
         let topics: Vec<&str> = self.topics.iter().map(String::as_str).collect();
         consumer.unsubscribe();
         if let Err(error) = consumer.subscribe(&topics) {
-            consumer.context().ledger.fail(error.to_string());
+            consumer.context().shared_state.fail(error.to_string());
         }
         tracing::warn!(target: "malote::kafka", group = consumer.context().group, partitions = unowned.len(),
             "a member died while partitions changed hands, and nobody had them: the group is rebalanced");
@@ -113,13 +113,13 @@ impl UnassignedWatch {
 }
 
 fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> Ownerless {
-    let groups = admin.inner().fetch_group_list(Some(group), ASKED)?;
+    let groups = admin.inner().fetch_group_list(Some(group), QUERY_TIMEOUT)?;
     let Some(group) = groups.groups().iter().find(|group| group.state() == "Stable") else { return Ok(None) };
     let shares = group.members().iter().filter_map(|member| member.assignment());
     let owned: BTreeSet<_> = shares.flat_map(|share| read(share).unwrap_or_default()).collect();
     let mut unowned = BTreeSet::new();
     // all are asked for: some brokers create one that is asked for by name
-    for found in admin.inner().fetch_metadata(None, ASKED)?.topics() {
+    for found in admin.inner().fetch_metadata(None, QUERY_TIMEOUT)?.topics() {
         if let Some(topic) = topics.iter().find(|topic| *topic == found.name()) {
             let partitions = found.partitions().iter().map(|partition| (topic.clone(), partition.id()));
             unowned.extend(partitions.filter(|partition| !owned.contains(partition)));

@@ -27,7 +27,7 @@ impl Inner {
     /// Never fails: what cannot be looked at is a finding.
     pub(super) async fn doctor(&self) -> Vec<Finding> {
         let mut found = Vec::new();
-        match self.look_at_server().await {
+        match self.check_server().await {
             Ok(server) => found.extend(server),
             Err(error) => {
                 found
@@ -36,12 +36,12 @@ impl Inner {
             }
         }
         let looks: [(&str, CheckResult<'_>); 6] = [
-            ("pooler", Box::pin(self.look_for_pooler())),
-            ("tables", Box::pin(self.look_at_tables())),
-            ("partitions", Box::pin(self.look_at_partitions())),
-            ("transactions", Box::pin(self.look_for_old_transactions())),
-            ("slots", Box::pin(self.look_at_slots())),
-            ("gaps", Box::pin(self.look_at_gaps())),
+            ("pooler", Box::pin(self.check_pooler())),
+            ("tables", Box::pin(self.check_tables())),
+            ("partitions", Box::pin(self.check_partitions())),
+            ("transactions", Box::pin(self.check_old_transactions())),
+            ("slots", Box::pin(self.check_slots())),
+            ("gaps", Box::pin(self.check_gaps())),
         ];
         for (what, look) in looks {
             let looked = look.await.unwrap_or_else(|error| {
@@ -53,7 +53,7 @@ impl Inner {
         found
     }
 
-    async fn look_at_server(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    async fn check_server(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let before = now();
         let row = self.sql.doctor_server.query().fetch_one(&mut *session).await?;
@@ -97,7 +97,7 @@ impl Inner {
         })
     }
 
-    async fn look_for_pooler(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    async fn check_pooler(&self) -> Result<Vec<Finding>, sqlx::Error> {
         if self.behind_pooler {
             return Ok(vec![fine("pooler", "a pooler in transaction mode stands between, and the setting says so")]);
         }

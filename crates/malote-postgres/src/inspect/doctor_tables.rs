@@ -40,7 +40,7 @@ const TABLES: [&str; 23] = [
 ];
 
 impl Inner {
-    pub(super) async fn look_at_tables(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(super) async fn check_tables(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let query = self.sql.doctor_tables.query().bind(&TABLES[..]).bind(self.schema.as_str());
         let rows = query.fetch_all(&mut *session).await?;
@@ -83,7 +83,7 @@ impl Inner {
         Ok(found)
     }
 
-    pub(super) async fn look_at_partitions(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(super) async fn check_partitions(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let rest = self.sql.doctor_rest.query().fetch_one(&mut *session).await?;
         let last: i64 = self.sql.last_position.query().fetch_one(&mut *session).await?.try_get("last")?;
@@ -117,7 +117,7 @@ impl Inner {
         Ok(found)
     }
 
-    pub(super) async fn look_for_old_transactions(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(super) async fn check_old_transactions(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let oldest = self.oldest_transaction(&mut session).await?;
         session.done().await?;
@@ -134,7 +134,7 @@ impl Inner {
         }])
     }
 
-    pub(super) async fn look_at_slots(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(super) async fn check_slots(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let rows = self.sql.doctor_slots.query().fetch_all(&mut *session).await?;
         session.done().await?;
@@ -168,7 +168,7 @@ impl Inner {
         rows.iter().map(slot).collect()
     }
 
-    pub(super) async fn look_at_gaps(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(super) async fn check_gaps(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let holders = self.sql.gap_holders.query().fetch_all(&mut *session).await?;
         let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;

@@ -162,7 +162,7 @@ pub(super) fn forget(log: &LogTx<'_>, name: &str) -> rusqlite::Result<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::embedded::{Builder, members::Members, queue::JobQueue, writer};
+    use crate::embedded::{Builder, members::LocalMembers, queue::JobQueue, writer};
 
     const LONG: Duration = Duration::from_secs(600);
 
@@ -185,7 +185,7 @@ mod tests {
     async fn a_former_owner_moves_nothing() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("log.db");
-        let queue = writer::start(&path, &Builder::default(), &Members::default()).unwrap();
+        let queue = writer::start(&path, &Builder::default(), &LocalMembers::default()).unwrap();
         let topics = vec!["t".to_owned()];
         let join = move |log: &mut LogTx<'_>| join(log, "g", &topics, 2, LONG);
         let first = within(&queue, join.clone()).await;
@@ -216,7 +216,8 @@ mod tests {
     #[tokio::test]
     async fn a_position_never_goes_back() {
         let folder = tempfile::tempdir().unwrap();
-        let queue = writer::start(&folder.path().join("log.db"), &Builder::default(), &Members::default()).unwrap();
+        let queue =
+            writer::start(&folder.path().join("log.db"), &Builder::default(), &LocalMembers::default()).unwrap();
         let who = within(&queue, |log| join(log, "g", &["t".to_owned()], 1, LONG)).await;
         for (said, stands) in [(7, 7), (3, 7), (9, 9)] {
             within(&queue, move |log| {

@@ -8,7 +8,7 @@ use super::{
     Builder,
     groups::{self, Membership},
     member::{Assigned, Member},
-    members::Members,
+    members::LocalMembers,
     writer::{LogTx, LogWriter},
 };
 use crate::fsync::LastWrite;
@@ -21,17 +21,17 @@ use std::{
 };
 
 /// The shortest poll interval.
-const SHORTEST_LOOK: Duration = Duration::from_millis(2);
-const LONGEST_LOOK: Duration = Duration::from_millis(100);
+const SHORTEST_POLL: Duration = Duration::from_millis(2);
+const LONGEST_POLL: Duration = Duration::from_millis(100);
 /// The same while no other process has been seen.
 const ALONE: Duration = Duration::from_millis(250);
 /// The poll interval without members.
-const NO_LOOK: Duration = Duration::from_secs(60);
+const IDLE_POLL: Duration = Duration::from_secs(60);
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 pub(super) struct Heartbeats {
-    members: Members,
+    members: LocalMembers,
     partitions: u32,
     lease: Duration,
     handover: Duration,
@@ -49,7 +49,7 @@ pub(super) struct Heartbeats {
 }
 
 impl Heartbeats {
-    pub(super) fn new(settings: &Builder, members: &Members) -> Self {
+    pub(super) fn new(settings: &Builder, members: &LocalMembers) -> Self {
         let now = Instant::now();
         Self {
             members: members.clone(),
@@ -58,7 +58,7 @@ impl Heartbeats {
             handover: settings.handover,
             beats: now,
             looks: now,
-            pace: LONGEST_LOOK,
+            pace: LONGEST_POLL,
             version: None,
             written: None,
             generations: HashMap::new(),
@@ -69,7 +69,7 @@ impl Heartbeats {
     /// How long nothing is to be done, if nothing comes.
     pub(super) fn pause(&self) -> Duration {
         if self.members.list().is_empty() {
-            return NO_LOOK;
+            return IDLE_POLL;
         }
         self.looks.min(self.beats).saturating_duration_since(Instant::now())
     }
@@ -84,7 +84,7 @@ impl Heartbeats {
         let done = self.tick_members(&members, writer);
         if let Err(error) = done {
             members.iter().for_each(|member| member.fail(&*error));
-            (self.version, self.written, self.looks) = (None, None, Instant::now() + LONGEST_LOOK);
+            (self.version, self.written, self.looks) = (None, None, Instant::now() + LONGEST_POLL);
         }
         self.members.read_on(&members);
     }
@@ -117,7 +117,7 @@ impl Heartbeats {
             members.iter().for_each(|member| member.offer(&changed.appended));
             // an answer may come from elsewhere
             if self.has_other_processes() {
-                self.pace = SHORTEST_LOOK;
+                self.pace = SHORTEST_POLL;
                 self.looks = self.looks.min(Instant::now() + self.pace);
             }
         }
@@ -175,8 +175,8 @@ impl Heartbeats {
                 concerns |= member.state().reaches(&ends);
             }
         }
-        let longest = if self.has_other_processes() { LONGEST_LOOK } else { ALONE };
-        self.pace = if concerns { SHORTEST_LOOK } else { self.pace.mul_f64(1.5).min(longest) };
+        let longest = if self.has_other_processes() { LONGEST_POLL } else { ALONE };
+        self.pace = if concerns { SHORTEST_POLL } else { self.pace.mul_f64(1.5).min(longest) };
         self.looks = Instant::now() + self.pace;
         Ok(())
     }

@@ -15,7 +15,7 @@ use std::{
 const APPLICATION: i64 = 0x6d61_6c6f;
 const VERSION: i64 = 1;
 /// How long to wait for another process.
-const PATIENCE: Duration = Duration::from_secs(60);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Under which target each statement is logged.
 const STATEMENTS: &str = "malote_sqlite::embedded::statements";
@@ -38,7 +38,7 @@ pub(super) fn offset(at: i64) -> i64 {
 /// Opens a connection that may write.
 pub(super) fn open(path: &Path) -> Result<Connection, TransportError> {
     let failed = |error: rusqlite::Error| refused(path, error);
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + LOCK_TIMEOUT;
     loop {
         match Connection::open(path).and_then(prepare) {
             Err(error) if is_locked(&error) && Instant::now() < end => sleep(pause()),
@@ -83,7 +83,7 @@ fn trace_statement(event: TraceEvent<'_>) {
 /// Waits a little, with jitter, so that processes that want to write meet at different moments.
 fn wait_for_lock(attempt: i32) -> bool {
     // 4 ms on average
-    let patient = i64::from(attempt) * 4 < i64::try_from(PATIENCE.as_millis()).unwrap_or(i64::MAX);
+    let patient = i64::from(attempt) * 4 < i64::try_from(LOCK_TIMEOUT.as_millis()).unwrap_or(i64::MAX);
     if patient {
         sleep(pause());
     }

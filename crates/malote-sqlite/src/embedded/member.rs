@@ -41,7 +41,7 @@ pub(super) struct MemberState {
     /// None before it has joined and after it has left.
     pub(super) who: Option<Membership>,
     owned: BTreeMap<i64, Owned>,
-    buffer: VecDeque<Buffered>,
+    buffer: VecDeque<BufferedRecord>,
     bytes: usize,
     /// Paused partitions.
     paused: HashSet<i64>,
@@ -51,7 +51,7 @@ pub(super) struct MemberState {
 }
 
 /// A record that was read ahead.
-struct Buffered {
+struct BufferedRecord {
     partition: i64,
     delivery: Delivery,
     size: usize,
@@ -124,8 +124,8 @@ impl Member {
     }
 
     /// Takes what was read from the file. There may be `more`.
-    pub(super) fn buffer_rows(&self, stretch: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) {
-        let any = self.state().buffer_rows(stretch, rows, more);
+    pub(super) fn buffer_rows(&self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) {
+        let any = self.state().buffer_rows(range, rows, more);
         if any {
             self.ready.notify_one();
         }
@@ -199,8 +199,8 @@ impl MemberState {
     }
 
     /// What was to be read could not be.
-    pub(super) fn put_back(&mut self, stretch: ReadRange) {
-        self.owned.get_mut(&stretch.partition).into_iter().for_each(|owned| owned.behind = true);
+    pub(super) fn put_back(&mut self, range: ReadRange) {
+        self.owned.get_mut(&range.partition).into_iter().for_each(|owned| owned.behind = true);
     }
 
     /// The topic and the number of a partition.
@@ -219,7 +219,7 @@ impl MemberState {
         };
         let size = size(&record);
         self.bytes += size;
-        self.buffer.push_back(Buffered { partition, delivery: Delivery { place, record }, size });
+        self.buffer.push_back(BufferedRecord { partition, delivery: Delivery { place, record }, size });
     }
 
     fn offer(&mut self, records: &[Appended]) -> bool {
@@ -238,13 +238,13 @@ impl MemberState {
         any
     }
 
-    fn buffer_rows(&mut self, stretch: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
-        let Some(owned) = self.owned.get_mut(&stretch.partition).filter(|owned| owned.epoch == stretch.epoch) else {
+    fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
+        let Some(owned) = self.owned.get_mut(&range.partition).filter(|owned| owned.epoch == range.epoch) else {
             return false;
         };
         owned.behind |= more;
         // what was read ahead has been dropped meanwhile
-        if owned.fetch < stretch.from || owned.leaving.is_some() {
+        if owned.fetch < range.from || owned.leaving.is_some() {
             owned.behind = true;
             return false;
         }
@@ -253,7 +253,7 @@ impl MemberState {
         let mut any = false;
         for (offset, record) in rows.into_iter().filter(|(offset, _)| *offset >= fetch) {
             any = true;
-            self.push(stretch.partition, offset, record);
+            self.push(range.partition, offset, record);
         }
         any
     }
@@ -393,17 +393,17 @@ mod tests {
         }
 
         fn begin_read(&mut self) {
-            if let Some(stretch) = self.reading.is_none().then(|| self.member.next_read()).flatten() {
-                let end = self.ends[stretch.partition as usize].min(stretch.from + AT_ONCE as i64);
-                let rows = (stretch.from..end).map(|offset| (offset, RawRecord::default()));
-                self.reading = Some((stretch, rows.collect()));
+            if let Some(range) = self.reading.is_none().then(|| self.member.next_read()).flatten() {
+                let end = self.ends[range.partition as usize].min(range.from + AT_ONCE as i64);
+                let rows = (range.from..end).map(|offset| (offset, RawRecord::default()));
+                self.reading = Some((range, rows.collect()));
             }
         }
 
         fn end_read(&mut self) {
-            if let Some((stretch, rows)) = self.reading.take() {
+            if let Some((range, rows)) = self.reading.take() {
                 let more = rows.len() == AT_ONCE;
-                self.member.buffer_rows(stretch, rows, more);
+                self.member.buffer_rows(range, rows, more);
             }
         }
 

@@ -6,7 +6,7 @@ use std::thread::Thread;
 
 /// The members of this process. Clones share them.
 #[derive(Clone, Default)]
-pub(super) struct Members(Arc<MemberList>);
+pub(super) struct LocalMembers(Arc<MemberList>);
 
 #[derive(Default)]
 struct MemberList {
@@ -16,7 +16,7 @@ struct MemberList {
     reader: OnceLock<Thread>,
 }
 
-impl Members {
+impl LocalMembers {
     fn weak(&self) -> MutexGuard<'_, Vec<Weak<Member>>> {
         self.0.list.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -45,7 +45,7 @@ pub struct Embedded(Arc<LogInner>);
 struct LogInner {
     settings: Builder,
     writer: queue::JobQueue,
-    members: members::Members,
+    members: members::LocalMembers,
 }
 
 /// How to open an [`Embedded`].
@@ -107,7 +107,7 @@ impl Builder {
         let path = path.as_ref().to_owned();
         let doing = format!("opening the log {}", path.display());
         let opened = tokio::task::spawn_blocking(move || {
-            let members = members::Members::default();
+            let members = members::LocalMembers::default();
             let writer = writer::start(&path, &self, &members)?;
             Ok(Embedded(Arc::new(LogInner { settings: self, writer, members })))
         });

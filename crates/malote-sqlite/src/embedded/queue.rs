@@ -82,7 +82,7 @@ impl JobQueue {
         U: Send + 'static,
         D: FnOnce(T) -> U + Send + 'static,
     {
-        let (job, answer) = Call::new(durable, work, then);
+        let (job, answer) = ReplyJob::new(durable, work, then);
         self.hand_over(job).await?;
         answer.await.map_err(stopped)?
     }
@@ -92,7 +92,7 @@ impl JobQueue {
     where
         W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<()> + Send + 'static,
     {
-        let (job, answer) = Call::new(false, move |log: &mut LogTx<'_>| work(log), |()| ());
+        let (job, answer) = ReplyJob::new(false, move |log: &mut LogTx<'_>| work(log), |()| ());
         // if the writer has stopped, the reply channel reports it
         let _ = self.jobs.send(QueuedJob { job: Box::new(job), _place: None });
         answer
@@ -127,7 +127,7 @@ impl Job for Close {
 }
 
 /// A job with an answer.
-pub(super) struct Call<T, W, U, D> {
+pub(super) struct ReplyJob<T, W, U, D> {
     work: W,
     then: D,
     durable: bool,
@@ -135,14 +135,14 @@ pub(super) struct Call<T, W, U, D> {
     reply: oneshot::Sender<Result<U, NotWritten>>,
 }
 
-impl<T, W, U, D> Call<T, W, U, D> {
+impl<T, W, U, D> ReplyJob<T, W, U, D> {
     pub(super) fn new(durable: bool, work: W, then: D) -> (Self, oneshot::Receiver<Result<U, NotWritten>>) {
         let (reply, answer) = oneshot::channel();
         (Self { work, then, durable, result: None, reply }, answer)
     }
 }
 
-impl<T, W, U, D> Job for Call<T, W, U, D>
+impl<T, W, U, D> Job for ReplyJob<T, W, U, D>
 where
     T: Send,
     W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send,

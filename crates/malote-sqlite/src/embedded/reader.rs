@@ -4,7 +4,7 @@
 use super::{
     frame, log, lost_records,
     member::{AT_ONCE, ReadRange},
-    members::Members,
+    members::LocalMembers,
 };
 use bytes::Bytes;
 use malote_core::{RawRecord, TransportError};
@@ -31,7 +31,7 @@ pub(super) struct LogReader {
 }
 
 impl LogReader {
-    pub(super) fn start(path: &Path, members: &Members) -> Result<Self, TransportError> {
+    pub(super) fn start(path: &Path, members: &LocalMembers) -> Result<Self, TransportError> {
         let connection = log::open_reader(path)?;
         let ends = Arc::new(AtomicBool::new(false));
         let (read_for, end) = (members.clone(), ends.clone());
@@ -66,20 +66,20 @@ impl Drop for LogReader {
 }
 
 /// Reads once for each lagging member; `false` if there is none.
-fn read(connection: &Connection, members: &Members) -> bool {
+fn read(connection: &Connection, members: &LocalMembers) -> bool {
     let mut any = false;
     for member in members.list() {
-        let Some(stretch) = member.state().next_read() else { continue };
+        let Some(range) = member.state().next_read() else { continue };
         any = true;
-        match records(connection, stretch) {
+        match records(connection, range) {
             Ok((rows, more)) => {
-                if let Some((topic, number)) = member.state().name(stretch.partition) {
-                    lost_records::warn(&member.group, topic, number, stretch.from, &rows);
+                if let Some((topic, number)) = member.state().name(range.partition) {
+                    lost_records::warn(&member.group, topic, number, range.from, &rows);
                 }
-                member.buffer_rows(stretch, rows, more);
+                member.buffer_rows(range, rows, more);
             }
             Err(error) => {
-                member.state().put_back(stretch);
+                member.state().put_back(range);
                 member.fail(&error);
                 thread::park_timeout(PAUSE);
             }
@@ -89,9 +89,9 @@ fn read(connection: &Connection, members: &Members) -> bool {
 }
 
 /// Reads a range, and returns whether more records may follow.
-fn records(connection: &Connection, stretch: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
+fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch.sql"))?;
-    let ReadRange { partition, from, .. } = stretch;
+    let ReadRange { partition, from, .. } = range;
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), AT_ONCE as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {

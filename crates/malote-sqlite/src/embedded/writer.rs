@@ -11,8 +11,8 @@ use super::{
     append::{Appended, TopicCache},
     heartbeat::Heartbeats,
     log,
-    members::Members,
-    queue::{Call, Job, JobQueue, MOST_JOBS, NotWritten, QueuedJob, stopped},
+    members::LocalMembers,
+    queue::{Job, JobQueue, MOST_JOBS, NotWritten, QueuedJob, ReplyJob, stopped},
     reader::LogReader,
     retention,
 };
@@ -53,13 +53,13 @@ pub(super) struct Changed {
 
 /// Opens the file and starts the thread. It ends when it is closed, or when the last [`JobQueue`] is gone
 /// and the queue is empty.
-pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Result<JobQueue, TransportError> {
+pub(super) fn start(path: &Path, settings: &Builder, members: &LocalMembers) -> Result<JobQueue, TransportError> {
     let connection = log::open(path)?;
     crate::network_fs::warn(path);
     let reader = LogReader::start(path, members)?;
     let (ends, running) = watch::channel(());
     let (jobs, queue) = JobQueue::new(running);
-    let mut presence = Heartbeats::new(settings, members);
+    let mut heartbeats = Heartbeats::new(settings, members);
     let mut writer = LogWriter {
         path: path.to_owned(),
         reader,
@@ -74,7 +74,7 @@ pub(super) fn start(path: &Path, settings: &Builder, members: &Members) -> Resul
     };
     let name = "malote-log-writer".to_owned();
     let started = thread::Builder::new().name(name).spawn(move || {
-        writer.work(&queue, &mut presence);
+        writer.work(&queue, &mut heartbeats);
         // stop accepting jobs before the exit is signalled
         drop(queue);
     });
@@ -121,9 +121,9 @@ pub(super) struct LogWriter {
 }
 
 impl LogWriter {
-    fn work(&mut self, queue: &Receiver<QueuedJob>, presence: &mut Heartbeats) {
+    fn work(&mut self, queue: &Receiver<QueuedJob>, heartbeats: &mut Heartbeats) {
         loop {
-            match queue.recv_timeout(presence.pause()) {
+            match queue.recv_timeout(heartbeats.pause()) {
                 Ok(QueuedJob { job, .. }) => {
                     let jobs = gather(job, queue);
                     let closes = jobs.iter().any(|job| job.closes());
@@ -135,7 +135,7 @@ impl LogWriter {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            presence.tick(self);
+            heartbeats.tick(self);
             self.retain();
         }
     }
@@ -162,7 +162,7 @@ impl LogWriter {
         &mut self,
         work: impl FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> Result<T, NotWritten> {
-        let (job, mut answer) = Call::new(false, work, |done| done);
+        let (job, mut answer) = ReplyJob::new(false, work, |done| done);
         self.commit(vec![Box::new(job)]);
         answer.try_recv().map_err(stopped)?
     }

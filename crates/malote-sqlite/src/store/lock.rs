@@ -28,7 +28,7 @@ use tokio::{sync::OwnedMutexGuard, time::Instant};
 const BEGINNING: &str = "beginning a transaction";
 
 /// Logs transaction boundaries, which sqlx does not.
-macro_rules! tell {
+macro_rules! log_statement {
     ($statement:literal) => {
         tracing::debug!(target: "malote_sqlite::store::statements", $statement)
     };
@@ -97,7 +97,7 @@ impl Sqlite {
         let begin = || Some("BEGIN IMMEDIATE".into_sql_str());
         let begun = self.writer(|writer| Box::pin(SqliteTransactionManager::begin(writer, begin()))).await;
         let (writer, ()) = begun.map_err(failed(BEGINNING))?;
-        tell!("BEGIN IMMEDIATE");
+        log_statement!("BEGIN IMMEDIATE");
         self.0.writing.begun();
         Ok(Locked { writer, _permit: permit, store: self.clone(), open: true, durable })
     }
@@ -172,7 +172,7 @@ impl Locked {
         self.store.0.writing.committing(doing)?;
         let doing_so = doing.to_owned();
         let commit = async move {
-            tell!("COMMIT");
+            log_statement!("COMMIT");
             let committed = SqliteTransactionManager::commit(&mut self).await;
             committed.map_err(|error| commit_failed(&doing_so, error))?;
             self.open = false;
@@ -197,7 +197,7 @@ impl Locked {
     }
 
     pub(super) async fn rollback(mut self, doing: &str) -> Result<(), StoreError> {
-        tell!("ROLLBACK");
+        log_statement!("ROLLBACK");
         SqliteTransactionManager::rollback(&mut self).await.map_err(failed(doing))?;
         self.open = false;
         Ok(())

@@ -17,9 +17,9 @@ use tokio::time::Instant;
 /// A larger log forces a reset.
 const LARGE: u64 = 16 << 20;
 /// How long this process pauses writes for a reset, at most.
-const MOMENT: Duration = Duration::from_millis(500);
+const RESET_TIMEOUT: Duration = Duration::from_millis(500);
 /// The interval between attempts to reset.
-const LOOK: Duration = Duration::from_millis(2);
+const RESET_POLL: Duration = Duration::from_millis(2);
 /// Commits between size checks.
 const COMMITS: u64 = 64;
 
@@ -73,7 +73,7 @@ impl Sqlite {
         if self.wal_bytes().is_none_or(|bytes| bytes <= LARGE) {
             return Ok(());
         }
-        let end = Instant::now() + MOMENT;
+        let end = Instant::now() + RESET_TIMEOUT;
         loop {
             let cut =
                 self.writer(|writer| Box::pin(sqlx::query_scalar("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(writer)));
@@ -85,7 +85,7 @@ impl Sqlite {
                 tracing::debug!(file = %self.0.path.display(), "a reader keeps the write-ahead log from being cut");
                 return Ok(());
             }
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(RESET_POLL).await;
         }
     }
 }

@@ -4,7 +4,7 @@ use super::{Consumer, batches, crash_tracking::HeldPartitions, failure::HandlerE
 use crate::{
     any_handler::{AnyHandler, Call, Handle, HandleBatch, Note},
     saga::GIVEN_UP,
-    service::{Entry, Service},
+    service::{Registration, Service},
 };
 use malote_core::{
     Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
@@ -266,7 +266,7 @@ impl<'s, S: Store> Target<'s, S> {
 
 /// What reacts to an answer whose type only the code of another process knows: the coordinator, which looks whether the
 /// saga is its own, and leaves it to a process that has the code.
-fn of_unknown_code<'s, S: Store>(service: &'s Service<S>, envelope: &Envelope) -> Option<&'s Entry<S>> {
+fn of_unknown_code<'s, S: Store>(service: &'s Service<S>, envelope: &Envelope) -> Option<&'s Registration<S>> {
     let address = Address::of(envelope).ok()??;
     let known = service.sagas.as_ref()?.coordinator().machine(&address.definition, address.version).is_some();
     service.routes.get(GIVEN_UP).filter(|_| !known)

@@ -19,7 +19,7 @@ use std::{
 use tokio::time::Instant;
 
 /// How long Redis may take before the request goes on without it.
-const PATIENCE: Duration = Duration::from_millis(50);
+const TIMEOUT: Duration = Duration::from_millis(50);
 /// How long it is left alone after it failed.
 const PAUSE: Duration = Duration::from_secs(1);
 /// How long a copy lives; the database knows the answer for longer.
@@ -87,7 +87,7 @@ impl Redis {
         if self.away().is_some_and(|until| Instant::now() < until) {
             return None;
         }
-        let why = match tokio::time::timeout(PATIENCE, asking).await {
+        let why = match tokio::time::timeout(TIMEOUT, asking).await {
             Ok(Ok(found)) => {
                 if self.set_away(None).is_some() {
                     tracing::info!("Redis answers again");
@@ -95,7 +95,7 @@ impl Redis {
                 return Some(found);
             }
             Ok(Err(error)) => error.to_string(),
-            Err(_) => format!("no answer within {PATIENCE:?}"),
+            Err(_) => format!("no answer within {TIMEOUT:?}"),
         };
         if self.set_away(Some(Instant::now() + PAUSE)).is_none() {
             tracing::warn!(error = why, "Redis is away; the database answers alone");

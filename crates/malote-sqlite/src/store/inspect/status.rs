@@ -17,11 +17,11 @@ const DOING: &str = "looking how everything stands";
 
 pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
     let known = &store.0.poll_cache.status;
-    let status = match store.recall(known, "", still_quiet).await {
+    let status = match store.recall(known, "", aged_status).await {
         Some(status) => status,
         None => {
             let before = store.mark();
-            let status = look(store).await?;
+            let status = query_status(store).await?;
             known.keep("", before, status.clone());
             status
         }
@@ -31,7 +31,7 @@ pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
 }
 
 /// Ages a cached status by `since`, given that nothing was written. Scheduled envelopes may have become due.
-fn still_quiet(mut status: Status, since: Duration) -> Option<Status> {
+fn aged_status(mut status: Status, since: Duration) -> Option<Status> {
     let since = since.as_secs_f64();
     let consumers = status.consumers.iter_mut().filter_map(|consumer| consumer.oldest_parked_seconds.as_mut());
     let sagas = status.sagas.iter_mut().map(|of| &mut of.oldest_seconds);
@@ -42,7 +42,7 @@ fn still_quiet(mut status: Status, since: Duration) -> Option<Status> {
 }
 
 /// Without the relays and the size of the log.
-async fn look(store: &Sqlite) -> Result<Status, StoreError> {
+async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
     let mut reader = store.reader(DOING).await?;
     let rest = query(include_str!("../../../sql/status_rest.sql")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
     let rest = rest.map_err(failed(DOING))?;
@@ -156,8 +156,8 @@ mod tests {
     fn what_waits_is_older_later_and_what_is_scheduled_is_looked_up() {
         let consumers = vec![ConsumerStatus { oldest_parked_seconds: Some(3.0), ..ConsumerStatus::default() }];
         let status = Status { consumers, ..Status::default() };
-        let later = still_quiet(status.clone(), Duration::from_secs(2)).unwrap();
+        let later = aged_status(status.clone(), Duration::from_secs(2)).unwrap();
         assert_eq!(later.consumers[0].oldest_parked_seconds, Some(5.0));
-        assert!(still_quiet(Status { scheduled: 1, ..status }, Duration::ZERO).is_none());
+        assert!(aged_status(Status { scheduled: 1, ..status }, Duration::ZERO).is_none());
     }
 }
