@@ -6,7 +6,7 @@
 
 use crate::{
     Postgres,
-    partitions::{Partition, Step},
+    partitions::{DdlOutcome, Partition},
     record::text,
     sql::Statement,
     store::{Inner, micros, seconds},
@@ -134,8 +134,8 @@ impl Inner {
         let keep = format!("{:.0}", micros(keep));
         let emptied = self.sql.prune_inbox_day.with(&[("NAME", name), ("KEEP", &keep)]);
         match self.step(&emptied).await? {
-            Step::Done => Ok(Pruned { rows: rows.max(1).cast_unsigned(), more: true }),
-            Step::Later => Ok(Pruned::default()),
+            DdlOutcome::Done => Ok(Pruned { rows: rows.max(1).cast_unsigned(), more: true }),
+            DdlOutcome::Later => Ok(Pruned::default()),
         }
     }
 

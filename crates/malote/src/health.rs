@@ -256,7 +256,7 @@ mod tests {
             let health = Health::default();
             let fact = |state| health.set("bank outbox", state);
             let task = |state| health.report("bank backlog", state, BACKOFF);
-            for tell in [&fact as &dyn Fn(State), &task] {
+            for notify in [&fact as &dyn Fn(State), &task] {
                 notify(State::Working);
                 for age in 61..70 {
                     notify(State::Failing(format!("the oldest waits for {age} s")));

@@ -42,7 +42,7 @@ impl<S: TimerStore> TimerTask<S> {
     pub(crate) async fn run(&self) {
         let (mut deadlines, mut errors) = (Deadlines::default(), 0);
         while !self.heartbeat.stop().is_cancelled() {
-            let wait = match self.poll(&mut deadlines).await {
+            let wait = match self.look(&mut deadlines).await {
                 Ok(wait) => {
                     errors = 0;
                     wait
@@ -60,7 +60,7 @@ impl<S: TimerStore> TimerTask<S> {
     }
 
     /// Moves what may fire now. Returns how long to wait before the next look.
-    async fn poll(&self, deadlines: &mut Deadlines) -> Result<Duration, StoreError> {
+    async fn look(&self, deadlines: &mut Deadlines) -> Result<Duration, StoreError> {
         let schedule = self.service.store.due().await?;
         self.heartbeat.working();
         let asked = async {
@@ -75,7 +75,7 @@ impl<S: TimerStore> TimerTask<S> {
         };
         let Some(unread) = self.heartbeat.stop().run_until_cancelled(asked).await else { return Ok(IDLE) };
         let at = Instant::now();
-        deadlines.poll(at, &schedule, unread.is_ok() && self.heartbeat.health().is_ready());
+        deadlines.look(at, &schedule, unread.is_ok() && self.heartbeat.health().is_ready());
         if schedule.due == 0 {
             return Ok(schedule.next.unwrap_or(IDLE).clamp(Duration::from_millis(1), IDLE));
         }

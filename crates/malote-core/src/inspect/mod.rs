@@ -127,7 +127,7 @@ pub trait Inspect: Send + Sync + 'static {
     }
     /// The former name of [`failed_attempts`](Self::failed_attempts).
     #[deprecated(note = "is called `failed_attempts`")]
-    fn setbacks<'a>(&'a self, parked: &'a [String]) -> Asked<'a, Vec<FailedAttemptsRow>> {
+    fn setbacks<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         self.failed_attempts(parked)
     }
     /// Returns the failure histories of messages that were eventually handled or discarded.

@@ -31,7 +31,7 @@ pub(super) struct Capacity {
     waiting: Semaphore,
     room: Arc<Semaphore>,
     idle: Mutex<IdleConnections>,
-    fell_silent: Notify,
+    became_idle: Notify,
 }
 
 /// Idle connections, by when they became idle.
@@ -51,7 +51,7 @@ impl Capacity {
             waiting: Semaphore::new(waiting.min(Semaphore::MAX_PERMITS)),
             room: Arc::new(Semaphore::new(room)),
             idle: Mutex::default(),
-            fell_silent: Notify::new(),
+            became_idle: Notify::new(),
         })
     }
 
@@ -62,11 +62,11 @@ impl Capacity {
             if let Ok(room) = self.room.clone().try_acquire_owned() {
                 return Some(room);
             }
-            let fell_silent = self.fell_silent.notified();
+            let became_idle = self.became_idle.notified();
             self.close_longest_idle();
             tokio::select! {
                 room = self.room.clone().acquire_owned() => return room.ok(),
-                () = fell_silent => {}
+                () = became_idle => {}
             }
         }
     }
@@ -92,14 +92,14 @@ impl Capacity {
 pub(super) struct Connection {
     capacity: Arc<Capacity>,
     close: CancellationToken,
-    silent_since: Mutex<Option<u64>>,
+    idle_since: Mutex<Option<u64>>,
     has_had_request: AtomicBool,
 }
 
 impl Connection {
     pub(super) fn new(capacity: Arc<Capacity>, close: CancellationToken) -> Arc<Self> {
         let connection =
-            Arc::new(Self { capacity, close, silent_since: Mutex::default(), has_had_request: AtomicBool::new(false) });
+            Arc::new(Self { capacity, close, idle_since: Mutex::default(), has_had_request: AtomicBool::new(false) });
         connection.mark_idle();
         connection
     }
@@ -111,7 +111,7 @@ impl Connection {
         idle.close.insert(now, self.close.clone());
         drop(idle);
         *self.since() = Some(now);
-        self.capacity.fell_silent.notify_waiters();
+        self.capacity.became_idle.notify_waiters();
     }
 
     /// Whether it has had a request: its last answer may still be on its way.
@@ -126,7 +126,7 @@ impl Connection {
     }
 
     fn since(&self) -> MutexGuard<'_, Option<u64>> {
-        self.silent_since.lock().unwrap_or_else(PoisonError::into_inner)
+        self.idle_since.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -11,7 +11,7 @@ mod refusal;
 use self::{
     body::DeadlineBody,
     capacity::{Capacity, Connection, Request, TrackedBody},
-    io::Impatient,
+    io::WriteTimeout,
 };
 use axum::{
     Router,
