@@ -9,7 +9,7 @@ use crate::{
 };
 use futures::future::try_join_all;
 use malote::{chain, inspect::Backlog};
-use malote_core::Waiting;
+use malote_core::PartitionBacklog;
 use std::time::Duration;
 
 /// How long the transport may take for all services, where somebody named it, and where not: what the stores know is not to
@@ -46,7 +46,7 @@ async fn asked(said: Option<&str>, answers: &mut [Of<Standing>]) -> Result<(), S
 
 /// Of all partitions together; none when nothing waits. Where nobody knows when it was written, it is as old as the service
 /// `said`.
-fn backlog(consumer: &str, waiting: &[Waiting], said: Option<Backlog>) -> Option<Backlog> {
+fn backlog(consumer: &str, waiting: &[PartitionBacklog], said: Option<Backlog>) -> Option<Backlog> {
     let oldest = waiting.iter().filter_map(|first| first.age).max().map(|age| age.as_secs_f64());
     (!waiting.is_empty()).then(|| Backlog {
         consumer: consumer.to_owned(),

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{Event, Failure, Message, Outbox, Runtime, Transaction as _};
-use malote_core::{Answer, IdempotencyStore, RequestKey};
+use malote_core::{IdempotencyStore, RequestKey, StoredResponse};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::time::Duration;
@@ -75,7 +75,7 @@ async fn a_request_is_found_by_its_key_with_the_reason_of_the_refusal<S: TestSto
     store.claim(&request, &[0; 32], owner, Duration::from_secs(60)).await.expect("claimed");
     let refused = Refused { payment: "payment-7".into(), reason: "the card was declined".into() };
     let answer = json!({"payment": "payment-7", "status": "received"}).to_string();
-    let answer = Answer { status: 202, headers: Vec::new(), body: answer.into() };
+    let answer = StoredResponse { status: 202, headers: Vec::new(), body: answer.into() };
     let mut tx = Outbox::new("ledger", store.clone()).begin().await.expect("begun");
     let refused = tx.sealer().seal(Message::of(&refused).expect("fit")).expect("sealed");
     tx.append(vec![refused]).await.expect("written");

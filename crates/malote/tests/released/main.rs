@@ -11,4 +11,5 @@ mod common;
 mod beside;
 mod open;
 mod service;
+#[expect(deprecated, reason = "it also compiles against the released versions")]
 mod write;
