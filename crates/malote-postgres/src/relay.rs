@@ -57,7 +57,7 @@ impl Inner {
         Ok(saved)
     }
 
-    /// While the relay at work is in this process, no other is told of new rows. A janitor has a lease, too.
+    /// While this process leads the relay, commits need not notify other processes. The janitor's lease does not count.
     fn leads(&self, name: &str, lasts: Option<Duration>) {
         if !name.starts_with("janitor ") {
             self.wake.leads(lasts);
@@ -97,7 +97,7 @@ impl Inner {
 fn answer(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
     let Some(epoch) = row.try_get::<Option<i64>, _>("epoch")? else {
         let held: i64 = row.try_get("held_for")?;
-        // Nothing left means that somebody else was faster in this instant.
+        // No time left means that another process has just won the race.
         let held = Duration::from_micros(held.max(0).cast_unsigned());
         return Ok(LeaseOutcome::Theirs(held.max(lasts / 10)));
     };

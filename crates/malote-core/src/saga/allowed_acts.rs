@@ -1,5 +1,5 @@
-//! Which acts a person may do to an instance now, told from the outline alone: for whoever looks at a store
-//! without the service's code. What is done is decided by [`Saga::advance`](super::Saga::advance).
+//! Which operator actions an instance allows, derived from its outline for tools without the service's code.
+//! [`Saga::advance`](super::Saga::advance) has the final say.
 
 use super::{Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState};
 
@@ -49,7 +49,7 @@ impl Outline {
             || (reached == pivot && instance.legs.iter().filter(|leg| stage(leg) == Some(pivot)).all(refused))
     }
 
-    /// Whether something undoes a leg, at least when a person asks, or there is nothing to undo.
+    /// Whether something undoes a leg, at least on request, or there is nothing to undo.
     fn undoes(&self, leg: &Leg) -> bool {
         let step = self.steps.iter().find(|step| step.name == leg.id.step);
         matches!(leg.state, StepState::Refused { .. } | StepState::LeftOut)

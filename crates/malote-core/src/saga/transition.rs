@@ -1,4 +1,4 @@
-//! What the steps of a decision share: the instance that changes, and the decision as it grows.
+//! The working state of one transition: the instance being changed, and the decision being built.
 
 use super::{
     Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Leg, Saga, Send, StepRequest,
@@ -174,7 +174,7 @@ impl<'a, S> Transition<'a, S> {
         self.decision.verdict = Verdict::Ignored(why);
     }
 
-    /// A person's act that is not possible.
+    /// Denies an operator action.
     pub fn deny(&mut self, why: impl Into<String>) {
         self.decision.verdict = Verdict::Denied(why.into());
     }

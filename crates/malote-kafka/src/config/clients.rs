@@ -1,4 +1,4 @@
-//! The configuration of each kind of client: what malote needs, and what was set beside it.
+//! The configuration of each kind of client: malote's required settings plus the user's.
 
 use super::{
     Builder, ConfigError,
@@ -13,7 +13,7 @@ use rdkafka::{
 const UNPACKED: u32 = 32;
 
 impl Builder {
-    /// Lets librdkafka look at the settings of every kind of client.
+    /// Has librdkafka validate the settings of every kind of client.
     pub(crate) fn check(&self) -> Result<(), ConfigError> {
         for config in [self.producer(false), self.consumer("check", 1024)] {
             config.create_native_config().map_err(refused)?;
@@ -43,7 +43,7 @@ impl Builder {
             .set("topic.metadata.refresh.interval.ms", "30000")
             // a broker would make it with whatever partition count it likes
             .set("allow.auto.create.topics", "false")
-            // what is asked for with `debug` is said, as `malote::kafka` at the level of debug
+            // output requested with `debug` is logged as `malote::kafka` at debug level
             .set_log_level(match self.settings.contains_key("debug") {
                 true => RDKafkaLogLevel::Debug,
                 false => RDKafkaLogLevel::Warning,

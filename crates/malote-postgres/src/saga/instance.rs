@@ -8,10 +8,9 @@ use crate::{
 };
 use malote_core::{
     TraceContext, cut_reason,
+    rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };
-use serde::Serialize;
-use serde_json::{Value, json};
 use sqlx::Row as _;
 use std::collections::HashMap;
 use uuid::Uuid;
@@ -74,38 +73,27 @@ fn with_instances<'q>(statement: &'q Statement, all: &[Write<'_>]) -> Result<Que
         .bind(column(all, |it| &*it.state))
         .bind(legs.map_err(unwritable)?)
         .bind(column(all, |it| it.entries.cast_signed()))
-        .bind(column(all, |it| steps(it)))
+        .bind(column(all, |it| saga_steps(it)))
         .bind(column(all, |it| it.status.is_final())))
 }
 
 /// Binds the columns of their new history entries.
 fn with_entries<'q>(query: Query<'q>, all: &[Write<'_>]) -> Result<Query<'q>, sqlx::Error> {
-    let entries =
-        all.iter().flat_map(|(instance, log, trace)| log.iter().map(move |entry| (instance.id, trace, entry)));
-    let (sagas, traces, log): (Vec<Uuid>, Vec<&Option<&TraceContext>>, Vec<&Entry>) = entries.collect();
+    let entries = all.iter().flat_map(|(instance, log, trace)| {
+        log.iter().map(move |entry| (instance.id, trace, SagaLogColumns::from(entry)))
+    });
+    let (sagas, traces, log): (Vec<Uuid>, Vec<&Option<&TraceContext>>, Vec<SagaLogColumns>) = entries.collect();
     Ok(query
         .bind(sagas)
         .bind(column(&traces, |trace| trace.map(|trace| text(&trace.parent))))
-        .bind(column(&log, |entry| entry.n.cast_signed()))
-        .bind(log.iter().map(|entry| name(&entry.what)).collect::<Result<Vec<_>, _>>()?)
-        .bind(column(&log, |entry| entry.leg.as_ref().map(|leg| text(&leg.to_string()))))
-        .bind(column(&log, |entry| entry.direction.map(|direction| direction.as_str())))
-        .bind(column(&log, |entry| entry.attempt.map(i64::from)))
+        .bind(column(&log, |entry| entry.n))
+        .bind(column(&log, |entry| entry.what.as_str()))
+        .bind(column(&log, |entry| entry.leg.as_deref()))
+        .bind(column(&log, |entry| entry.direction))
+        .bind(column(&log, |entry| entry.attempt))
         .bind(column(&log, |entry| entry.envelope))
-        .bind(column(&log, |entry| entry.reason.as_deref().map(cut_reason)))
-        .bind(column(&log, |entry| entry.actor.as_deref().map(cut_reason))))
-}
-
-/// The names of the steps that wait, as JSON that a statement can look into.
-fn steps(instance: &Stored) -> String {
-    json!(instance.waiting().iter().map(|leg| text(&leg.to_string())).collect::<Vec<_>>()).to_string()
-}
-
-fn name(value: &impl Serialize) -> Result<String, sqlx::Error> {
-    match serde_json::to_value(value).map_err(unwritable)? {
-        Value::String(name) => Ok(name),
-        other => Ok(other.to_string()),
-    }
+        .bind(column(&log, |entry| entry.reason.as_deref()))
+        .bind(column(&log, |entry| entry.actor.as_deref())))
 }
 
 pub(crate) fn unwritable(error: serde_json::Error) -> sqlx::Error {

@@ -1,7 +1,7 @@
-//! Who should have which partition: decided, not done.
+//! The partition assignor, as a pure function.
 //!
-//! Topic by topic, each member gets as many partitions as any other or one more. Whoever has a
-//! partition keeps it as far as that allows, so that little moves when a member comes or goes.
+//! Per topic, members' partition counts differ by at most one. Assignment is sticky, so few partitions move when a
+//! member joins or leaves.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -19,7 +19,7 @@ pub(super) fn assign(readers: &[(i64, i64)], shares: &[PartitionOwner]) -> Vec<P
     for share in shares {
         topics.entry(share.topic).or_default().push(share.clone());
     }
-    // over all topics, so that whoever has least takes what is left over
+    // over all topics, so that the least loaded member takes the remainder
     let mut total: HashMap<i64, usize> = HashMap::new();
     let mut decided = Vec::with_capacity(shares.len());
     for (topic, mut shares) in topics {

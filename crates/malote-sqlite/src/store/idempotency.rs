@@ -18,7 +18,7 @@ const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 /// Requests that one statement claims: SQLite takes 32,766 values.
 const TOGETHER: usize = 1_000;
 
-/// Requests that are to be claimed. Each client would else need two turns to write for a request, and one of them is short.
+/// Claims waiting to be written. Without grouping, each request would queue for two write permits.
 pub(super) type PendingClaims = GroupCommit<ClaimRequest, bool>;
 
 /// A request, its fingerprint, and who claims it for how long.
@@ -45,7 +45,7 @@ impl Sqlite {
         PendingWrite::reply_all(requests, won);
     }
 
-    /// Says of each request whether it was to be had. One that nobody waits for any more is not claimed: it may have been
+    /// Returns for each request whether it was claimed. Abandoned requests are skipped, since they may have been
     /// released already.
     async fn insert_claims(&self, requests: &[PendingWrite<ClaimRequest, bool>]) -> Result<Vec<bool>, StoreError> {
         let wanted = requests.iter().filter(|request| request.is_awaited()).map(|request| &request.what);
@@ -73,7 +73,7 @@ impl IdempotencyStore for Sqlite {
     ) -> Result<Claim, StoreError> {
         let doing = CLAIMING;
         let wanted = (request.clone(), *fingerprint, owner, lease);
-        // a claim ends with its process, and the answer is committed after it: nobody waits for the disk
+        // no sync: a claim ends with its process, and the response commits after it
         if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
             return Ok(Claim::Won);
         }
@@ -92,7 +92,7 @@ impl IdempotencyStore for Sqlite {
         })?;
         let standing = record::read(&row).map_err(failed(doing))?;
         if let Claim::Done(_) = standing {
-            // it is about to be told once more
+            // the response must be durable before it is replayed
             self.synced(doing).await?;
         }
         Ok(standing)

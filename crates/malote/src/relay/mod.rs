@@ -1,8 +1,8 @@
 //! From the outbox to the transport, in order, at least once.
 //!
 //! ```text
-//!                              ┌──▶ sender of topic a ──┐
-//!   take the lease ──▶ read ──▶┤──▶ sender of topic b ──├──▶ reports ──▶ save the cursor ─┐
+//!                              ┌──▶ sender of topic a ┐
+//!   take the lease ──▶ read ──▶┤──▶ sender of topic b ├──▶ reports ──▶ save the cursor ─┐
 //!        ▲              ▲      └──▶ …                 ┘    (in doubt: read again)       │
 //!        │              └─── next rows are read while these are sent ───────────────────┘
 //!        └── lost it (fenced), or the lease is another's

@@ -1,7 +1,7 @@
-//! How everything stands.
+//! The status queries.
 
 use super::{
-    super::{Sqlite, failed, migrate},
+    super::{Sqlite, failed, migrate, record},
     saga,
 };
 use malote_core::{
@@ -30,8 +30,7 @@ pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
     Ok(Status { relays: relays(store).await?, wal_bytes: Some(store.wal_bytes().unwrap_or(0)), ..status })
 }
 
-/// How everything stands so long after a look, if nobody has written `since`: the same is there, and is older. What is
-/// scheduled may be due by then.
+/// Ages a cached status by `since`, given that nothing was written. Scheduled envelopes may have become due.
 fn aged_status(mut status: Status, since: Duration) -> Option<Status> {
     let since = since.as_secs_f64();
     let consumers = status.consumers.iter_mut().filter_map(|consumer| consumer.oldest_parked_seconds.as_mut());
@@ -60,7 +59,7 @@ async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
         open_acts: open_acts.unsigned_abs(),
         scheduled: scheduled.unsigned_abs(),
         scheduled_late_seconds: rest.try_get::<Option<i64>, _>("late").map_err(failed(DOING))?.map(seconds),
-        // SQLite does not tell who reads; a reader that stays shows in the size of the log
+        // SQLite does not expose its readers; a long one shows in the size of the log
         oldest_transaction: None,
         wal_bytes: None,
         tables: (version(&mut reader).await.map_err(failed(DOING))?, migrate::KNOWN),
@@ -107,18 +106,7 @@ pub(super) async fn relays(store: &Sqlite) -> Result<Vec<RelayStatus>, StoreErro
 
 async fn consumers(reader: &mut SqliteConnection) -> Result<Vec<ConsumerStatus>, sqlx::Error> {
     let rows = query(include_str!("../../../sql/status_consumers.sql")).bind(COUNTED + 1).fetch_all(reader).await?;
-    let each = rows.iter().map(|row| {
-        let count = |name| Ok::<_, sqlx::Error>(row.try_get::<i64, _>(name)?.unsigned_abs());
-        Ok(ConsumerStatus {
-            name: row.try_get("consumer")?,
-            parked_keys: count("parked_keys")?,
-            parked_messages: count("parked_messages")?,
-            held_keys: count("held_keys")?,
-            oldest_parked_seconds: row.try_get::<Option<i64>, _>("age")?.map(seconds),
-            dead: count("dead")?,
-        })
-    });
-    each.collect()
+    rows.iter().map(record::read).collect()
 }
 
 /// The types of which messages wait for a process that handles them.
@@ -135,15 +123,7 @@ pub(super) async fn unhandled(store: &Sqlite) -> Result<Vec<UnhandledType>, Stor
     if rows.is_empty() {
         nothing.keep("", before, ());
     }
-    let each = rows.iter().map(|row| {
-        Ok(UnhandledType {
-            consumer: row.try_get("consumer")?,
-            kind: row.try_get("type")?,
-            keys: row.try_get::<i64, _>("keys")?.unsigned_abs(),
-            oldest_seconds: seconds(row.try_get("age")?),
-        })
-    });
-    each.collect::<Result<_, sqlx::Error>>().map_err(failed(doing))
+    rows.iter().map(record::read).collect::<Result<_, sqlx::Error>>().map_err(failed(doing))
 }
 
 pub(super) async fn backlogs(store: &Sqlite) -> Result<Vec<Backlog>, StoreError> {
@@ -151,14 +131,7 @@ pub(super) async fn backlogs(store: &Sqlite) -> Result<Vec<Backlog>, StoreError>
     let mut reader = store.reader(doing).await?;
     let rows = query(include_str!("../../../sql/status_backlogs.sql")).fetch_all(&mut *reader).await;
     let rows = rows.map_err(failed(doing))?;
-    let each = rows.iter().map(|row| {
-        Ok(Backlog {
-            consumer: row.try_get("consumer")?,
-            messages: row.try_get::<i64, _>("messages")?.unsigned_abs(),
-            oldest_seconds: seconds(row.try_get("age")?),
-        })
-    });
-    each.collect::<Result<_, _>>().map_err(failed(doing))
+    rows.iter().map(record::read).collect::<Result<_, _>>().map_err(failed(doing))
 }
 
 pub(super) async fn flows(store: &Sqlite) -> Result<Vec<FlowStatus>, StoreError> {

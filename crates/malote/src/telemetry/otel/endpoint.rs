@@ -17,8 +17,8 @@ impl Signal {
         }
     }
 
-    /// Where it goes, if anywhere. What is wrong with the variables is said on standard error: an exporter finds it at
-    /// its first export, and does not tell.
+    /// The export endpoint, if any. Invalid variables are reported on standard error, because the exporter would fail
+    /// silently.
     pub(super) fn endpoint(self) -> Option<String> {
         self.endpoint_by(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty())).unwrap_or_else(
             |wrong| {
@@ -33,7 +33,7 @@ impl Signal {
         if variable(&format!("OTEL_{word}_EXPORTER")).is_some_and(|exporter| exporter.trim() == "none") {
             return Ok(None);
         }
-        // what is said of one signal counts before what is said of all
+        // a signal's own variable overrides the general one
         let said = |what: &str| {
             let names = [format!("OTEL_EXPORTER_OTLP_{word}_{what}"), format!("OTEL_EXPORTER_OTLP_{what}")];
             names.into_iter().find_map(|name| variable(&name).map(|value| (value.trim().to_owned(), name)))
