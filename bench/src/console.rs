@@ -104,7 +104,13 @@ async fn write<S: Fill>(home: &S::Home, console: bool) -> Fallible<Duration> {
     let service = malote::Service::new("asker", store, log.clone()).emits::<Ping>().terminal::<Pong>();
     let (outbox, mut following) = (service.outbox(), JoinSet::new());
     if console {
-        following.spawn(follow(index, log, vec![Ping::TYPE.into()], Duration::from_hours(1), Default::default()));
+        following.spawn(follow(
+            index.clone(),
+            log,
+            vec![Ping::TYPE.into()],
+            Duration::from_hours(1),
+            Default::default(),
+        ));
     }
     let (running, began) = (start(Runtime::new().with(service)), Instant::now());
     let write = move |n| {
@@ -113,6 +119,9 @@ async fn write<S: Fill>(home: &S::Home, console: bool) -> Fallible<Duration> {
     };
     by_writers(WRITERS, TRANSACTIONS, write).await?;
     let took = began.elapsed();
+    if console && index.latest(1).await?.is_empty() {
+        return Err("the console has indexed nothing".into());
+    }
     running.stop().await?;
     Ok(took)
 }

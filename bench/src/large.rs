@@ -4,7 +4,7 @@ use crate::{
     Fallible,
     charts::Point,
     places::{Place, Topic},
-    relaying::{by_relay, drain},
+    relaying::drain,
     rounds::{self, Row},
 };
 use malote::postgres::Postgres;
@@ -39,13 +39,11 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     }
     let (old, _) = outbox(server, PUBLISHED, 1).await?;
     old.once(&format!("INSERT INTO malote.relay (name, high) VALUES ('asker', {PUBLISHED})")).await?;
-    let taken = rounds::of(async |is_old| match is_old {
-        true => drain(old.clone(), &topic.kafka).await,
-        false => by_relay(server, &topic.kafka).await,
-    });
+    let (new, _) = outbox(server, 0, 1).await?;
+    let taken = rounds::of(async |is_old| drain(if is_old { old.clone() } else { new.clone() }, &topic.kafka).await);
     Ok(vec![
         Row::of(
-            "PostgreSQL to Kafka: rows that wait behind 20 million published ones, against none",
+            "PostgreSQL to Kafka: rows that wait behind 20 million small published ones, against none",
             0.9,
             &taken.await?,
         ),

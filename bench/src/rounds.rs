@@ -13,6 +13,7 @@ pub struct Row {
     what: String,
     goal: f64,
     /// What each round took: the way in question, and the other.
+    #[serde(alias = "seconds")]
     amounts: Vec<(f64, f64)>,
 }
 

@@ -46,8 +46,11 @@ async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep:
             pruned = Some(Instant::now());
         }
         let deliveries = subscription.next(BATCH).await.map_err(lost)?;
+        let is_behind = deliveries.len() >= BATCH / 10;
         take(index, &mut *subscription, deliveries).await?;
-        sleep(GATHER).await;
+        if !is_behind {
+            sleep(GATHER).await;
+        }
     }
 }
 
