@@ -4,7 +4,7 @@
 //! to it goes through `malote::inspect` to the service's own database, so it works while the service is down.
 //!
 //! ```text
-//!   arguments ─▶ place.rs: whose database ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
+//!   arguments ─▶ place/: whose database ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
 //! ```
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]

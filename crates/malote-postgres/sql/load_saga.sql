@@ -1,4 +1,4 @@
--- Locks and reads instances, or their tombstones; in one order for all, so that nobody waits in a circle.
+-- Locks and reads instances, or their tombstones, in the order of their ids so that two batches do not deadlock.
 -- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan.
 -- Otherwise it would plan anew for each short array, and scan the table for long ones.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed

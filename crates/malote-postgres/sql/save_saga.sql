@@ -1,6 +1,7 @@
 -- Writes changed instances over the revisions that were read, and adds to their histories. Returns a row for each one
 -- that still had its revision. What was only noted, such as a duplicate, leaves changed_at: it would make a saga that
 -- stands still look alive. LIMIT: as in load_saga.sql. IS NOT TRUE keeps the planner off the partial indexes.
+-- The last condition: as in append.sql.
 WITH written AS (
     UPDATE malote.saga s
        SET status = c.status, heading = c.heading, on_request = c.on_request, reason = c.reason, state = c.state,
@@ -13,6 +14,7 @@ WITH written AS (
                        AS c (id, revision, status, heading, on_request, reason, state, legs, entries, steps, ended)
              LIMIT (SELECT cardinality($1))) AS c
      WHERE s.id = c.id AND s.removed IS NOT TRUE AND s.revision = c.revision
+       AND current_setting('transaction_deferrable')::bool
     RETURNING s.id
 ), history AS (
     INSERT INTO malote.saga_log (saga, trace, n, what, leg, direction, attempt, envelope, reason, actor)

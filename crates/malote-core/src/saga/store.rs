@@ -208,6 +208,7 @@ pub trait SagaStore: Store {
 
 /// What one input has changed of a saga.
 #[derive(Clone, Debug)]
+#[non_exhaustive]
 pub struct SagaChange {
     /// The changed instance, still with the revision that was read.
     pub instance: Box<Stored>,

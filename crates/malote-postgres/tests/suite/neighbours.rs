@@ -157,7 +157,8 @@ async fn ac_031_a_foreign_slot_is_told() {
 async fn pages(store: &Postgres, statement: &str, high: i64, limit: i64) -> i64 {
     let mut connection = store.pool().acquire().await.unwrap();
     let prepare = format!(
-        "SET enable_seqscan = off; SET enable_bitmapscan = off; DEALLOCATE ALL; PREPARE reading (int8, int8[], int8[], int8, int8) AS {statement}"
+        "SET enable_seqscan = off; SET enable_bitmapscan = off; SET plan_cache_mode = force_generic_plan; \
+         DEALLOCATE ALL; PREPARE reading (int8, int8[], int8[], int8, int8) AS {statement}"
     );
     connection.execute(sqlx::AssertSqlSafe(prepare)).await.unwrap();
     let explain =

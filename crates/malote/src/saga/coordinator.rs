@@ -219,7 +219,7 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         let locals = to.given_up.as_deref().map_or(Locals::Apart, Locals::GivenUp);
         let turn = self.carry_out(tx, machine, instance, input, locals).await?;
-        unit.save(turn.change);
+        unit.save_at_flush(turn.change);
         Ok(turn.commands)
     }
 

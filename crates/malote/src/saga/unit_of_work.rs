@@ -62,7 +62,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         self.store.load_saga(tx, id).await
     }
 
-    pub(super) fn save(&mut self, change: SagaChange) {
+    pub(super) fn save_at_flush(&mut self, change: SagaChange) {
         self.changes.push(change);
     }
 

@@ -14,8 +14,8 @@ use chrono::TimeDelta;
 use malote_core::{
     Clock, Prune, Sealer, ServiceStore, TraceContext, Transaction,
     saga::{
-        Answered, Direction, Entry, EntryKind, Leg, LegId, Loaded, LogRow, SagaFilter, Sent, Status, StepRequest,
-        StepState, Stored,
+        Answered, Direction, Entry, EntryKind, Leg, LegId, Loaded, LogRow, SagaChange, SagaFilter, Sent, Status,
+        StepRequest, StepState, Stored,
     },
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -315,4 +315,23 @@ pub async fn old_sagas_go<S: ServiceStore>(store: S) {
     let kept: BTreeSet<Uuid> =
         store.sagas(&SagaFilter::default(), 100).await.unwrap().into_iter().map(|row| row.id).collect();
     assert!(kept.len() == 10 && kept.contains(&turned));
+}
+
+/// Results come in the order asked for, and one stale revision fails the whole save.
+pub async fn several_instances_are_loaded_and_saved_at_once<S: ServiceStore>(store: S) {
+    let [a, absent, b] = [(); 3].map(|()| instance("buy", 1, Status::Running));
+    assert!(insert(&store, &a).await && insert(&store, &b).await);
+    let change = |of: &Stored, status| SagaChange::of(Box::new(Stored { status, ..of.clone() }), None);
+    let loaded = |of: &Stored| Loaded::Present(Box::new(of.clone()));
+    let mut tx = store.begin(sealer()).await.unwrap();
+    assert_eq!(
+        store.load_sagas(&mut tx, &[b.id, absent.id, a.id]).await.unwrap(),
+        [loaded(&b), Loaded::Absent, loaded(&a)]
+    );
+    assert!(store.save_sagas(&mut tx, &[change(&a, Status::Stuck), change(&b, Status::Completed)]).await.unwrap());
+    tx.commit().await.unwrap();
+    let fresh = present(&store, a.id).await;
+    assert_eq!((fresh.status, present(&store, b.id).await.status), (Status::Stuck, Status::Completed));
+    let mut tx = store.begin(sealer()).await.unwrap();
+    assert!(!store.save_sagas(&mut tx, &[change(&fresh, Status::Running), change(&b, Status::Running)]).await.unwrap());
 }

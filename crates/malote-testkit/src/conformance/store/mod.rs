@@ -106,6 +106,7 @@ macro_rules! store_conformance {
             old_acts_go
             acts_under_way_stay
             an_instance_survives_as_it_was
+            several_instances_are_loaded_and_saved_at_once
             a_saga_that_is_rolled_back_is_not_there
             ac_053_of_all_that_read_a_revision_one_writes
             those_who_change_a_saga_take_turns

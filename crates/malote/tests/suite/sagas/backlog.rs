@@ -6,13 +6,17 @@ use super::{
 use crate::common::*;
 use malote::{
     Envelope, Event, Failure, Message, Outbox, Outcome, Runtime, Service, Transaction,
+    postgres::{Postgres, Tx},
     saga::{
         Address, Answer,
         Direction::{Do, Undo},
         Status,
     },
 };
-use malote_core::{TraceContext, saga::Recalled};
+use malote_core::{
+    TraceContext,
+    saga::{Loaded, Recalled, SagaChange, SagaStore},
+};
 use uuid::Uuid;
 
 on_each_store!(
@@ -61,13 +65,13 @@ async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>(
 
 async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestStore>() {
     let Some(place) = Place::<S>::fresh().await else { return };
-    let (sagas, mut ids) = (place.sagas([purchase(1, Patience::default())]), Vec::new());
+    let (sagas, mut ids) = (place.sagas([purchase(2, Patience::default())]), Vec::new());
     for _ in 0..30 {
         ids.push(place.buy(&sagas).await);
     }
     let answer = |tx: &mut S::Tx, id: Uuid| {
         let operation = operation(id, "reserve stock", Do);
-        let headers = Address { definition: "purchase".into(), version: 1, operation, undoes: None }.headers();
+        let headers = Address { definition: "purchase".into(), version: 2, operation, undoes: None }.headers();
         let trace = Some(TraceContext { parent: format!("00-{}-00f067aa0ba902b7-01", id.simple()), state: None });
         Envelope { headers, trace, ..tx.sealer().seal(Message::of(&Reserved::from(id)).unwrap()).unwrap() }
     };
@@ -80,6 +84,7 @@ async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestSt
     assert_eq!(count("outbox where type = 'card.charge.v1'").await, 30);
     assert_eq!(count("scheduled").await, 30, "the charge's deadline has replaced the reservation's");
     for id in &ids {
+        assert_eq!(place.shop.times(Open::TYPE, *id), 2, "each local step ran once: nothing was rolled back");
         let traced = format!("saga_log where saga = '{id}' and trace like '00-{}-%'", id.simple());
         assert!(count(&traced).await >= 2, "the answer and the next command");
     }
@@ -118,4 +123,31 @@ async fn a_failing_command_takes_no_other_answer_along<S: TestStore>() {
     }
     assert_eq!(place.stock.count("select count(*) from malote.operation").await, 10);
     running.stop().await;
+}
+
+/// The statement undoes the work of all messages before it, whose answers and changes are not written yet.
+#[tokio::test]
+async fn nothing_is_flushed_after_a_handlers_own_rollback() {
+    async fn roll_back(command: Weigh, tx: &mut Tx) -> Outcome<Answer<Weigh>> {
+        sqlx::query("ROLLBACK").execute(&mut **tx).await?;
+        Ok(Ok(command.order.into()))
+    }
+    let Some(place) = Place::<Postgres>::fresh().await else { return };
+    let id = Uuid::now_v7();
+    backlog(&place, |tx| {
+        let reserve = command(tx, &Reserve::from(id), operation(id, "reserve", Do), None);
+        vec![reserve, command(tx, &Weigh::from(id), operation(id, "weigh", Do), None)]
+    })
+    .await;
+    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).retry(quick());
+    let running = start(Runtime::new().with(stock.command(reserve::<Tx>).command(roll_back))).await;
+    place.stock.until_count("select count(*) from malote.outbox where type = 'stock.reserved.v1'", 1).await;
+    assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 1, "its work");
+    running.stop().await;
+
+    let id = place.buy(&place.sagas([purchase(1, Patience::default())])).await;
+    let mut tx = Outbox::new("order", place.order.clone()).begin().await.unwrap();
+    let Loaded::Present(instance) = place.order.load_saga(&mut tx, id).await.unwrap() else { panic!("it was started") };
+    sqlx::query("ROLLBACK").execute(&mut *tx).await.unwrap();
+    assert!(!place.order.save_sagas(&mut tx, &[SagaChange::of(instance, None)]).await.unwrap());
 }
