@@ -51,7 +51,12 @@ pub(super) async fn page(visit: Visit, Query(Wanted { id }): Query<Wanted>) -> R
 /// What is known of an id.
 pub(super) async fn ask(console: &Console, id: &str) -> Result<Asked, String> {
     let now = SystemClock.now();
-    let asked = gather(id.trim(), console.index.as_ref(), &console.services, &console.flow, now).await;
+    let about = |id| gather(id, console.index.as_ref(), &console.services, &console.flow, now);
+    // a space around it may be part of a key, or come from pasting
+    let asked = match about(id).await {
+        Ok(Asked::Unknown { .. }) if id != id.trim() => about(id.trim()).await,
+        asked => asked,
+    };
     asked.map_err(|error| error.to_string())
 }
 

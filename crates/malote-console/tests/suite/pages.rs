@@ -441,6 +441,15 @@ async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
 }
 
 #[tokio::test]
+async fn a_key_may_begin_with_a_space_and_a_pasted_one_does_no_harm() {
+    let folder = tempfile::tempdir().unwrap();
+    let browser = Browser::new(&shop(folder.path(), &[" spaced".into(), "plain".into()], Access::open()).await);
+    for path in ["/flow?id=+spaced", "/flow?id=+plain+"] {
+        assert!(browser.get(path).await.text.contains("Pending now"), "{path}");
+    }
+}
+
+#[tokio::test]
 async fn what_is_cut_is_said_to_be() {
     let folder = tempfile::tempdir().unwrap();
     let texts: Vec<_> = (0..201).map(|n| format!("order {n}")).collect();
