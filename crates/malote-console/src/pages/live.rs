@@ -4,11 +4,11 @@ use super::Console;
 use crate::facts::{Processes, Service};
 use futures::{
     TryFutureExt as _,
-    future::{join_all, try_join, try_join4},
+    future::{join_all, try_join, try_join3, try_join4},
 };
 use malote::{
     StoreError, chain,
-    inspect::{Backlog, DeadRow, Filter, FlowRow, Inspect, ParkedRow, Status},
+    inspect::{Backlog, ConsumerProcess, DeadRow, Filter, FlowRow, Inspect, ParkedRow, Status},
     saga::{SagaFilter, SagaRow, Status as SagaStatus},
 };
 use malote_core::BoxFuture;
@@ -25,6 +25,7 @@ pub(super) struct Live {
     pub name: String,
     pub status: Status,
     pub processes: Processes,
+    pub consumers: Vec<ConsumerProcess>,
     pub backlogs: Vec<Backlog>,
     pub parked: Vec<ParkedRow>,
     pub dead: Vec<DeadRow>,
@@ -57,8 +58,10 @@ pub(super) async fn rows(console: &Console) -> (Vec<Live>, Silent) {
 }
 
 async fn count(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
-    let ((status, processes), backlogs) = try_join(standing(store), store.backlogs()).await?;
-    Ok(Live { name: name.to_owned(), status, processes, backlogs, ..Live::default() })
+    let ((status, processes), backlogs, consumers) =
+        try_join3(standing(store), store.backlogs(), store.settings(ConsumerProcess::PREFIX)).await?;
+    let consumers = consumers.iter().filter_map(ConsumerProcess::of).collect();
+    Ok(Live { name: name.to_owned(), status, processes, consumers, backlogs, ..Live::default() })
 }
 
 async fn standing(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {

@@ -9,7 +9,10 @@ use super::{
 };
 use crate::{facts::Publisher, text::age};
 use axum::response::Response;
-use malote::inspect::ConsumerStatus;
+use malote::{
+    Clock as _, SystemClock,
+    inspect::{ConsumerProcess, ConsumerStatus},
+};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 
@@ -28,7 +31,7 @@ pub(super) async fn page(visit: Visit) -> Response {
         section.panel {
             h2 { "Consumers" }
             div.wide tabindex="0" role="region" aria-label="Consumers" { table {
-                thead { tr { th { "Consumer" } th { "State" } th { "Leading process" } th.number { "Dead letters" } th.number { "Held keys" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" } } }
+                thead { tr { th { "Consumer" } th { "State" } th { "Processes" } th.number { "Dead letters" } th.number { "Held keys" } th.number { "Parked" } th.number { "Backlog" } th.number { "Oldest" } } }
                 tbody { @for service in &live { @for name in consumers(service) { (consumer_row(service, name)) } } }
             } }
         }
@@ -71,13 +74,19 @@ fn consumers(service: &Live) -> BTreeSet<&str> {
 fn consumer_row(service: &Live, name: &str) -> Markup {
     let status = service.status.consumers.iter().find(|consumer| consumer.name == name);
     let backlog = service.backlogs.iter().find(|backlog| backlog.consumer == name);
-    let process = service.processes.leader().filter(|process| !process.only_relay);
+    let processes = if name == service.name { &service.consumers[..] } else { &[] };
+    let silent = |process: &ConsumerProcess| (SystemClock.now() - process.seen).as_seconds_f64().max(0.0);
     let of = |of: fn(&ConsumerStatus) -> u64| status.map_or(0, of);
     html! {
         tr {
             th scope="row" { (shown(name)) @if name != service.name { " " small { "of " (shown(&service.name)) } } }
             td { (layout::running(service.processes.runs)) }
-            td { (process.map_or_else(|| "–".into(), |process| shown(&process.to_string()))) }
+            td {
+                @if processes.is_empty() { "–" }
+                @for process in processes {
+                    div { (shown(&process.host)) " pid " (process.pid) " " small { "seen " (age(silent(process))) " ago" } }
+                }
+            }
             (number(of(|status| status.dead), true))
             (number(of(|status| status.held_keys), true))
             (number(of(|status| status.parked_messages), true))

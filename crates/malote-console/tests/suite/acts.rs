@@ -251,3 +251,20 @@ async fn parked_messages_without_a_type_are_retried() {
     assert!(helped.contains("<strong>3</strong>") && !helped.contains("failed again"), "{helped}");
     shop.close().await;
 }
+
+#[tokio::test]
+async fn every_process_of_a_consumer_is_listed_until_it_is_long_silent() {
+    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
+    let others = "('consumer:1@pod-1;', 0), ('consumer:1@pod-12;', unixepoch())";
+    shop.change(format!("INSERT INTO malote_setting (name, value) VALUES {others}")).await;
+    assert!(shop.browser.get("/relays").await.text.contains("pod-1 pid 1"));
+    let replica =
+        Service::new("ledger", shop.store.clone(), Arc::new(shop.log.clone())).on(with(shop.bank.clone(), book));
+    let replica = Runtime::new().with(replica.without_relay());
+    let health = replica.health();
+    timeout(LONG, replica.run_until(async move { health.ready().await })).await.unwrap().unwrap();
+    let page = shop.browser.get("/relays").await.text;
+    assert!(page.contains("pod-12 pid 1") && !page.contains("pod-1 pid 1"), "{page}");
+    assert_eq!(page.matches(&format!(" pid {}", std::process::id())).count(), 2, "as relay and as consumer: {page}");
+    shop.close().await;
+}

@@ -1,6 +1,7 @@
 //! Named numbers that a service's processes store about themselves, for tools with only database access.
 
 use crate::retry::Policy;
+use chrono::{DateTime, Utc};
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt, iter::once, time::Duration};
 
@@ -82,6 +83,33 @@ impl fmt::Display for LeaderProcess {
             true => write!(f, "{}@{}", self.pid, self.host),
             false => write!(f, "{} pid {}", self.host, self.pid),
         }
+    }
+}
+
+/// A process that runs a service's consumer. Each reports once a minute.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ConsumerProcess {
+    /// The machine, container or pod.
+    pub host: String,
+    /// Its process id.
+    pub pid: u32,
+    /// When it reported last, by its own clock.
+    pub seen: DateTime<Utc>,
+}
+
+impl ConsumerProcess {
+    /// The prefix of these settings.
+    pub const PREFIX: &str = "consumer:";
+
+    /// Encodes the process. The closing `;` keeps its name from being the prefix of another.
+    pub fn setting(&self) -> (String, i64) {
+        (format!("{}{}@{};", Self::PREFIX, self.pid, self.host), self.seen.timestamp())
+    }
+
+    /// Decodes a stored setting.
+    pub fn of((name, seen): &(String, i64)) -> Option<Self> {
+        let LeaderProcess { host, pid, .. } = LeaderProcess::read(name.strip_prefix(Self::PREFIX)?.strip_suffix(';')?)?;
+        Some(Self { host, pid, seen: DateTime::from_timestamp(*seen, 0)? })
     }
 }
 

@@ -15,7 +15,11 @@ use super::{
     failure::{ExecutionError, HandlerError},
     route::RoutedMessage,
 };
-use malote_core::{ClaimDue, Class, Due, Release, ServiceStore, chain, inspect::RetryLimits};
+use crate::relay::this_process;
+use malote_core::{
+    ClaimDue, Class, Due, Release, ServiceStore, StoreError, chain,
+    inspect::{ConsumerProcess, RetryLimits},
+};
 use std::{
     ops::ControlFlow,
     sync::{Mutex, MutexGuard, PoisonError},
@@ -90,7 +94,24 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     async fn record_release(&self) -> Result<(), ExecutionError> {
-        Ok(self.service.store.note_release(&self.service.name, &self.service.types()).await?)
+        self.service.store.note_release(&self.service.name, &self.service.types()).await?;
+        if let Err(error) = Box::pin(self.record_process()).await {
+            tracing::debug!(service = %self.service.name, "its host and pid could not be recorded: {}", chain(&error));
+        }
+        Ok(())
+    }
+
+    /// Lists this process for operators, and removes those that have stopped reporting.
+    async fn record_process(&self) -> Result<(), StoreError> {
+        let (store, now, this) = (&self.service.store, self.now(), this_process());
+        let own = ConsumerProcess { host: this.host, pid: this.pid, seen: now }.setting();
+        store.keep_settings(&own.0, std::slice::from_ref(&own)).await?;
+        for (name, seen) in store.settings(ConsumerProcess::PREFIX).await? {
+            if seen < (now - 3 * SAID).timestamp() {
+                store.keep_settings(&name, &[]).await?;
+            }
+        }
+        Ok(())
     }
 
     /// For people who look; nothing depends on it.

@@ -140,7 +140,7 @@ impl<S: Store> Relay<S> {
     }
 }
 
-/// As people know it.
-fn this_process() -> LeaderProcess {
+/// This host and process.
+pub(crate) fn this_process() -> LeaderProcess {
     LeaderProcess { host: whoami::hostname().unwrap_or_default(), pid: std::process::id(), only_relay: false }
 }
