@@ -29,9 +29,12 @@ const POSTGRES: &str = include_str!("../sql/fill_postgres.sql");
 const INDEX: &str = include_str!("../sql/fill_index.sql");
 
 /// Each page; of the flows one that has ended, one that was given up, and one that nobody knows.
-const PAGES: [&str; 12] = [
+const PAGES: [&str; 15] = [
     "/",
     "/flows",
+    "/flows?type=order.paid.v1",
+    "/flows?service=shop",
+    "/flows?state=needs_person",
     "/flow?id=order-77",
     "/flow?id=order-199990",
     "/flow?id=order-999990",

@@ -10,6 +10,9 @@ CREATE TABLE tally (
 
 INSERT INTO tally SELECT at / 60000, source, type, count(*) FROM event GROUP BY 1, 2, 3;
 
+-- Finds the events that one row counts.
+CREATE INDEX IF NOT EXISTS event_type ON event (type, source, at);
+
 CREATE TRIGGER tally_added AFTER INSERT ON event BEGIN
     INSERT INTO tally VALUES (new.at / 60000, new.source, new.type, 1) ON CONFLICT DO UPDATE SET events = events + 1;
 END;

@@ -1,6 +1,6 @@
 //! The latest flows: what one page tells is one line.
 
-use super::{Index, IndexError, event, named};
+use super::{Index, IndexError, event};
 use crate::facts::Event;
 use rusqlite::{Connection, OptionalExtension as _, params};
 use std::{
@@ -28,7 +28,7 @@ pub struct Line {
 /// Which flows are listed.
 #[derive(Default)]
 pub(crate) struct FlowFilter {
-    /// Only those that these ids or keys lead to.
+    /// Only those of the events and sagas with these ids.
     pub among: Option<Vec<String>>,
     /// Only those with an event of this type, unless it is empty,
     pub kind: String,
@@ -36,14 +36,12 @@ pub(crate) struct FlowFilter {
     pub source: String,
 }
 
-impl FlowFilter {
-    fn is_empty(&self) -> bool {
-        self.among.is_none() && self.kind.is_empty() && self.source.is_empty()
-    }
-
-    fn matches(&self, event: &Event) -> bool {
-        (self.kind.is_empty() || self.kind == event.kind) && (self.source.is_empty() || self.source == event.source)
-    }
+/// What a filter found.
+pub(crate) struct Found {
+    pub lines: Vec<Line>,
+    pub has_more: bool,
+    /// The filter's ids of which the index has no event.
+    pub unindexed: Vec<String>,
 }
 
 impl Index {
@@ -52,22 +50,30 @@ impl Index {
     /// # Errors
     /// When the index cannot be read.
     pub async fn flows(&self, most: usize) -> Result<(Vec<Line>, bool), IndexError> {
-        self.flows_of(FlowFilter::default(), most).await
+        self.flows_of(FlowFilter::default(), most).await.map(|found| (found.lines, found.has_more))
     }
 
     /// The same for the flows that a filter chooses.
-    pub(crate) async fn flows_of(&self, filter: FlowFilter, most: usize) -> Result<(Vec<Line>, bool), IndexError> {
+    pub(crate) async fn flows_of(&self, filter: FlowFilter, most: usize) -> Result<Found, IndexError> {
         self.run(false, move |connection| {
-            let mut list = List { lines: Vec::new(), known: HashMap::new(), most };
-            let has_more = match filter.is_empty() {
-                true => list.add_latest(connection)?,
-                false => list.add_matching(connection, &filter)?,
+            let mut list = List { lines: Vec::new(), known: HashMap::new(), most, joins_keys: true };
+            let mut unindexed = Vec::new();
+            let has_more = match &filter.among {
+                Some(ids) => {
+                    // ids come in no order, so all are read before the list is cut
+                    (list.most, list.joins_keys) = (usize::MAX, false);
+                    unindexed = list.add_among(connection, ids, &filter)?;
+                    list.lines.len() > most
+                }
+                None if filter.kind.is_empty() && filter.source.is_empty() => list.add_latest(connection)?,
+                None => list.add_matching(connection, &filter)?,
             };
+            list.lines.sort_by_key(|line| Reverse(line.latest.at));
+            list.lines.truncate(most);
             for line in &mut list.lines {
                 begin(connection, line)?;
             }
-            list.lines.sort_by_key(|line| Reverse(line.latest.at));
-            Ok((list.lines, has_more))
+            Ok(Found { lines: list.lines, has_more, unindexed })
         })
         .await
     }
@@ -79,6 +85,8 @@ struct List {
     /// The line of each saga, conversation and key.
     known: HashMap<String, usize>,
     most: usize,
+    /// Whether conversations that share a key are one line.
+    joins_keys: bool,
 }
 
 impl List {
@@ -97,23 +105,52 @@ impl List {
     /// Returns whether there are more.
     fn add_matching(&mut self, connection: &Connection, filter: &FlowFilter) -> rusqlite::Result<bool> {
         let looked_at = self.most * LOOKED_AT;
-        let names = filter.among.clone().map_or_else(|| matching(connection, filter, looked_at), Ok)?;
+        let names = matching(connection, filter, looked_at)?;
+        let mut kept = 0;
         for name in &names {
             if self.known.contains_key(name) {
                 continue;
             }
-            let events = named(connection, name)?;
-            let is_wanted = filter.among.is_none() || events.iter().any(|event| filter.matches(event));
-            if is_wanted && !events.into_iter().all(|event| self.add(event)) {
+            let events = newest(connection, name)?;
+            kept += events.len();
+            if kept > looked_at || !events.into_iter().all(|event| self.add(event)) {
                 return Ok(true);
             }
         }
         Ok(names.len() == looked_at)
     }
 
+    /// Returns the ids without an event.
+    fn add_among(
+        &mut self,
+        connection: &Connection,
+        ids: &[String],
+        filter: &FlowFilter,
+    ) -> rusqlite::Result<Vec<String>> {
+        let mut by_id = connection.prepare_cached(include_str!("../../sql/event.sql"))?;
+        let mut has = connection.prepare_cached(include_str!("../../sql/has.sql"))?;
+        let mut unindexed = Vec::new();
+        for id in ids {
+            let Some(found) = by_id.query_row([id], event).optional()? else {
+                unindexed.push(id.clone());
+                continue;
+            };
+            let name = found.correlation.clone().or_else(|| found.saga_text()).unwrap_or_else(|| found.key.clone());
+            if has.exists([&name, &filter.kind, &filter.source])? {
+                let mut events = newest(connection, &name)?;
+                events.retain(|event| event.id != found.id);
+                for event in [found].into_iter().chain(events) {
+                    self.add(event);
+                }
+            }
+        }
+        Ok(unindexed)
+    }
+
     /// Returns false if the event needs a new line and the list is full.
     fn add(&mut self, event: Event) -> bool {
-        let names = [event.saga_text(), event.correlation.clone(), Some(event.key.clone())].into_iter().flatten();
+        let key = (self.joins_keys || event.correlation.is_none()).then(|| event.key.clone());
+        let names = [event.saga_text(), event.correlation.clone(), key].into_iter().flatten();
         let names: BTreeSet<String> = names.collect();
         let at = match names.iter().find_map(|name| self.known.get(name)) {
             Some(at) => *at,
@@ -136,8 +173,16 @@ impl List {
 }
 
 fn matching(connection: &Connection, filter: &FlowFilter, most: usize) -> rusqlite::Result<Vec<String>> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/matching.sql"))?;
+    let mut statement = connection.prepare_cached(match connection.table_exists(None, "tally")? {
+        true => include_str!("../../sql/matching.sql"),
+        false => include_str!("../../sql/matching_untallied.sql"),
+    })?;
     statement.query_map(params![filter.kind, filter.source, most as i64], |row| row.get(0))?.collect()
+}
+
+fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
+    let mut statement = connection.prepare_cached(include_str!("../../sql/newest.sql"))?;
+    statement.query_map(params![name, LOOKED_AT as i64], event)?.collect()
 }
 
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {

@@ -8,8 +8,8 @@ mod flows;
 mod rates;
 mod read;
 
-pub(crate) use flows::FlowFilter;
 pub use flows::Line;
+pub(crate) use flows::{FlowFilter, Found};
 pub(crate) use rates::Rate;
 pub use read::follow;
 
@@ -79,7 +79,7 @@ impl Index {
         Self::with(path, OpenFlags::default())
     }
 
-    /// Opens an index that is there already.
+    /// Opens an index that is there already, without migrating it.
     ///
     /// # Errors
     /// See [`Self::open`].
@@ -115,7 +115,9 @@ impl Index {
             }
             tx.commit()?;
         }
-        rates::add_tally(&mut writer)?;
+        if flags.contains(OpenFlags::SQLITE_OPEN_CREATE) {
+            rates::add_tally(&mut writer)?;
+        }
         let group = writer.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0))?;
         Ok(Self(Arc::new(Inner { writer: writer.into(), reader: open()?.into(), group })))
     }

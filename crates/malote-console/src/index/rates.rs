@@ -1,15 +1,16 @@
-//! How many events there were, in whole minutes.
+//! How many events there were.
 
 use super::{Index, IndexError};
 use chrono::{DateTime, Utc};
 use rusqlite::{Connection, Row, TransactionBehavior};
 use std::collections::BTreeMap;
 
-/// What one source published in one minute.
+/// What one source published of one type in one minute.
 pub(crate) struct Rate {
     /// Since 1970.
     pub minute: i64,
     pub source: String,
+    pub kind: String,
     pub events: u64,
 }
 
@@ -27,12 +28,20 @@ pub(super) fn add_tally(connection: &mut Connection) -> rusqlite::Result<()> {
 }
 
 impl Index {
-    /// Events by minute and source since a time.
+    /// Events by minute, source and type since a time.
     pub(crate) async fn rates(&self, since: DateTime<Utc>) -> Result<Vec<Rate>, IndexError> {
         self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../sql/rate.sql"))?;
+            let mut statement = connection.prepare_cached(match connection.table_exists(None, "tally")? {
+                true => include_str!("../../sql/rate.sql"),
+                false => include_str!("../../sql/rate_untallied.sql"),
+            })?;
             let rate = |row: &Row<'_>| {
-                Ok(Rate { minute: row.get(0)?, source: row.get(1)?, events: row.get::<_, i64>(2)?.unsigned_abs() })
+                Ok(Rate {
+                    minute: row.get(0)?,
+                    source: row.get(1)?,
+                    kind: row.get(2)?,
+                    events: row.get::<_, i64>(3)?.unsigned_abs(),
+                })
             };
             statement.query_map([since.timestamp_millis()], rate)?.collect()
         })
@@ -56,11 +65,10 @@ impl Index {
     /// # Errors
     /// When the index cannot be read.
     pub async fn types(&self, since: DateTime<Utc>) -> Result<Vec<(String, String, u64)>, IndexError> {
-        self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../sql/types.sql"))?;
-            let count = |row: &Row<'_>| Ok((row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.unsigned_abs()));
-            statement.query_map([since.timestamp_millis()], count)?.collect()
-        })
-        .await
+        let mut types = BTreeMap::new();
+        for rate in self.rates(since).await? {
+            *types.entry((rate.source, rate.kind)).or_default() += rate.events;
+        }
+        Ok(types.into_iter().map(|((source, kind), events)| (source, kind, events)).collect())
     }
 }

@@ -27,7 +27,7 @@ impl Traffic {
         let (minutes, mut sources) = (now - span + 1..=now, BTreeMap::new());
         for rate in rates.into_iter().filter(|rate| minutes.contains(&rate.minute)) {
             let counts = sources.entry(rate.source).or_insert_with(|| vec![0; span as usize]);
-            counts[(rate.minute - minutes.start()) as usize] = rate.events;
+            counts[(rate.minute - minutes.start()) as usize] += rate.events;
         }
         Self { minutes, sources }
     }
@@ -135,7 +135,7 @@ mod tests {
     /// A publisher's clock may be ahead.
     #[test]
     fn a_chart_spans_its_events_and_leaves_out_the_future() {
-        let rate = |minute| Rate { minute, source: "shop".into(), events: 1 };
+        let rate = |minute| Rate { minute, source: "shop".into(), kind: "paid".into(), events: 1 };
         for (oldest, span, events) in [(86, 15, 2), (85, 30, 2), (41, 60, 2), (40, 60, 1)] {
             let traffic = Traffic::new(100, [oldest, 100, 101].map(rate).into());
             let counts = &traffic.sources["shop"];

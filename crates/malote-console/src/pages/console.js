@@ -50,5 +50,8 @@ addEventListener("submit", ({ target, submitter }) => {
   if (target.method === "post") setTimeout(() => (submitter.disabled = true));
 });
 
+// one request at a time, however slow the answer
+const keepFresh = () => setTimeout(() => refresh().finally(keepFresh), 5000);
+
 addCopyButtons();
-setInterval(refresh, 5000);
+keepFresh();

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     facts::{Asked, Event, Processes, find, flow_of_lane},
-    index::{FlowFilter, Line},
+    index::{FlowFilter, Found, Line},
     story::{REMEMBERED, Standing},
 };
 use axum::{
@@ -23,7 +23,7 @@ use malote::{Clock as _, StoreError, SystemClock, inspect::Inspect};
 use maud::{Markup, html};
 use serde::Deserialize;
 use std::{
-    collections::{BTreeMap, HashMap, HashSet},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
 use uuid::Uuid;
@@ -91,15 +91,17 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     };
     // shared, so that the plain list waits only once for a service that does not answer
     let asked = live::rows(&visit.console).map(Arc::new).shared();
-    let among = match searched.state.as_str() {
+    let names: Option<BTreeMap<String, String>> = match searched.state.as_str() {
         "" => None,
         state => Some(asked.clone().await.0.iter().flat_map(|service| in_state(service, state)).collect()),
     };
+    let among = names.as_ref().map(|names| names.keys().cloned().collect());
     let filter = FlowFilter { among, kind: searched.kind.clone(), source: searched.service.clone() };
-    let (lines, has_more) = match index.flows_of(filter, searched.most.rows()).await {
+    let Found { lines, has_more, unindexed } = match index.flows_of(filter, searched.most.rows()).await {
         Ok(flows) => flows,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
     };
+    let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
     let (answers, waiting) = join(asked, waiting(&visit.console, &lines)).await;
     let (live, silent) = &*answers;
     let troubles = Troubles { waiting, ..Troubles::of(live) };
@@ -108,7 +110,12 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
         (layout::silent(silent))
         (filters(&visit.console, searched))
         @if !searched.state.is_empty() { (failures::cut(live)) }
-        @if lines.is_empty() { p.empty { "No flows found." } } @else {
+        @if !unindexed.is_empty() {
+            p.notice { "These are in this state but not in the index, so the other filters do not apply to them:" }
+            ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
+        }
+        @if lines.is_empty() && unindexed.is_empty() { p.empty { "No flows found." } }
+        @if !lines.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
                     thead { tr { th { "Flow" } th { "Trouble" } th { "Latest event" } th { "Began with" } th { "Last change" } } }
@@ -121,18 +128,21 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     visit.page("/flows", "Flows", "", &body)
 }
 
-/// The names of a service's flows that are in one of [`STATES`].
-fn in_state(service: &Live, state: &str) -> Vec<String> {
+/// The ids of a service's events and sagas that are in one of [`STATES`], each with the name of its flow.
+fn in_state(service: &Live, state: &str) -> Vec<(String, String)> {
     match state {
         "needs_person" => {
-            let dead = service.dead.iter().map(|row| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned());
-            service.stuck.iter().map(|row| row.id.to_string()).chain(dead).collect()
+            let dead = service
+                .dead
+                .iter()
+                .map(|row| (row.what.clone(), flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned()));
+            service.stuck.iter().map(|row| (row.id.to_string(), row.id.to_string())).chain(dead).collect()
         }
         "retrying" => {
             let retried = service.parked.iter().filter(|row| !row.held);
-            retried.map(|row| flow_of_lane(&row.lane.key).to_owned()).collect()
+            retried.map(|row| (row.what.clone(), flow_of_lane(&row.lane.key).to_owned())).collect()
         }
-        "overdue" => service.late.iter().map(|row| row.key.clone()).collect(),
+        "overdue" => service.late.iter().map(|row| (row.event.to_string(), row.key.clone())).collect(),
         _ => Vec::new(),
     }
 }
@@ -175,7 +185,10 @@ impl Troubles {
         let dead = live.iter().flat_map(|service| service.dead.iter().map(|row| row.what.clone()));
         let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
         let parked = live.iter().flat_map(|service| service.parked.iter().map(|row| row.what.clone()));
-        let late = live.iter().flat_map(|service| service.late.iter().map(|row| row.key.clone())).collect();
+        let late = live
+            .iter()
+            .flat_map(|service| service.late.iter().flat_map(|row| [row.event.to_string(), row.key.clone()]))
+            .collect();
         Self { dead: dead.chain(stuck).collect(), parked: parked.collect(), late, waiting: HashMap::new() }
     }
 

@@ -1,7 +1,7 @@
 //! The map: which event leads from which service to which, how often, and where it is in trouble.
 
 use super::{
-    Console,
+    Console, failures,
     graph::{self, Edge},
     layout,
     live::{self, Live},
@@ -41,6 +41,7 @@ pub(super) async fn page(visit: Visit) -> Response {
     let body = html! {
         (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))
         (layout::silent(&silent))
+        (failures::cut(&live))
         @if systems.is_empty() { p.empty { "No flow document says who consumes and emits what; see " code { "malote map --help" } "." } }
         @for system in &systems {
             section.panel.wide tabindex="0" role="region" aria-label=(shown(&system.services.join(", "))) {

@@ -127,8 +127,8 @@ fn figures(live: &[Live], groups: &[Group]) -> Markup {
     let late = if live.iter().any(Live::is_down) { "or more: a service is down".into() } else { oldest(late) };
     html! {
         ul.figures {
-            (figure("bad", "/flows?state=needs_person", "Need a person", undecided, "dead letters, stuck sagas"))
-            (figure("warn", "/flows?state=retrying", "Retrying", retried, "failed messages"))
+            (figure("bad", "/failures", "Need a person", undecided, "dead letters, stuck sagas"))
+            (figure("warn", "/failures", "Retrying", retried, "failed messages"))
             (figure("busy", "/relays", "Consumer backlog", unhandled, &late))
             (figure("busy", "/relays", "Not yet published", unsent, &oldest(unsent_for)))
         }

@@ -61,11 +61,27 @@ async fn an_index_without_a_tally_gets_one_that_follows_its_events() {
     let (_, [first, ..]) = filled(folder.path()).await;
     let earlier = rusqlite::Connection::open(folder.path().join("index.db")).unwrap();
     earlier.execute_batch("DROP TRIGGER tally_added; DROP TRIGGER tally_pruned; DROP TABLE tally").unwrap();
-    let index = Index::existing(&folder.path().join("index.db")).unwrap();
+    let old = Index::existing(&folder.path().join("index.db")).unwrap();
+    assert!(!earlier.table_exists(None, "tally").unwrap(), "looking migrates nothing");
+    assert_eq!(old.types(first.time).await.unwrap(), [("shop".into(), first.kind.clone(), 3)]);
+    let index = Index::open(&folder.path().join("index.db")).unwrap();
+    assert!(earlier.table_exists(None, "tally").unwrap());
+    let since = first.time - chrono::TimeDelta::minutes(2);
     index.add(vec![published(4, &envelope("order-19", Cause::default()))]).await.unwrap();
-    assert_eq!(index.types(first.time).await.unwrap(), [("shop".into(), first.kind, 4)]);
+    assert_eq!(index.types(since).await.unwrap(), [("shop".into(), first.kind, 4)]);
     index.prune(SystemClock.now() + chrono::TimeDelta::hours(1)).await.unwrap();
-    assert_eq!(index.types(first.time).await.unwrap(), []);
+    assert_eq!(index.types(since).await.unwrap(), []);
+}
+
+#[tokio::test]
+async fn counts_begin_in_the_middle_of_a_minute() {
+    let folder = tempfile::tempdir().unwrap();
+    let index = Index::open(&folder.path().join("index.db")).unwrap();
+    let at = |second| chrono::DateTime::from_timestamp(second, 0).unwrap();
+    let events = [89, 90, 120].map(|n| published(n, &Envelope { time: at(n), ..envelope("a", Cause::default()) }));
+    index.add(events.into()).await.unwrap();
+    assert_eq!(index.rate(at(90)).await.unwrap(), [(1, 1), (2, 1)]);
+    assert_eq!(index.types(at(90)).await.unwrap()[0].2, 2);
 }
 
 /// After a break, the index reads one topic after the other.

@@ -184,6 +184,9 @@ fn is_harmless((name, attributes): &Element) -> bool {
 
 async fn is_text(browser: &Browser, path: &str) {
     let page = browser.get(path).await;
+    if ["/flow?", "/payload?", "/audit?", "/act?"].iter().any(|start| path.starts_with(start)) {
+        assert_eq!(page.status, 200, "{path}");
+    }
     let policy = page.headers[header::CONTENT_SECURITY_POLICY].to_str().unwrap();
     assert!(policy.contains("default-src 'none'") && !policy.contains("unsafe"), "{path}: {policy}");
     let elements = page.elements();
@@ -405,6 +408,35 @@ async fn filters_find_flows_that_are_not_among_the_latest() {
 }
 
 #[tokio::test]
+async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
+    let folder = tempfile::tempdir().unwrap();
+    let event = |key: &str, conversation: &str, kind: &str, second| Envelope {
+        kind: kind.into(),
+        correlation_id: Some(conversation.into()),
+        time: chrono::DateTime::from_timestamp(second, 0).unwrap(),
+        ..envelope(key)
+    };
+    let dead = [event("short", "a", "paid", 1), event("long", "b", "paid", 2), event("unindexed", "c", "paid", 3)];
+    let store = open(folder.path()).await;
+    let mut tx = store.begin(sealer()).await.unwrap();
+    for envelope in &dead {
+        store.set_aside(&mut tx, &letter(envelope, &envelope.key)).await.unwrap();
+    }
+    tx.commit().await.unwrap();
+    let steps = (10..=1_100).map(|n| event("long", "b", &format!("step-{n}"), n));
+    let healthy = [0, 2_000].map(|n| event("short", "d", "healthy", n));
+    let index = indexed(folder.path(), dead.into_iter().take(2).chain(steps).chain(healthy)).await;
+    let shop = vec![service("shop", Arc::new(store))];
+    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    let first = browser.get("/flows?state=needs_person&most=1").await;
+    assert_eq!(first.links("/flow?"), ["/flow?id=unindexed", "/flow?id=long"]);
+    let page = browser.get("/flows?state=needs_person").await.text;
+    assert!(page.contains("step-1100") && !page.contains("healthy"), "{page}");
+    assert_eq!(page.matches("badge bad").count(), 2, "{page}");
+    assert!(browser.get("/flows?type=paid").await.text.contains("step-1100"));
+}
+
+#[tokio::test]
 async fn the_map_has_rates_on_its_arrows_and_trouble_only_where_it_is() {
     let folder = tempfile::tempdir().unwrap();
     let page = busy_shop(folder.path()).await.get("/map").await.text;
@@ -457,7 +489,7 @@ async fn what_is_cut_is_said_to_be() {
         let folder = folder.path().join(is_cut.to_string());
         std::fs::create_dir(&folder).unwrap();
         let browser = Browser::new(&shop(&folder, some, Access::open()).await);
-        for path in ["/", "/failures"] {
+        for path in ["/", "/failures", "/map"] {
             let page = browser.get(path).await.text;
             assert_eq!(page.contains("There are more"), is_cut, "{path}");
         }

@@ -1,0 +1,2 @@
+-- A row if the name ?1 stands for an event of type ?2 from source ?3; '' matches all.
+SELECT 1 FROM event WHERE (key = ?1 OR correlation = ?1 OR saga = ?1) AND ?2 IN ('', type) AND ?3 IN ('', source) LIMIT 1
