@@ -126,8 +126,14 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>() {
         assert_eq!(bench.pay("one", PAY).await, one.again());
         assert_eq!(bench.pay("two", r#"{"amount": 6}"#).await, two.again());
     }
-    connection.del::<_, ()>(&names[0]).await.unwrap();
-    connection.lpush::<_, _, ()>(&names[0], "of another type").await.unwrap();
+    // at once: the edge may be writing its copy again
+    redis::pipe()
+        .atomic()
+        .del(&names[0])
+        .lpush(&names[0], "of another type")
+        .exec_async(&mut connection)
+        .await
+        .unwrap();
     assert_eq!(bench.pay("one", PAY).await, one.again());
     assert_eq!(bench.store.count("select count(*) from payment").await, 2);
 }

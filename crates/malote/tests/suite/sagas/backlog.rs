@@ -114,7 +114,7 @@ async fn a_failing_command_takes_no_other_answer_along<S: TestStore>() {
         [command(tx, &Reserve::from(id), doing, None), command(tx, &Release::from(id), undoing, None)]
     };
     backlog(&place, |tx| ids.iter().flat_map(|id| both(tx, *id)).collect()).await;
-    let stock = Service::new("stock", place.stock.clone(), place.log.clone());
+    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).without_relay();
     let running = start(Runtime::new().with(stock.command(reserve::<S::Tx>).command(refuse::<S::Tx>))).await;
     place.stock.until_count("select count(*) from malote.dead", 10).await;
     assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 10);
@@ -139,7 +139,7 @@ async fn nothing_is_flushed_after_a_handlers_own_rollback() {
         vec![reserve, command(tx, &Weigh::from(id), operation(id, "weigh", Do), None)]
     })
     .await;
-    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).retry(quick());
+    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).without_relay().retry(quick());
     let running = start(Runtime::new().with(stock.command(reserve::<Tx>).command(roll_back))).await;
     place.stock.until_count("select count(*) from malote.outbox where type = 'stock.reserved.v1'", 1).await;
     assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 1, "its work");
