@@ -1,4 +1,4 @@
-//! The console's pages beside full stores: how soon each comes, against empty ones. And what its index costs writers.
+//! The console's pages beside full stores: how soon its first byte comes, against empty ones. And what its index costs writers.
 
 use crate::{
     Fallible,
@@ -6,7 +6,6 @@ use crate::{
     rounds::{self, Row},
     writing::{TRANSACTIONS, WRITERS, write_with_event},
 };
-use axum::{body::Body, http::Request};
 use malote::{Event, Runtime, postgres::Postgres, sqlite::Sqlite, topology::Flow};
 use malote_console::{
     access::Access,
@@ -21,7 +20,6 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::task::JoinSet;
-use tower::ServiceExt as _;
 
 /// A million events, 100,000 sagas and 10,000 dead letters.
 const SQLITE: &str = include_str!("../sql/fill_sqlite.sql");
@@ -70,16 +68,24 @@ impl Fill for Postgres {
 
 pub async fn measure<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>> {
     let (full, empty) = (pages::<S>(home, folder, true).await?, pages::<S>(home, folder, false).await?);
+    let (mut servers, http) = (JoinSet::new(), reqwest::Client::new());
+    let mut serve = async |pages: axum::Router| {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
+        let address = format!("http://{}", listener.local_addr()?);
+        servers.spawn(axum::serve(listener, pages).into_future());
+        Fallible::Ok(address)
+    };
+    let (full, empty) = (serve(full).await?, serve(empty).await?);
     let mut rows = Vec::new();
     for page in PAGES {
         let taken = rounds::of(async |is_full| {
             let (pages, begun) = (if is_full { &full } else { &empty }, Instant::now());
-            let answer =
-                pages.clone().oneshot(Request::get(page).header("host", "localhost").body(Body::empty())?).await?;
+            let answer = http.get(format!("{pages}{page}")).send().await?;
             let (taken, status) = (begun.elapsed(), answer.status());
             if status.is_client_error() || status.is_server_error() {
                 return Err(format!("{page}: {status}").into());
             }
+            answer.bytes().await?;
             Ok(taken)
         });
         rows.push(Row::of(

@@ -56,20 +56,19 @@ impl Index {
     /// The same for the flows that a filter chooses.
     pub(crate) async fn flows_of(&self, filter: FlowFilter, most: usize) -> Result<Found, IndexError> {
         self.run(false, move |connection| {
+            // one snapshot, and one lock of the file for hundreds of statements
+            let connection = &connection.transaction()?;
             let mut list = List { lines: Vec::new(), known: HashMap::new(), most, joins_keys: true };
             let mut unindexed = Vec::new();
             let has_more = match &filter.among {
                 Some(ids) => {
-                    // ids come in no order, so all are read before the list is cut
-                    (list.most, list.joins_keys) = (usize::MAX, false);
-                    unindexed = list.add_among(connection, ids, &filter)?;
-                    list.lines.len() > most
+                    list.joins_keys = false;
+                    list.add_among(connection, ids, &filter, &mut unindexed)?
                 }
                 None if filter.kind.is_empty() && filter.source.is_empty() => list.add_latest(connection)?,
                 None => list.add_matching(connection, &filter)?,
             };
             list.lines.sort_by_key(|line| Reverse(line.latest.at));
-            list.lines.truncate(most);
             for line in &mut list.lines {
                 begin(connection, line)?;
             }
@@ -105,46 +104,57 @@ impl List {
     /// Returns whether there are more.
     fn add_matching(&mut self, connection: &Connection, filter: &FlowFilter) -> rusqlite::Result<bool> {
         let looked_at = self.most * LOOKED_AT;
-        let names = matching(connection, filter, looked_at)?;
-        let mut kept = 0;
-        for name in &names {
-            if self.known.contains_key(name) {
+        let mut matching = connection.prepare_cached(match connection.table_exists(None, "tally")? {
+            true => include_str!("../../sql/matching.sql"),
+            false => include_str!("../../sql/matching_untallied.sql"),
+        })?;
+        let (mut matched, mut kept) = (0, 0);
+        for name in matching.query_map(params![filter.kind, filter.source, looked_at as i64], |row| row.get(0))? {
+            let name: String = name?;
+            matched += 1;
+            if self.known.contains_key(&name) {
                 continue;
             }
-            let events = newest(connection, name)?;
+            let events = newest(connection, &name)?;
             kept += events.len();
             if kept > looked_at || !events.into_iter().all(|event| self.add(event)) {
                 return Ok(true);
             }
         }
-        Ok(names.len() == looked_at)
+        Ok(matched == looked_at)
     }
 
-    /// Returns the ids without an event.
+    /// Returns whether there are more. Ids without an event go to `unindexed`.
     fn add_among(
         &mut self,
         connection: &Connection,
         ids: &[String],
         filter: &FlowFilter,
-    ) -> rusqlite::Result<Vec<String>> {
+        unindexed: &mut Vec<String>,
+    ) -> rusqlite::Result<bool> {
         let mut by_id = connection.prepare_cached(include_str!("../../sql/event.sql"))?;
         let mut has = connection.prepare_cached(include_str!("../../sql/has.sql"))?;
-        let mut unindexed = Vec::new();
+        let mut last_change = connection.prepare_cached(include_str!("../../sql/last_change.sql"))?;
+        let mut flows = Vec::new();
         for id in ids {
             let Some(found) = by_id.query_row([id], event).optional()? else {
                 unindexed.push(id.clone());
                 continue;
             };
             let name = found.correlation.clone().or_else(|| found.saga_text()).unwrap_or_else(|| found.key.clone());
+            flows.push((last_change.query_row([&name], |row| row.get::<_, i64>(0)).optional()?, name, found));
+        }
+        flows.sort_by_key(|(changed, ..)| Reverse(*changed));
+        for (_, name, found) in flows {
             if has.exists([&name, &filter.kind, &filter.source])? {
                 let mut events = newest(connection, &name)?;
                 events.retain(|event| event.id != found.id);
-                for event in [found].into_iter().chain(events) {
-                    self.add(event);
+                if ![found].into_iter().chain(events).all(|event| self.add(event)) {
+                    return Ok(true);
                 }
             }
         }
-        Ok(unindexed)
+        Ok(false)
     }
 
     /// Returns false if the event needs a new line and the list is full.
@@ -172,26 +182,27 @@ impl List {
     }
 }
 
-fn matching(connection: &Connection, filter: &FlowFilter, most: usize) -> rusqlite::Result<Vec<String>> {
-    let mut statement = connection.prepare_cached(match connection.table_exists(None, "tally")? {
-        true => include_str!("../../sql/matching.sql"),
-        false => include_str!("../../sql/matching_untallied.sql"),
-    })?;
-    statement.query_map(params![filter.kind, filter.source, most as i64], |row| row.get(0))?.collect()
-}
-
 fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/newest.sql"))?;
-    statement.query_map(params![name, LOOKED_AT as i64], event)?.collect()
+    let (mut rows, mut events, mut last) = (statement.query([name])?, Vec::new(), None);
+    while events.len() < LOOKED_AT
+        && let Some(row) = rows.next()?
+    {
+        let n: i64 = row.get(0)?;
+        if last.replace(n) != Some(n) {
+            events.push(event(row)?);
+        }
+    }
+    Ok(events)
 }
 
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/beginning.sql"))?;
     let mut first = None;
     for name in line.names.iter().take(super::FOLLOWED) {
-        let found = statement.query_row([name], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)));
-        let found: Option<(i64, String, String, String)> = found.optional()?;
-        first = first.into_iter().chain(found).min();
+        for found in statement.query_map([name], |row| <(i64, String, String, String)>::try_from(row))? {
+            first = first.into_iter().chain([found?]).min();
+        }
     }
     if let Some((_, _, kind, name)) = first {
         (line.began_with, line.name) = (kind, name);

@@ -242,21 +242,22 @@ fn named(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
     statement.query_map(params![name, MOST as i64], event)?.collect()
 }
 
+/// A whole row of `event`, by position: rusqlite searches all names for each column that is asked for by name.
 fn event(row: &Row<'_>) -> rusqlite::Result<Event> {
     let id = |text: Option<String>| text.and_then(|text| text.parse().ok());
     Ok(Event {
-        id: id(row.get("id")?).unwrap_or_default(),
-        source: row.get("source")?,
-        kind: row.get("type")?,
-        topic: row.get("topic")?,
-        place: Some((row.get("partition")?, row.get("offset")?)),
-        key: row.get("key")?,
-        at: DateTime::from_timestamp_millis(row.get("at")?).unwrap_or_default(),
-        correlation: row.get("correlation")?,
-        causation: id(row.get("causation")?),
-        trace: row.get("trace")?,
-        saga: id(row.get("saga")?),
-        sequence: row.get("sequence")?,
+        id: id(row.get(1)?).unwrap_or_default(),
+        source: row.get(2)?,
+        kind: row.get(3)?,
+        topic: row.get(4)?,
+        place: Some((row.get(5)?, row.get(6)?)),
+        key: row.get(7)?,
+        at: DateTime::from_timestamp_millis(row.get(8)?).unwrap_or_default(),
+        correlation: row.get(9)?,
+        causation: id(row.get(10)?),
+        trace: row.get(11)?,
+        saga: id(row.get(12)?),
+        sequence: row.get(14)?,
         payload: None,
         reason: None,
         published: true,

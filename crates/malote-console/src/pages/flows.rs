@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     facts::{Asked, Event, Processes, find, flow_of_lane},
-    index::{FlowFilter, Found, Line},
+    index::{FlowFilter, Found, IndexError, Line},
     story::{REMEMBERED, Standing},
 };
 use axum::{
@@ -97,12 +97,16 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     };
     let among = names.as_ref().map(|names| names.keys().cloned().collect());
     let filter = FlowFilter { among, kind: searched.kind.clone(), source: searched.service.clone() };
-    let Found { lines, has_more, unindexed } = match index.flows_of(filter, searched.most.rows()).await {
+    let listed = async {
+        let found = index.flows_of(filter, searched.most.rows()).await?;
+        Ok::<_, IndexError>((waiting(&visit.console, &found.lines).await, found))
+    };
+    let (answers, listed) = join(asked, listed).await;
+    let (waiting, Found { lines, has_more, unindexed }) = match listed {
         Ok(flows) => flows,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
     };
     let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
-    let (answers, waiting) = join(asked, waiting(&visit.console, &lines)).await;
     let (live, silent) = &*answers;
     let troubles = Troubles { waiting, ..Troubles::of(live) };
     let body = html! {
