@@ -93,6 +93,9 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     let asked = live::rows(&visit.console).map(Arc::new).shared();
     let names: Option<BTreeMap<String, String>> = match searched.state.as_str() {
         "" => None,
+        state if STATES.iter().all(|(known, _)| *known != state) => {
+            return visit.failed(StatusCode::BAD_REQUEST, "The state is one of needs_person, retrying and overdue.");
+        }
         state => Some(asked.clone().await.0.iter().flat_map(|service| in_state(service, state)).collect()),
     };
     let among = names.as_ref().map(|names| names.keys().cloned().collect());

@@ -81,7 +81,7 @@ fn behind(live: &[Live]) -> Markup {
             article.card.warn {
                 (layout::signed("badge warn", "…", "backlog"))
                 h3 { (shown(&backlog.consumer)) " is " (age(backlog.oldest_seconds)) " behind" }
-                p.why { "If this grows, look for slow calls or start more processes." }
+                p.why { "If this grows, look for slow calls or start more processes. After a crash, Kafka holds messages back until the session times out." }
                 p.facts { strong { (count(backlog.messages, "message")) } " waiting" }
             }
         }

@@ -428,6 +428,7 @@ async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
     let index = indexed(folder.path(), dead.into_iter().take(2).chain(steps).chain(healthy)).await;
     let shop = vec![service("shop", Arc::new(store))];
     let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    assert_eq!(browser.get("/flows?state=needs-person").await.status, 400, "a typo must not look like no trouble");
     let first = browser.get("/flows?state=needs_person&most=1").await;
     assert_eq!(first.links("/flow?"), ["/flow?id=unindexed", "/flow?id=long"]);
     let page = browser.get("/flows?state=needs_person").await.text;
