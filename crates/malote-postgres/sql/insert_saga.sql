@@ -2,10 +2,6 @@
 -- same time is waited for. $1 to $11 as in save_saga.sql, $12 definition, $13 version.
 INSERT INTO malote.saga (id, revision, status, heading, on_request, reason, state, legs, entries, steps, definition,
                          version, started_at, changed_at, ended_at)
-SELECT id, revision, status, heading, on_request, reason, state, legs, entries, steps, $12, $13, now, now,
-       CASE WHEN ended THEN now END
-  FROM unnest($1::uuid[], $2::int8[], $3::text[], $4::text[], $5::bool[], $6::text[], $7::text[], $8::text[], $9::int8[],
-              $10::text[], $11::bool[])
-       AS c (id, revision, status, heading, on_request, reason, state, legs, entries, steps, ended),
-       malote.clock() AS now
+SELECT $1[1], $2[1], $3[1], $4[1], $5[1], $6[1], $7[1], $8[1], $9[1], $10[1], $12, $13, now, now, CASE WHEN $11[1] THEN now END
+  FROM malote.clock() AS now
 ON CONFLICT (id) DO NOTHING
