@@ -364,13 +364,19 @@ async fn a_report_is_given_for_what_is_committed_only() {
     let log = log(folder.path()).await;
     ensure(&log, &[TOPIC]).await;
     let outside = Connection::open(folder.path().join("log.db")).unwrap();
-    let full = "CREATE TRIGGER full BEFORE UPDATE ON partition BEGIN SELECT RAISE(ABORT, 'no space'); END";
-    outside.execute_batch(full).unwrap();
+    let late = "CREATE TABLE late (id INTEGER PRIMARY KEY, other REFERENCES late DEFERRABLE INITIALLY DEFERRED)";
+    outside.execute_batch(late).unwrap();
     let mut publisher = log.publisher().await.unwrap();
-    let told = reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await;
-    assert!(told.iter().all(|r| matches!(r, Report::Unknown(why) if why.contains("no space"))), "{told:?}");
-    assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 0);
-    outside.execute_batch("DROP TRIGGER full").unwrap();
+    // a statement fails; then the commit
+    for (fault, says) in
+        [("SELECT RAISE(ABORT, 'no space')", "no space"), ("INSERT INTO late (other) VALUES (-1)", "FOREIGN KEY")]
+    {
+        outside.execute_batch(&format!("CREATE TRIGGER fault BEFORE UPDATE ON partition BEGIN {fault}; END")).unwrap();
+        let told = reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await;
+        assert!(told.iter().all(|r| matches!(r, Report::Unknown(why) if why.contains(says))), "{told:?}");
+        assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 0);
+        outside.execute_batch("DROP TRIGGER fault").unwrap();
+    }
     assert_eq!(reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await, [Report::Stored, Report::Stored]);
     assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 2);
 }

@@ -4,7 +4,7 @@ use crate::common::{LONG, envelope, open, sealer, store, window};
 use malote_core::{Class, Sealer, Store, Transaction};
 use malote_sqlite::{Sqlite, Tx};
 use malote_testkit::child::{Other, say, told};
-use std::{path::Path, time::Duration};
+use std::{path::Path, task::Poll, time::Duration};
 use tempfile::TempDir;
 use tokio::{task::JoinSet, time::timeout};
 
@@ -65,7 +65,13 @@ async fn ac_030_a_begin_that_is_given_up_leaves_no_transaction_open() {
     sqlx::raw_sql("CREATE TABLE written (n INTEGER PRIMARY KEY)").execute(&mut *tx).await.unwrap();
     tx.commit().await.unwrap();
     for n in 0..1_000i64 {
-        let given_up = timeout(Duration::from_micros(fastrand::u64(0..300)), store.begin(sealer())).await;
+        // given up at each of its waits in turn
+        let (mut given_up, mut waits) = (Box::pin(store.begin(sealer())), 0..n % 4);
+        std::future::poll_fn(|context| match given_up.as_mut().poll(context) {
+            Poll::Pending if waits.next().is_some() => Poll::Pending,
+            _ => Poll::Ready(()),
+        })
+        .await;
         drop(given_up);
         let mut tx = begin(&store).await;
         sqlx::query("INSERT INTO written VALUES ($1)").bind(n).execute(&mut *tx).await.unwrap();
