@@ -20,8 +20,8 @@ pub(super) fn add_tally(connection: &mut Connection) -> rusqlite::Result<()> {
         return Ok(());
     }
     let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    // another process may have added it meanwhile
-    if !tx.table_exists(None, "tally")? {
+    // another process may have added it meanwhile, which `table_exists` would not see: it reads the cached schema
+    if !tx.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'tally'")?.exists([])? {
         tx.execute_batch(include_str!("../../sql/tally.sql"))?;
     }
     tx.commit()

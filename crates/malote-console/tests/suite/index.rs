@@ -61,11 +61,12 @@ async fn an_index_without_a_tally_gets_one_that_follows_its_events() {
     let (_, [first, ..]) = filled(folder.path()).await;
     let earlier = rusqlite::Connection::open(folder.path().join("index.db")).unwrap();
     earlier.execute_batch("DROP TRIGGER tally_added; DROP TRIGGER tally_pruned; DROP TABLE tally").unwrap();
+    let has_tally = || earlier.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'tally'").unwrap().exists([]).unwrap();
     let old = Index::existing(&folder.path().join("index.db")).unwrap();
-    assert!(!earlier.table_exists(None, "tally").unwrap(), "looking migrates nothing");
+    assert!(!has_tally(), "looking migrates nothing");
     assert_eq!(old.types(first.time).await.unwrap(), [("shop".into(), first.kind.clone(), 3)]);
     let index = Index::open(&folder.path().join("index.db")).unwrap();
-    assert!(earlier.table_exists(None, "tally").unwrap());
+    assert!(has_tally());
     let since = first.time - chrono::TimeDelta::minutes(2);
     index.add(vec![published(4, &envelope("order-19", Cause::default()))]).await.unwrap();
     assert_eq!(index.types(since).await.unwrap(), [("shop".into(), first.kind, 4)]);
