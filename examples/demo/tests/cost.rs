@@ -112,7 +112,11 @@ async fn a_payment_and_doing_nothing_cost_as_many_statements_as_before() {
         pay(n).await;
     }
     as_expected("a payment", (said.statements.load(Relaxed) - before) as f64 / 50.0, PAYMENT);
-    // what has to do with the payments comes to its end
-    said.renewals(2).await;
-    as_expected("doing nothing", said.renewals(4).await, IDLE);
+    // Each commit has every background task look once more, the slowest after five seconds. So the first windows still
+    // count the end of the payments, and a later one may count a clean-up: the cheapest one is the idle one.
+    let mut idle = f64::MAX;
+    for _ in 0..4 {
+        idle = idle.min(said.renewals(2).await);
+    }
+    as_expected("doing nothing", idle, IDLE);
 }
