@@ -43,12 +43,12 @@ pub(crate) trait HandleBatch<S: Store>: Send + Sync {
 }
 
 /// Records the result of an effect.
-pub(crate) type Note<S> =
+pub(crate) type RecordResult<S> =
     Box<dyn for<'t> FnOnce(&'t mut <S as Store>::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>> + Send>;
 
 /// Opens an envelope and calls an external service with it.
 pub(crate) trait Call<S: Store>: Send + Sync {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<Note<S>>>;
+    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>>;
 }
 
 /// A function of a service's, with markers that stand for its types.
@@ -80,10 +80,10 @@ impl<S: Store, M: 'static, H: Handler<S, M>> Handle<S> for Typed<M, H> {
         tx: &'t mut S::Tx,
         _: &'t mut UnitOfWork<'_, S>,
     ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
-        match opened::<H::Consumes>(envelope) {
+        match decode_event::<H::Consumes>(envelope) {
             Ok(event) => Box::pin(async move {
                 let events = self.0.handle(event, tx).await?;
-                sealed(tx, events)
+                seal_events(tx, events)
             }),
             Err(invalid) => Box::pin(std::future::ready(Err(invalid))),
         }
@@ -98,7 +98,7 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> HandleBatch<S> for Typed<M, H>
     ) -> BoxFuture<'t, Outcome<Vec<Vec<Envelope>>>> {
         Box::pin(async move {
             let events =
-                envelopes.iter().map(|envelope| opened::<H::Consumes>(envelope)).collect::<Outcome<Vec<_>>>()?;
+                envelopes.iter().map(|envelope| decode_event::<H::Consumes>(envelope)).collect::<Outcome<Vec<_>>>()?;
             let caused = self.0.handle(&events, tx).await?;
             if caused.len() != events.len() {
                 let why = format!("its handler returned {} results for {} events", caused.len(), events.len());
@@ -106,7 +106,7 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> HandleBatch<S> for Typed<M, H>
             }
             let of_each = envelopes.iter().zip(caused).map(|(envelope, events)| {
                 tx.sealer().cause = cause_of(envelope);
-                sealed(tx, events)
+                seal_events(tx, events)
             });
             of_each.collect()
         })
@@ -121,8 +121,8 @@ where
     R: Record<S, E::Yields, O>,
     O: Events,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<Note<S>>> {
-        let event = match opened::<E::Consumes>(envelope) {
+    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
+        let event = match decode_event::<E::Consumes>(envelope) {
             Ok(event) => event,
             Err(invalid) => return Box::pin(std::future::ready(Err(invalid))),
         };
@@ -130,13 +130,13 @@ where
         Box::pin(async move {
             let yielded = effect.call(event, key).await?;
             let record = record.clone();
-            let note: Note<S> = Box::new(move |tx| {
+            let record_result: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     let events = record.record(yielded, tx).await?;
-                    sealed(tx, events)
+                    seal_events(tx, events)
                 })
             });
-            Ok(note)
+            Ok(record_result)
         })
     }
 }
@@ -148,12 +148,12 @@ pub(crate) fn cause_of(envelope: &Envelope) -> Cause {
 }
 
 /// Decodes the event. A failure is permanent.
-fn opened<E: Event>(envelope: &Envelope) -> Outcome<E> {
+fn decode_event<E: Event>(envelope: &Envelope) -> Outcome<E> {
     envelope.open().map_err(|invalid| Failure::reject(invalid.to_string()))
 }
 
 /// Seals what a handler returns.
-fn sealed<T: Transaction>(tx: &mut T, events: impl Events) -> Outcome<Vec<Envelope>> {
+fn seal_events<T: Transaction>(tx: &mut T, events: impl Events) -> Outcome<Vec<Envelope>> {
     let mut messages: Vec<Message> = Vec::new();
     // an event that cannot be written as JSON, or is too large, will not be any better tomorrow
     let invalid = |invalid: InvalidEvent| Failure::reject(invalid.to_string());

@@ -9,7 +9,7 @@
 
 use super::{
     route::{RoutedMessage, Target},
-    savepoints::BatchMember,
+    sequence::BatchMember,
 };
 use malote_core::Store;
 use std::{collections::HashMap, hash::Hash};

@@ -1,19 +1,18 @@
-//! Which partitions this process holds, and which records their last holders may have died over.
+//! Finds records that crash their process, at no cost while nothing crashes.
 //!
-//! Only what had been delivered and not acknowledged can have been under way when a process died, and
-//! that is what a partition delivers first. So a fixed number of records at the start of such a
-//! partition is suspect, and nothing has to be written down for each batch in good times.
+//! Only unacknowledged records can have been in flight at a crash, and a partition delivers those first. So when its previous
+//! owner did not stop cleanly, its first records are suspects.
 //!
 //! ```text
 //!   suspect ── together, each run counted before it begins ──▶ ended: no suspect any more
-//!                   └─ the process dies ─▶ isolated ── alone, counted ──▶ ended, or died too often: given up
+//!                   └─ the process dies ─▶ isolated ── alone, counted ──▶ ended, or crashed too often: dead letter
 //! ```
 //!
-//! Nor does a holder have to be dead. It may stand still, and its transaction with it, which keeps what it has admitted from
-//! everybody else until the server ends it. Who takes over asks which records those are; only their keys wait.
+//! Few crashes are caused by a record, so suspects run together, for one more commit a batch. Only those that were in flight
+//! at a second crash run alone.
 //!
-//! One death in many is over a record. So suspects go on together, with one commit more for a batch, and
-//! only what was under way at a second death, too, has to run alone.
+//! The previous owner may also be frozen, with an open transaction that locks the inbox rows it has written. The new owner
+//! asks which records those are; only their keys wait.
 
 use super::{Consumer, failure::ExecutionError, route::RoutedMessage};
 use malote_core::{Delivery, Envelope, RecordOffset, ServiceStore};
@@ -23,17 +22,17 @@ use std::{
     time::Duration,
 };
 
-/// Between two looks at what another transaction has.
-const LOOK: Duration = Duration::from_millis(500);
+/// How often a record that another transaction has locked is checked.
+const LOCK_POLL: Duration = Duration::from_millis(500);
 
-/// The partitions that were met, by topic and number.
+/// The partitions from which records have come, by topic and number.
 #[derive(Default)]
-pub(super) struct HeldPartitions {
-    held: HashMap<(String, i32), Held>,
-    deaths_told: bool,
+pub(super) struct OwnedPartitions {
+    owned: HashMap<(String, i32), OwnedPartition>,
+    crash_logged: bool,
 }
 
-struct Held {
+struct OwnedPartition {
     assignment: u64,
     /// How many of the records to come are still suspect.
     suspects: usize,
@@ -41,62 +40,61 @@ struct Held {
     last: i64,
 }
 
-impl HeldPartitions {
-    /// The partitions of these deliveries that were not met under their present assignment, with that assignment.
-    fn not_met(&self, deliveries: &[Delivery]) -> BTreeMap<(String, i32), u64> {
+impl OwnedPartitions {
+    /// The partitions of these deliveries whose assignment is new, with that assignment.
+    fn newly_assigned(&self, deliveries: &[Delivery]) -> BTreeMap<(String, i32), u64> {
         let partitions = deliveries.iter().map(|Delivery { place, .. }| {
             let partition = (place.topic.clone(), place.partition);
             (partition, place.assignment)
         });
-        let not_met = partitions.filter(|(partition, assignment)| {
-            let held = self.held.get(partition);
-            held.is_none_or(|held| held.assignment != *assignment)
+        let newly_assigned = partitions.filter(|(partition, assignment)| {
+            let owned = self.owned.get(partition);
+            owned.is_none_or(|owned| owned.assignment != *assignment)
         });
-        not_met.collect()
+        newly_assigned.collect()
     }
 
-    /// Whether this record, the next of its partition, may be what the last holder died over.
+    /// Whether this record, the next of its partition, may have crashed the previous owner.
     pub(super) fn is_suspect(&mut self, place: &RecordOffset) -> bool {
-        let Some(held) = self.held.get_mut(&(place.topic.clone(), place.partition)) else { return false };
-        if held.suspects > 0 && place.offset > held.last {
-            held.suspects = held.suspects.saturating_sub(1);
-            held.last = place.offset;
+        let Some(owned) = self.owned.get_mut(&(place.topic.clone(), place.partition)) else { return false };
+        if owned.suspects > 0 && place.offset > owned.last {
+            owned.suspects = owned.suspects.saturating_sub(1);
+            owned.last = place.offset;
         }
-        place.offset <= held.last
+        place.offset <= owned.last
     }
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Takes the partitions of these deliveries that this process does not hold yet.
-    pub(super) async fn hold_partitions(
+    /// Records this process as the owner of new partitions, and learns whether their previous owners crashed.
+    pub(super) async fn claim_partitions(
         &self,
-        partitions: &mut HeldPartitions,
+        partitions: &mut OwnedPartitions,
         deliveries: &[Delivery],
     ) -> ControlFlow<()> {
-        let (taken, assignments): (Vec<_>, Vec<_>) = partitions.not_met(deliveries).into_iter().unzip();
+        let (taken, assignments): (Vec<_>, Vec<_>) = partitions.newly_assigned(deliveries).into_iter().unzip();
         if taken.is_empty() {
             return ControlFlow::Continue(());
         }
         let service = &self.service;
         let take = async || {
-            let taking = service.store.take_custody(&service.name, self.who, &taken);
-            // where one transaction writes at a time, many may have their turn before
+            let taking = service.store.take_custody(&service.name, self.process_id, &taken);
+            // waiting for SQLite's write lock is no stall
             self.heartbeat.idle(taking).await.map_err(ExecutionError::from)
         };
         let died = self.retry_store(|| Box::pin(take())).await?;
-        if died.contains(&true) && !partitions.deaths_told {
-            partitions.deaths_told = true;
+        if died.contains(&true) && !partitions.crash_logged {
+            partitions.crash_logged = true;
             tracing::info!(service = %service.name, "a process had ended without a stop: what it had begun is handled with care");
         }
         for ((partition, assignment), died) in taken.into_iter().zip(assignments).zip(died) {
             let suspects = if died { service.settings.batch } else { 0 };
-            partitions.held.insert(partition, Held { assignment, suspects, last: i64::MIN });
+            partitions.owned.insert(partition, OwnedPartition { assignment, suspects, last: i64::MIN });
         }
         ControlFlow::Continue(())
     }
 
-    /// Finds out which suspects had begun when a process died that handled them as suspects, and which are still in an
-    /// open transaction of their last holder.
+    /// Marks the suspects that were in flight at a second crash, and those that the previous owner still has locked.
     pub(super) async fn examine_suspects(&self, messages: &mut [RoutedMessage<'_, S>]) -> ControlFlow<()> {
         let mut suspects: Vec<_> = messages.iter_mut().filter(|message| message.suspect).collect();
         if suspects.is_empty() {
@@ -132,13 +130,13 @@ impl<S: ServiceStore> Consumer<S> {
         self.retry_store(|| Box::pin(locked())).await
     }
 
-    /// Waits until no other transaction has this any more, and takes nothing from anybody meanwhile, no connection either.
+    /// Waits until no other transaction has this locked, without holding a permit or a connection.
     pub(super) async fn until_unlocked(&self, message: &RoutedMessage<'_, S>) -> ControlFlow<()> {
         let event: Vec<&Envelope> = message.envelope().into_iter().collect();
         while self.locked(&event).await? == [true] {
             self.heartbeat.advanced();
-            // those that wait together do not look together
-            let wait = LOOK.mul_f64(0.5 + fastrand::f64());
+            // jitter, so that many do not ask at once
+            let wait = LOCK_POLL.mul_f64(0.5 + fastrand::f64());
             if self.stop.run_until_cancelled(tokio::time::sleep(wait)).await.is_none() {
                 return ControlFlow::Break(());
             }
@@ -147,7 +145,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Counts the runs of suspects, which are about to begin. A run that takes several tries is counted once.
-    pub(super) async fn count_runs(&self, messages: &mut [RoutedMessage<'_, S>]) -> ControlFlow<()> {
+    pub(super) async fn record_run_starts(&self, messages: &mut [RoutedMessage<'_, S>]) -> ControlFlow<()> {
         let is_uncounted = |message: &&mut RoutedMessage<'_, S>| message.suspect && message.attempt.begun == 0;
         let suspects: Vec<_> = messages.iter_mut().filter(is_uncounted).collect();
         if suspects.is_empty() {
@@ -158,14 +156,14 @@ impl<S: ServiceStore> Consumer<S> {
             async || self.service.store.runs_begin(&self.service.name, &refs).await.map_err(ExecutionError::from);
         let begun = self.retry_store(|| Box::pin(count())).await?;
         for (message, begun) in suspects.into_iter().zip(begun) {
-            // of one that was not under way at a death, more than one run only means that an answer was lost
+            // of one that was not in flight at a death, more than one run only means that an answer was lost
             message.attempt.begun = if message.isolated || message.is_effect() { begun } else { 1 };
         }
         ControlFlow::Continue(())
     }
 
     /// Writes down that the runs of these have come to an end, whichever.
-    pub(super) async fn runs_ended<'m>(
+    pub(super) async fn record_run_ends<'m>(
         &self,
         tx: &mut S::Tx,
         messages: impl Iterator<Item = &'m RoutedMessage<'m, S>>,

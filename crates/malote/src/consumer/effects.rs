@@ -1,8 +1,8 @@
 //! Effects: calls to the outside, with no transaction open.
 //!
 //! ```text
-//!   known, or behind? ──neither──▶ call(event, key) ──▶ BEGIN · admit · write down what it came to · COMMIT
-//!                                                         ▲ the store is away │
+//!   known, or behind? ──neither──▶ call(event, key) ──▶ BEGIN · admit · record its result         · COMMIT
+//!                                                         ▲ store unavailable │
 //!                                                         └──── wait ◀────────┘
 //! ```
 //!
@@ -18,23 +18,23 @@ use malote_core::{Envelope, IdempotencyKey, LaneState, ServiceStore, Transaction
 use uuid::Uuid;
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Makes the call of an effect. What it came to is kept with the message until a transaction takes it, so that a store
-    /// that is away costs no second call. Nothing is called where the transaction that follows will not need it.
-    pub(super) async fn call(&self, message: &RoutedMessage<'_, S>) -> Result<(), ExecutionError> {
+    /// Makes the call of an effect, unless the message is a duplicate or its lane is blocked. The result stays with the
+    /// message until a transaction takes it, so an unavailable store costs no second call.
+    pub(super) async fn call_effect(&self, message: &RoutedMessage<'_, S>) -> Result<(), ExecutionError> {
         let Target::Effect(envelope, effect) = &message.target else { return Ok(()) };
         let was_made = message.call_result().is_some();
-        if was_made || self.refusal(message).is_some() || !self.is_call_due(message, envelope).await? {
+        if was_made || self.precondition_failure(message).is_some() || !self.is_call_due(message, envelope).await? {
             return Ok(());
         }
         let key = self.idempotency_key(envelope).await?;
-        let called = self.observe(envelope, &[], effect.call(envelope, key)).await;
+        let called = self.instrumented(envelope, &[], effect.call(envelope, key)).await;
         *message.call_result() = Some(called.map_err(|error| ExecutionError::Handler(error.of_call()))?);
         Ok(())
     }
 
     /// Whether an event is new and its lane free. That of a parked message was claimed.
     async fn is_call_due(&self, message: &RoutedMessage<'_, S>, envelope: &Envelope) -> Result<bool, ExecutionError> {
-        if message.place.is_none() {
+        if message.is_parked() {
             return Ok(true);
         }
         if let Some(due) = self.service.store.is_awaited(&self.service.name, envelope, &message.lane).await? {
@@ -47,8 +47,8 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(!is_known && lanes.get(&message.lane) != Some(&LaneState::Busy))
     }
 
-    /// Names the intention, the same for every attempt, and for no event of another source with the same id. Whoever is
-    /// called for first has the id; that is written down before, for the call may be all that is left of this process.
+    /// The same for every attempt, and another for an event of another source with the same id. Which source has the plain
+    /// id is committed before the call, since the process may die during it.
     async fn idempotency_key(&self, envelope: &Envelope) -> Result<IdempotencyKey, ExecutionError> {
         let name = &self.service.name;
         let mut id = envelope.id;

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   conflict ────────────▶ run again at once, a few times     (core::isolation)
-//!   the store is away ───▶ wait, run again                    nobody's attempt
+//!   store unavailable ───▶ wait, run again                    counts as no attempt
 //!   a message failed ────▶ parked with its lane, or a dead letter, as its policy says
 //! ```
 
@@ -16,14 +16,14 @@ use malote_core::{
 };
 use std::{ops::ControlFlow, sync::atomic::Ordering, time::Duration};
 
-/// How many deaths of its process a message may cause before it is given up.
-const DEATHS: u32 = 3;
+/// How many crashes a message may cause before it becomes a dead letter.
+const MAX_CRASHES: u32 = 3;
 
 /// Why a transaction did not commit.
 pub(super) enum ExecutionError {
-    /// The store is away, or was in somebody's way: not the message's fault.
+    /// The store is unavailable, or there was a conflict: not the message's fault.
     Store(Class, String),
-    /// The transaction was lost after a handler had run in it: the store is away, or the message takes its connection
+    /// The transaction was lost after a handler had run in it: the store is unavailable, or the message takes its connection
     /// along. Which of them shows when it happens again and again.
     Lost(HandlerError),
     /// A message's handler failed, or what it returned cannot be written.
@@ -132,7 +132,7 @@ impl HandlerError {
     /// Why a message is given up, if it is: `begun` runs of it have begun and not ended, the next one included.
     pub(super) fn after_crashes(begun: u32) -> Option<Self> {
         let why = || format!("the process died {} times while it handled this, or stood still", begun - 1);
-        (begun > DEATHS).then(|| Self::of_class(Class::Final, &why()))
+        (begun > MAX_CRASHES).then(|| Self::of_class(Class::Final, &why()))
     }
 
     pub(super) fn is_conflict(&self) -> bool {
@@ -149,7 +149,7 @@ impl FailureAction {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Why a message is not even tried, if so.
-    pub(super) fn refusal(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
+    pub(super) fn precondition_failure(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         match &message.target {
             Target::Unreadable(why) => Some(HandlerError::of_class(Class::Final, why)),
             _ => HandlerError::after_crashes(message.attempt.begun).or_else(|| self.lacks_handler(message)),
@@ -202,7 +202,7 @@ impl<S: ServiceStore> Consumer<S> {
                 let dead = message.dead_letter(name, admitted, error, attempts, history);
                 FailureAction::DeadLetter {
                     // one that was parked has a key, also where this release cannot read it
-                    hold: policy.then == Then::Hold && (dead.key.is_some() || message.place.is_none()),
+                    hold: policy.then == Then::Hold && (dead.key.is_some() || message.is_parked()),
                     dead: Box::new(dead),
                 }
             }
@@ -223,19 +223,19 @@ impl<S: ServiceStore> Consumer<S> {
         crate::saga::seal(tx, notice, attributes).ok()
     }
 
-    /// Sees to a transaction that did not commit. Where one message is to blame, `record` writes down how it failed, and
-    /// what that came to is returned. Otherwise there is nothing yet: `isolation` says what to run next. Breaks when told
-    /// to stop while the store is away.
+    /// Recovers from a transaction that did not commit. If one message is to blame, returns what `record` makes of its
+    /// failure. Otherwise returns `None`, and `isolation` says what to run next. Breaks when it is stopped while the store
+    /// is unavailable.
     pub(super) async fn recover<'a, T>(
         &'a self,
         error: ExecutionError,
         isolation: &mut Isolation,
         record: impl Fn(HandlerError) -> BoxFuture<'a, Result<T, ExecutionError>>,
     ) -> ControlFlow<(), Option<T>> {
-        let met = error.class() == Class::Conflict;
-        self.met.fetch_or(met, Ordering::Relaxed);
-        let away = match error {
-            _ if met && isolation.conflicted() => return ControlFlow::Continue(None),
+        let is_conflict = error.class() == Class::Conflict;
+        self.had_conflict.fetch_or(is_conflict, Ordering::Relaxed);
+        let unavailable = match error {
+            _ if is_conflict && isolation.conflicted() => return ControlFlow::Continue(None),
             ExecutionError::Handler(error) => {
                 tracing::debug!(service = %self.service.name, "a transaction did not go through: {}", error.why);
                 if isolation.failed() {
@@ -245,13 +245,13 @@ impl<S: ServiceStore> Consumer<S> {
             }
             ExecutionError::Lost(error) if isolation.lost() => match record(error).await {
                 Ok(recorded) => return ControlFlow::Continue(Some(recorded)),
-                // the store does not take this either: it was away
-                Err(away) => away,
+                // this fails too, so the store is to blame
+                Err(unavailable) => unavailable,
             },
-            away => away,
+            unavailable => unavailable,
         };
         let wait = isolation.stalled(&self.service.settings.backoff, fastrand::f64());
-        self.stalled(&away, wait).await.map_continue(|()| None)
+        self.stalled(&unavailable, wait).await.map_continue(|()| None)
     }
 
     /// Does something with the store until it works; breaks when told to stop before.
@@ -263,19 +263,19 @@ impl<S: ServiceStore> Consumer<S> {
         loop {
             match work().await {
                 Ok(done) => return ControlFlow::Continue(done),
-                Err(away) => {
+                Err(unavailable) => {
                     stalls += 1;
                     let wait = self.service.settings.backoff.wait(stalls, fastrand::f64());
-                    self.stalled(&away, wait).await?;
+                    self.stalled(&unavailable, wait).await?;
                 }
             }
         }
     }
 
-    /// Reports that the store is away, and waits; breaks when told to stop.
-    async fn stalled(&self, away: &ExecutionError, wait: Duration) -> ControlFlow<()> {
-        tracing::warn!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", away.why());
-        self.heartbeat.failing(away.why());
+    /// Reports that the store is unavailable, and waits; breaks when told to stop.
+    async fn stalled(&self, unavailable: &ExecutionError, wait: Duration) -> ControlFlow<()> {
+        tracing::warn!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", unavailable.why());
+        self.heartbeat.failing(unavailable.why());
         match self.stop.run_until_cancelled(tokio::time::sleep(wait)).await {
             Some(()) => ControlFlow::Continue(()),
             None => ControlFlow::Break(()),

@@ -1,4 +1,4 @@
-//! What is under way while the consumer goes on: effects, and what comes behind one in its lane.
+//! What is in flight while the consumer goes on: effects, and what comes behind one in its lane.
 //!
 //! ```text
 //!   taken ──▶ handlers of free lanes ──▶ done with their batch
@@ -8,9 +8,9 @@
 //! A call that takes long holds up its own lane and nothing else. What is done is acknowledged up to the
 //! oldest record that is not, so a process that dies leaves no more behind than one batch of a partition.
 
-use super::{Consumer, progress::Progress, route::RoutedMessage};
+use super::{Consumer, progress::Progress, route::RoutedMessage, shards::Shard};
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
-use malote_core::{BoxFuture, Lane, RecordOffset, ServiceStore, Store, isolation::Isolation};
+use malote_core::{BoxFuture, Lane, RecordOffset, ServiceStore, Store};
 use std::{
     collections::{HashMap, hash_map::Entry},
     future::Future,
@@ -20,7 +20,7 @@ use std::{
 /// How many batches may be open in all partitions together: what is taken is in memory.
 pub(crate) const BATCHES: usize = 16;
 
-/// The keys of which something is under way, and what has been taken and is not acknowledged.
+/// The keys of which something is in flight, and what has been taken and is not acknowledged.
 pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
     /// With what came since, and waits.
@@ -43,10 +43,9 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         Self { consumer, lanes: HashMap::new(), steps: FuturesUnordered::new(), progress: Progress::default() }
     }
 
-    /// Of which partitions nothing may be taken now, and how many records of the others. As many as one batch
-    /// may be open at once in each: so many are suspect when its holder dies (crash_tracking.rs). Who has half of them
-    /// open waits, and no other does for it.
-    pub(super) fn room(&self) -> (Vec<(String, i32)>, usize) {
+    /// Returns the partitions to pause (those with half a batch unacknowledged), and how many records may be fetched of the
+    /// others. No partition has more than one batch unacknowledged: that many are suspects after a crash.
+    pub(super) fn fetch_limits(&self) -> (Vec<(String, i32)>, usize) {
         let most = self.consumer.service.settings.batch;
         let (full, open) = self.progress.full((most / 2).max(1));
         let all = self.progress.open() >= most * BATCHES;
@@ -58,7 +57,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Keeps back effects, what runs alone, what is locked, and what comes behind any of these in its lane. Returns the
-    /// others, which are handled at once, and the lanes that [begin](Self::begin) after them.
+    /// others, which are handled at once, and the lanes that [start](Self::start) after them.
     pub(super) fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
         let (mut handlers, mut lanes) = (Vec::new(), Vec::new());
         for message in batch {
@@ -76,16 +75,16 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Begins the next step in a lane, with all that waits in it.
-    pub(super) fn begin(&mut self, lane: Lane) {
+    pub(super) fn start(&mut self, lane: Lane) {
         let (consumer, mut run) = (self.consumer, self.lanes.insert(lane.clone(), Vec::new()).unwrap_or_default());
         self.steps.push(Box::pin(async move {
-            let dealt = consumer.step(&mut run).await;
-            let left = run.split_off(dealt.continue_value().unwrap_or(0));
+            let committed = consumer.step(&mut run).await;
+            let left = run.split_off(committed.continue_value().unwrap_or(0));
             FinishedStep {
                 lane,
                 done: run.into_iter().filter_map(|message| message.place).collect(),
                 left,
-                stopped: dealt.is_break(),
+                stopped: committed.is_break(),
             }
         }));
     }
@@ -99,13 +98,13 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             return;
         }
         self.lanes.insert(lane.clone(), left);
-        // what has not begun at a stop is handed back, as nobody acknowledges it, and what comes behind it with it
+        // at a stop the rest of the lane stays unacknowledged, and is delivered again
         if !stopped && !self.consumer.stop.is_cancelled() {
-            self.begin(lane);
+            self.start(lane);
         }
     }
 
-    /// Waits for the end of a step, and takes note of all that have ended; false if none is under way.
+    /// Waits for the end of a step, and takes note of all that have ended; false if none is in flight.
     pub(super) async fn next_ended(&mut self) -> bool {
         let Some(step) = self.steps.next().await else { return false };
         self.ended(step);
@@ -115,13 +114,13 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         true
     }
 
-    /// Waits until nothing is under way.
+    /// Waits until nothing is in flight.
     pub(super) async fn all_ended(&mut self) {
         while self.next_ended().await {}
     }
 
-    /// Does something while what is under way goes on.
-    pub(super) async fn meanwhile<T>(&mut self, work: impl Future<Output = T>) -> T {
+    /// Awaits `work`, and keeps the lanes in flight going meanwhile.
+    pub(super) async fn poll_during<T>(&mut self, work: impl Future<Output = T>) -> T {
         // on the heap: a future that is pinned where it was passed to is there twice
         let mut work = Box::pin(work);
         loop {
@@ -135,17 +134,16 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// One step in a lane: the effect with which these begin, or the handlers before the next one. Says how many of them
-    /// are dealt with. A lane has its place for a step only, so that one with much to do keeps no other waiting; and it looks anew
-    /// each time whether it is free, for another process may have been here.
+    /// One step in a lane: its first message if that is an effect, or else the handlers before the next effect. Returns how
+    /// many are committed. A lane holds its permit for one step only, so that a long lane starves no other.
     async fn step(&self, run: &mut [RoutedMessage<'_, S>]) -> ControlFlow<(), usize> {
         let Some(first) = run.first() else { return ControlFlow::Continue(0) };
         if first.locked {
             self.until_unlocked(first).await?;
         }
-        // else it could not be told which one a process died over
-        let _alone = if first.isolated { Some(self.alone.acquire().await) } else { None };
-        let _place = self.places.acquire().await;
+        // or a crash would not tell which one caused it
+        let _alone = if first.isolated { Some(self.suspect_permit.acquire().await) } else { None };
+        let _permit = self.lane_permits.acquire().await;
         if self.stop.is_cancelled() {
             return ControlFlow::Break(());
         }
@@ -153,14 +151,14 @@ impl<S: ServiceStore> Consumer<S> {
             true => 1,
             false => run.iter().take_while(|message| !message.is_effect() && !message.isolated).count(),
         };
-        self.count_runs(&mut run[..count]).await?;
+        self.record_run_starts(&mut run[..count]).await?;
         let (messages, behind) = run.split_at(count);
         // other sagas of the same key do not wait for it
         let of_lane = behind.iter().take_while(|message| count == 1 && message.lane == messages[0].lane).count();
-        let (mut isolation, mut dealt) = (Isolation::of(count), 0);
-        while dealt < count {
-            dealt = self.run_next(messages, &behind[..of_lane], &mut isolation).await?;
+        let mut shard = Shard::new(messages, &behind[..of_lane]);
+        while !shard.is_done() {
+            (shard, _) = self.commit_next(shard).await?;
         }
-        ControlFlow::Continue(dealt)
+        ControlFlow::Continue(shard.committed)
     }
 }

@@ -1,13 +1,13 @@
-//! The calls of user code: under its trace, within its time, and with a panic as a failure like any other.
+//! Calls user code with a deadline and a trace. A panic is a failure like any other.
 
 use super::{
-    Consumer, STATEMENT,
+    Consumer, MIN_STATEMENT_TIMEOUT,
     failure::HandlerError,
     route::{RoutedMessage, Target},
-    savepoints::BatchMember,
+    sequence::BatchMember,
 };
 use crate::{
-    any_handler::{HandleBatch, cause_of},
+    any_handler::cause_of,
     saga::UnitOfWork,
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
@@ -17,9 +17,8 @@ use std::{future::Future, time::Instant};
 use tracing::Instrument;
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs the handler of a message in this transaction, or of several that it takes together, or writes down what the
-    /// call of an effect came to. Returns the events that are to be written because of each. Without a `shared` unit
-    /// of work, the message has one of its own.
+    /// Runs the handler of a message in this transaction, or a batch handler for several, or records the result of an
+    /// effect's call. Returns the events that each message causes. Without a `shared` unit of work, it has its own.
     pub(super) async fn invoke(
         &self,
         tx: &mut S::Tx,
@@ -28,39 +27,6 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
         let Some(BatchMember { message, .. }) = members.first() else { return Ok(Vec::new()) };
         let events = match &message.target {
-            Target::Batch(_, handler) => self.invoke_batch(tx, *handler, members).await,
-            _ => self.invoke_one(tx, message, shared).await.map(|events| vec![events]),
-        };
-        // many slow handlers in one transaction are no standstill
-        self.heartbeat.advanced();
-        events
-    }
-
-    async fn invoke_batch(
-        &self,
-        tx: &mut S::Tx,
-        handler: &dyn HandleBatch<S>,
-        members: &[BatchMember<'_, S>],
-    ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
-        let envelopes: Vec<&Envelope> = members.iter().filter_map(|member| member.message.envelope()).collect();
-        let Some((first, others)) = envelopes.split_first() else { return Ok(Vec::new()) };
-        let handled = async {
-            // what it publishes itself has no single cause
-            tx.sealer().cause = Cause { trace: telemetry::current(), ..Cause::default() };
-            let events = handler.handle(&envelopes, tx).await?;
-            tx.check().map_err(Failure::from)?;
-            Ok(events)
-        };
-        self.observe(first, others, handled).await
-    }
-
-    async fn invoke_one(
-        &self,
-        tx: &mut S::Tx,
-        message: &RoutedMessage<'_, S>,
-        shared: Option<&mut UnitOfWork<'_, S>>,
-    ) -> Result<Vec<Envelope>, HandlerError> {
-        match &message.target {
             Target::Handler(envelope, handler) => {
                 let handled = async {
                     tx.sealer().cause = cause_of(envelope);
@@ -69,30 +35,50 @@ impl<S: ServiceStore> Consumer<S> {
                         Some(unit) => handler.handle(envelope, tx, unit).await?,
                         None => handler.handle(envelope, tx, &mut own).await?,
                     };
-                    // a transaction that its handler has ended would take along what the next one does
+                    // if the handler has ended the transaction, the next one's statements would autocommit
                     tx.check().map_err(Failure::from)?;
                     own.flush(tx).await?;
+                    Ok(vec![events])
+                };
+                self.instrumented(envelope, &[], handled).await
+            }
+            Target::Batch(first, handler) => {
+                let all: Vec<&Envelope> = members.iter().filter_map(|member| member.message.envelope()).collect();
+                let handled = async {
+                    // what it publishes itself has no single cause
+                    tx.sealer().cause = Cause { trace: telemetry::current(), ..Cause::default() };
+                    let events = handler.handle(&all, tx).await?;
+                    tx.check().map_err(Failure::from)?;
                     Ok(events)
                 };
-                self.observe(envelope, &[], handled).await
+                self.instrumented(first, &all[1..], handled).await
             }
-            Target::Effect(envelope, _) => {
-                tx.sealer().cause = cause_of(envelope);
-                let write = message.call_result().take();
-                let write =
-                    write.ok_or_else(|| HandlerError::of_class(Class::Conflict, "its call is still to be made"))?;
-                // the call was made: it is not to be made again because of a handler's short time
-                let written = with_timeout(self.service.longest().max(STATEMENT), write(tx)).await;
-                written.map_err(|failure| HandlerError::of(&self.service.store, failure))
-            }
-            Target::Batch(envelope, _) | Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
+            Target::Effect(envelope, _) => self.record_call(tx, message, envelope).await.map(|events| vec![events]),
+            Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
             Target::Unreadable(why) => Err(HandlerError::of_class(Class::Final, why)),
-        }
+        };
+        // many slow handlers in one transaction are no stall
+        self.heartbeat.advanced();
+        events
     }
 
-    /// Awaits a handler or a call within its time and under the trace of its message, and measures it. `others` are those
-    /// that it takes together with that one.
-    pub(super) async fn observe<T>(
+    async fn record_call(
+        &self,
+        tx: &mut S::Tx,
+        message: &RoutedMessage<'_, S>,
+        envelope: &Envelope,
+    ) -> Result<Vec<Envelope>, HandlerError> {
+        tx.sealer().cause = cause_of(envelope);
+        let record = message.call_result().take();
+        let record = record.ok_or_else(|| HandlerError::of_class(Class::Conflict, "its call is still to be made"))?;
+        // not the effect's own deadline: missing a short one here would repeat the call
+        let recorded = with_timeout(self.service.longest().max(MIN_STATEMENT_TIMEOUT), record(tx)).await;
+        recorded.map_err(|failure| HandlerError::of(&self.service.store, failure))
+    }
+
+    /// Wraps a handler or a call in the service's guard, its deadline, the message's trace, and metrics. `others` are the
+    /// further messages of a batch handler.
+    pub(super) async fn instrumented<T>(
         &self,
         envelope: &Envelope,
         others: &[&Envelope],
@@ -105,7 +91,8 @@ impl<S: ServiceStore> Consumer<S> {
                 guard(envelope)?;
                 others.iter().try_for_each(|envelope| guard(envelope))?;
             }
-            self.in_time(envelope, work).await
+            let deadline = self.service.policy(Some(&envelope.kind)).deadline;
+            with_timeout(deadline, work).await
         };
         let outcome = guarded.instrument(span.clone()).await;
         let outcome = outcome.map_err(|failure| HandlerError::of(&self.service.store, failure));
@@ -115,10 +102,5 @@ impl<S: ServiceStore> Consumer<S> {
         }
         messaging::processed(system, name, envelope, error, begun.elapsed());
         outcome
-    }
-
-    /// The outcome of user code that takes no longer than its policy allows.
-    async fn in_time<T>(&self, envelope: &Envelope, work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
-        with_timeout(self.service.policy(Some(&envelope.kind)).deadline, work).await
     }
 }

@@ -1,30 +1,27 @@
-//! From the transport to the effect, once.
+//! The consumer: handles each record in a transaction of the service's store, and deduplicates through the inbox.
 //!
 //! ```text
 //!   receive ──▶ route ──▶ run in a transaction ──▶ commit ──▶ acknowledge
-//!                           │ any failure: ROLLBACK, and smaller runs (core::isolation)
+//!                           │ any failure: ROLLBACK, and smaller chunks (core::isolation)
 //!                           ▼
 //!                         parked with its lane ──due──▶ retry ──▶ handled, parked again, or a dead letter
 //! ```
 //!
-//! To read in this order:
+//! Six calls lead from a received message to user code:
 //!
-//! | file | what |
-//! |---|---|
-//! | `receive.rs` | the loop: records come, and are acknowledged when they are done |
-//! | `route.rs` | what a record is for |
-//! | `parallel.rs` | the transactions of a batch, of a backlog several at once |
-//! | `transaction.rs` | BEGIN … COMMIT for a run of messages |
-//! | `savepoints.rs` | the messages of a transaction, one after the other |
-//! | `invoke.rs` | the call of user code |
-//! | `failure.rs` | what a failure means, and what becomes of the message |
-//! | `retry/` | the next attempts at what is parked |
+//! | call | file | what it does |
+//! |---|---|---|
+//! | `handle_batch` | `receive.rs` | has the records routed (`route.rs`), and acknowledges what is committed |
+//! | `commit_next` | `shards.rs` | picks the next chunk of a shard, and repeats it until it commits |
+//! | `transaction` | `transaction.rs` | BEGIN, inbox, handlers, writes, COMMIT |
+//! | `run_sequence` | `sequence.rs` | one message after the other, with savepoints after a failure |
+//! | `invoke` | `invoke.rs` | adds deadline, trace and metrics |
+//! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's function |
 //!
-//! Beside them: `batches.rs` (handlers of many messages), `effects.rs` (calls to the outside) and `in_flight.rs` (which are under way while the next batches come),
-//! `progress.rs` (what may be acknowledged), `crash_tracking.rs` (records that kill the process), `releases.rs` (types that
-//! only another release of the service handles).
-//!
-//! A second delivery finds its inbox row and does nothing. So a record may come twice and takes effect once.
+//! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
+//! (batch handlers), `effects.rs` and `in_flight.rs` (calls to external services), `progress.rs` (which offsets may be
+//! acknowledged), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
+//! of the service handles).
 
 mod batches;
 mod crash_tracking;
@@ -32,13 +29,13 @@ mod effects;
 mod failure;
 mod in_flight;
 mod invoke;
-mod parallel;
 mod progress;
 mod receive;
 mod releases;
 mod retry;
 mod route;
-mod savepoints;
+mod sequence;
+mod shards;
 mod transaction;
 
 pub(crate) use in_flight::BATCHES;
@@ -57,35 +54,54 @@ use std::{
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
 
-/// How long a statement may take in any case: those of a whole batch are longer than a handler's.
-const STATEMENT: Duration = Duration::from_secs(5);
+/// A statement for a whole batch may take longer than the shortest handler deadline.
+const MIN_STATEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Handles what comes for one service in one process.
+/// The consumer of one service in one process.
 pub(crate) struct Consumer<S: Store> {
     service: Arc<Service<S>>,
     outbox: Outbox<S>,
-    who: ProcessId,
+    process_id: ProcessId,
     heartbeat: Heartbeat,
     stop: CancellationToken,
-    /// Told when something was parked.
+    /// Wakes the retrier.
     parked: Arc<Notify>,
-    /// One for each lane that may be at work.
-    places: Semaphore,
-    /// Whoever deals with what may have killed a process has it.
-    alone: Semaphore,
-    share: Mutex<TransactionSize>,
+    /// Limits how many lanes are in flight.
+    lane_permits: Semaphore,
+    /// Lets one crash suspect run at a time, so that the next crash names its cause.
+    suspect_permit: Semaphore,
+    transaction_size: Mutex<TransactionSize>,
     parallel: Mutex<Parallel>,
-    /// Whether a transaction met another one since this was asked last.
-    met: AtomicBool,
+    /// Whether transactions of the current batch conflicted.
+    had_conflict: AtomicBool,
     releases: Releases,
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat, parked: Arc<Notify>) -> Self {
+    pub(crate) fn new(
+        service: Arc<Service<S>>,
+        process_id: ProcessId,
+        heartbeat: Heartbeat,
+        parked: Arc<Notify>,
+    ) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let (places, alone) = (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
-        let (share, parallel, met, releases) = Default::default();
-        Self { service, outbox, who, heartbeat, stop, parked, places, alone, share, parallel, met, releases }
+        let (lane_permits, suspect_permit) =
+            (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
+        let (transaction_size, parallel, had_conflict, releases) = Default::default();
+        Self {
+            service,
+            outbox,
+            process_id,
+            heartbeat,
+            stop,
+            parked,
+            lane_permits,
+            suspect_permit,
+            transaction_size,
+            parallel,
+            had_conflict,
+            releases,
+        }
     }
 
     /// Runs until stopped; an error of the transport ends it, and its supervisor starts it again.
@@ -100,36 +116,34 @@ impl<S: ServiceStore> Consumer<S> {
         self.heartbeat.working();
         let ended = self.receive(&mut *subscription).await;
         subscription.close().await;
-        // nothing is under way any more; if this fails, whoever comes next is careful for nothing
-        let _ = self.service.store.give_back(&self.service.name, self.who).await;
+        // if this fails, the next owner only treats the first records as crash suspects
+        let _ = self.service.store.give_back(&self.service.name, self.process_id).await;
         ended
     }
 
-    /// Resolves when what was told to stop has to be done.
-    async fn time_is_up(&self) {
+    /// Resolves when the grace period of a shutdown is over.
+    async fn shutdown_deadline(&self) {
         self.stop.cancelled().await;
         tokio::time::sleep(self.heartbeat.time_to_finish()).await;
     }
 
-    /// How many messages share a transaction by now.
-    fn share(&self) -> MutexGuard<'_, TransactionSize> {
-        self.share.lock().unwrap_or_else(PoisonError::into_inner)
+    fn transaction_size(&self) -> MutexGuard<'_, TransactionSize> {
+        self.transaction_size.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     async fn begin(&self) -> Result<S::Tx, StoreError> {
         self.begin_within(Duration::MAX).await
     }
 
-    /// A transaction of which no statement outlasts `most`, nor the longest that a handler may take.
+    /// Begins a transaction whose statements time out after `most`, or after the longest handler deadline.
     async fn begin_within(&self, most: Duration) -> Result<S::Tx, StoreError> {
-        let most = self.service.longest().max(STATEMENT).min(most);
+        let most = self.service.longest().max(MIN_STATEMENT_TIMEOUT).min(most);
         let begun = self.service.store.begin_bounded(self.outbox.sealer(Cause::default()), most);
-        // where one transaction writes at a time, many may have their turn before
+        // waiting for SQLite's write lock is no stall
         self.heartbeat.idle(begun).await
     }
 
-    /// Counts what has been committed.
-    fn count(&self, handled: u64, duplicates: u64) {
+    fn count_committed(&self, handled: u64, duplicates: u64) {
         let name = self.service.name.to_string();
         metrics::counter!("malote_duplicates_total", "consumer" => name.clone()).increment(duplicates);
         metrics::counter!("malote_consumed_total", "consumer" => name).increment(handled);

@@ -1,4 +1,4 @@
-//! How far each partition is: what may be acknowledged while records before it are still under way.
+//! How far each partition is: what may be acknowledged while records before it are still in flight.
 
 use malote_core::RecordOffset;
 use std::collections::{HashMap, VecDeque};
@@ -19,9 +19,8 @@ struct TrackedRecord {
 }
 
 impl Progress {
-    /// A record was taken. What was taken of its partition under another assignment is forgotten: whoever
-    /// has it now gets those records again.
-    pub(super) fn take(&mut self, place: &RecordOffset) {
+    /// Tracks a record. Those of an earlier assignment of its partition are forgotten: they are delivered again.
+    pub(super) fn received(&mut self, place: &RecordOffset) {
         let at = (place.topic.clone(), place.partition);
         let assignment = place.assignment;
         let taken = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
@@ -32,7 +31,7 @@ impl Progress {
         taken.records.push_back(TrackedRecord { offset: place.offset, done: false });
     }
 
-    /// A record is done; one of a former assignment is nobody's affair any more.
+    /// A record is done; one of a former assignment is ignored.
     pub(super) fn done(&mut self, place: &RecordOffset) {
         let Some(taken) = self.0.get_mut(&(place.topic.clone(), place.partition)) else { return };
         if taken.assignment == place.assignment
@@ -42,8 +41,8 @@ impl Progress {
         }
     }
 
-    /// The last place of each partition up to which everything is done.
-    pub(super) fn settled(&self) -> Vec<RecordOffset> {
+    /// The last offset of each partition up to which everything is done.
+    pub(super) fn acknowledgeable(&self) -> Vec<RecordOffset> {
         let settled = self.0.iter().filter_map(|((topic, partition), taken)| {
             let last = taken.records.iter().take_while(|record| record.done).last();
             let (topic, assignment) = (topic.clone(), taken.assignment);
@@ -53,8 +52,8 @@ impl Progress {
     }
 
     /// The same, and from now on these records are not open any more.
-    pub(super) fn take_settled(&mut self) -> Vec<RecordOffset> {
-        let settled = self.settled();
+    pub(super) fn take_acknowledgeable(&mut self) -> Vec<RecordOffset> {
+        let settled = self.acknowledgeable();
         for taken in self.0.values_mut() {
             while taken.records.pop_front_if(|record| record.done).is_some() {}
         }
@@ -72,7 +71,7 @@ impl Progress {
     }
 
     /// Whether some partition has `from` or more records open of which the first is done.
-    pub(super) fn has_settled(&self, from: usize) -> bool {
+    pub(super) fn has_acknowledgeable(&self, from: usize) -> bool {
         self.0
             .values()
             .any(|taken| taken.records.len() >= from && taken.records.front().is_some_and(|first| first.done))
@@ -94,7 +93,7 @@ mod tests {
     }
 
     fn settled(progress: &mut Progress) -> BTreeMap<i32, i64> {
-        progress.take_settled().into_iter().map(|place| (place.partition, place.offset)).collect()
+        progress.take_acknowledgeable().into_iter().map(|place| (place.partition, place.offset)).collect()
     }
 
     #[test]
@@ -108,7 +107,7 @@ mod tests {
                 let offset = &mut next[partition as usize];
                 if random.bool() {
                     *offset += random.i64(1..4); // some offsets hold no record
-                    progress.take(&place(partition, *offset, 1));
+                    progress.received(&place(partition, *offset, 1));
                     open.insert((partition, *offset));
                 } else if let Some(&one) = random.choice(open.iter()) {
                     open.remove(&one);
@@ -117,7 +116,7 @@ mod tests {
                 told.extend(settled(&mut progress));
                 for (partition, offset) in &told {
                     let oldest = open.iter().find(|one| one.0 == *partition);
-                    assert!(oldest.is_none_or(|oldest| offset < &oldest.1), "{offset} with {oldest:?} under way");
+                    assert!(oldest.is_none_or(|oldest| offset < &oldest.1), "{offset} with {oldest:?} in flight");
                 }
             }
             for one in open {
@@ -134,10 +133,10 @@ mod tests {
     #[test]
     fn what_a_former_assignment_left_settles_nothing() {
         let mut progress = Progress::default();
-        progress.take(&place(0, 5, 1));
-        progress.take(&place(0, 6, 1));
+        progress.received(&place(0, 5, 1));
+        progress.received(&place(0, 6, 1));
         // the partition went and came back: 5 is delivered once more
-        progress.take(&place(0, 5, 2));
+        progress.received(&place(0, 5, 2));
         progress.done(&place(0, 5, 1));
         progress.done(&place(0, 6, 1));
         assert_eq!(settled(&mut progress), BTreeMap::new());
@@ -149,7 +148,7 @@ mod tests {
     fn records_that_come_again_under_one_assignment_are_open_again() {
         let mut progress = Progress::default();
         for offset in [5, 6, 5] {
-            progress.take(&place(0, offset, 1));
+            progress.received(&place(0, offset, 1));
         }
         progress.done(&place(0, 6, 1));
         assert_eq!(settled(&mut progress), BTreeMap::new());

@@ -1,11 +1,11 @@
-//! The loop that takes records from the transport, has them dealt with, and acknowledges them.
+//! The receive loop: takes records from the transport, has them handled, and acknowledges them.
 //!
-//! Nothing is acknowledged before its transaction has committed, nor before all that lies ahead of it in its partition
+//! A record is acknowledged only after its transaction has committed, and those of all earlier records of its partition
 //! (progress.rs).
 
-use super::{Consumer, crash_tracking::HeldPartitions, in_flight::InFlight, route::RoutedBatch};
+use super::{Consumer, crash_tracking::OwnedPartitions, in_flight::InFlight, route::RoutedBatch};
 use crate::telemetry::metrics::messaging;
-use futures::StreamExt;
+use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{Class, Delivery, RecordOffset, ServiceStore, Subscription, TransportError};
 use std::{
     future::Future,
@@ -13,27 +13,26 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// What is done is acknowledged after this, if there is not much of it before: each time costs the transport a commit.
-const ACKNOWLEDGED: Duration = Duration::from_millis(100);
-/// What is done of a batch that takes longer is acknowledged before its end.
-const MEANWHILE: Duration = Duration::from_millis(500);
+/// Acknowledgements are gathered for this long, because each costs the transport a commit.
+const ACK_INTERVAL: Duration = Duration::from_millis(100);
+/// A batch that takes longer is acknowledged in parts.
+const MAX_ACK_DELAY: Duration = Duration::from_millis(500);
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Takes what comes, until stopped or until the transport fails. Then what is under way comes to its end.
+    /// Receives until it is stopped or the transport fails, then finishes what is in flight.
     pub(super) async fn receive(&self, subscription: &mut dyn Subscription) -> Result<(), TransportError> {
         let mut in_flight = InFlight::of(self);
-        let at_work = async {
+        let receiving = async {
             let ended = self.receive_batches(subscription, &mut in_flight).await;
-            // what has begun is finished and counts, however it came to an end
             in_flight.all_ended().await;
             ended
         };
-        // what takes longer than there is time is given up and handed back, as nothing that died
+        // what outlasts the grace period stays unacknowledged, and counts as no crash
         let ended = tokio::select! {
-            ended = at_work => ended,
-            () = self.time_is_up() => Ok(()),
+            ended = receiving => ended,
+            () = self.shutdown_deadline() => Ok(()),
         };
-        let acknowledged = self.acknowledge(subscription, &in_flight.progress.take_settled()).await;
+        let acknowledged = self.acknowledge(subscription, &in_flight.progress.take_acknowledgeable()).await;
         ended.and(acknowledged)
     }
 
@@ -42,20 +41,20 @@ impl<S: ServiceStore> Consumer<S> {
         subscription: &mut dyn Subscription,
         in_flight: &mut InFlight<'c, S>,
     ) -> Result<(), TransportError> {
-        let (mut partitions, mut held) = (HeldPartitions::default(), Vec::new());
-        let much = (self.service.settings.batch / 4).max(1);
+        let (mut partitions, mut paused) = (OwnedPartitions::default(), Vec::new());
+        let ack_batch = (self.service.settings.batch / 4).max(1);
         let mut acknowledged = Instant::now();
         loop {
-            let ((full, room), idle) = (in_flight.room(), in_flight.is_empty());
-            if full != held {
+            let ((full, room), idle) = (in_flight.fetch_limits(), in_flight.is_empty());
+            if full != paused {
                 subscription.hold(&full);
-                held = full;
+                paused = full;
             }
-            // what is done and not acknowledged counts as open, and may hold its partition
-            let unsettled = in_flight.progress.has_settled(1);
-            let at_once = room == 0 || in_flight.progress.has_settled(much);
-            let due = if at_once { Instant::now() } else { acknowledged + ACKNOWLEDGED };
-            let coming = async {
+            // unacknowledged records count against the fetch limits, also when they are done
+            let unacknowledged = in_flight.progress.has_acknowledgeable(1);
+            let at_once = room == 0 || in_flight.progress.has_acknowledgeable(ack_batch);
+            let due = if at_once { Instant::now() } else { acknowledged + ACK_INTERVAL };
+            let next = async {
                 match idle {
                     true => self.heartbeat.idle(subscription.next(room)).await,
                     false => subscription.next(room).await,
@@ -64,62 +63,65 @@ impl<S: ServiceStore> Consumer<S> {
             let deliveries = tokio::select! {
                 biased;
                 () = self.stop.cancelled() => return Ok(()),
-                coming = coming, if room > 0 => coming?,
+                next = next, if room > 0 => next?,
                 true = in_flight.next_ended() => Vec::new(),
-                () = tokio::time::sleep_until(due.into()), if unsettled => Vec::new(),
+                () = tokio::time::sleep_until(due.into()), if unacknowledged => Vec::new(),
             };
             if !deliveries.is_empty() {
                 messaging::consumed(self.service.transport.system(), &self.service.name, &deliveries);
-                deliveries.iter().for_each(|delivery| in_flight.progress.take(&delivery.place));
+                deliveries.iter().for_each(|delivery| in_flight.progress.received(&delivery.place));
                 match self.handle_batch(deliveries, &mut partitions, subscription, in_flight).await {
                     ControlFlow::Continue(()) => self.heartbeat.working(),
                     ControlFlow::Break(ended) => return ended,
                 }
             }
-            if Instant::now() >= due || in_flight.progress.has_settled(much) {
-                let settled = in_flight.progress.take_settled();
-                in_flight.meanwhile(self.acknowledge(subscription, &settled)).await?;
+            if Instant::now() >= due || in_flight.progress.has_acknowledgeable(ack_batch) {
+                let done = in_flight.progress.take_acknowledgeable();
+                in_flight.poll_during(self.acknowledge(subscription, &done)).await?;
                 acknowledged = Instant::now();
             }
         }
     }
 
-    /// Handles a batch: its handlers to their end; its effects, and what may have killed a process, until they are under
-    /// way. Breaks only when told to stop while the store is away, or when the transport takes no acknowledgement.
+    /// Runs a batch's handlers to their end, and starts its effects and isolated crash suspects. Breaks when it is stopped
+    /// while the store is unavailable, or when an acknowledgement fails.
     async fn handle_batch<'c>(
         &'c self,
         deliveries: Vec<Delivery>,
-        partitions: &mut HeldPartitions,
+        partitions: &mut OwnedPartitions,
         subscription: &mut dyn Subscription,
         in_flight: &mut InFlight<'c, S>,
     ) -> ControlFlow<Result<(), TransportError>> {
-        let routed = in_flight.meanwhile(self.route(deliveries, partitions)).await;
+        let routed = in_flight.poll_during(self.route(deliveries, partitions)).await;
         let RoutedBatch { messages, ignored } = routed.map_break(Ok)?;
         ignored.iter().for_each(|place| in_flight.progress.done(place));
         let (mut handlers, lanes) = in_flight.split(messages);
-        in_flight.meanwhile(self.count_runs(&mut handlers)).await.map_break(Ok)?;
+        in_flight.poll_during(self.record_run_starts(&mut handlers)).await.map_break(Ok)?;
         let (count, mut acknowledged) = (handlers.len(), Instant::now());
-        let mut running = self.run_all(&mut handlers);
+        let commit_next = |shard| Box::pin(self.commit_next(shard));
+        let mut running: FuturesUnordered<_> = self.shards(&mut handlers).into_iter().map(commit_next).collect();
         loop {
-            let settled = in_flight.progress.settled();
-            let next = self.beside(subscription, &settled, &mut acknowledged, running.next());
-            let dealt_with = match in_flight.meanwhile(next).await {
-                Ok(Some(dealt_with)) => dealt_with.map_break(Ok)?,
+            let done = in_flight.progress.acknowledgeable();
+            let next = self.acknowledge_during(subscription, &done, &mut acknowledged, running.next());
+            let (shard, chunk) = match in_flight.poll_during(next).await {
+                Ok(Some(committed)) => committed.map_break(Ok)?,
                 Ok(None) => break,
                 Err(error) => return ControlFlow::Break(Err(error)),
             };
-            let done = dealt_with.iter().filter_map(|message| message.place.as_ref());
-            done.for_each(|place| in_flight.progress.done(place));
+            chunk.iter().filter_map(|message| message.place.as_ref()).for_each(|place| in_flight.progress.done(place));
+            if !shard.is_done() {
+                running.push(commit_next(shard));
+            }
         }
         drop(running);
-        self.ran_all(count);
-        lanes.into_iter().for_each(|lane| in_flight.begin(lane));
+        self.adapt_shards(count);
+        lanes.into_iter().for_each(|lane| in_flight.start(lane));
         ControlFlow::Continue(())
     }
 
-    /// Does some work. What was done before is acknowledged beside it if it takes long, or if many such pieces of work
-    /// have: others may wait for that, and who looks from outside sees that it moves.
-    async fn beside<T>(
+    /// Awaits `work`, and acknowledges `done` meanwhile if the work is slow or the last acknowledgement is old. Deadlines
+    /// and the backlog monitor go by acknowledged offsets.
+    async fn acknowledge_during<T>(
         &self,
         subscription: &mut dyn Subscription,
         done: &[RecordOffset],
@@ -130,16 +132,15 @@ impl<S: ServiceStore> Consumer<S> {
         if done.is_empty() {
             return Ok(work.await);
         }
-        let patience = if acknowledged.elapsed() < MEANWHILE { ACKNOWLEDGED } else { Duration::ZERO };
-        if let Ok(ended) = tokio::time::timeout(patience, &mut work).await {
+        let timeout = if acknowledged.elapsed() < MAX_ACK_DELAY { ACK_INTERVAL } else { Duration::ZERO };
+        if let Ok(ended) = tokio::time::timeout(timeout, &mut work).await {
             return Ok(ended);
         }
-        let (ended, told) = futures::join!(work, self.acknowledge(subscription, done));
+        let (ended, sent) = futures::join!(work, self.acknowledge(subscription, done));
         *acknowledged = Instant::now();
-        told.map(|()| ended)
+        sent.map(|()| ended)
     }
 
-    /// Acknowledges what is done, and notes how long that took.
     async fn acknowledge(
         &self,
         subscription: &mut dyn Subscription,

@@ -1,8 +1,8 @@
-//! What a record is for: the handler or the effect of its type, and the lane in which it keeps its order.
+//! Routes a record: finds the handler or effect of its type, and the lane in which it keeps its order.
 
-use super::{Consumer, batches, crash_tracking::HeldPartitions, failure::HandlerError};
+use super::{Consumer, batches, crash_tracking::OwnedPartitions, failure::HandlerError};
 use crate::{
-    any_handler::{AnyHandler, Call, Handle, HandleBatch, Note},
+    any_handler::{AnyHandler, Call, Handle, HandleBatch, RecordResult},
     saga::GIVEN_UP,
     service::{Registration, Service},
 };
@@ -20,7 +20,7 @@ use std::{
 /// What came in a batch.
 pub(super) struct RoutedBatch<'s, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
-    /// Where the records lay that are other consumers' affair.
+    /// Records that are meant for other consumers.
     pub(super) ignored: Vec<RecordOffset>,
 }
 
@@ -33,15 +33,15 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     name: String,
     /// Where it waits when it fails, and what comes behind it.
     pub(super) lane: Lane,
-    /// Whether its partition's last holder may have died over it.
+    /// Whether it may have crashed its partition's previous owner.
     pub(super) suspect: bool,
-    /// Whether it was under way at a second death, too: it runs alone.
+    /// Whether it was in flight at a second crash, too: it runs alone.
     pub(super) isolated: bool,
-    /// Whether the last holder of its partition still has it in an open transaction.
+    /// Whether its partition's previous owner still has it in an open transaction.
     pub(super) locked: bool,
     pub(super) attempt: AttemptInfo,
-    /// What the call of an effect came to, until a transaction takes it to write it down.
-    call_result: Mutex<Option<Note<S>>>,
+    /// The result of an effect's call, until a transaction takes it.
+    call_result: Mutex<Option<RecordResult<S>>>,
     admission: Option<Admission>,
     record: RawRecord,
 }
@@ -70,14 +70,13 @@ pub(super) struct AttemptInfo {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Finds what the records of a batch are for, and how carefully they are to be handled. Breaks when told to stop while
-    /// the store is away.
+    /// Routes the records of a batch, and marks crash suspects. Breaks when it is stopped while the store is unavailable.
     pub(super) async fn route<'c>(
         &'c self,
         deliveries: Vec<Delivery>,
-        partitions: &mut HeldPartitions,
+        partitions: &mut OwnedPartitions,
     ) -> ControlFlow<(), RoutedBatch<'c, S>> {
-        self.hold_partitions(partitions, &deliveries).await?;
+        self.claim_partitions(partitions, &deliveries).await?;
         let (mut messages, mut ignored) = (Vec::new(), Vec::new());
         for delivery in deliveries {
             let (place, suspect) = (delivery.place.clone(), partitions.is_suspect(&delivery.place));
@@ -144,6 +143,11 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         }
     }
 
+    /// Whether it comes from the retrier rather than from the transport.
+    pub(super) fn is_parked(&self) -> bool {
+        self.place.is_none()
+    }
+
     pub(super) fn is_effect(&self) -> bool {
         matches!(self.target, Target::Effect(..))
     }
@@ -158,8 +162,8 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         !self.attempt.history.entries().is_empty()
     }
 
-    /// What the call of an effect came to, if that is still to be written down.
-    pub(super) fn call_result(&self) -> MutexGuard<'_, Option<Note<S>>> {
+    /// The result of an effect's call, if it is still to be recorded.
+    pub(super) fn call_result(&self) -> MutexGuard<'_, Option<RecordResult<S>>> {
         self.call_result.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

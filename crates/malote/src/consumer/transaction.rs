@@ -1,34 +1,32 @@
-//! One transaction for a run of messages.
+//! One transaction for a chunk of messages.
 //!
 //! ```text
 //!   [an effect: its call]  BEGIN · admit all · lanes · handlers · write · COMMIT
 //!                            │ any failure: ROLLBACK, then what core::isolation says
 //!                            ▼
-//!                          the same run again, its halves, or one message whose failure is written down
+//!                          the same chunk again, its halves, or one message whose failure is recorded
 //! ```
 //!
-//! Handlers of many messages share a transaction. An effect has one to itself, in which it is written down what its call
-//! came to.
+//! Handlers of many messages share a transaction. An effect has one to itself, which records the result of its call.
 
 use super::{
     Consumer,
     failure::{ExecutionError, FailureAction, HandlerError},
     route::RoutedMessage,
-    savepoints::{BatchMember, MessageOutcome, Sequence},
+    sequence::{BatchMember, MessageOutcome, Sequence},
 };
 use malote_core::{
-    BoxFuture, Class, DeadLetter, Envelope, FlowKey, Lane, LaneState, ServiceStore, ToPark, Transaction,
-    isolation::{Isolation, NextPart, TransactionSize},
+    Class, DeadLetter, Envelope, FlowKey, Lane, LaneState, ServiceStore, ToPark, Transaction,
+    isolation::TransactionSize,
 };
 use std::{
     collections::{BTreeSet, HashMap},
-    ops::ControlFlow,
     time::{Duration, Instant},
 };
 
-/// A transaction that many share is given up after this, and few share the next ones: it was made for quicker handlers,
-/// and what it has changed is locked meanwhile, on SQLite the whole store.
-const TOGETHER: Duration = Duration::from_secs(10);
+/// A shared transaction is rolled back after this, and the next ones are small: it holds its locks until it ends, on SQLite
+/// the whole store.
+const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What a transaction writes once its handlers have run.
 #[derive(Default)]
@@ -43,44 +41,12 @@ struct Writes {
     passing: Vec<Lane>,
     handled: u64,
     duplicates: u64,
-    /// How many messages are dealt with.
-    dealt: usize,
+    messages: usize,
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs the next ones of these messages until a transaction commits, and says how many are dealt with by now. Each of
-    /// them is handled, parked or given up. What is `behind` a single message in its lane waits if that one does; then it
-    /// is dealt with, too. Breaks when told to stop while the store is away.
-    pub(super) async fn run_next(
-        &self,
-        messages: &[RoutedMessage<'_, S>],
-        behind: &[RoutedMessage<'_, S>],
-        isolation: &mut Isolation,
-    ) -> ControlFlow<(), usize> {
-        loop {
-            let most = self.share().0;
-            let (part, isolate) = match isolation.next(most) {
-                NextPart::Done => return ControlFlow::Continue(messages.len()),
-                NextPart::Together(part) => (part, false),
-                NextPart::Apart(part) => (part, true),
-            };
-            self.heartbeat.advanced();
-            let (before, part) = (part.start, &messages[part]);
-            let record =
-                |error| Box::pin(self.transaction(part, behind, true, Some(error))) as BoxFuture<'_, Result<usize, _>>;
-            let dealt = match self.transaction(part, behind, isolate, None).await {
-                Ok(dealt) => Some(dealt),
-                Err(error) => self.recover(error, isolation, record).await?,
-            };
-            if let Some(dealt) = dealt {
-                isolation.dealt_with();
-                return ControlFlow::Continue(before + dealt);
-            }
-        }
-    }
-
-    /// One transaction, and before it the call of an effect. With `failed`, nothing is run: that is how the only message
-    /// failed, which is written down. Says how many messages are dealt with.
+    /// Runs a chunk in one transaction; the call of an effect goes before it. With `failed`, the only message is not run,
+    /// and that failure is recorded. Returns how many messages are committed, those of `behind` included.
     pub(super) async fn transaction(
         &self,
         messages: &[RoutedMessage<'_, S>],
@@ -89,53 +55,53 @@ impl<S: ServiceStore> Consumer<S> {
         failed: Option<HandlerError>,
     ) -> Result<usize, ExecutionError> {
         if let ([message], None) = (messages, &failed) {
-            self.call(message).await?;
+            self.call_effect(message).await?;
         }
         let alone = messages.len() == 1;
-        let patience = if alone { Duration::MAX } else { TOGETHER };
-        // the store ends later what is given up here, and what nobody gives up because the process stands still
-        let mut tx = self.begin_within(patience.saturating_add(Duration::from_secs(1))).await?;
-        // who had a turn before is none of its work: else a busy store would have the fewest in each transaction
+        let timeout = if alone { Duration::MAX } else { SHARED_TX_TIMEOUT };
+        // the server's timeout is a second longer, and also covers a frozen process
+        let mut tx = self.begin_within(timeout.saturating_add(Duration::from_secs(1))).await?;
+        // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
         let begun = Instant::now();
         let work = async {
             let members = self.admit(&mut tx, messages).await?;
             let duplicates = (messages.len() - members.len()) as u64;
-            // nobody would come for what is put into a lane that ends just now
+            // also for a known failure: a message that is parked in a lane which is just ending would never be retried
             let lanes = self.lanes(&mut tx, members.iter().map(|member| member.message)).await?;
             let sequence = Sequence { members, lanes, isolate, failed, until: None };
-            let outcomes = self.run_messages(&mut tx, &sequence).await?;
+            let outcomes = self.run_sequence(&mut tx, &sequence).await?;
             let waiting = if outcomes.first().is_some_and(MessageOutcome::blocks_lane) { behind } else { &[] };
             let mut writes = self.writes_of(&mut tx, sequence, outcomes);
             let waits = self.admit(&mut tx, waiting).await?;
             writes.park.extend(waits.iter().map(|member| member.message.park(member.admitted, None)));
             self.write(&mut tx, &mut writes).await?;
-            self.runs_ended(&mut tx, messages.iter().chain(waiting)).await?;
-            Ok(Writes { duplicates, dealt: messages.len() + waiting.len(), ..writes })
+            self.record_run_ends(&mut tx, messages.iter().chain(waiting)).await?;
+            Ok(Writes { duplicates, messages: messages.len() + waiting.len(), ..writes })
         };
-        // it is rolled back when its last statement has ended, which nobody waits for
-        let Ok(ran) = tokio::time::timeout(patience, work).await else {
-            *self.share() = TransactionSize(1);
+        // dropping the transaction rolls it back once its running statement ends
+        let Ok(ran) = tokio::time::timeout(timeout, work).await else {
+            *self.transaction_size() = TransactionSize(1);
             let why = "its handlers are slower than those before them".into();
             return Err(ExecutionError::Store(Class::Conflict, why));
         };
         let written = match ran {
             Ok(written) => written,
             Err(error) => {
-                // what the rollback has to say matters less than why it came to it
+                // the first error matters more than the rollback's
                 let _ = tx.rollback().await;
                 return Err(error);
             }
         };
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.service.store, error))?;
         if !messages.iter().any(RoutedMessage::is_effect) {
-            let share = *self.share();
-            *self.share() = share.after(messages.len(), begun.elapsed());
+            let size = *self.transaction_size();
+            *self.transaction_size() = size.after(messages.len(), begun.elapsed());
         }
-        self.count(written.handled, written.duplicates);
+        self.count_committed(written.handled, written.duplicates);
         if !written.park.is_empty() {
             self.parked.notify_one();
         }
-        Ok(written.dealt)
+        Ok(written.messages)
     }
 
     /// Admits messages to the inbox. Returns those that have not come before.
@@ -240,8 +206,8 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(())
     }
 
-    /// Locks the lanes that are about to change, where there are several: each statement locks its own, and in
-    /// an order of its own. Lanes that something only goes behind do not change.
+    /// Locks all lanes that are about to change in one order, because separate statements could deadlock. Appending a
+    /// message to a lane does not change it.
     async fn lock_lanes(
         &self,
         tx: &mut S::Tx,

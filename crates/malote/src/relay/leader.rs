@@ -10,7 +10,7 @@ use super::{
     cursor::StoredCursor,
     dead_letters::DeadLetters,
     reads::{READ_ROWS, Reads, SHORTEST_POLL, has_tail},
-    sender::{SenderEvent, SenderMessage, Settled},
+    sender::{BatchReport, SenderEvent, SenderMessage},
     topic_senders::{SendContext, TopicSenders},
     upkeep::{self, Upkeep},
 };
@@ -21,7 +21,7 @@ use malote_core::{
 use std::{collections::BTreeMap, pin::pin};
 use tokio::{sync::mpsc, time::Instant};
 
-/// A sender's share: reads whose rows may be under way in it.
+/// A sender's share: reads whose rows may be in flight in it.
 const READS: usize = 3;
 
 /// How a lease came to its end.
@@ -44,8 +44,8 @@ struct Leader<'r, S: Store> {
     cursor: StoredCursor,
     dead_letters: DeadLetters,
     upkeep: Upkeep,
-    /// When to leave, finished or not, once told to stop.
-    leave: Option<Instant>,
+    /// Set once it is told to stop.
+    shutdown_deadline: Option<Instant>,
 }
 
 impl<S: Store> Relay<S> {
@@ -74,7 +74,7 @@ impl<S: Store> Relay<S> {
             cursor: StoredCursor::new(cursor, lease, settings.lease, asked),
             dead_letters: DeadLetters::none(),
             upkeep: Upkeep::new(),
-            leave: None,
+            shutdown_deadline: None,
         };
         leader.run(events).await
     }
@@ -89,32 +89,32 @@ impl<S: Store> Leader<'_, S> {
             relay.heartbeat.advanced();
             let now = Instant::now();
             self.open_senders(now);
-            self.hand_over(now);
+            self.dispatch_ready(now);
             if self.cursor.is_ours(now) {
                 self.dead_letters.write(relay);
             } else {
-                // what it found before it stood still is the next one's business
+                // the next leader finds the same rows, and writes their dead letters
                 relay.heartbeat.failing("the database does not answer, and the relay's lease may be another's by now");
             }
             let drained = self.is_drained(now) && events.is_empty();
             self.cursor.save_if_due(now, drained, &mut self.scheduler, store);
             if drained && self.cursor.saving.is_none() {
-                self.senders.cut_off().await;
+                self.senders.abort().await;
                 return Ok(End::Stopped);
             }
-            self.read_and_keep_up(now);
-            let timer = self.next_look(now);
+            self.start_read_and_upkeep(now);
+            let timer = self.next_wake_up(now);
             tokio::select! {
                 biased;
-                () = self.relay.stop.cancelled(), if self.leave.is_none() => self.leave(),
+                () = self.relay.stop.cancelled(), if self.shutdown_deadline.is_none() => self.begin_shutdown(),
                 done = self.upkeep.running.answer() => upkeep::report(&self.relay.service.name, done),
                 save = self.cursor.saving.answer() => {
                     if self.cursor.was_saved(save, &mut self.scheduler)? == SaveOutcome::Fenced {
-                        self.senders.cut_off().await;
+                        self.senders.abort().await;
                         return Ok(End::Fenced);
                     }
                 }
-                (window, read) = self.reads.reading.answer() => self.sort(&window, read?),
+                (window, read) = self.reads.reading.answer() => self.on_read(&window, read?),
                 written = self.dead_letters.writing.answer() => {
                     self.scheduler.set_aside(&written?);
                     self.cursor.dirty = true;
@@ -128,9 +128,10 @@ impl<S: Store> Leader<'_, S> {
             }
         }
     }
-    /// Hands over what was read, unless the lease may have passed to another meanwhile.
-    fn hand_over(&mut self, now: Instant) {
-        if self.leave.is_some() {
+
+    /// Gives the rows that were read to their senders, unless the lease may have passed to another meanwhile.
+    fn dispatch_ready(&mut self, now: Instant) {
+        if self.shutdown_deadline.is_some() {
             // read before it was told to stop; whoever leads next reads it again
             self.ready.clear();
         }
@@ -152,9 +153,9 @@ impl<S: Store> Leader<'_, S> {
         }
     }
 
-    fn read_and_keep_up(&mut self, now: Instant) {
+    fn start_read_and_upkeep(&mut self, now: Instant) {
         let (relay, store) = (self.relay, &self.relay.service.store);
-        if self.may_read() && self.leave.is_none() {
+        if self.may_read() && self.shutdown_deadline.is_none() {
             self.reads.read_if_due(now, &self.scheduler, store);
         }
         if self.upkeep.running.is_none() && now >= self.upkeep.next && self.cursor.is_ours(now) {
@@ -167,20 +168,20 @@ impl<S: Store> Leader<'_, S> {
     }
 
     /// Takes nothing new from here on.
-    fn leave(&mut self) {
-        self.leave = Some(Instant::now() + self.relay.heartbeat.time_to_finish());
+    fn begin_shutdown(&mut self) {
+        self.shutdown_deadline = Some(Instant::now() + self.relay.heartbeat.time_to_finish());
         self.senders.close();
     }
 
-    /// Whether all that was under way is done with, or has to be left to whoever leads next.
+    /// Whether all that was in flight is done with, or has to be left to whoever leads next.
     fn is_drained(&mut self, now: Instant) -> bool {
-        let over = self.senders.are_over() && self.dead_letters.are_written();
-        self.leave.is_some_and(|leave| over || now >= leave)
+        let over = self.senders.have_ended() && self.dead_letters.are_written();
+        self.shutdown_deadline.is_some_and(|deadline| over || now >= deadline)
     }
 
-    /// When to look again if nothing happens. What is under way tells when it is done: to look again for its sake would
-    /// be a loop without a pause, for as long as the store does not answer.
-    fn next_look(&self, now: Instant) -> Instant {
+    /// When to wake up if nothing happens. Running store tasks are left out: they wake the loop themselves, and their
+    /// overdue timers would make it spin while the store does not answer.
+    fn next_wake_up(&self, now: Instant) -> Instant {
         let mut next = now + self.relay.service.settings.lease / 2;
         if self.cursor.saving.is_none() {
             next = next.min(self.cursor.next_save(&self.scheduler));
@@ -188,8 +189,8 @@ impl<S: Store> Leader<'_, S> {
         if self.upkeep.running.is_none() && self.cursor.is_ours(now) {
             next = next.min(self.upkeep.next);
         }
-        if let Some(leave) = self.leave {
-            return if leave > now { next.min(leave) } else { next };
+        if let Some(deadline) = self.shutdown_deadline {
+            return if deadline > now { next.min(deadline) } else { next };
         }
         next = self.senders.next_opening().map_or(next, |opens| next.min(opens));
         if self.may_read() {
@@ -212,8 +213,8 @@ impl<S: Store> Leader<'_, S> {
         patience.map_or(look, |until| until.max(now + SHORTEST_POLL)).min(look)
     }
 
-    /// Takes in a read: sorts its rows by sender, and sets aside what cannot be read.
-    fn sort(&mut self, window: &Window, read: Read) {
+    /// Lets the scheduler decide which rows of a read go out, and queues them by sender. Unreadable ones become dead letters.
+    fn on_read(&mut self, window: &Window, read: Read) {
         let gaps = self.scheduler.gaps();
         let mut sender = |row: &Row| row.envelope.as_ref().ok().map(|envelope| self.scheduler.sender(&envelope.topic));
         let senders: Vec<(i64, Option<usize>)> = read.rows.iter().map(|row| (row.seq, sender(row))).collect();
@@ -234,11 +235,10 @@ impl<S: Store> Leader<'_, S> {
         }
     }
 
-    /// Takes in what a sender tells.
     fn on_sender_event(&mut self, sender: usize, what: SenderEvent) {
         self.cursor.dirty = true;
         match what {
-            SenderEvent::Settled(Settled { stored, refused, .. }) => {
+            SenderEvent::BatchReport(BatchReport { stored, refused, .. }) => {
                 self.senders.moved(sender, stored.len() + refused.len());
                 self.scheduler.stored(sender, &stored);
                 self.scheduler.refused(sender, &refused.iter().map(|(seq, _)| *seq).collect::<Vec<_>>());

@@ -12,7 +12,7 @@
 //! read, what is settled, which gap may be forgotten and what has to wait for its sender is decided by
 //! [`malote_core::relay::SendScheduler`].
 
-mod claim;
+mod adopted;
 mod counters;
 mod cursor;
 mod dead_letters;
@@ -27,7 +27,7 @@ mod topic_senders;
 mod upkeep;
 
 use crate::{Outbox, service::Service, supervise::Heartbeat};
-pub use claim::ClaimRelay;
+pub use adopted::ClaimRelay;
 use counters::Counters;
 use leader::End;
 use malote_core::{
@@ -41,7 +41,7 @@ use tokio_util::sync::CancellationToken;
 pub(crate) struct Relay<S: Store> {
     service: Arc<Service<S>>,
     outbox: Outbox<S>,
-    who: ProcessId,
+    process_id: ProcessId,
     heartbeat: Heartbeat,
     stop: CancellationToken,
     counts: Counters,
@@ -66,10 +66,10 @@ pub(crate) enum RelayError {
 }
 
 impl<S: Store> Relay<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Self {
+    pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let counts = Counters::of(service.name.clone(), outbox.sealer(Cause::default()).clock);
-        Self { service, outbox, who, heartbeat, stop, counts }
+        Self { service, outbox, process_id, heartbeat, stop, counts }
     }
 
     /// Runs until stopped. Stands by while another holds the lease.
@@ -78,7 +78,7 @@ impl<S: Store> Relay<S> {
         while !self.stop.is_cancelled() {
             self.heartbeat.advanced();
             let asked = tokio::time::Instant::now();
-            match self.service.store.take_lease(&self.service.name, self.who, settings.lease).await? {
+            match self.service.store.take_lease(&self.service.name, self.process_id, settings.lease).await? {
                 LeaseOutcome::Theirs(left) => {
                     self.heartbeat.standby();
                     self.counts.leads(false);
@@ -97,15 +97,15 @@ impl<S: Store> Relay<S> {
                     };
                     self.counts.leads(false);
                     match ended {
-                        Ok(End::Stopped) => self.give_back(&lease).await,
+                        Ok(End::Stopped) => self.release_lease(&lease).await,
                         Ok(End::Fenced) => {
                             self.counts.fenced();
                             tracing::warn!(%service, epoch, "lost the relay's lease: another process publishes now");
                             // if that one is of an earlier release, this one still has the lease of its own name
-                            self.give_back(&lease).await;
+                            self.release_lease(&lease).await;
                         }
                         Err(error) => {
-                            self.give_back(&lease).await;
+                            self.release_lease(&lease).await;
                             return Err(error);
                         }
                     }
@@ -115,7 +115,7 @@ impl<S: Store> Relay<S> {
         Ok(())
     }
 
-    /// For people who look: nothing depends on it, and nothing waits for it.
+    /// Only for operators: nothing depends on it, or waits for it.
     async fn record_leader(&self, lease: &Lease) -> Infallible {
         let process = LeaderProcess { only_relay: self.service.settings.only_relay, ..this_process() };
         let said = self.service.store.keep_settings(LeaderProcess::PREFIX, &process.settings(lease.epoch)).await;
@@ -129,8 +129,8 @@ impl<S: Store> Relay<S> {
         self.stop.run_until_cancelled(tokio::time::sleep(wait)).await;
     }
 
-    /// So that a stand-by need not wait for the lease's end; if it fails, it waits.
-    async fn give_back(&self, lease: &Lease) {
+    /// Spares a standby the wait for the lease to expire.
+    async fn release_lease(&self, lease: &Lease) {
         if let Err(error) = self.service.store.release_lease(lease).await {
             tracing::debug!(
                 "the relay's lease could not be given back, and runs out by itself: {}",

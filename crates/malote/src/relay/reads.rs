@@ -15,7 +15,7 @@ pub(super) const READ_ROWS: usize = 4_000;
 const MOST_GAPS: usize = 10_000;
 pub(super) const SHORTEST_POLL: Duration = Duration::from_millis(5);
 /// How long more rows without a wake-up are expected after one.
-const SECRETIVE: Duration = Duration::from_secs(60);
+const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
 
 /// The reads of one leader, one at a time.
 pub(super) struct Reads {
@@ -137,8 +137,8 @@ impl PollInterval {
         if count > 0 && !self.announced {
             self.unannounced = Some(Instant::now());
         }
-        let secretive = self.unannounced.is_some_and(|last| last.elapsed() < SECRETIVE);
-        let expects = count > 0 && (secretive || scheduler.gap_parts() > 0);
+        let has_silent_writers = self.unannounced.is_some_and(|last| last.elapsed() < UNANNOUNCED_FOR);
+        let expects = count > 0 && (has_silent_writers || scheduler.gap_parts() > 0);
         self.poll = if expects { SHORTEST_POLL } else { self.poll * 2 };
         self.poll = self.poll.min(self.longest);
         self.poll

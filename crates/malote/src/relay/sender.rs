@@ -21,7 +21,7 @@ use tokio::{
 const MAKING: Duration = Duration::from_secs(5);
 
 /// What became of a batch of rows.
-pub(super) struct Settled {
+pub(super) struct BatchReport {
     /// Rows that are on the transport.
     pub stored: Vec<i64>,
     /// Rows that will never be, each with the reason.
@@ -38,14 +38,14 @@ pub(super) struct SenderMessage {
 
 pub(super) enum SenderEvent {
     /// All reports of a batch are there.
-    Settled(Settled),
+    BatchReport(BatchReport),
     /// It has ended, in doubt if there is a reason: rows that were not settled will have no report.
     Ended(Option<String>),
 }
 
 /// Sends the batches that come from `rows` by a publisher of its own, and tells of each when all its
-/// reports are there. Ends when `rows` ends and nothing is under way; or, after the first doubt, when
-/// nothing is under way any more, with the reason. What it has not taken by then is read again.
+/// reports are there. Ends when `rows` ends and nothing is in flight; or, after the first doubt, when
+/// nothing is in flight any more, with the reason. What it has not taken by then is read again.
 pub(super) async fn send_all(
     sender: usize,
     context: Arc<SendContext>,
@@ -68,18 +68,18 @@ async fn send_until_doubt(
         Ok(Err(error)) => return Some(Failure::from(error).to_string()),
         Err(_) => return Some(silent()),
     };
-    let (mut doubt, mut open, mut under_way) = (None, true, FuturesUnordered::new());
-    let mut there = BTreeSet::new();
+    let (mut doubt, mut open, mut in_flight) = (None, true, FuturesUnordered::new());
+    let mut known_topics = BTreeSet::new();
     let mut answered = Instant::now();
-    while open || !under_way.is_empty() {
+    while open || !in_flight.is_empty() {
         let batch = tokio::select! {
             biased;
-            Some(settled) = under_way.next() => {
+            Some(settled) = in_flight.next() => {
                 answered = Instant::now();
                 open &= report(reporter, settled, &mut doubt);
                 continue;
             }
-            () = tokio::time::sleep_until(answered + context.deadline), if !under_way.is_empty() => {
+            () = tokio::time::sleep_until(answered + context.deadline), if !in_flight.is_empty() => {
                 return doubt.or_else(|| Some(silent()));
             }
             batch = rows.recv(), if open => batch,
@@ -88,15 +88,15 @@ async fn send_until_doubt(
             open = false;
             continue;
         };
-        if under_way.is_empty() {
+        if in_flight.is_empty() {
             answered = Instant::now();
         }
-        let mut handing = pin!(hand_over(context, &mut *publisher, &mut there, batch));
+        let mut handing = pin!(publish_batch(context, &mut *publisher, &mut known_topics, batch));
         // the transport may take the next batch only when it has room, which reports make
         let handed = loop {
             tokio::select! {
                 handed = &mut handing => break handed,
-                Some(settled) = under_way.next() => {
+                Some(settled) = in_flight.next() => {
                     answered = Instant::now();
                     open &= report(reporter, settled, &mut doubt);
                 }
@@ -104,7 +104,7 @@ async fn send_until_doubt(
             }
         };
         match handed {
-            Ok(settled) => under_way.push(settled),
+            Ok(settled) => in_flight.push(settled),
             Err(error) => {
                 open = false;
                 doubt.get_or_insert_with(|| Failure::from(error).to_string());
@@ -115,83 +115,83 @@ async fn send_until_doubt(
 }
 
 /// Tells of a batch; false when it leaves a doubt.
-fn report(reporter: &mut Reporter, settled: Settled, doubt: &mut Option<String>) -> bool {
+fn report(reporter: &mut Reporter, settled: BatchReport, doubt: &mut Option<String>) -> bool {
     let clear = settled.doubt.is_none();
     if doubt.is_none() {
         doubt.clone_from(&settled.doubt);
     }
-    reporter.report(SenderEvent::Settled(settled));
+    reporter.report(SenderEvent::BatchReport(settled));
     clear
 }
 
-/// Takes the place of a batch on the transport; the future resolves with its reports. `there` are topics that need not be
+/// Takes the place of a batch on the transport; the future resolves with its reports. `known_topics` are topics that need not be
 /// made.
-async fn hand_over(
+async fn publish_batch(
     context: &SendContext,
     publisher: &mut dyn Publisher,
-    there: &mut BTreeSet<String>,
+    known_topics: &mut BTreeSet<String>,
     rows: Vec<Row>,
-) -> Result<BoxFuture<'static, Settled>, TransportError> {
+) -> Result<BoxFuture<'static, BatchReport>, TransportError> {
     let system = context.transport.system();
     let most = rows.len();
-    let (mut places, mut spans) = (Vec::with_capacity(most), Vec::with_capacity(most));
+    let (mut positions, mut spans) = (Vec::with_capacity(most), Vec::with_capacity(most));
     let mut batch = Vec::with_capacity(most);
     for row in rows {
         // those that cannot be read are not handed to a sender
         if let Ok(mut envelope) = row.envelope {
             envelope.sequence = Some(row.seq);
             spans.push(Sending::begin(&mut envelope, system));
-            places.push((row.seq, envelope.time));
+            positions.push((row.seq, envelope.time));
             batch.push(envelope);
         }
     }
     // one that was deleted since the start is made again: nobody else looks
     let made = |row: &&Envelope| context.declared.as_ref().is_none_or(|all| all.contains(&row.topic));
-    let making = ensure(&*context.transport, batch.iter().filter(made), there);
+    let making = ensure(&*context.transport, batch.iter().filter(made), known_topics);
     if context.declared.is_none() {
         making.await?;
     } else if !matches!(tokio::time::timeout(MAKING, making).await, Ok(Ok(()))) {
         // its rows' reports will tell, and the others go on
-        there.extend(batch.iter().map(|row| row.topic.clone()));
+        known_topics.extend(batch.iter().map(|row| row.topic.clone()));
     }
     // they are counted by what is in the batch, which the transport takes
     let (taken, will_be) = oneshot::channel::<Reports>();
     let will_be = async { if let Ok(reports) = will_be.await { reports.await } else { Vec::new() } };
     let reports = messaging::sending(system, &batch, Box::pin(will_be));
     let _ = taken.send(publisher.send(batch).await?);
-    Ok(Box::pin(settle(context.counts.clone(), places, spans, reports)))
+    Ok(Box::pin(await_reports(context.counts.clone(), positions, spans, reports)))
 }
 
-/// Makes the topics of these rows that are not there yet. `there` are those that were looked for before.
+/// Makes the topics of these rows that are not there yet. `known_topics` are those that were looked for before.
 pub(super) async fn ensure<'r>(
     transport: &dyn Transport,
     rows: impl IntoIterator<Item = &'r Envelope>,
-    there: &mut BTreeSet<String>,
+    known_topics: &mut BTreeSet<String>,
 ) -> Result<(), TransportError> {
-    let new = rows.into_iter().map(|row| &row.topic).filter(|topic| !there.contains(*topic));
+    let new = rows.into_iter().map(|row| &row.topic).filter(|topic| !known_topics.contains(*topic));
     let new: BTreeSet<&String> = new.collect();
     let new: Vec<String> = new.into_iter().cloned().collect();
     if !new.is_empty() {
         transport.ensure(&new).await?;
-        there.extend(new);
+        known_topics.extend(new);
     }
     Ok(())
 }
 
 /// Waits for the reports of rows, each known by its position and time.
-async fn settle(
+async fn await_reports(
     counts: Counters,
-    places: Vec<(i64, DateTime<Utc>)>,
+    positions: Vec<(i64, DateTime<Utc>)>,
     mut spans: Vec<Sending>,
     reports: Reports,
-) -> Settled {
+) -> BatchReport {
     let reports = reports.await;
-    counts.published_of(places.iter().map(|(_, time)| *time), &reports);
-    let (mut stored, mut refused, mut doubt) = (Vec::with_capacity(places.len()), Vec::new(), None);
-    if reports.len() != places.len() {
-        doubt = Some(format!("{} reports came for {} rows", reports.len(), places.len()));
+    counts.published_of(positions.iter().map(|(_, time)| *time), &reports);
+    let (mut stored, mut refused, mut doubt) = (Vec::with_capacity(positions.len()), Vec::new(), None);
+    if reports.len() != positions.len() {
+        doubt = Some(format!("{} reports came for {} rows", reports.len(), positions.len()));
     }
-    for (i, ((seq, _), report)) in places.into_iter().zip(reports).enumerate() {
+    for (i, ((seq, _), report)) in positions.into_iter().zip(reports).enumerate() {
         match report {
             Report::Stored => stored.push(seq),
             Report::Refused(why) => {
@@ -204,7 +204,7 @@ async fn settle(
             }
         }
     }
-    Settled { stored, refused, doubt }
+    BatchReport { stored, refused, doubt }
 }
 
 pub(super) fn refusal(relay: &str, envelope: &Envelope, why: &str) -> DeadLetter {

@@ -41,7 +41,7 @@ struct TopicSender {
     /// Where its task takes rows from, while it has one.
     rows: Option<mpsc::UnboundedSender<Vec<Row>>>,
     /// Rows without a report.
-    under_way: usize,
+    in_flight: usize,
     /// The last time that anything of it was reported, or that it had nothing to do.
     moved: Instant,
     /// Doubts since anything was stored.
@@ -75,10 +75,10 @@ impl<'b> TopicSenders<'b> {
     /// Hands rows to a sender; starts its task if it has none.
     pub(super) fn send(&mut self, number: usize, rows: Vec<Row>) {
         let sender = self.senders.entry(number).or_insert_with(TopicSender::new);
-        if sender.under_way == 0 {
+        if sender.in_flight == 0 {
             sender.moved = Instant::now();
         }
-        sender.under_way += rows.len();
+        sender.in_flight += rows.len();
         let to = sender.rows.get_or_insert_with(|| {
             let (to, from) = mpsc::unbounded_channel();
             self.tasks.spawn(send_all(number, self.context.clone(), from, self.events.clone()));
@@ -91,7 +91,7 @@ impl<'b> TopicSenders<'b> {
     /// Takes note of rows of a sender that are stored, or refused for good.
     pub(super) fn moved(&mut self, number: usize, rows: usize) {
         let Some(sender) = self.senders.get_mut(&number).filter(|_| rows > 0) else { return };
-        sender.under_way = sender.under_way.saturating_sub(rows);
+        sender.in_flight = sender.in_flight.saturating_sub(rows);
         (sender.moved, sender.doubts, sender.trouble) = (Instant::now(), 0, None);
         self.works();
     }
@@ -106,7 +106,7 @@ impl<'b> TopicSenders<'b> {
     /// The task of a sender has ended, in doubt if a reason is given. Then it opens again later.
     pub(super) fn ended(&mut self, number: usize, why: Option<String>) {
         let Some(sender) = self.senders.get_mut(&number) else { return };
-        (sender.rows, sender.under_way) = (None, 0);
+        (sender.rows, sender.in_flight) = (None, 0);
         if let Some(why) = why {
             sender.doubts += 1;
             let wait = self.backoff.wait(sender.doubts, fastrand::f64());
@@ -141,7 +141,7 @@ impl<'b> TopicSenders<'b> {
     }
 
     /// Whether no task is left. A panic of one is the relay's.
-    pub(super) fn are_over(&mut self) -> bool {
+    pub(super) fn have_ended(&mut self) -> bool {
         while let Some(ended) = self.tasks.try_join_next() {
             if let Err(ended) = ended
                 && let Ok(panic) = ended.try_into_panic()
@@ -153,14 +153,14 @@ impl<'b> TopicSenders<'b> {
     }
 
     /// Ends all tasks, and waits until none hands over anything any more.
-    pub(super) async fn cut_off(mut self) {
+    pub(super) async fn abort(mut self) {
         self.tasks.shutdown().await;
     }
 }
 
 impl TopicSender {
     fn new() -> Self {
-        Self { rows: None, under_way: 0, moved: Instant::now(), doubts: 0, opens: None, trouble: None }
+        Self { rows: None, in_flight: 0, moved: Instant::now(), doubts: 0, opens: None, trouble: None }
     }
 }
 

@@ -10,7 +10,7 @@
 use super::{Prefetch, UnitOfWork, seal};
 use crate::{
     Outbox,
-    any_handler::{Call, Handle, Note},
+    any_handler::{Call, Handle, RecordResult},
 };
 use malote_core::{
     BoxFuture, Cause, Effect, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome, Record, ServiceStore,
@@ -129,13 +129,13 @@ impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
     }
 
     /// Looks, before the call, whether it is to be made; what it undoes is called off for good before.
-    async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), Note<S>>> {
+    async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), RecordResult<S>>> {
         // the call as a whole has a deadline
         let store = self.outbox.store();
         let mut tx = store.begin_bounded(self.outbox.sealer(Cause::of(envelope)), Duration::MAX).await?;
         let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, address).await?;
         tx.commit().await?;
-        Ok(begun.map_err(|instead| -> Note<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
+        Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
     }
 }
 
@@ -147,7 +147,7 @@ where
     E::Consumes: Command,
     R: Record<S, E::Yields, Answer<E::Consumes>>,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<Note<S>>> {
+    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
             let command = envelope.open::<E::Consumes>().map_err(|unfit| Failure::reject(unfit.to_string()))?;
@@ -161,7 +161,7 @@ where
             }
             let yielded = self.effect.call(command, key).await?;
             let (store, service, record) = (self.outbox.store().clone(), self.service.clone(), self.record.clone());
-            let note: Note<S> = Box::new(move |tx| {
+            let note: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     if let Some(address) = &address
                         && let Recalled::Answered(known) = store.recall(tx, &service, &address.operation).await?

@@ -12,7 +12,7 @@
 use super::{Retrier, lanes::ClaimedLane};
 use crate::consumer::{
     failure::{ExecutionError, FailureAction, HandlerError},
-    savepoints::{BatchMember, MessageOutcome, Sequence},
+    sequence::{BatchMember, MessageOutcome, Sequence},
 };
 use malote_core::{
     AttemptOutcome, Attempted, BoxFuture, Class, Parked, ServiceStore, Transaction,
@@ -26,10 +26,10 @@ use std::{
 };
 
 /// A transaction begins no further attempt after this.
-pub(super) const SHARED: Duration = Duration::from_millis(100);
+pub(super) const ROUND_BUDGET: Duration = Duration::from_millis(100);
 /// One that several lanes share is given up after this: one of their handlers is slow, and the others need not wait for
 /// it.
-const TOGETHER: Duration = Duration::from_secs(1);
+const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(1);
 /// How many messages follow in one go at most.
 const MANY: usize = 1024;
 /// After messages of a lane that went well, this many times as many follow together.
@@ -47,7 +47,7 @@ pub(super) enum Scope {
 
 /// What came of a transaction in which lanes were tried.
 #[derive(Default)]
-pub(super) struct Tried {
+pub(super) struct RetryOutcome {
     /// What follows in the first lanes, as many as there was time for.
     pub(super) next: Vec<Vec<Parked>>,
     handled: u64,
@@ -63,7 +63,7 @@ struct Rounds {
 
 impl<S: ServiceStore> Retrier<S> {
     /// Attempts at one lane until a transaction commits. Returns what follows in it, and nothing where its claim was over.
-    /// While the store is away it waits; breaks when told to stop meanwhile.
+    /// While the store is unavailable it waits; breaks when told to stop meanwhile.
     pub(super) async fn attempt(&self, lane: &ClaimedLane<'_, S>) -> ControlFlow<(), Option<Vec<Parked>>> {
         let lanes = slice::from_ref(lane);
         let mut isolation = Isolation::of(lane.messages.len());
@@ -71,7 +71,8 @@ impl<S: ServiceStore> Retrier<S> {
         let mut most = if lane.is_effect() { 1 } else { usize::MAX };
         while let NextPart::Together(part) | NextPart::Apart(part) = isolation.next(most) {
             let record = |error| {
-                Box::pin(self.attempt_lanes(lanes, Scope::Failed(error))) as BoxFuture<'_, Result<Option<Tried>, _>>
+                Box::pin(self.attempt_lanes(lanes, Scope::Failed(error)))
+                    as BoxFuture<'_, Result<Option<RetryOutcome>, _>>
             };
             let tried = match self.attempt_lanes(lanes, Scope::First(part.len())).await {
                 Ok(tried) => Some(tried),
@@ -94,27 +95,26 @@ impl<S: ServiceStore> Retrier<S> {
         &self,
         lanes: &[ClaimedLane<'_, S>],
         scope: Scope,
-    ) -> Result<Option<Tried>, ExecutionError> {
+    ) -> Result<Option<RetryOutcome>, ExecutionError> {
         if let ([lane], Scope::First(_)) = (lanes, &scope) {
-            self.consumer.call(&lane.messages[0]).await?;
+            self.consumer.call_effect(&lane.messages[0]).await?;
         }
         let is_bounded = matches!(scope, Scope::Shared);
-        let patience = if is_bounded { TOGETHER } else { Duration::MAX };
-        // given up, it is rolled back when its last statement has ended, which nobody waits for; but it has a connection
-        // until then
-        let mut tx = self.consumer.begin_within(patience).await?;
+        let timeout = if is_bounded { SHARED_TX_TIMEOUT } else { Duration::MAX };
+        // the server needs the timeout too: a dropped transaction keeps its connection until its statement ends
+        let mut tx = self.consumer.begin_within(timeout).await?;
         let begun = Instant::now();
-        let Ok(ran) = tokio::time::timeout(patience, self.run_rounds(&mut tx, lanes, &scope)).await else {
+        let Ok(ran) = tokio::time::timeout(timeout, self.run_rounds(&mut tx, lanes, &scope)).await else {
             return Err(ExecutionError::Store(Class::Conflict, "one of them is slow".into()));
         };
         let Ok(Some(tried)) = ran else {
-            // what the rollback has to say matters less than why it came to it
+            // the first error matters more than the rollback's
             let _ = tx.rollback().await;
             return ran;
         };
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.consumer.service.store, error))?;
-        self.consumer.count(tried.handled, 0);
-        Ok(Some(Tried { took: begun.elapsed(), ..tried }))
+        self.consumer.count_committed(tried.handled, 0);
+        Ok(Some(RetryOutcome { took: begun.elapsed(), ..tried }))
     }
 
     /// What was claimed, and what follows in the same lanes while there is time: a lane that has nothing left is free,
@@ -125,19 +125,19 @@ impl<S: ServiceStore> Retrier<S> {
         tx: &mut S::Tx,
         lanes: &[ClaimedLane<'_, S>],
         scope: &Scope,
-    ) -> Result<Option<Tried>, ExecutionError> {
+    ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let go_on = matches!(scope, Scope::Shared) && !lanes.iter().any(|lane| lane.head().is_suspect());
         let mut rounds = Rounds { begun: Instant::now(), go_on };
         let Some(mut tried) = self.run_round(tx, lanes, scope, &mut rounds).await? else { return Ok(None) };
         while rounds.go_on {
             let following =
-                tried.next.iter().enumerate().filter_map(|(at, next)| Some((at, self.follow(next.clone())?)));
-            let (places, lanes): (Vec<_>, Vec<_>) = following.filter(|(_, lane)| !lane.is_effect()).unzip();
+                tried.next.iter().enumerate().filter_map(|(at, next)| Some((at, self.lane_of(next.clone())?)));
+            let (indexes, lanes): (Vec<_>, Vec<_>) = following.filter(|(_, lane)| !lane.is_effect()).unzip();
             if lanes.is_empty() {
                 break;
             }
             let Some(round) = self.run_round(tx, &lanes, scope, &mut rounds).await? else { return Ok(None) };
-            for (at, next) in places.into_iter().zip(round.next) {
+            for (at, next) in indexes.into_iter().zip(round.next) {
                 tried.next[at] = next;
             }
             tried.handled += round.handled;
@@ -152,7 +152,7 @@ impl<S: ServiceStore> Retrier<S> {
         lanes: &[ClaimedLane<'_, S>],
         scope: &Scope,
         rounds: &mut Rounds,
-    ) -> Result<Option<Tried>, ExecutionError> {
+    ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let (each, failed) = match scope {
             Scope::Shared => (usize::MAX, None),
             Scope::First(most) => (*most, None),
@@ -160,9 +160,9 @@ impl<S: ServiceStore> Retrier<S> {
         };
         let messages = lanes.iter().flat_map(|lane| lane.messages.iter().take(each));
         let members = messages.map(|message| BatchMember { message, admitted: None }).collect();
-        let until = Some(rounds.begun + SHARED);
+        let until = Some(rounds.begun + ROUND_BUDGET);
         let sequence = Sequence { members, lanes: HashMap::new(), isolate: true, failed, until };
-        let mut outcomes = self.consumer.run_messages(tx, &sequence).await?.into_iter();
+        let mut outcomes = self.consumer.run_sequence(tx, &sequence).await?.into_iter();
         let (mut events, mut ended, mut endings) = (Vec::new(), BTreeSet::new(), Vec::new());
         for lane in lanes {
             let mut of_lane = Vec::new();
@@ -187,7 +187,7 @@ impl<S: ServiceStore> Retrier<S> {
             endings.push(of_lane);
         }
         self.consumer.publish(tx, &ended, events).await?;
-        rounds.go_on &= rounds.begun.elapsed() < SHARED / 2;
+        rounds.go_on &= rounds.begun.elapsed() < ROUND_BUDGET / 2;
         let attempted = lanes.iter().zip(&endings).map(|(lane, endings)| {
             // what the next transaction begins with is counted, and few are to be tried alone if the process dies
             let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.go_on;
@@ -198,22 +198,22 @@ impl<S: ServiceStore> Retrier<S> {
         let settled = self.consumer.service.store.settle(tx, &self.consumer.service.name, &attempted).await;
         let handled = endings.iter().flatten().filter(|ending| matches!(ending, AttemptOutcome::Done)).count() as u64;
         let next = settled.map_err(ExecutionError::after_handler)?;
-        Ok(next.map(|next| Tried { next, handled, took: Duration::ZERO }))
+        Ok(next.map(|next| RetryOutcome { next, handled, took: Duration::ZERO }))
     }
 
-    /// No attempt has begun after all: none counts, and the lanes are due.
-    pub(super) async fn hand_back(&self, lanes: Vec<ClaimedLane<'_, S>>) {
-        if !self.give_back(&lanes).await && lanes.len() > 1 {
+    /// Releases lanes without counting an attempt. They are due at once.
+    pub(super) async fn release_claims(&self, lanes: Vec<ClaimedLane<'_, S>>) {
+        if !self.try_release_claims(&lanes).await && lanes.len() > 1 {
             // one of them is somebody else's by now: the others are none the less due
             for lane in &lanes {
-                self.give_back(slice::from_ref(lane)).await;
+                self.try_release_claims(slice::from_ref(lane)).await;
             }
         }
     }
 
-    /// Gives claims back; false where one of them was over, and then all stay as they are. Where the store is away and it
+    /// Gives claims back; false where one of them was over, and then all stay as they are. Where the store is unavailable and it
     /// is time to stop, lanes are due when their claims end.
-    pub(super) async fn give_back(&self, lanes: &[ClaimedLane<'_, S>]) -> bool {
+    pub(super) async fn try_release_claims(&self, lanes: &[ClaimedLane<'_, S>]) -> bool {
         let attempted: Vec<Attempted<'_>> = lanes.iter().map(|lane| lane.attempted(&[], 0)).collect();
         let service = &self.consumer.service;
         let back = async || -> Result<bool, ExecutionError> {

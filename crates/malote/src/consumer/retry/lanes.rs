@@ -1,8 +1,8 @@
-//! Which lanes share a transaction, and which go on each for itself.
+//! Decides which lanes share a transaction, and runs the others each by itself.
 
 use super::{
     Retrier,
-    attempt::{Scope, Tried},
+    attempt::{RetryOutcome, Scope},
 };
 use crate::{
     consumer::{failure::ExecutionError, route::RoutedMessage},
@@ -45,13 +45,13 @@ impl<'s, S: Store> ClaimedLane<'s, S> {
 pub(super) struct LaneTasks<'r>(pub(super) FuturesUnordered<BoxFuture<'r, ()>>);
 
 impl LaneTasks<'_> {
-    /// Waits for the end of one; false if none is under way.
+    /// Waits for the end of one; false if none is in flight.
     pub(super) async fn next_ended(&mut self) -> bool {
         self.0.next().await.is_some()
     }
 
-    /// Does something while what is under way goes on.
-    pub(super) async fn meanwhile<T>(&mut self, work: impl Future<Output = T>) -> T {
+    /// Awaits `work`, and keeps the lanes in flight going meanwhile.
+    pub(super) async fn poll_during<T>(&mut self, work: impl Future<Output = T>) -> T {
         // on the heap, as in in_flight.rs
         let mut work = Box::pin(work);
         loop {
@@ -61,8 +61,8 @@ impl LaneTasks<'_> {
 }
 
 impl<S: ServiceStore> Retrier<S> {
-    /// Begins with what goes on for itself, suspects and effects; returns the others.
-    pub(super) fn begin<'r>(
+    /// Returns the other lanes.
+    pub(super) fn spawn_suspects_and_effects<'r>(
         &'r self,
         heads: Vec<Parked>,
         alone: &mut Option<SemaphorePermit<'r>>,
@@ -75,68 +75,66 @@ impl<S: ServiceStore> Retrier<S> {
         for head in suspects {
             tasks.0.push(Box::pin(self.run_lane(ClaimedLane::new(&self.consumer.service, vec![head]), alone.take())));
         }
-        self.begin_effects(heads.into_iter().map(|head| vec![head]), tasks)
+        self.spawn_effects(heads.into_iter().map(|head| vec![head]), tasks)
     }
 
-    /// Begins with the lanes in which an effect is next; returns the others.
-    fn begin_effects<'r>(
+    /// Spawns the lanes whose head is an effect, and returns the others.
+    fn spawn_effects<'r>(
         &'r self,
         claimed: impl Iterator<Item = Vec<Parked>>,
         tasks: &mut LaneTasks<'r>,
     ) -> Vec<ClaimedLane<'r, S>> {
-        let lanes = claimed.filter_map(|claimed| self.follow(claimed));
+        let lanes = claimed.filter_map(|claimed| self.lane_of(claimed));
         let (effects, handlers): (Vec<_>, Vec<_>) = lanes.partition(ClaimedLane::is_effect);
         tasks.0.extend(effects.into_iter().map(|lane| Box::pin(self.run_lane(lane, None)) as BoxFuture<'_, _>));
         handlers
     }
 
-    /// What was claimed of these lanes in one transaction; returns what follows in them. What is better off for
-    /// itself has begun so.
-    pub(super) async fn together<'r>(
+    /// Retries these lanes in one transaction, and returns what follows in them. Lanes that it did not commit are spawned.
+    pub(super) async fn retry_shared<'r>(
         &'r self,
         mut lanes: Vec<ClaimedLane<'r, S>>,
         tasks: &mut LaneTasks<'r>,
     ) -> Vec<ClaimedLane<'r, S>> {
         self.consumer.heartbeat.advanced();
-        let tried = tasks.meanwhile(async {
+        let tried = tasks.poll_during(async {
             match self.attempt_lanes(&lanes, Scope::Shared).await {
                 Err(ExecutionError::Handler(_)) => self.attempt_lanes(&lanes, Scope::Shared).await,
                 tried => tried,
             }
         });
-        // of those that went badly nothing was kept: lane by lane, or among fewer, it can be told what was wrong with which
-        let Tried { next, took, .. } = tried.await.ok().flatten().unwrap_or_default();
+        // after an error nothing is committed: running the lanes by themselves shows which one caused it
+        let RetryOutcome { next, took, .. } = tried.await.ok().flatten().unwrap_or_default();
         let others = lanes.split_off(next.len());
-        let share = *self.consumer.share();
-        *self.consumer.share() = match others.len() {
-            0 => share.after(lanes.len(), took),
+        let size = *self.consumer.transaction_size();
+        *self.consumer.transaction_size() = match others.len() {
+            0 => size.after(lanes.len(), took),
             others => TransactionSize(next.len().max(others / 2).max(1)),
         };
-        self.begin_isolated(others, tasks);
-        self.begin_effects(next.into_iter(), tasks)
+        self.spawn_isolated(others, tasks);
+        self.spawn_effects(next.into_iter(), tasks)
     }
 
-    /// Each goes on for itself, as many as may; the rest is handed back, and claimed again.
-    fn begin_isolated<'r>(&'r self, lanes: Vec<ClaimedLane<'r, S>>, tasks: &mut LaneTasks<'r>) {
+    /// Spawns a task for each lane while there are permits, and releases the rest.
+    fn spawn_isolated<'r>(&'r self, lanes: Vec<ClaimedLane<'r, S>>, tasks: &mut LaneTasks<'r>) {
         let mut rest = Vec::new();
         for lane in lanes {
-            match self.places.try_acquire() {
-                Ok(place) => tasks.0.push(Box::pin(async move {
+            match self.isolated_permits.try_acquire() {
+                Ok(permit) => tasks.0.push(Box::pin(async move {
                     self.run_lane(lane, None).await;
-                    drop(place);
+                    drop(permit);
                 })),
                 Err(_) => rest.push(lane),
             }
         }
         if !rest.is_empty() {
-            tasks.0.push(Box::pin(self.hand_back(rest)));
+            tasks.0.push(Box::pin(self.release_claims(rest)));
         }
     }
 
-    /// One lane for itself. One over whose head a process may have died has leave to go `alone`, as long as such heads
-    /// follow, and then a place if there is one: what kills may be behind them, and here all is counted before it runs.
-    /// Of others what follows is claimed anew, so that no lane keeps a connection until nothing is left of it; calls have
-    /// none, and go on.
+    /// Retries one lane by itself. A crash suspect keeps the permit `alone` while further suspects follow, and then goes on
+    /// if another permit is free: the cause may be behind them, and here every run is counted. Other lanes are released
+    /// after one transaction, to free the connection. Effects hold none, and go on.
     async fn run_lane<'r>(&'r self, lane: ClaimedLane<'r, S>, alone: Option<SemaphorePermit<'r>>) {
         self.attempt_each(lane, alone).await;
         // it may be due again before anybody looks
@@ -144,27 +142,27 @@ impl<S: ServiceStore> Retrier<S> {
     }
 
     async fn attempt_each<'r>(&'r self, lane: ClaimedLane<'r, S>, mut alone: Option<SemaphorePermit<'r>>) {
-        let (mut next, mut place) = (Some(lane), None);
+        let (mut next, mut permit) = (Some(lane), None);
         while let Some(lane) = next {
             let attempt = tokio::select! {
                 biased;
                 // what has not begun by then is no attempt, nor what there is no more time for
                 () = std::future::ready(()), if self.consumer.stop.is_cancelled() => ControlFlow::Break(()),
                 settled = self.attempt(&lane) => settled,
-                () = self.consumer.time_is_up() => ControlFlow::Break(()),
+                () = self.consumer.shutdown_deadline() => ControlFlow::Break(()),
             };
-            let ControlFlow::Continue(follows) = attempt else { return self.hand_back(vec![lane]).await };
+            let ControlFlow::Continue(follows) = attempt else { return self.release_claims(vec![lane]).await };
             self.consumer.heartbeat.advanced();
             next = match follows {
-                Some(follows) => self.follow(follows),
+                Some(follows) => self.lane_of(follows),
                 None => return self.fenced(lane).await,
             };
             if !next.as_ref().is_some_and(|next| next.head().is_suspect()) {
                 let alone = alone.take();
                 if let Some(lane) = next.take_if(|next| !next.is_effect()) {
-                    place = place.or_else(|| alone.and_then(|_| self.places.try_acquire().ok()));
-                    if place.is_none() {
-                        return self.hand_back(vec![lane]).await;
+                    permit = permit.or_else(|| alone.and_then(|_| self.isolated_permits.try_acquire().ok()));
+                    if permit.is_none() {
+                        return self.release_claims(vec![lane]).await;
                     }
                     next = Some(lane);
                 }
@@ -173,15 +171,15 @@ impl<S: ServiceStore> Retrier<S> {
     }
 
     /// What follows in a lane, if anything.
-    pub(super) fn follow(&self, claimed: Vec<Parked>) -> Option<ClaimedLane<'_, S>> {
+    pub(super) fn lane_of(&self, claimed: Vec<Parked>) -> Option<ClaimedLane<'_, S>> {
         (!claimed.is_empty()).then(|| ClaimedLane::new(&self.consumer.service, claimed))
     }
 
-    /// Its claim was over: whoever has the lane now goes on with it. Or its end had been committed before, which nobody
-    /// heard: then what follows was claimed with it, and is given back.
+    /// The claim has expired, and the lane's new owner goes on. Or an earlier commit of unknown outcome had succeeded: it
+    /// has claimed what follows, which is released here.
     async fn fenced(&self, lane: ClaimedLane<'_, S>) {
         let (service, event) = (&self.consumer.service.name, &lane.head().what);
-        if self.give_back(slice::from_ref(&lane)).await {
+        if self.try_release_claims(slice::from_ref(&lane)).await {
             return tracing::info!(%service, event, "it had come to its end before");
         }
         tracing::warn!(%service, event, "its claim was over; nothing of this attempt is kept");

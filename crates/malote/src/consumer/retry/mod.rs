@@ -9,23 +9,18 @@
 //! Any number of processes do this at once: a lane is claimed by one of them, for longer than an
 //! attempt may take, and whoever outlives its claim is fenced when it wants to settle.
 //!
-//! The heads of several lanes share a transaction (attempt.rs), as a batch of the consumer does, and so does what only
-//! waited behind them, so that what waits costs the others no commit for each message. Lanes that come due join in between
-//! two transactions. What goes wrong with all of them is done again lane by lane, side by side (lanes.rs); so is what is
-//! slow, and what is left when the shared transaction has taken its time. Only a few do so at once, for each has a
-//! connection: the rest is handed back, and claimed again, fewer at a time. Effects are always side by side, and what is
-//! under way so keeps no other lane waiting.
-//!
-//! A claim counts that a run begins, and its end sets the count back. So a head that died with its process, or
-//! beside one that did, is known when it is claimed next: it goes with no other such, and what is left after
-//! three runs without an end is given up, as for records (crash_tracking.rs).
+//! - Due lanes share a transaction (attempt.rs), as a batch of the consumer does, and so do the messages behind their heads.
+//! - If that transaction fails or is slow, a few lanes run each by itself, with a connection each (lanes.rs). The others are
+//!   released and claimed again, fewer at a time. Effects always run by themselves.
+//! - A claim counts the start of a run, and its end resets the count. A head with an unfinished run is a crash suspect and
+//!   runs alone; after three it becomes a dead letter, as records do (crash_tracking.rs).
 
 mod attempt;
 mod lanes;
 
 use super::{Consumer, failure::ExecutionError};
 use crate::{service::Service, supervise::Heartbeat};
-use attempt::SHARED;
+use attempt::ROUND_BUDGET;
 use futures::stream::FuturesUnordered;
 use lanes::LaneTasks;
 use malote_core::{BoxFuture, ClaimDue, Due, ProcessId, ServiceStore, Store};
@@ -37,33 +32,40 @@ use std::{
 use tokio::sync::{Notify, Semaphore};
 
 /// How many lanes are claimed in one go, and run together; fewer where that goes badly.
-const LANES: usize = 128;
-/// How many calls to the outside may be under way.
-const CALLS: usize = 16;
+const MAX_LANES: usize = 128;
+/// How many calls to the outside may be in flight.
+const MAX_CALLS: usize = 16;
 /// How many handlers may run by themselves: each has a connection, of which the others need some.
-const APART: usize = 4;
+const MAX_ISOLATED_LANES: usize = 4;
 /// Lanes that come due this close together are claimed in one go: each claim is a commit.
 const GATHER: Duration = Duration::from_millis(20);
-/// Longest wait between two looks: what is parked here is told of, and what others parked they try themselves.
-const IDLE: Duration = Duration::from_secs(3);
-/// Between two signs of life while nothing is due.
-const BEAT: Duration = Duration::from_millis(500);
+/// The longest wait between two claims. Parking in this process wakes the retrier sooner.
+const IDLE_POLL: Duration = Duration::from_secs(3);
+const HEARTBEAT: Duration = Duration::from_millis(500);
 /// A claim outlasts an attempt by this.
 const MARGIN: Duration = Duration::from_secs(30);
 
 /// Retries what is parked for one service in one process.
 pub(crate) struct Retrier<S: Store> {
     consumer: Consumer<S>,
-    /// One for each handler that may run for itself.
-    places: Semaphore,
+    /// Limits the lanes that run by themselves.
+    isolated_permits: Semaphore,
 }
 
 impl<S: ServiceStore> Retrier<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat, parked: Arc<Notify>) -> Self {
-        Self { consumer: Consumer::new(service, who, heartbeat, parked), places: Semaphore::new(APART) }
+    pub(crate) fn new(
+        service: Arc<Service<S>>,
+        process_id: ProcessId,
+        heartbeat: Heartbeat,
+        parked: Arc<Notify>,
+    ) -> Self {
+        Self {
+            consumer: Consumer::new(service, process_id, heartbeat, parked),
+            isolated_permits: Semaphore::new(MAX_ISOLATED_LANES),
+        }
     }
 
-    /// Runs until stopped; while the store is away it waits.
+    /// Runs until stopped; while the store is unavailable it waits.
     pub(crate) async fn run(&self) {
         let mut tasks = LaneTasks(FuturesUnordered::new());
         self.claim_and_attempt(&mut tasks).await;
@@ -72,60 +74,60 @@ impl<S: ServiceStore> Retrier<S> {
     }
 
     async fn claim_and_attempt<'r>(&'r self, tasks: &mut LaneTasks<'r>) {
-        let Consumer { service, heartbeat, stop, parked, alone, .. } = &self.consumer;
+        let Consumer { service, heartbeat, stop, parked, suspect_permit, .. } = &self.consumer;
         // an attempt may end with a statement that takes as long again
         let holds = service.longest() * 2 + MARGIN;
-        // a lane is claimed when there is a place for it: its claim does not wait
-        let places = match service.calls() {
-            true => service.settings.effects.min(CALLS),
-            false => LANES,
+        // only as many lanes are claimed as can start at once, or claims would expire while they wait
+        let capacity = match service.calls() {
+            true => service.settings.effects.min(MAX_CALLS),
+            false => MAX_LANES,
         };
         // those whose heads run together, and when it is worth claiming more
-        let (mut lanes, mut look) = (Vec::new(), Instant::now());
+        let (mut lanes, mut next_claim) = (Vec::new(), Instant::now());
         while !stop.is_cancelled() {
             heartbeat.advanced();
-            // where it goes badly, too, one that comes due is claimed beside those that go on
-            let share = self.consumer.share().0.max(lanes.len() + 1);
-            let most = places.saturating_sub(tasks.0.len()).min(share).saturating_sub(lanes.len());
+            // even at the smallest size there is room for one new lane
+            let size = self.consumer.transaction_size().0.max(lanes.len() + 1);
+            let most = capacity.saturating_sub(tasks.0.len()).min(size).saturating_sub(lanes.len());
             let begun = Instant::now();
-            if most > 0 && begun >= look {
-                let mut alone = alone.try_acquire().ok();
+            if most > 0 && begun >= next_claim {
+                let mut alone = suspect_permit.try_acquire().ok();
                 let ask =
                     ClaimDue { most: most as u32, suspect: alone.is_some(), holds, budget: service.settings.budget };
                 let claim = || Box::pin(self.claim(&ask)) as BoxFuture<'_, Result<Due, ExecutionError>>;
-                let ControlFlow::Continue(due) = tasks.meanwhile(self.consumer.retry_store(claim)).await else {
+                let ControlFlow::Continue(due) = tasks.poll_during(self.consumer.retry_store(claim)).await else {
                     break;
                 };
                 heartbeat.working();
-                look = begun
+                next_claim = begun
                     + match due.heads.len() {
                         // what is due may be suspects that wait for the end of another
                         0 if lanes.is_empty() => {
-                            let least = if alone.is_some() { GATHER } else { SHARED };
-                            due.next.unwrap_or(IDLE).clamp(least, IDLE)
+                            let least = if alone.is_some() { GATHER } else { ROUND_BUDGET };
+                            due.next.unwrap_or(IDLE_POLL).clamp(least, IDLE_POLL)
                         }
                         claimed if claimed == most => Duration::ZERO,
                         _ => GATHER,
                     };
                 // before those that go on: there may not be time for all
-                lanes.splice(..0, self.begin(due.heads, &mut alone, tasks));
+                lanes.splice(..0, self.spawn_suspects_and_effects(due.heads, &mut alone, tasks));
             }
             if !lanes.is_empty() {
-                lanes = self.together(lanes, tasks).await;
+                lanes = self.retry_shared(lanes, tasks).await;
             } else if most == 0 {
                 tasks.next_ended().await;
             } else {
                 let idle = async {
                     tokio::select! {
-                        () = parked.notified() => look = Instant::now(),
-                        () = tokio::time::sleep_until(look.min(Instant::now() + BEAT).into()) => {}
+                        () = parked.notified() => next_claim = Instant::now(),
+                        () = tokio::time::sleep_until(next_claim.min(Instant::now() + HEARTBEAT).into()) => {}
                     }
                 };
-                tasks.meanwhile(stop.run_until_cancelled(idle)).await;
+                tasks.poll_during(stop.run_until_cancelled(idle)).await;
             }
         }
         if !lanes.is_empty() {
-            self.hand_back(lanes).await;
+            self.release_claims(lanes).await;
         }
     }
 
@@ -137,13 +139,13 @@ impl<S: ServiceStore> Retrier<S> {
         if !due.unheard {
             // there may be types among them that this process does not handle; what is not known by now waits
             if !due.heads.is_empty()
-                && let Err(away) = self.consumer.look_for_releases().await
+                && let Err(error) = self.consumer.look_for_releases().await
             {
-                tracing::debug!(service = %self.consumer.service.name, "the releases are not known: {}", away.why());
+                tracing::debug!(service = %self.consumer.service.name, "the releases are not known: {}", error.why());
             }
             return Ok(due);
         }
-        self.hand_back(due.heads.into_iter().filter_map(|head| self.follow(vec![head])).collect()).await;
+        self.release_claims(due.heads.into_iter().filter_map(|head| self.lane_of(vec![head])).collect()).await;
         Ok(Due { next: due.next, ..Due::default() })
     }
 }

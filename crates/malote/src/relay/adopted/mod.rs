@@ -101,7 +101,7 @@ impl<C: ClaimSource> ClaimRelay<C> {
         self
     }
 
-    /// Runs until `stop` resolves; a batch that is under way is finished first.
+    /// Runs until `stop` resolves; a batch that is in flight is finished first.
     pub async fn run_until(self, stop: impl Future) {
         let token = CancellationToken::new();
         let run = self.run(self.source.name(), &token, None);

@@ -1,4 +1,4 @@
-//! The messages of a transaction, one after the other, and how one that fails takes none of the others along.
+//! Runs the messages of a transaction one after the other. After a failure, savepoints keep it from the others.
 //!
 //! ```text
 //!   SAVEPOINT a b c d    d fails: ROLLBACK TO
@@ -6,8 +6,7 @@
 //!   SAVEPOINT e f g h    ...
 //! ```
 //!
-//! A savepoint for each message would say as much, and cost two statements for each one that is well. Only one that has
-//! failed before has a savepoint of its own, as it may well fail again.
+//! A savepoint for each message would cost two statements each. Only a message that has failed before gets its own.
 
 use super::{
     Consumer,
@@ -67,7 +66,7 @@ impl MessageOutcome {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs messages in their order. The outcomes are those of the first ones, or of all if there is time.
-    pub(super) async fn run_messages(
+    pub(super) async fn run_sequence(
         &self,
         tx: &mut S::Tx,
         sequence: &Sequence<'_, S>,
@@ -91,16 +90,15 @@ impl<S: ServiceStore> Consumer<S> {
                 lanes.get(&message.lane) == Some(&LaneState::Busy)
                     || blocked.get(&message.lane).is_some_and(|from| *from < n)
             };
-            if let Some(outcome) = self.without_running(member, known, waits(message)) {
+            if let Some(outcome) = self.skipped(member, known, waits(message)) {
                 // what is behind a parked message is claimed anew, whatever came of that one
-                if outcome.blocks_lane() || message.place.is_none() {
+                if outcome.blocks_lane() || message.is_parked() {
                     blocked.entry(&message.lane).or_insert(n);
                 }
                 outcomes.push(outcome);
                 continue;
             }
-            let is_run =
-                |member: &BatchMember<'_, S>| self.without_running(member, None, waits(member.message)).is_none();
+            let is_run = |member: &BatchMember<'_, S>| self.skipped(member, None, waits(member.message)).is_none();
             let until_failed = failed.as_ref().map_or(members.len(), |(at, _)| *at);
             let together = batches::together(&members[n..until_failed], n, &suspects, is_run);
             // an effect has the transaction to itself, and nothing to keep from it
@@ -154,7 +152,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// What comes of a message that is not run: its lane waits, or how it fails is known.
-    fn without_running(
+    fn skipped(
         &self,
         BatchMember { message, admitted }: &BatchMember<'_, S>,
         known: Option<HandlerError>,
@@ -165,12 +163,12 @@ impl<S: ServiceStore> Consumer<S> {
         if waits && known.is_none() && !is_over {
             return Some(MessageOutcome::Behind);
         }
-        if let Some(error) = known.or_else(|| self.refusal(message)) {
+        if let Some(error) = known.or_else(|| self.precondition_failure(message)) {
             return Some(MessageOutcome::Failed(self.decide(message, *admitted, &error)));
         }
         // a call among parked messages is claimed anew, as no transaction is open while it is made
         let is_uncalled = message.is_effect() && message.call_result().is_none();
-        (message.place.is_none() && is_uncalled).then_some(MessageOutcome::Behind)
+        (message.is_parked() && is_uncalled).then_some(MessageOutcome::Behind)
     }
 }
 
@@ -179,6 +177,6 @@ async fn undo(tx: &mut impl Transaction, error: &HandlerError) -> Result<(), Exe
     tx.undo_to_savepoint().await.map_err(|failed| match ExecutionError::after_handler(failed) {
         ExecutionError::Handler(_) => ExecutionError::Handler(error.clone()),
         ExecutionError::Lost(_) => ExecutionError::Lost(error.clone()),
-        away => away,
+        unavailable => unavailable,
     })
 }
