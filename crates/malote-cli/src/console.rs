@@ -1,7 +1,7 @@
 //! `malote console`: flows, failures, relays and acts in the browser.
 
 use crate::{
-    End, Unusable, act, files,
+    End, Unusable, confirm, files,
     out::{print, say},
     place::Place,
     relay,
@@ -103,7 +103,7 @@ impl Who {
             if list.is_some() {
                 return Err(Unusable::new("--act", format!("it is for one person alone, and {USERS} lists several")));
             }
-            let (access, token) = Access::inviting(&act::actor(None)?);
+            let (access, token) = Access::inviting(&confirm::actor(None)?);
             return Ok((access, Some(token)));
         }
         let users = match (&self.users, list) {

@@ -1,11 +1,10 @@
 //! `malote dead`: what was given up, and what a person does about it.
 
 use crate::{
-    End, Unusable,
-    act::{ActWords, Acting, Meant, Target},
-    causes,
+    End, Unusable, causes,
+    confirm::{ActWords, Acting, Meant, Target},
     filters::{FILTERS, Failing, Filters, all_or_some},
-    list::{Listing, OUTPUT},
+    listing::{Listing, OUTPUT},
     out::{self, Cell, count, plain, time},
     outcome::Wait,
     place::{Place, Service},

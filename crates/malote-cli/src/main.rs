@@ -6,29 +6,38 @@
 //! ```text
 //!   arguments ─▶ place/: whose database ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
 //! ```
+//!
+//! Each subcommand has a file or folder of its name (`man` is in `completions.rs`). Those that list rows share
+//! `listing.rs`; those that change something share `confirm.rs`.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
 
-mod act;
-mod acts;
+mod audit;
 mod causes;
 mod completions;
+mod confirm;
 mod console;
 mod dead;
 mod demo;
 mod doctor;
+mod erase;
 mod files;
 mod filters;
-mod list;
+mod listing;
 mod map;
 mod migrate;
 mod out;
+mod outbox;
 mod outcome;
+mod parked;
 mod place;
 mod prune;
 mod relay;
+mod replay;
+mod retry;
 mod rows;
 mod saga;
+mod scheduled;
 mod settings;
 mod shortened;
 mod show;
@@ -75,16 +84,16 @@ enum Command {
     Status(status::Args),
     Show(show::Args),
     Console(console::Args),
-    Outbox(list::Outbox),
-    Parked(list::Parked),
+    Outbox(outbox::Args),
+    Parked(parked::Args),
     Dead(dead::Args),
     Saga(saga::Args),
-    Retry(acts::Retry),
+    Retry(retry::Args),
     Relay(relay::Args),
-    Scheduled(list::Scheduled),
-    Audit(list::Audit),
-    Replay(acts::Replay),
-    Erase(acts::Erase),
+    Scheduled(scheduled::Args),
+    Audit(audit::Args),
+    Replay(replay::Args),
+    Erase(erase::Args),
     Prune(prune::Args),
     Migrate(migrate::Args),
     Doctor(doctor::Args),

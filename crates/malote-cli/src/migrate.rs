@@ -6,7 +6,7 @@
 
 use crate::{
     End, Unusable,
-    act::{actor, not_blank},
+    confirm::{actor, not_blank},
     out::{count, json, plain, print},
     place::Place,
 };

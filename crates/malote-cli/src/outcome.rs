@@ -2,7 +2,7 @@
 
 use crate::{
     End, Unusable,
-    act::Target,
+    confirm::Target,
     out::{Cell, Color, Listed, Of, count, maybe, say, table_of},
     when,
 };

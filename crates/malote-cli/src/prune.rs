@@ -2,7 +2,7 @@
 
 use crate::{
     End, Unusable,
-    act::{ActWords, Acting, Meant, Target},
+    confirm::{ActWords, Acting, Meant, Target},
     out::{age, count},
     place::Place,
     when,

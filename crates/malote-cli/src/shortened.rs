@@ -5,7 +5,7 @@
 
 use crate::{
     Unusable,
-    act::Acting,
+    confirm::Acting,
     out::{plain, say},
     place::Service,
     store::Store,

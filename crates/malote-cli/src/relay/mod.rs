@@ -1,12 +1,13 @@
 //! `malote relay`: who publishes what services write; and a relay as a process of its own.
 
+mod list;
 mod open;
 mod ready;
 mod run;
 mod settings;
 mod table;
 
-use crate::{End, Unusable, list};
+use crate::{End, Unusable};
 use clap::Subcommand;
 use malote::Transport;
 pub use settings::{Process, Settings};
@@ -19,7 +20,7 @@ pub struct Args {
     #[command(subcommand)]
     command: Option<Command>,
     #[command(flatten)]
-    list: list::Relay,
+    list: list::ListArgs,
 }
 
 #[derive(Subcommand)]

@@ -3,7 +3,7 @@
 use super::find::{Beginning, Found};
 use crate::{
     End, Unusable,
-    act::{Acting, undone},
+    confirm::{Acting, undone},
     files,
     out::{self, plain},
     outcome,

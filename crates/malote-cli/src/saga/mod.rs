@@ -10,7 +10,7 @@ mod find;
 mod show;
 mod steps;
 
-use crate::{End, Unusable, list::Listing, out::Listed, store::Store, when};
+use crate::{End, Unusable, listing::Listing, out::Listed, store::Store, when};
 use act::Asking;
 use clap::Subcommand;
 use find::Beginning;

@@ -2,7 +2,7 @@
 //!
 //! Each line `$ malote …` of its `console` blocks is run in turn, against two services of which one has had
 //! trouble, and one with sagas; what follows is its output, in which times, ages and ids may differ. After a change to the output
-//! `MALOTE_WRITE_DOCS=1 cargo test -p malote-cli --test documented` writes it anew.
+//! `MALOTE_WRITE_DOCS=1 cargo test -p malote-cli --test suite documented` writes it anew.
 
 use crate::common::saga::{Bad, Charge, Release, buy, order, sagas, until};
 use crate::common::*;

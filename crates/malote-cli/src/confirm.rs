@@ -1,4 +1,4 @@
-//! Acts: what a person does to a service, and why.
+//! What all subcommands that change something share: the dry run, the confirmation and the report.
 //!
 //! ```text
 //!   which ones ─▶ dry run: how many, what is refused ─▶ asked on a terminal, or --yes ─▶ done, and in `audit`
@@ -11,6 +11,7 @@ use crate::{
     out::{self, Of, count, plain, say},
     outcome::{self, Wait},
     place::{Place, Service},
+    shortened,
 };
 use malote::{
     StoreError, chain,
@@ -85,6 +86,22 @@ pub struct Meant<'a> {
     pub missing: Vec<Refused>,
     /// Whether something was named: then it is a mistake that there is none.
     pub is_named: bool,
+}
+
+impl<'a> Meant<'a> {
+    /// Applies one filter to every selected service.
+    pub async fn all_services(
+        place: &'a Place,
+        acting: &Acting,
+        rows: &[Rows],
+        filter: Filter,
+        is_named: bool,
+    ) -> Result<Self, Unusable> {
+        let services = place.open().await?;
+        let filter = shortened::of_all(&services, rows, filter, acting).await?;
+        let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
+        Ok(Self { place, targets, missing: Vec::new(), is_named })
+    }
 }
 
 /// What came of an act, as scripts read it.

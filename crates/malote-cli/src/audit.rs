@@ -1,0 +1,20 @@
+//! `malote audit`: lists what operators have done.
+
+use crate::{End, Unusable, filters::Acts, listing::Listing, store::Store};
+
+/// List who did what, and why, the latest first
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    chosen: Acts,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        let filter = self.chosen.filter()?;
+        self.listing.run(async |store: &Store, most| store.inspect().audit_of(&filter, most).await).await
+    }
+}

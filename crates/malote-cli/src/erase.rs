@@ -1,0 +1,36 @@
+//! `malote erase`: removes the data of one key from dead letters and parked messages.
+
+use crate::{
+    End, Unusable,
+    confirm::{ActWords, Acting, Meant, Target},
+    place::Place,
+};
+use malote::inspect::{Act, Filter, Rows};
+
+/// Erase a person's data, by ordering key, from dead letters and parked messages
+///
+/// Removes payloads, headers, the key and errors. What is erased can be neither handled nor redriven. A saga that waits for
+/// it is told that the command was given up; the saga's own data stays until its retention is over.
+#[derive(clap::Args)]
+pub struct Args {
+    /// The ordering key
+    key: String,
+    #[command(flatten)]
+    acting: Acting,
+    #[command(flatten)]
+    place: Place,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
+        let meant = Meant::all_services(&self.place, &self.acting, &[Rows::Dead, Rows::Parked], filter, true).await?;
+        let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
+        let act = async |target: &Target, act: &Act, dry| {
+            let key = target.filter.key.as_deref().unwrap_or(&self.key);
+            target.service.store.inspect().erase(act, key, dry).await
+        };
+        self.acting.carry_out(words, &meant, act).await
+    }
+}

@@ -1,0 +1,53 @@
+//! `malote outbox`: lists the events in the outbox.
+
+use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, rows::Written, shortened, store::Store};
+use malote::inspect::{Filter, Rows};
+use std::collections::HashSet;
+
+/// List events in the outbox, published or not: those that wait first, then the newest
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    chosen: Filters,
+    /// Only events that are still to be published, the oldest first
+    #[arg(long)]
+    pending: bool,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        let filter = self.chosen.filter()?;
+        let ask = async |store: &Store, most| {
+            let filter = shortened::of_one(store, Rows::Outbox, &filter).await?;
+            let inspect = store.inspect();
+            let pending = Filter { pending: true, ..filter.clone() };
+            // programs were promised the order of positions
+            let rows = match (self.pending, self.listing.is_json()) {
+                (true, _) => inspect.outbox(&pending, most).await?,
+                (_, true) => inspect.outbox(&filter, most).await?,
+                _ => {
+                    let mut rows = inspect.newest(&pending, most).await?;
+                    let waits: HashSet<_> = rows.iter().map(|row| row.seq).collect();
+                    let latest = inspect.newest(&filter, most).await?;
+                    rows.extend(latest.into_iter().filter(|row| !waits.contains(&row.seq)));
+                    rows.truncate(most as usize);
+                    rows
+                }
+            };
+            let refused = inspect.refused(&rows.iter().map(|row| row.seq).collect::<Vec<_>>()).await?;
+            let written = rows.into_iter().map(|row| {
+                let refused = refused.contains(&row.seq);
+                let rank = match self.pending {
+                    true => Rank::oldest(0, row.created_at),
+                    false => Rank::newest(u8::from(row.published || refused), row.created_at),
+                };
+                Written { row, refused, rank }
+            });
+            Ok(written.collect())
+        };
+        self.listing.run(ask).await
+    }
+}

@@ -1,0 +1,95 @@
+//! `malote parked`: lists the messages that wait for a retry.
+
+use crate::{
+    End, Unusable, causes,
+    filters::{Failing, Filters},
+    listing::{Listing, OUTPUT},
+    rows::{Waiting, first_failure},
+    shortened,
+    store::Store,
+};
+use chrono::TimeDelta;
+use malote::{
+    StoreError,
+    inspect::{ParkedRow, Rows, Status},
+};
+use malote_core::inspect::RetryLimits;
+use std::collections::HashMap;
+
+/// List messages that failed and will be retried, the oldest first, with what waits behind them
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    chosen: Filters,
+    #[command(flatten)]
+    failing: Failing,
+    /// Show them by cause, with the command for all of one cause
+    #[arg(long, help_heading = OUTPUT)]
+    group: bool,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        let filter = self.failing.of_parked(self.chosen.filter()?)?;
+        // they lie in the store by their keys: the oldest is found among all
+        let all = Status::COUNTED as u32;
+        let ask = async |store: &Store, most| {
+            let filter = shortened::of_one(store, Rows::Parked, &filter).await?;
+            store.inspect().parked(&filter, most).await
+        };
+        if self.group {
+            return self.listing.by_cause(async |store| ask(store, all).await.map(causes::Failures::Parked)).await;
+        }
+        let ask = async |store: &Store, most| match self.listing.is_json() {
+            true => explained(store, ask(store, most).await?.into_iter().map(|row| (row, 0)).collect()).await,
+            false => {
+                let mut rows = heads(ask(store, all).await?);
+                rows.sort_by_key(|(row, _)| (!row.held, row.parked_at));
+                rows.truncate(most as usize);
+                explained(store, rows).await
+            }
+        };
+        self.listing.run(ask).await
+    }
+}
+
+/// Parked messages in the order of their keys, without those that only wait, which are counted.
+fn heads(rows: Vec<ParkedRow>) -> Vec<(ParkedRow, u64)> {
+    let mut heads: Vec<(ParkedRow, u64)> = Vec::new();
+    for row in rows {
+        let lane = |row: &ParkedRow| (row.consumer.clone(), row.lane.topic.clone(), row.lane.key.clone());
+        match heads.last_mut() {
+            Some((head, behind)) if row.attempts == 0 && lane(head) == lane(&row) => *behind += 1,
+            _ => heads.push((row, 0)),
+        }
+    }
+    heads
+}
+
+/// With what their attempts came to, and how many there may be.
+async fn explained(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<Waiting>, StoreError> {
+    let failed: Vec<_> = rows.iter().filter(|(row, _)| row.attempts > 0).map(|(row, _)| row.what.clone()).collect();
+    let failed_attempts = store.inspect().failed_attempts(&failed).await?;
+    let failed_attempts: HashMap<_, _> =
+        failed_attempts.iter().map(|of| ((&*of.consumer, &*of.what), &of.history)).collect();
+    let limits = RetryLimits::of(store.inspect().settings(RetryLimits::PREFIX).await?);
+    let each = rows.into_iter().map(|(row, behind)| {
+        let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
+        let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));
+        // what waits for a process that can handle it does so for as long as it takes
+        let limits = limits.filter(|_| row.attempts > 0 && row.class.as_deref() != Some("unhandled"));
+        let end = limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
+        Waiting {
+            first_at: first.map(|(at, _)| at),
+            first_error: first.map(|(_, why)| why.to_owned()),
+            most_attempts: limits.map(|(most, _)| most),
+            given_up_at: end,
+            behind,
+            row,
+        }
+    });
+    Ok(each.collect())
+}

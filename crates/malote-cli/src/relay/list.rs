@@ -1,0 +1,28 @@
+//! `malote relay` without a subcommand: lists the relays and their leaders.
+
+use crate::{End, Unusable, listing::Listing, rows::Led, store::Store};
+use malote_core::inspect::LeaderProcess;
+
+/// List which process publishes the events of a service, and how far it is
+#[derive(clap::Args)]
+pub struct ListArgs {
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl ListArgs {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        let ask = async |store: &Store, _| {
+            let relays = store.inspect().relays().await?;
+            let leaders = store.inspect().settings(LeaderProcess::PREFIX).await?;
+            let led = relays.into_iter().map(|row| {
+                let process = LeaderProcess::of(&leaders, row.epoch);
+                Led::new(row, process)
+            });
+            let tables = store.inspect().table_relays().await?;
+            Ok(led.chain(tables.into_iter().map(Led::of_table)).collect())
+        };
+        self.listing.run(ask).await
+    }
+}

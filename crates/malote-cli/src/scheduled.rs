@@ -1,0 +1,17 @@
+//! `malote scheduled`: lists the messages and deadlines that are not due yet.
+
+use crate::{End, Unusable, listing::Listing, store::Store};
+
+/// List messages and deadlines that are not due yet, the next one first
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        self.listing.run(async |store: &Store, most| store.inspect().scheduled(most).await).await
+    }
+}
