@@ -1,12 +1,12 @@
 //! `malote audit`: lists what operators have done.
 
-use crate::{End, Unusable, filters::Acts, listing::Listing, store::Store};
+use crate::{End, Unusable, filters::AuditFilters, listing::Listing, store::Store};
 
 /// List who did what, and why, the latest first
 #[derive(clap::Args)]
 pub struct Args {
     #[command(flatten)]
-    chosen: Acts,
+    chosen: AuditFilters,
     #[command(flatten)]
     listing: Listing,
 }

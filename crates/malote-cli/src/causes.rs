@@ -2,8 +2,8 @@
 
 use crate::{
     End, Unusable,
-    out::{self, Cell, Of, ago, plain, say, text},
-    place::Place,
+    database::DatabaseArgs,
+    out::{self, Cell, ServiceRow, ago, plain, say, text},
     store::Store,
 };
 use malote::{
@@ -22,13 +22,13 @@ pub enum Failures {
 
 /// Asks every service, and prints the largest groups of all.
 pub async fn print(
-    place: &Place,
+    database: &DatabaseArgs,
     most: u32,
     as_json: bool,
     ask: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
 ) -> Result<End, Unusable> {
-    let looked = place.look(async |store: &Store| ask(store).await).await?;
-    let mut groups = failures::groups(looked.answers.iter().flat_map(|Of { service, row }| {
+    let results = database.query(async |store: &Store| ask(store).await).await?;
+    let mut groups = failures::groups(results.answers.iter().flat_map(|ServiceRow { service, row }| {
         let (parked, dead): (&[_], &[_]) = match row {
             Failures::Parked(rows) => (rows, &[]),
             Failures::Dead(rows) => (&[], rows),
@@ -41,14 +41,14 @@ pub async fn print(
     }
     match (as_json, groups.is_empty()) {
         (true, _) => out::json(&groups)?,
-        (_, true) if looked.answers.is_empty() => {}
+        (_, true) if results.answers.is_empty() => {}
         (_, true) => out::print("nothing failed\n")?,
-        _ => out::tell(&table(place, &groups, looked.several))?,
+        _ => out::tell(&table(database, &groups, results.several))?,
     }
-    Ok(if looked.failed.is_empty() { End::Fine } else { End::Unusable })
+    Ok(if results.failed.is_empty() { End::Fine } else { End::Unusable })
 }
 
-fn table(place: &Place, groups: &[Group], several: bool) -> String {
+fn table(database: &DatabaseArgs, groups: &[Group], several: bool) -> String {
     let head: Vec<_> = several.then_some("service").into_iter().chain(["count", "type", "class", "oldest"]).collect();
     let rows = groups.iter().map(|group| {
         let service = several.then(|| text(&group.service));
@@ -58,7 +58,7 @@ fn table(place: &Place, groups: &[Group], several: bool) -> String {
             out::maybe(group.class.as_deref()),
             Cell::new(format!("{} ago", ago(group.since))),
         ];
-        let acts = group.acts(|arguments, service| place.command(arguments, service));
+        let acts = group.acts(|arguments, service| database.command(arguments, service));
         // one is short enough to be copied, and `malote show` tells the rest
         let sample = group.samples.first().map(|key| format!("such as {key}"));
         let beneath = [out::sentence(&group.reason)].into_iter().chain(sample);

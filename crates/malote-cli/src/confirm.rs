@@ -8,9 +8,9 @@
 
 use crate::{
     End, Unusable,
-    out::{self, Of, count, plain, say},
+    database::{DatabaseArgs, Service},
+    out::{self, ServiceRow, count, plain, say},
     outcome::{self, Wait},
-    place::{Place, Service},
     shortened,
 };
 use malote::{
@@ -27,7 +27,7 @@ const SHOWN: usize = 10;
 /// Who acts, why, and how sure they are.
 #[derive(clap::Args)]
 #[command(next_help_heading = "The act")]
-pub struct Acting {
+pub struct ActionArgs {
     /// Why, in your own words, for the audit
     #[arg(long, value_name = "TEXT", value_parser = not_blank, required_unless_present = "dry_run")]
     reason: Option<String>,
@@ -45,7 +45,7 @@ pub struct Acting {
     json: bool,
 }
 
-/// Not nothing.
+/// Rejects blank text.
 pub fn not_blank(text: &str) -> Result<String, String> {
     match text.trim() {
         "" => Err("it may not be empty".into()),
@@ -76,31 +76,31 @@ pub struct Target {
     pub filter: Filter,
 }
 
-/// What an act is meant for.
-pub struct Meant<'a> {
-    /// Where it is.
-    pub place: &'a Place,
+/// The services and rows that an action applies to.
+pub struct ActionScope<'a> {
+    /// The options that selected the services.
+    pub database: &'a DatabaseArgs,
     /// Each service with its rows.
     pub targets: Vec<Target>,
     /// Numbers that no service has.
     pub missing: Vec<Refused>,
-    /// Whether something was named: then it is a mistake that there is none.
+    /// Whether specific rows were asked for; matching none is then an error.
     pub is_named: bool,
 }
 
-impl<'a> Meant<'a> {
+impl<'a> ActionScope<'a> {
     /// Applies one filter to every selected service.
     pub async fn all_services(
-        place: &'a Place,
-        acting: &Acting,
+        database: &'a DatabaseArgs,
+        action: &ActionArgs,
         rows: &[Rows],
         filter: Filter,
         is_named: bool,
     ) -> Result<Self, Unusable> {
-        let services = place.open().await?;
-        let filter = shortened::of_all(&services, rows, filter, acting).await?;
+        let services = database.open().await?;
+        let filter = shortened::of_all(&services, rows, filter, action).await?;
         let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
-        Ok(Self { place, targets, missing: Vec::new(), is_named })
+        Ok(Self { database, targets, missing: Vec::new(), is_named })
     }
 }
 
@@ -110,68 +110,69 @@ struct Outcome {
     act: &'static str,
     dry_run: bool,
     done: u64,
-    refused: Vec<Of<Refused>>,
+    refused: Vec<ServiceRow<Refused>>,
     /// Where somebody has waited: what came of it for each message.
     #[serde(skip_serializing_if = "Option::is_none")]
-    outcomes: Option<Vec<Of<acts::Outcome>>>,
+    outcomes: Option<Vec<ServiceRow<acts::Outcome>>>,
     #[serde(skip)]
     of_each: Vec<(String, u64)>,
 }
 
-impl Acting {
+impl ActionArgs {
     /// Carries an act out on each target in turn. What is missing counts as refused.
     pub async fn carry_out(
         &self,
         words: ActWords,
-        meant: &Meant<'_>,
+        scope: &ActionScope<'_>,
         act: impl AsyncFn(&Target, &Act, bool) -> Result<Acted, StoreError>,
     ) -> Result<End, Unusable> {
         let who = self.act()?;
         let done = async |dry: bool| {
-            let refused = meant.missing.iter().map(|row| Of { service: "-".into(), row: row.clone() }).collect();
+            let refused =
+                scope.missing.iter().map(|row| ServiceRow { service: "-".into(), row: row.clone() }).collect();
             let mut outcome =
                 Outcome { act: words.verb, dry_run: dry, done: 0, refused, outcomes: None, of_each: Vec::new() };
-            for target in &meant.targets {
+            for target in &scope.targets {
                 let name = &target.service.name;
                 match act(target, &who, dry).await {
                     Ok(acted) => outcome.add(name, acted),
-                    Err(error) => return Err((outcome, undone(meant.place, name, &error))),
+                    Err(error) => return Err((outcome, action_failed(scope.database, name, &error))),
                 }
             }
             Ok(outcome)
         };
         if !self.dry_run && self.has_to_ask() {
             if !can_ask() {
-                return Ok(unasked());
+                return Ok(no_terminal());
             }
             let planned = done(true).await.map_err(|(_, why)| why)?;
-            if !planned.confirmed(words, meant)? {
+            if !planned.confirmed(words, scope)? {
                 return Ok(not_confirmed());
             }
         }
-        // who waits for a change has to know how everything stood before
+        // --wait compares with the state before the action
         let awaited = match words.wait.filter(|_| !self.dry_run) {
-            Some((wait, rows)) => wait.begin(rows, &meant.targets).await?,
+            Some((wait, rows)) => wait.begin(rows, &scope.targets).await?,
             None => None,
         };
         let mut outcome = match done(self.dry_run).await {
             Ok(outcome) => outcome,
             Err((before, why)) => {
-                // what was done before it failed has been done, and is to be known
+                // report what succeeded before the failure
                 if !self.dry_run && before.done > 0 {
-                    before.print(words, meant, self.json)?;
+                    before.print(words, scope, self.json)?;
                 }
                 return Err(why);
             }
         };
-        let is_done = outcome.refused.is_empty() && !outcome.found_nothing(meant);
+        let is_done = outcome.refused.is_empty() && !outcome.found_nothing(scope);
         let end = if is_done { End::Fine } else { End::Refused };
         let Some(awaited) = awaited else {
-            outcome.print(words, meant, self.json)?;
+            outcome.print(words, scope, self.json)?;
             return Ok(end);
         };
         if !self.json {
-            outcome.print(words, meant, false)?;
+            outcome.print(words, scope, false)?;
         }
         let outcomes = match awaited.outcomes(&outcome.refused).await {
             Ok(outcomes) => outcomes,
@@ -188,7 +189,7 @@ impl Acting {
             outcome.outcomes = Some(outcomes);
             out::json(&outcome)?;
         } else {
-            out::tell(&outcome::text(&outcomes, meant.targets.len() > 1))?;
+            out::tell(&outcome::text(&outcomes, scope.targets.len() > 1))?;
         }
         Ok(end)
     }
@@ -198,17 +199,17 @@ impl Acting {
         !self.yes
     }
 
-    /// Whether one act is to be done, by --yes, or as the person at the terminal says; how the command ends if not.
-    pub fn sure(&self, stands: &str, what: &str) -> Result<Option<End>, Unusable> {
+    /// Confirms a single action, by --yes or at the terminal. Returns the exit code if it is not confirmed.
+    pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<End>, Unusable> {
         if !self.has_to_ask() {
             return Ok(None);
         }
         if !can_ask() {
-            return Ok(Some(unasked()));
+            return Ok(Some(no_terminal()));
         }
         say(stands);
         let question = format!("{}? [y/N] ", plain(what));
-        let yes = asked(&question, &mut io::stdin().lock(), &mut io::stderr());
+        let yes = prompt(&question, &mut io::stdin().lock(), &mut io::stderr());
         let yes = yes.map_err(|error| Unusable::new("the terminal", error))?;
         Ok((!yes).then(not_confirmed))
     }
@@ -221,8 +222,8 @@ impl Acting {
         })
     }
 
-    /// Whether nobody sees what it is done to before it is done.
-    pub fn is_unseen(&self) -> bool {
+    /// Whether the action runs without anyone seeing its rows first.
+    pub fn is_unreviewed(&self) -> bool {
         !self.dry_run && !self.has_to_ask()
     }
 
@@ -238,10 +239,10 @@ impl Acting {
 }
 
 /// An act that failed, and what to do about it where that is known.
-pub fn undone(place: &Place, service: &str, error: &StoreError) -> Unusable {
+pub fn action_failed(database: &DatabaseArgs, service: &str, error: &StoreError) -> Unusable {
     let why = chain(error);
     let hint = if why.contains("database is locked") { "; `malote doctor` says which process holds it" } else { "" };
-    Unusable::new(service, place.advised(&(why + hint), None))
+    Unusable::new(service, database.advised(&(why + hint), None))
 }
 
 /// The login name of the operating system's user, unless another name is given.
@@ -256,31 +257,31 @@ impl Outcome {
     fn add(&mut self, service: &str, Acted { done, refused }: Acted) {
         self.done += done;
         self.of_each.push((service.to_owned(), done));
-        self.refused.extend(refused.into_iter().map(|row| Of { service: service.to_owned(), row }));
+        self.refused.extend(refused.into_iter().map(|row| ServiceRow { service: service.to_owned(), row }));
     }
 
-    /// Whether what was named is not there. All of nothing is done.
-    fn found_nothing(&self, meant: &Meant<'_>) -> bool {
-        meant.is_named && self.done == 0 && self.refused.is_empty()
+    /// Whether specific rows were asked for and none matched. `--all` on no rows is a success.
+    fn found_nothing(&self, scope: &ActionScope<'_>) -> bool {
+        scope.is_named && self.done == 0 && self.refused.is_empty()
     }
 
     /// Asks on the terminal, after saying how many. Nothing to do needs no asking.
-    fn confirmed(&self, words: ActWords, meant: &Meant<'_>) -> Result<bool, Unusable> {
+    fn confirmed(&self, words: ActWords, scope: &ActionScope<'_>) -> Result<bool, Unusable> {
         if self.done == 0 {
             return Ok(true);
         }
-        say(self.text(words, meant).trim_end());
+        say(self.text(words, scope).trim_end());
         let (mut answer, stdin) = (io::stderr(), io::stdin());
-        asked(&format!("{} {}? [y/N] ", words.verb, count(self.done, words.what)), &mut stdin.lock(), &mut answer)
+        prompt(&format!("{} {}? [y/N] ", words.verb, count(self.done, words.what)), &mut stdin.lock(), &mut answer)
             .map_err(|error| Unusable::new("the terminal", error))
     }
 
-    fn print(&self, words: ActWords, meant: &Meant<'_>, as_json: bool) -> Result<(), Unusable> {
-        if as_json { out::json(self) } else { out::tell(&self.text(words, meant)) }
+    fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), Unusable> {
+        if as_json { out::json(self) } else { out::tell(&self.text(words, scope)) }
     }
 
-    fn text(&self, words: ActWords, meant: &Meant<'_>) -> String {
-        let several = meant.targets.len() > 1;
+    fn text(&self, words: ActWords, scope: &ActionScope<'_>) -> String {
+        let several = scope.targets.len() > 1;
         let is = if self.dry_run { "would be " } else { "" };
         let mut lines = String::new();
         for (service, done) in self.of_each.iter().filter(|(_, done)| *done > 0) {
@@ -290,8 +291,8 @@ impl Outcome {
         if self.done == 0 {
             lines += &format!("no {}s {is}{}\n", words.what, words.done);
         }
-        if self.found_nothing(meant) {
-            lines += &format!("nothing matches; `{}` shows what is there\n", meant.place.command(words.list, None));
+        if self.found_nothing(scope) {
+            lines += &format!("nothing matches; `{}` shows what is there\n", scope.database.command(words.list, None));
         }
         if !self.refused.is_empty() {
             lines += &out::table_of(&self.refused[..self.refused.len().min(SHOWN)], several);
@@ -311,7 +312,7 @@ fn can_ask() -> bool {
 }
 
 /// Nobody said yes, because nobody could be asked.
-fn unasked() -> End {
+fn no_terminal() -> End {
     say("malote: there is no terminal to ask for confirmation at: add --yes, or try --dry-run");
     not_confirmed()
 }
@@ -322,7 +323,7 @@ fn not_confirmed() -> End {
 }
 
 /// Whether the answer is yes.
-fn asked(question: &str, input: &mut impl BufRead, output: &mut impl Write) -> io::Result<bool> {
+fn prompt(question: &str, input: &mut impl BufRead, output: &mut impl Write) -> io::Result<bool> {
     write!(output, "{question}")?;
     output.flush()?;
     let mut answer = String::new();
@@ -338,7 +339,7 @@ mod tests {
     fn only_a_yes_is_a_yes() {
         let answer = |text: &str| {
             let mut output = Vec::new();
-            let yes = asked("erase 1 message? [y/N] ", &mut text.as_bytes(), &mut output).expect("asked");
+            let yes = prompt("erase 1 message? [y/N] ", &mut text.as_bytes(), &mut output).expect("asked");
             assert_eq!(output, b"erase 1 message? [y/N] ");
             yes
         };

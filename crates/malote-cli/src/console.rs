@@ -1,11 +1,12 @@
 //! `malote console`: flows, failures, relays and acts in the browser.
 
 use crate::{
-    End, Unusable, confirm, files,
+    End, Unusable, confirm,
+    database::DatabaseArgs,
+    files,
     out::{print, say},
-    place::Place,
     relay,
-    sources::{self, IndexPlace, Services},
+    sources::{self, IndexArgs, Services},
     when,
 };
 use axum::http::HeaderName;
@@ -40,17 +41,17 @@ pub struct Args {
     #[arg(long, value_name = "URL", env = "MALOTE_TRACE_URL", hide_env_values = true)]
     trace_url: Option<String>,
     #[command(flatten)]
-    index: IndexPlace,
+    index: IndexArgs,
     #[command(flatten)]
-    who: Who,
+    who: AccessArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// Who may use the pages, and for what.
 #[derive(clap::Args)]
 #[command(next_help_heading = "Who may use the pages")]
-struct Who {
+struct AccessArgs {
     /// Print an address with a token in it: whoever opens it may act, under your login name
     #[arg(long, conflicts_with_all = ["users", "proxy"])]
     act: bool,
@@ -95,7 +96,7 @@ fn host(text: &str) -> Result<String, String> {
     is_host.then(|| text.to_owned()).ok_or_else(|| "a name such as console.example.org is expected".to_owned())
 }
 
-impl Who {
+impl AccessArgs {
     /// Who may do what; and the token of whoever has started the console, where they want to act.
     fn access(&self) -> Result<(Access, Option<String>), Unusable> {
         let list = env::var_os(USERS).map(|list| list.to_string_lossy().into_owned());
@@ -124,10 +125,10 @@ impl Who {
 }
 
 /// Those on a list. An empty one may be a secret that did not arrive, and must not open the pages.
-fn listed(place: impl Display, list: &str) -> Result<Vec<User>, Unusable> {
+fn listed(database: impl Display, list: &str) -> Result<Vec<User>, Unusable> {
     match User::read(list) {
-        Ok(users) if users.is_empty() => Err(Unusable::new(place, "nobody is listed")),
-        read => read.map_err(|error| Unusable::new(place, error)),
+        Ok(users) if users.is_empty() => Err(Unusable::new(database, "nobody is listed")),
+        read => read.map_err(|error| Unusable::new(database, error)),
     }
 }
 
@@ -141,7 +142,7 @@ impl Args {
         let _telemetry = telemetry::init("malote-console");
         let (flow, transport) = (sources::flow()?, relay::transport(self.transport.as_deref()).await?);
         let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
-        let Services { list, opened } = Services::of(&self.place).await?;
+        let Services { list, opened } = Services::of(&self.database).await?;
         let address = self.http.as_deref();
         let listener = pages::listen(address, &access).await;
         let listener = listener.map_err(|error| Unusable::new(address.unwrap_or(pages::HTTP), error))?;
@@ -161,8 +162,8 @@ impl Args {
         if let Some(token) = token {
             print(&format!("To act there, open http://{at}/login?token={token}\n"))?;
         }
-        let place = self.place;
-        let command = Box::new(move |arguments: &str, service: Option<&str>| place.command(arguments, service));
+        let database = self.database;
+        let command = Box::new(move |arguments: &str, service: Option<&str>| database.command(arguments, service));
         let masks = self.who.mask.as_deref().map(Masks::read).unwrap_or_default();
         let console =
             Console::new(list, index, flow, access).with_command(command).with_masks(masks).with_trace_url(trace_url);

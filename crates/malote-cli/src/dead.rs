@@ -2,12 +2,12 @@
 
 use crate::{
     End, Unusable, causes,
-    confirm::{ActWords, Acting, Meant, Target},
-    filters::{FILTERS, Failing, Filters, all_or_some},
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::{DatabaseArgs, Service},
+    filters::{FILTERS, FailureFilters, Filters, all_or_some},
     listing::{Listing, OUTPUT},
     out::{self, Cell, count, plain, time},
     outcome::Wait,
-    place::{Place, Service},
     shortened,
     store::Store,
 };
@@ -41,7 +41,7 @@ enum Command {
         #[command(flatten)]
         chosen: Filters,
         #[command(flatten)]
-        failing: Failing,
+        failing: FailureFilters,
         #[command(flatten)]
         cause: Cause,
         /// Show them by cause, with the command for all of one cause
@@ -62,7 +62,7 @@ enum Command {
         #[arg(long)]
         json: bool,
         #[command(flatten)]
-        place: Place,
+        database: DatabaseArgs,
     },
     /// Try dead letters again, the oldest first
     Redrive {
@@ -73,22 +73,22 @@ enum Command {
         #[arg(long)]
         although_newer: bool,
         #[command(flatten)]
-        which: Which,
+        which: DeadSelection,
         #[command(flatten)]
         wait: Wait,
         #[command(flatten)]
-        acting: Acting,
+        action: ActionArgs,
         #[command(flatten)]
-        place: Place,
+        database: DatabaseArgs,
     },
     /// Give up dead letters for good
     Discard {
         #[command(flatten)]
-        which: Which,
+        which: DeadSelection,
         #[command(flatten)]
-        acting: Acting,
+        action: ActionArgs,
         #[command(flatten)]
-        place: Place,
+        database: DatabaseArgs,
     },
 }
 
@@ -128,7 +128,7 @@ impl Cause {
 
 /// Which dead letters an act is meant for.
 #[derive(clap::Args)]
-pub struct Which {
+pub struct DeadSelection {
     /// Their numbers, from `malote dead list`; add --service if several services have them
     #[arg(value_name = "ID", value_parser = number, value_delimiter = ',')]
     ids: Vec<i64>,
@@ -138,7 +138,7 @@ pub struct Which {
     #[command(flatten)]
     chosen: Filters,
     #[command(flatten)]
-    failing: Failing,
+    failing: FailureFilters,
     #[command(flatten)]
     cause: Cause,
 }
@@ -148,17 +148,17 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
     match &args.command {
         Command::List { chosen, failing, cause, group, listing } => {
             let filter = failing.of_dead(chosen.filter()?);
-            let meant = async |store: &Store| {
+            let full_filter = async |store: &Store| {
                 let filter = shortened::of_one(store, Rows::Dead, &filter).await?;
                 cause.within(store, filter).await
             };
             if *group {
                 let all = Status::COUNTED as u32;
-                let ask = async |store: &Store| store.inspect().latest_dead(&meant(store).await?, all).await;
+                let ask = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
                 return listing.by_cause(async |store| ask(store).await.map(causes::Failures::Dead)).await;
             }
             let ask = async |store: &Store, most| {
-                let filter = meant(store).await?;
+                let filter = full_filter(store).await?;
                 // programs were promised the order of their numbers
                 match listing.is_json() {
                     true => store.inspect().dead(&filter, most).await,
@@ -167,9 +167,9 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
             };
             listing.run(ask).await
         }
-        Command::Show { id, payload, place, json } => show(*id, *payload, place, *json).await,
-        Command::Redrive { which, rate, although_newer, wait, acting, place } => {
-            let meant = which.meant(place, acting).await?;
+        Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
+        Command::Redrive { which, rate, although_newer, wait, action, database } => {
+            let scope = which.scope(database, action).await?;
             let words = ActWords {
                 verb: "redrive",
                 done: "redriven",
@@ -181,29 +181,29 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
                 target.service.store.inspect().redrive(act, &target.filter, how).await
             };
-            acting.carry_out(words, &meant, act).await
+            action.carry_out(words, &scope, act).await
         }
-        Command::Discard { which, acting, place } => {
-            let meant = which.meant(place, acting).await?;
+        Command::Discard { which, action, database } => {
+            let scope = which.scope(database, action).await?;
             let words =
                 ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
             let act = async |target: &Target, act: &Act, dry| {
                 target.service.store.inspect().discard(act, &target.filter, dry).await
             };
-            acting.carry_out(words, &meant, act).await
+            action.carry_out(words, &scope, act).await
         }
     }
 }
 
-impl Which {
+impl DeadSelection {
     /// The services with what is meant of each, and the numbers that none has.
-    async fn meant<'a>(&self, place: &'a Place, acting: &Acting) -> Result<Meant<'a>, Unusable> {
+    async fn scope<'a>(&self, database: &'a DatabaseArgs, action: &ActionArgs) -> Result<ActionScope<'a>, Unusable> {
         let some =
             !(self.ids.is_empty() && self.chosen.is_empty() && self.failing.is_empty()) || self.cause.cause.is_some();
         all_or_some(self.all, some)?;
-        let services = place.open().await?;
+        let services = database.open().await?;
         let filter = self.failing.of_dead(self.chosen.filter()?);
-        let filter = shortened::of_all(&services, &[Rows::Dead], filter, acting).await?;
+        let filter = shortened::of_all(&services, &[Rows::Dead], filter, action).await?;
         if self.ids.is_empty() {
             let mut targets = Vec::new();
             for service in services {
@@ -211,7 +211,7 @@ impl Which {
                 let filter = filter.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
                 targets.push(Target { service, filter });
             }
-            return Ok(Meant { place, targets, missing: Vec::new(), is_named: !self.all });
+            return Ok(ActionScope { database, targets, missing: Vec::new(), is_named: !self.all });
         }
         let ids: Vec<_> = self.ids.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
         let found = by_number(services, &ids).await?;
@@ -222,7 +222,7 @@ impl Which {
             let ids = Some(rows.iter().map(|row| row.id).collect());
             Target { service, filter: Filter { ids, ..filter.clone() } }
         });
-        Ok(Meant { place, targets: targets.collect(), missing, is_named: true })
+        Ok(ActionScope { database, targets: targets.collect(), missing, is_named: true })
     }
 }
 
@@ -251,23 +251,24 @@ async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, 
     Ok(found)
 }
 
-async fn show(id: i64, payload: bool, place: &Place, as_json: bool) -> Result<End, Unusable> {
-    let list = place.command("dead list", None);
+async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) -> Result<End, Unusable> {
+    let list = database.command("dead list", None);
     let missing = || Unusable::new(id, format!("there is no such dead letter; `{list}` shows those there are"));
-    let found = by_number(place.open().await?, &[id]).await?.into_iter().next();
+    let found = by_number(database.open().await?, &[id]).await?.into_iter().next();
     let (Service { name, store }, _) = found.ok_or_else(missing)?;
     let letter = store.inspect().dead_letter(id).await;
     store.close().await;
     let (row, dead) = letter.map_err(|error| Unusable::new(&name, chain(&error)))?.ok_or_else(missing)?;
     let record = payload.then(|| Shown::of(&dead.record));
-    let saga = OfSaga::of(&dead);
+    let saga = SagaRef::of(&dead);
     if !as_json {
-        let text = text(&name, &row, saga.as_ref(), record.as_ref()) + &may(place, &name, id, saga.as_ref());
+        let text =
+            text(&name, &row, saga.as_ref(), record.as_ref()) + &suggested_commands(database, &name, id, saga.as_ref());
         // a record is copied as it is
         if payload { out::print(&text) } else { out::tell(&text) }?;
         return Ok(End::Fine);
     }
-    let mut value = json!(out::Of { service: name, row });
+    let mut value = json!(out::ServiceRow { service: name, row });
     value["saga"] = json!(saga);
     if let Some(record) = record {
         value["record"] = json!({"headers": record.headers, "payload": record.payload});
@@ -279,7 +280,7 @@ async fn show(id: i64, payload: bool, place: &Place, as_json: bool) -> Result<En
 /// The saga whose command, answer or timer it is. As it says itself, so that one which cannot be understood tells as much
 /// as it can.
 #[derive(Serialize)]
-struct OfSaga {
+struct SagaRef {
     definition: String,
     id: String,
     /// For a command or an answer: the step, and whether it was to be done or undone.
@@ -287,7 +288,7 @@ struct OfSaga {
     direction: Option<&'static str>,
 }
 
-impl OfSaga {
+impl SagaRef {
     fn of(dead: &DeadLetter) -> Option<Self> {
         let headers = wire::decode(&dead.topic, &dead.record).ok()?.headers;
         let find = |name: &str| headers.iter().find(|(n, _)| n == name).map(|(_, value)| value.clone());
@@ -308,10 +309,10 @@ impl OfSaga {
 }
 
 /// A dead letter for people: what it is, what happened, what may be done.
-fn text(service: &str, row: &DeadRow, saga: Option<&OfSaga>, record: Option<&Shown>) -> String {
+fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&Shown>) -> String {
     let offset = if row.by.starts_with("relay ") { "row" } else { "offset" };
-    let place = [row.partition.map(|n| format!(", partition {n}")), row.offset.map(|n| format!(", {offset} {n}"))];
-    let place: String = place.into_iter().flatten().collect();
+    let position = [row.partition.map(|n| format!(", partition {n}")), row.offset.map(|n| format!(", {offset} {n}"))];
+    let position: String = position.into_iter().flatten().collect();
     let held = if row.holds_key { "held until you redrive or discard this" } else { "goes on" };
     let newer = match row.newer {
         0 => "nothing of its key has been handled since".to_owned(),
@@ -327,7 +328,7 @@ fn text(service: &str, row: &DeadRow, saga: Option<&OfSaga>, record: Option<&Sho
         ("given up by", row.by.clone()),
         ("message", row.what.clone()),
         ("type", or(&row.kind)),
-        ("from", format!("{}{place}", row.topic)),
+        ("from", format!("{}{position}", row.topic)),
         ("key", or(&row.key)),
         ("the key", held.into()),
         ("newer", newer),
@@ -336,7 +337,7 @@ fn text(service: &str, row: &DeadRow, saga: Option<&OfSaga>, record: Option<&Sho
         ("attempts", row.attempts.to_string()),
         ("first failed", time(row.first_at)),
         ("given up", time(row.last_at)),
-        ("saga", saga.map(OfSaga::text).unwrap_or_default()),
+        ("saga", saga.map(SagaRef::text).unwrap_or_default()),
         ("correlation", or(&row.correlation_id)),
         ("trace", or(&row.trace)),
         ("payload", payload),
@@ -351,10 +352,10 @@ fn text(service: &str, row: &DeadRow, saga: Option<&OfSaga>, record: Option<&Sho
 }
 
 /// What comes next, as it is typed.
-fn may(place: &Place, service: &str, id: i64, saga: Option<&OfSaga>) -> String {
-    let command = |command: &str| plain(&place.command(command, Some(service)));
+fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Option<&SagaRef>) -> String {
+    let command = |command: &str| plain(&database.command(command, Some(service)));
     let look =
-        |of: &OfSaga| format!("\nIts saga:\n  {}\n", plain(&place.command(&format!("saga show {}", of.id), None)));
+        |of: &SagaRef| format!("\nIts saga:\n  {}\n", plain(&database.command(&format!("saga show {}", of.id), None)));
     let (redrive, discard) = (command(&format!("dead redrive {id}")), command(&format!("dead discard {id}")));
     format!(
         "{}\nWhat you may do:\n  # try it again, once the cause is fixed\n  {redrive} --reason TEXT\n  \

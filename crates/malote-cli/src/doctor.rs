@@ -2,8 +2,8 @@
 
 use crate::{
     End, Unusable,
-    out::{Of, list},
-    place::Place,
+    database::DatabaseArgs,
+    out::{ServiceRow, list},
     secrets::redacted,
     store::Store,
 };
@@ -18,30 +18,30 @@ pub struct Args {
     #[arg(long)]
     json: bool,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
-    let looked = args.place.look_at_any(async |store: &Store| store.inspect().doctor().await).await?;
-    let away = looked.failed.iter().map(|Of { service, row: why }| {
+    let results = args.database.query_any_version(async |store: &Store| store.inspect().doctor().await).await?;
+    let unavailable = results.failed.iter().map(|ServiceRow { service, row: why }| {
         let finding = Finding { grade: Grade::Fault, what: "connection".into(), says: redacted(why) };
-        Of { service: service.clone(), row: finding }
+        ServiceRow { service: service.clone(), row: finding }
     });
-    let of_each = looked.answers.into_iter().flat_map(|Of { service, row: findings }| {
-        findings.into_iter().map(move |row| Of { service: service.clone(), row })
+    let of_each = results.answers.into_iter().flat_map(|ServiceRow { service, row: findings }| {
+        findings.into_iter().map(move |row| ServiceRow { service: service.clone(), row })
     });
     let of_each = of_each.map(|mut of| {
-        of.row.says = args.place.advised(&of.row.says, looked.several.then_some(of.service.as_str()));
+        of.row.says = args.database.advised(&of.row.says, results.several.then_some(of.service.as_str()));
         of
     });
-    let mut findings: Vec<_> = away.chain(of_each).collect();
+    let mut findings: Vec<_> = unavailable.chain(of_each).collect();
     // the worst first, and otherwise as the services gave them
     findings.sort_by_key(|of| std::cmp::Reverse(of.row.grade));
     let worst = findings.first().map_or(Grade::Fine, |of| of.row.grade);
-    list(&args.place, &findings, looked.several, true, args.json)?;
+    list(&args.database, &findings, results.several, true, args.json)?;
     Ok(match worst {
-        _ if !looked.failed.is_empty() => End::Unusable,
+        _ if !results.failed.is_empty() => End::Unusable,
         Grade::Fault => End::Wrong,
         _ => End::Fine,
     })

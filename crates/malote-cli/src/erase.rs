@@ -2,8 +2,8 @@
 
 use crate::{
     End, Unusable,
-    confirm::{ActWords, Acting, Meant, Target},
-    place::Place,
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::DatabaseArgs,
 };
 use malote::inspect::{Act, Filter, Rows};
 
@@ -16,21 +16,22 @@ pub struct Args {
     /// The ordering key
     key: String,
     #[command(flatten)]
-    acting: Acting,
+    action: ActionArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
-        let meant = Meant::all_services(&self.place, &self.acting, &[Rows::Dead, Rows::Parked], filter, true).await?;
+        let scope =
+            ActionScope::all_services(&self.database, &self.action, &[Rows::Dead, Rows::Parked], filter, true).await?;
         let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
         let act = async |target: &Target, act: &Act, dry| {
             let key = target.filter.key.as_deref().unwrap_or(&self.key);
             target.service.store.inspect().erase(act, key, dry).await
         };
-        self.acting.carry_out(words, &meant, act).await
+        self.action.carry_out(words, &scope, act).await
     }
 }

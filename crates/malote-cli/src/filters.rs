@@ -38,7 +38,7 @@ pub struct Filters {
 
 /// Whose, and how they failed.
 #[derive(clap::Args, Clone)]
-pub struct Failing {
+pub struct FailureFilters {
     /// Consumer (NAME) or relay ("relay NAME") that failed
     #[arg(long, value_name = "WHO", value_parser = by)]
     by: Option<GivenUpBy>,
@@ -81,7 +81,7 @@ impl Filters {
     }
 }
 
-impl Failing {
+impl FailureFilters {
     /// A filter of dead letters.
     pub fn of_dead(&self, filter: Filter) -> Filter {
         Filter { by: self.by.as_ref().map(GivenUpBy::to_string), class: self.class(), ..filter }
@@ -110,7 +110,7 @@ impl Failing {
 /// Which acts of people.
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = FILTERS)]
-pub struct Acts {
+pub struct AuditFilters {
     /// Ordering key of what was acted on; or its event or saga, or the first digits of these
     #[arg(long)]
     key: Option<String>,
@@ -128,7 +128,7 @@ pub struct Acts {
     until: Option<Moment>,
 }
 
-impl Acts {
+impl AuditFilters {
     /// For the store.
     pub fn filter(&self) -> Result<AuditFilter, Unusable> {
         let (since, until) = span(self.since, self.until)?;

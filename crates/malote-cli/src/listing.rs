@@ -2,8 +2,8 @@
 
 use crate::{
     End, Unusable, causes,
-    out::{Listed, Of, list, say},
-    place::{Looked, Place},
+    database::{DatabaseArgs, ServiceResults},
+    out::{Listed, ServiceRow, list, say},
     store::Store,
     watch::{Keep, Watch},
 };
@@ -25,7 +25,7 @@ pub struct Listing {
     #[command(flatten)]
     watch: Watch,
     #[command(flatten)]
-    pub place: Place,
+    pub database: DatabaseArgs,
 }
 
 impl Listing {
@@ -34,37 +34,37 @@ impl Listing {
         &self,
         ask: impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<End, Unusable> {
-        self.watch.run(Keep::Top, async || self.look(&ask).await).await
+        self.watch.run(Keep::Top, async || self.print_once(&ask).await).await
     }
 
-    async fn look<T: Listed>(
+    async fn print_once<T: Listed>(
         &self,
         ask: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<End, Unusable> {
         // one more shows whether there are more
-        let looked = self.place.look(async |store: &Store| ask(store, self.most + 1).await).await?;
-        let Looked { answers, several, failed } = looked;
+        let results = self.database.query(async |store: &Store| ask(store, self.most + 1).await).await?;
+        let ServiceResults { answers, several, failed } = results;
         // where nobody answered, nothing can be said to be empty
         let answered = !answers.is_empty();
         let (mut rows, mut cut) = (Vec::new(), Vec::new());
-        for Of { service, row: mut of_one } in answers {
+        for ServiceRow { service, row: mut of_one } in answers {
             if of_one.len() > self.most as usize {
                 of_one.truncate(self.most as usize);
                 cut.push(service.clone());
             }
-            rows.extend(of_one.into_iter().map(|row| Of { service: service.clone(), row }));
+            rows.extend(of_one.into_iter().map(|row| ServiceRow { service: service.clone(), row }));
         }
         if !cut.is_empty() {
             let has = if cut.len() == 1 { "has" } else { "have" };
             say(&format!("malote: {} {has} more than these {}; --most N shows them", cut.join(", "), self.most));
         }
-        // programs were promised the order of the stores
+        // JSON keeps the store's order, which scripts rely on
         if !self.json {
             rows.sort_by_key(|of| of.row.rank());
         }
-        // with one of several away it is still to be seen whose rows these are
+        // rows name their service even if only one of several is available
         if self.json || answered {
-            list(&self.place, &rows, several, failed.is_empty(), self.json)?;
+            list(&self.database, &rows, several, failed.is_empty(), self.json)?;
         }
         Ok(if failed.is_empty() { End::Fine } else { End::Unusable })
     }
@@ -79,6 +79,6 @@ impl Listing {
         &self,
         ask: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,
     ) -> Result<End, Unusable> {
-        self.watch.run(Keep::Top, async || causes::print(&self.place, self.most, self.json, &ask).await).await
+        self.watch.run(Keep::Top, async || causes::print(&self.database, self.most, self.json, &ask).await).await
     }
 }

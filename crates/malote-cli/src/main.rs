@@ -4,7 +4,7 @@
 //! to it goes through `malote::inspect` to the service's own database, so it works while the service is down.
 //!
 //! ```text
-//!   arguments ─▶ place/: whose database ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
+//!   arguments ─▶ database/: which ones ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
 //! ```
 //!
 //! Each subcommand has a file or folder of its name (`man` is in `completions.rs`). Those that list rows share
@@ -17,6 +17,7 @@ mod causes;
 mod completions;
 mod confirm;
 mod console;
+mod database;
 mod dead;
 mod demo;
 mod doctor;
@@ -30,7 +31,6 @@ mod out;
 mod outbox;
 mod outcome;
 mod parked;
-mod place;
 mod prune;
 mod relay;
 mod replay;
@@ -148,12 +148,12 @@ fn run(command: Command) -> Result<End, Unusable> {
         Command::Man(args) => return args.run(),
         _ => {}
     }
-    let stays = match &command {
-        Command::Relay(args) => args.stays(),
+    let is_long_running = match &command {
+        Command::Relay(args) => args.is_long_running(),
         Command::Console(_) => true,
         _ => false,
     };
-    let mut runtime = match stays {
+    let mut runtime = match is_long_running {
         true => tokio::runtime::Builder::new_multi_thread(),
         false => tokio::runtime::Builder::new_current_thread(),
     };
@@ -182,12 +182,12 @@ fn run(command: Command) -> Result<End, Unusable> {
             Command::Man(args) => args.run(),
         }
     });
-    // a question to a broker that is not there may be under way, and nobody waits for the answer
+    // a request to an unavailable broker may still be in flight, and nobody waits for its answer
     runtime.shutdown_timeout(Duration::from_millis(500));
     end
 }
 
-/// What could not be looked at, and why.
+/// A usage error, or something that could not be read; ends the command with exit code 2.
 #[derive(Debug)]
 struct Unusable(String);
 

@@ -7,8 +7,8 @@
 use crate::{
     End, Unusable,
     confirm::{actor, not_blank},
+    database::DatabaseArgs,
     out::{count, json, plain, print},
-    place::Place,
 };
 use malote::{StoreError, chain, inspect::Act};
 use serde_json::json;
@@ -26,13 +26,13 @@ pub struct Args {
     #[arg(long, value_name = "NAME", value_parser = not_blank)]
     actor: Option<String>,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let act = Act { actor: actor(args.actor.as_deref())?, reason: args.reason.clone() };
-    let services = args.place.services().await?;
+    let services = args.database.services().await?;
     let mut done = Vec::new();
     for (name, url) in services {
         let failed = |error: StoreError| Unusable::new(&name, chain(&error));

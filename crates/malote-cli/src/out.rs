@@ -3,7 +3,7 @@
 //! Keys and errors come from outside. On a terminal a control character could move the cursor, hide a
 //! line or paint a false one, so none is printed as it is, in tables and in JSON alike.
 
-use crate::{Unusable, place::Place, secrets::redacted};
+use crate::{Unusable, database::DatabaseArgs, secrets::redacted};
 use chrono::{DateTime, SecondsFormat, Utc};
 use comfy_table::presets;
 use malote::{Clock as _, SystemClock, inspect::Status};
@@ -67,9 +67,9 @@ impl Rank {
     }
 }
 
-/// A row with the service that it is of.
+/// A row, and the service that it comes from.
 #[derive(Serialize)]
-pub struct Of<T> {
+pub struct ServiceRow<T> {
     /// The service's name.
     pub service: String,
     /// The row.
@@ -78,21 +78,27 @@ pub struct Of<T> {
 }
 
 /// Prints rows, with the service of each where there are `several` services. Not `all` services may have answered.
-pub fn list<T: Listed>(place: &Place, rows: &[Of<T>], several: bool, all: bool, as_json: bool) -> Result<(), Unusable> {
+pub fn list<T: Listed>(
+    database: &DatabaseArgs,
+    rows: &[ServiceRow<T>],
+    several: bool,
+    all: bool,
+    as_json: bool,
+) -> Result<(), Unusable> {
     if as_json {
         return json(&rows);
     }
     match rows.is_empty() {
         true => print(&format!("{}{}\n", T::NONE, if all { "" } else { " in the other services" })),
         false => {
-            let next = T::NEXT.map(|next| format!("\n{}\n", place.advised(next, None))).unwrap_or_default();
+            let next = T::NEXT.map(|next| format!("\n{}\n", database.advised(next, None))).unwrap_or_default();
             tell(&(table_of(rows, several) + &next))
         }
     }
 }
 
 /// A table of rows, with the service of each where there are `several`.
-pub fn table_of<T: Listed>(rows: &[Of<T>], several: bool) -> String {
+pub fn table_of<T: Listed>(rows: &[ServiceRow<T>], several: bool) -> String {
     let service = several.then_some("service");
     let head: Vec<_> = service.into_iter().chain(T::HEAD.iter().copied()).collect();
     let rows = rows.iter().map(|of| {

@@ -1,6 +1,6 @@
 //! `malote outbox`: lists the events in the outbox.
 
-use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, rows::Written, shortened, store::Store};
+use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, rows::OutboxEntry, shortened, store::Store};
 use malote::inspect::{Filter, Rows};
 use std::collections::HashSet;
 
@@ -24,7 +24,7 @@ impl Args {
             let filter = shortened::of_one(store, Rows::Outbox, &filter).await?;
             let inspect = store.inspect();
             let pending = Filter { pending: true, ..filter.clone() };
-            // programs were promised the order of positions
+            // JSON is ordered by position, which scripts rely on
             let rows = match (self.pending, self.listing.is_json()) {
                 (true, _) => inspect.outbox(&pending, most).await?,
                 (_, true) => inspect.outbox(&filter, most).await?,
@@ -44,7 +44,7 @@ impl Args {
                     true => Rank::oldest(0, row.created_at),
                     false => Rank::newest(u8::from(row.published || refused), row.created_at),
                 };
-                Written { row, refused, rank }
+                OutboxEntry { row, refused, rank }
             });
             Ok(written.collect())
         };

@@ -3,7 +3,7 @@
 use crate::{
     End, Unusable,
     confirm::Target,
-    out::{Cell, Color, Listed, Of, count, maybe, say, table_of},
+    out::{Cell, Color, Listed, ServiceRow, count, maybe, say, table_of},
     when,
 };
 use futures::future::try_join_all;
@@ -60,7 +60,7 @@ pub struct Awaited<'t> {
 
 impl Awaited<'_> {
     /// Waits until all have come to something, or the time is up. What was `refused` will not. The worst comes first.
-    pub async fn outcomes(mut self, refused: &[Of<Refused>]) -> Result<Vec<Of<Outcome>>, Unusable> {
+    pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, Unusable> {
         let mut all = 0;
         for (Target { service, .. }, watched) in &mut self.each {
             watched.leave_out(refused.iter().filter(|of| of.service == service.name).map(|of| of.row.id));
@@ -73,7 +73,7 @@ impl Awaited<'_> {
         let settled = self.each.into_iter().map(async |(Target { service, .. }, mut watched)| {
             let settled = watched.settle(service.store.inspect(), end).await;
             settled.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
-            Ok(watched.into_outcomes().into_iter().map(|row| Of { service: service.name.clone(), row }))
+            Ok(watched.into_outcomes().into_iter().map(|row| ServiceRow { service: service.name.clone(), row }))
         });
         let mut outcomes: Vec<_> = try_join_all(settled).await?.into_iter().flatten().collect();
         outcomes.sort_by_key(|of| of.row.state);
@@ -100,7 +100,7 @@ impl Listed for Outcome {
 }
 
 /// For people, with how many there are of each.
-pub fn text(outcomes: &[Of<Outcome>], several: bool) -> String {
+pub fn text(outcomes: &[ServiceRow<Outcome>], several: bool) -> String {
     if outcomes.is_empty() {
         return String::new();
     }

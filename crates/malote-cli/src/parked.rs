@@ -2,9 +2,9 @@
 
 use crate::{
     End, Unusable, causes,
-    filters::{Failing, Filters},
+    filters::{FailureFilters, Filters},
     listing::{Listing, OUTPUT},
-    rows::{Waiting, first_failure},
+    rows::{ParkedEntry, first_failure},
     shortened,
     store::Store,
 };
@@ -22,7 +22,7 @@ pub struct Args {
     #[command(flatten)]
     chosen: Filters,
     #[command(flatten)]
-    failing: Failing,
+    failing: FailureFilters,
     /// Show them by cause, with the command for all of one cause
     #[arg(long, help_heading = OUTPUT)]
     group: bool,
@@ -34,7 +34,7 @@ impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = self.failing.of_parked(self.chosen.filter()?)?;
-        // they lie in the store by their keys: the oldest is found among all
+        // the store orders them by key, so finding the oldest takes all of them
         let all = Status::COUNTED as u32;
         let ask = async |store: &Store, most| {
             let filter = shortened::of_one(store, Rows::Parked, &filter).await?;
@@ -44,12 +44,12 @@ impl Args {
             return self.listing.by_cause(async |store| ask(store, all).await.map(causes::Failures::Parked)).await;
         }
         let ask = async |store: &Store, most| match self.listing.is_json() {
-            true => explained(store, ask(store, most).await?.into_iter().map(|row| (row, 0)).collect()).await,
+            true => with_attempts(store, ask(store, most).await?.into_iter().map(|row| (row, 0)).collect()).await,
             false => {
                 let mut rows = heads(ask(store, all).await?);
                 rows.sort_by_key(|(row, _)| (!row.held, row.parked_at));
                 rows.truncate(most as usize);
-                explained(store, rows).await
+                with_attempts(store, rows).await
             }
         };
         self.listing.run(ask).await
@@ -69,8 +69,8 @@ fn heads(rows: Vec<ParkedRow>) -> Vec<(ParkedRow, u64)> {
     heads
 }
 
-/// With what their attempts came to, and how many there may be.
-async fn explained(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<Waiting>, StoreError> {
+/// Adds each message's first failure and its retry limits.
+async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<ParkedEntry>, StoreError> {
     let failed: Vec<_> = rows.iter().filter(|(row, _)| row.attempts > 0).map(|(row, _)| row.what.clone()).collect();
     let failed_attempts = store.inspect().failed_attempts(&failed).await?;
     let failed_attempts: HashMap<_, _> =
@@ -82,7 +82,7 @@ async fn explained(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<Wai
         // what waits for a process that can handle it does so for as long as it takes
         let limits = limits.filter(|_| row.attempts > 0 && row.class.as_deref() != Some("unhandled"));
         let end = limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
-        Waiting {
+        ParkedEntry {
             first_at: first.map(|(at, _)| at),
             first_error: first.map(|(_, why)| why.to_owned()),
             most_attempts: limits.map(|(most, _)| most),

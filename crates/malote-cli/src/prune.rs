@@ -2,9 +2,9 @@
 
 use crate::{
     End, Unusable,
-    confirm::{ActWords, Acting, Meant, Target},
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::DatabaseArgs,
     out::{age, count},
-    place::Place,
     when,
 };
 use clap::ValueEnum;
@@ -25,7 +25,7 @@ const SHORTEST: Duration = Duration::from_secs(15 * 86_400);
 pub struct Args {
     /// What to remove
     #[arg(value_enum, ignore_case = true)]
-    what: What,
+    what: RowKind,
     /// Only rows older than this
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     older_than: Duration,
@@ -33,13 +33,13 @@ pub struct Args {
     #[arg(long)]
     although_short: bool,
     #[command(flatten)]
-    acting: Acting,
+    action: ActionArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
-enum What {
+enum RowKind {
     /// Which events were handled; a duplicate that arrives later takes effect again
     Inbox,
     /// Answers of the HTTP edge; a request that is repeated later takes effect again
@@ -61,14 +61,14 @@ enum What {
 /// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let what = match args.what {
-        What::Inbox => Prune::Inbox(args.older_than),
-        What::Answers => Prune::Answers(args.older_than),
-        What::Dead => Prune::Dead(args.older_than),
-        What::Audit => Prune::Audit(args.older_than),
-        What::Sagas => Prune::Sagas(args.older_than),
-        What::Tombstones => Prune::Tombstones(args.older_than),
-        What::Operations => Prune::Operations(args.older_than),
-        What::Flows => Prune::Flows(args.older_than),
+        RowKind::Inbox => Prune::Inbox(args.older_than),
+        RowKind::Answers => Prune::Answers(args.older_than),
+        RowKind::Dead => Prune::Dead(args.older_than),
+        RowKind::Audit => Prune::Audit(args.older_than),
+        RowKind::Sagas => Prune::Sagas(args.older_than),
+        RowKind::Tombstones => Prune::Tombstones(args.older_than),
+        RowKind::Operations => Prune::Operations(args.older_than),
+        RowKind::Flows => Prune::Flows(args.older_than),
     };
     let is_memory = matches!(what, Prune::Inbox(_) | Prune::Tombstones(_) | Prune::Operations(_));
     if is_memory && what.keep() < SHORTEST && !args.although_short {
@@ -77,9 +77,9 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
                    message of this service can come back after so long";
         return Err(Unusable::new("--older-than", why));
     }
-    let targets = args.place.open().await?;
+    let targets = args.database.open().await?;
     let targets = targets.into_iter().map(|service| Target { service, filter: Filter::default() }).collect();
-    let meant = Meant { place: &args.place, targets, missing: Vec::new(), is_named: false };
+    let scope = ActionScope { database: &args.database, targets, missing: Vec::new(), is_named: false };
     let words = ActWords { verb: "prune", done: "removed", what: "row", list: "status", wait: None };
     let rows = format!("{} older than {}", what.name(), age(args.older_than.as_secs_f64()));
     let act = async |target: &Target, act: &Act, dry: bool| {
@@ -102,5 +102,5 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         store.inspect().note(act, "prune", &rows, &format!("{} removed", count(done, "row"))).await?;
         Ok(Acted { done, refused: Vec::new() })
     };
-    args.acting.carry_out(words, &meant, act).await
+    args.action.carry_out(words, &scope, act).await
 }

@@ -2,9 +2,9 @@
 
 use crate::{
     End, Unusable,
-    confirm::{ActWords, Acting, Meant, Target},
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::DatabaseArgs,
     filters::{Filters, all_or_some},
-    place::Place,
 };
 use malote::inspect::{Act, Rows};
 
@@ -32,9 +32,9 @@ pub struct Args {
     #[command(flatten)]
     chosen: Filters,
     #[command(flatten)]
-    acting: Acting,
+    action: ActionArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 impl Args {
@@ -50,11 +50,11 @@ impl Args {
         };
         how(true).check("replay").map_err(|error| Unusable(error.to_string()))?;
         let filter = self.chosen.filter()?;
-        let meant = Meant::all_services(&self.place, &self.acting, &[Rows::Outbox], filter, !self.all).await?;
+        let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Outbox], filter, !self.all).await?;
         let words = ActWords { verb: "replay", done: "sent again", what: "row", list: "outbox", wait: None };
         let act = async |target: &Target, act: &Act, dry| {
             target.service.store.inspect().replay(act, &target.filter, how(dry)).await
         };
-        self.acting.carry_out(words, &meant, act).await
+        self.action.carry_out(words, &scope, act).await
     }
 }

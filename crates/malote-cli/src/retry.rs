@@ -2,10 +2,10 @@
 
 use crate::{
     End, Unusable,
-    confirm::{ActWords, Acting, Meant, Target},
-    filters::{Failing, Filters, all_or_some},
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::DatabaseArgs,
+    filters::{FailureFilters, Filters, all_or_some},
     outcome::Wait,
-    place::Place,
 };
 use malote::inspect::{Act, Rows};
 
@@ -18,13 +18,13 @@ pub struct Args {
     #[command(flatten)]
     chosen: Filters,
     #[command(flatten)]
-    failing: Failing,
+    failing: FailureFilters,
     #[command(flatten)]
     wait: Wait,
     #[command(flatten)]
-    acting: Acting,
+    action: ActionArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 impl Args {
@@ -32,7 +32,7 @@ impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
         all_or_some(self.all, !(self.chosen.is_empty() && self.failing.is_empty()))?;
         let filter = self.failing.of_parked(self.chosen.filter()?)?;
-        let meant = Meant::all_services(&self.place, &self.acting, &[Rows::Parked], filter, !self.all).await?;
+        let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Parked], filter, !self.all).await?;
         let words = ActWords {
             verb: "retry",
             done: "set to be tried now",
@@ -43,6 +43,6 @@ impl Args {
         let act = async |target: &Target, act: &Act, dry| {
             target.service.store.inspect().retry_now(act, &target.filter, dry).await
         };
-        self.acting.carry_out(words, &meant, act).await
+        self.action.carry_out(words, &scope, act).await
     }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 /// A row of the outbox, and whether it was refused.
 #[derive(Serialize)]
-pub struct Written {
+pub struct OutboxEntry {
     #[serde(flatten)]
     pub row: OutboxRow,
     pub refused: bool,
@@ -22,7 +22,7 @@ pub struct Written {
     pub rank: Rank,
 }
 
-impl Listed for Written {
+impl Listed for OutboxEntry {
     const HEAD: &'static [&'static str] = &["seq", "type", "key"];
     const NONE: &'static str = "no rows in the outbox";
     fn cells(&self) -> Vec<Cell> {
@@ -45,7 +45,7 @@ impl Listed for Written {
 
 /// A parked message, and what its attempts and its consumer's policy say.
 #[derive(Serialize)]
-pub struct Waiting {
+pub struct ParkedEntry {
     #[serde(flatten)]
     pub row: ParkedRow,
     /// When it failed first.
@@ -61,7 +61,7 @@ pub struct Waiting {
     pub behind: u64,
 }
 
-impl Listed for Waiting {
+impl Listed for ParkedEntry {
     const HEAD: &'static [&'static str] = &["type", "key", "next"];
     const NONE: &'static str = "nothing is parked";
     const NEXT: Option<&'static str> = Some(
@@ -178,7 +178,7 @@ impl Listed for AuditRow {
 
 /// A relay, and the process that leads it, or did so last.
 #[derive(Serialize)]
-pub struct Led {
+pub struct RelayWithLeader {
     #[serde(flatten)]
     pub row: RelayStatus,
     pub host: Option<String>,
@@ -189,7 +189,7 @@ pub struct Led {
     pub is_table: bool,
 }
 
-impl Led {
+impl RelayWithLeader {
     pub fn new(row: RelayStatus, process: Option<LeaderProcess>) -> Self {
         let leads = row.lease_seconds.is_some_and(|left| left > 0.0);
         let (host, pid) = process.map(|process| (process.host, process.pid)).unzip();
@@ -210,7 +210,7 @@ impl Led {
     }
 }
 
-impl Listed for Led {
+impl Listed for RelayWithLeader {
     const HEAD: &'static [&'static str] = &["relay", "leader", "lease", "high", "gaps"];
     const NONE: &'static str = "no relay has run yet";
     fn cells(&self) -> Vec<Cell> {
@@ -289,7 +289,7 @@ impl Listed for Refused {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::out::{Of, table_of};
+    use crate::out::{ServiceRow, table_of};
     use chrono::TimeDelta;
     use malote::{Clock as _, SystemClock, inspect::LaneText};
     use malote_core::saga::LegId;
@@ -300,7 +300,7 @@ mod tests {
 
     /// The longest line of the table itself; what stands beneath a row is a sentence.
     fn width(row: impl Listed) -> usize {
-        let table = table_of(&[Of { service: "inventory".into(), row }], true);
+        let table = table_of(&[ServiceRow { service: "inventory".into(), row }], true);
         let lines = table.lines().filter(|line| !line.starts_with(' '));
         lines.map(|line| line.chars().count()).max().expect("lines")
     }
@@ -311,7 +311,7 @@ mod tests {
         let due = SystemClock.now() + TimeDelta::seconds(3_590);
         let (kind, key, topic, id) = (TYPE.to_owned(), ID.to_owned(), TYPE.to_owned(), ID.to_owned());
         let widths = [
-            width(Written {
+            width(OutboxEntry {
                 row: OutboxRow {
                     seq: 999_999,
                     id: id.clone(),
@@ -325,7 +325,7 @@ mod tests {
                 refused: false,
                 rank: Rank::default(),
             }),
-            width(Waiting {
+            width(ParkedEntry {
                 row: ParkedRow {
                     consumer: "inventory".into(),
                     lane: LaneText { topic: topic.clone(), key: key.clone() },
@@ -366,7 +366,7 @@ mod tests {
                 payload_bytes: None,
             }),
             width(ScheduledRow { id, topic: kind.clone(), kind, key, due_at: due }),
-            width(Led::new(
+            width(RelayWithLeader::new(
                 RelayStatus {
                     name: "inventory".into(),
                     incarnation: Some(Uuid::nil()),

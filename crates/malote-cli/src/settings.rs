@@ -27,7 +27,7 @@ pub const FILE: &str = "malote.toml";
 /// What stands in the file.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Written {
+struct SettingsFile {
     /// Flow documents, by paths from the file's own folder.
     #[serde(default)]
     flows: Vec<PathBuf>,
@@ -55,7 +55,7 @@ pub struct Service {
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
-fn nearest() -> Result<Option<(PathBuf, Written)>, Unusable> {
+fn nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
     let here = env::current_dir().map_err(|error| Unusable::new("the current folder", error))?;
     let Some(file) = here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()) else {
         return Ok(None);

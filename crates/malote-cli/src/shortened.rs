@@ -5,9 +5,9 @@
 
 use crate::{
     Unusable,
-    confirm::Acting,
+    confirm::ActionArgs,
+    database::Service,
     out::{plain, say},
-    place::Service,
     store::Store,
 };
 use malote::{
@@ -27,21 +27,26 @@ pub async fn of_one(store: &Store, rows: Rows, filter: &Filter) -> Result<Filter
 }
 
 /// The same rows of all services, for an act.
-pub async fn of_all(services: &[Service], rows: &[Rows], filter: Filter, acting: &Acting) -> Result<Filter, Unusable> {
+pub async fn of_all(
+    services: &[Service],
+    rows: &[Rows],
+    filter: Filter,
+    action: &ActionArgs,
+) -> Result<Filter, Unusable> {
     let stores: Vec<_> = services.iter().map(|service| &service.store).collect();
-    let is_unseen = acting.is_unseen();
+    let is_unreviewed = action.is_unreviewed();
     let found = match whole(&stores, rows, filter.clone()).await {
-        Err(_) if is_unseen => return Ok(filter),
+        Err(_) if is_unreviewed => return Ok(filter),
         found => found.map_err(|error| Unusable(chain(&error)))?,
     };
     for (typed, meant) in [(&filter.key, &found.key), (&filter.event, &found.event)] {
         let (Some(typed), Some(meant)) = (typed, meant) else { continue };
         if typed != meant {
             let only = format!("{typed}: only {meant} begins so; with --yes write it whole");
-            say(&format!("malote: {}", plain(&if is_unseen { only } else { format!("{typed} is {meant}") })));
+            say(&format!("malote: {}", plain(&if is_unreviewed { only } else { format!("{typed} is {meant}") })));
         }
     }
-    Ok(if is_unseen { filter } else { found })
+    Ok(if is_unreviewed { filter } else { found })
 }
 
 async fn whole(stores: &[&Store], rows: &[Rows], mut filter: Filter) -> Result<Filter, StoreError> {

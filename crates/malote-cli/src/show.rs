@@ -2,9 +2,9 @@
 
 use crate::{
     End, Unusable,
+    database::DatabaseArgs,
     out::{self, Cell, Color, count, json, maybe, plain, print, say, tell, text, time},
-    place::Place,
-    sources::{self, IndexPlace, Services},
+    sources::{self, IndexArgs, Services},
     watch::Watch,
 };
 use malote::{Clock as _, SystemClock, store_url::bare};
@@ -30,16 +30,16 @@ pub struct Args {
     #[command(flatten)]
     pub watch: Watch,
     #[command(flatten)]
-    index: IndexPlace,
+    index: IndexArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let (index, flow) = (self.index.find()?, sources::flow()?);
-        let services = Services::of(&self.place).await?;
+        let services = Services::of(&self.database).await?;
         let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &flow, SystemClock.now()).await;
         if let Ok(Asked::One(facts)) = &mut asked {
             match self.payload {
@@ -61,7 +61,7 @@ impl Args {
                 Err(Unusable::new(id, format!("several flows match: {}; type more of the id", names.join(", "))))
             }
             Asked::One(facts) => {
-                let story = story::tell(&facts, &|arguments, service| self.place.command(arguments, service));
+                let story = story::tell(&facts, &|arguments, service| self.database.command(arguments, service));
                 match (self.json, self.payload) {
                     (true, _) => json(&story),
                     // what an event says is copied as it is

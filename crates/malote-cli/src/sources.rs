@@ -1,8 +1,9 @@
 //! Where the story of a flow comes from: the services' databases, the index of events, and the flow's map.
 
 use crate::{
-    Unusable, demo, map,
-    place::Place,
+    Unusable,
+    database::DatabaseArgs,
+    demo, map,
     store::{Store, Url},
 };
 use malote::{inspect::Inspect, topology::Flow};
@@ -17,13 +18,13 @@ const INDEX: &str = "console.db";
 
 /// Which index.
 #[derive(clap::Args)]
-pub struct IndexPlace {
+pub struct IndexArgs {
     /// The index of events, a file [default: console.db in the demonstration's folder, or in the current one]
     #[arg(long, value_name = "PATH", env = "MALOTE_INDEX")]
     index: Option<PathBuf>,
 }
 
-impl IndexPlace {
+impl IndexArgs {
     /// The file, whether it is there or not.
     pub fn path(&self) -> PathBuf {
         let of_demonstration = || demo::told().unwrap_or_else(demo::usual).join(INDEX);
@@ -69,10 +70,10 @@ pub struct Services {
 pub struct Opened(Arc<Mutex<Vec<Store>>>);
 
 impl Services {
-    /// Those of a place.
-    pub async fn of(place: &Place) -> Result<Self, Unusable> {
+    /// The services that the options select.
+    pub async fn of(database: &DatabaseArgs) -> Result<Self, Unusable> {
         let opened = Opened::default();
-        let services = place.services().await?.into_iter().map(|(name, url)| service(name, url, opened.clone()));
+        let services = database.services().await?.into_iter().map(|(name, url)| service(name, url, opened.clone()));
         Ok(Self { list: services.collect(), opened })
     }
 }

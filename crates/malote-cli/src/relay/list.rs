@@ -1,6 +1,6 @@
 //! `malote relay` without a subcommand: lists the relays and their leaders.
 
-use crate::{End, Unusable, listing::Listing, rows::Led, store::Store};
+use crate::{End, Unusable, listing::Listing, rows::RelayWithLeader, store::Store};
 use malote_core::inspect::LeaderProcess;
 
 /// List which process publishes the events of a service, and how far it is
@@ -16,12 +16,12 @@ impl ListArgs {
         let ask = async |store: &Store, _| {
             let relays = store.inspect().relays().await?;
             let leaders = store.inspect().settings(LeaderProcess::PREFIX).await?;
-            let led = relays.into_iter().map(|row| {
+            let with_leaders = relays.into_iter().map(|row| {
                 let process = LeaderProcess::of(&leaders, row.epoch);
-                Led::new(row, process)
+                RelayWithLeader::new(row, process)
             });
             let tables = store.inspect().table_relays().await?;
-            Ok(led.chain(tables.into_iter().map(Led::of_table)).collect())
+            Ok(with_leaders.chain(tables.into_iter().map(RelayWithLeader::of_table)).collect())
         };
         self.listing.run(ask).await
     }

@@ -49,7 +49,7 @@ pub async fn existing_transport(said: Option<&str>) -> Result<Option<Arc<dyn Tra
 
 impl Args {
     /// Whether it goes on until it is told to stop.
-    pub fn stays(&self) -> bool {
+    pub fn is_long_running(&self) -> bool {
         matches!(self.command, Some(Command::Run(_)))
     }
 

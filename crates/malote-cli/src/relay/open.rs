@@ -21,17 +21,17 @@ const UNUSED: Duration = Duration::from_millis(500);
 /// Adds an opened relay to a runtime.
 pub type Mount = Box<dyn FnOnce(Runtime) -> Runtime + Send>;
 
-/// Why something is not open.
-enum Shut {
-    /// It may be tomorrow.
-    Yet(String),
-    /// A person has to do something.
-    Wrong(String),
+/// Why a database or transport could not be opened.
+enum OpenError {
+    /// A later attempt may succeed.
+    Transient(String),
+    /// An operator has to fix it.
+    Permanent(String),
 }
 
-impl From<StoreError> for Shut {
+impl From<StoreError> for OpenError {
     fn from(error: StoreError) -> Self {
-        if error.class == Class::Final { Self::Wrong(chain(&error)) } else { Self::Yet(chain(&error)) }
+        if error.class == Class::Final { Self::Permanent(chain(&error)) } else { Self::Transient(chain(&error)) }
     }
 }
 
@@ -63,7 +63,7 @@ fn kafka(_: &str) -> Result<Arc<dyn Transport>, String> {
 /// Waits until the transport answers.
 pub async fn reach(transport: &Arc<dyn Transport>, health: &Health) -> Result<(), Unusable> {
     patiently(transport.system(), health, || async {
-        transport.ensure(&[]).await.map_err(|error| Shut::Yet(chain(&error)))
+        transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error)))
     })
     .await
 }
@@ -79,10 +79,14 @@ pub async fn service(
     patiently(&database(name), health, || async {
         let keep = settings.keep.unwrap_or(KEEP);
         match (url, &settings.table) {
-            (Url::Sqlite(_), Some(_)) => Err(Shut::Wrong("tables of your own are served on PostgreSQL only".into())),
+            (Url::Sqlite(_), Some(_)) => {
+                Err(OpenError::Permanent("tables of your own are served on PostgreSQL only".into()))
+            }
             (Url::Sqlite(path), None) => {
                 if !Sqlite::holds_tables(path).await? {
-                    return Err(Shut::Wrong(format!("{path:?} has no tables of malote; `malote migrate` makes them")));
+                    return Err(OpenError::Permanent(format!(
+                        "{path:?} has no tables of malote; `malote migrate` makes them"
+                    )));
                 }
                 outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, transport, health).await
             }
@@ -107,10 +111,10 @@ async fn outbox<S: ServiceStore>(
     store: S,
     transport: &Arc<dyn Transport>,
     health: &Health,
-) -> Result<Mount, Shut> {
+) -> Result<Mount, OpenError> {
     let (has, knows) = store.tables().await?;
     if has < knows {
-        return Err(Shut::Wrong(match has {
+        return Err(OpenError::Permanent(match has {
             0 => "it has no tables of malote; `malote migrate` makes them, and --table names one of your own".into(),
             _ => format!("its tables are of version {has}, and this malote needs {knows}: run `malote migrate`"),
         }));
@@ -152,7 +156,7 @@ fn database(service: &str) -> String {
 /// Tries until it is open; says what it waits for, in the log and as readiness.
 async fn patiently<T, F>(what: &str, health: &Health, open: impl Fn() -> F) -> Result<T, Unusable>
 where
-    F: Future<Output = Result<T, Shut>>,
+    F: Future<Output = Result<T, OpenError>>,
 {
     health.set(what, State::Starting);
     let mut attempt = 0;
@@ -163,8 +167,8 @@ where
                 health.set(what, State::Working);
                 return Ok(opened);
             }
-            Err(Shut::Wrong(why)) => return Err(Unusable::new(what, why)),
-            Err(Shut::Yet(why)) => {
+            Err(OpenError::Permanent(why)) => return Err(Unusable::new(what, why)),
+            Err(OpenError::Transient(why)) => {
                 let wait = AGAIN.wait(attempt, 1.0);
                 tracing::warn!("waiting for {what}, next try in {wait:.1?}: {why}");
                 health.set(what, State::Failing(why));

@@ -9,7 +9,7 @@ use super::{
     open,
     settings::{Process, Settings},
 };
-use crate::{End, Unusable, place::Place, settings, store::Url};
+use crate::{End, Unusable, database::DatabaseArgs, settings, store::Url};
 use futures::future::join_all;
 use malote::{Health, Runtime, Transport, edge, shutdown_signal, telemetry};
 use std::{io::ErrorKind, sync::Arc};
@@ -35,11 +35,11 @@ pub struct Args {
     #[command(flatten)]
     settings: Settings,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// One service's relay.
-struct Of {
+struct ServiceRelay {
     name: String,
     url: Url,
     settings: Settings,
@@ -74,21 +74,21 @@ impl Args {
     }
 
     /// Whose events, and what is said of each.
-    async fn services(&self) -> Result<Vec<Of>, Unusable> {
+    async fn services(&self) -> Result<Vec<ServiceRelay>, Unusable> {
         let written = settings::relays()?;
-        let services = self.place.services().await?;
+        let services = self.database.services().await?;
         if services.len() > 1 && self.settings.table.is_some() {
             return Err(Unusable::new("--table", "several services are meant: say which one with --service"));
         }
         let services = services.into_iter().map(|(name, url)| {
             let written = written.get(&name).cloned().unwrap_or_default();
-            Of { name, url, settings: self.settings.clone().over(written) }
+            ServiceRelay { name, url, settings: self.settings.clone().over(written) }
         });
         Ok(services.collect())
     }
 }
 
-impl Of {
+impl ServiceRelay {
     /// Publishes until `stop`, from when the database is there: no other service waits for that.
     async fn relay(
         &self,

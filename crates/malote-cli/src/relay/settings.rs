@@ -43,7 +43,7 @@ pub struct Settings {
     /// published, or a flag.
     #[arg(long = "column", value_name = "WHAT=COLUMN", value_parser = column, help_heading = "A table of your own")]
     #[serde(deserialize_with = "columns")]
-    pub columns: Vec<(What, String)>,
+    pub columns: Vec<(ColumnRole, String)>,
     /// Text before what the topic's column holds
     #[arg(long, value_name = "TEXT", help_heading = "A table of your own")]
     pub topic_prefix: Option<String>,
@@ -79,7 +79,7 @@ pub enum Layout {
 /// What a column is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, ValueEnum)]
 #[serde(rename_all = "lowercase")]
-pub enum What {
+pub enum ColumnRole {
     /// The event's id.
     Id,
     /// Its type.
@@ -96,14 +96,14 @@ pub enum What {
     Published,
 }
 
-fn column(text: &str) -> Result<(What, String), String> {
+fn column(text: &str) -> Result<(ColumnRole, String), String> {
     let expected =
         "WHAT=COLUMN is expected, such as key=order_id; WHAT is id, type, topic, key, payload, order or published";
     let (what, column) = text.split_once('=').filter(|(_, column)| !column.is_empty()).ok_or(expected)?;
-    Ok((What::from_str(what, false).map_err(|_| expected)?, column.to_owned()))
+    Ok((ColumnRole::from_str(what, false).map_err(|_| expected)?, column.to_owned()))
 }
 
-fn columns<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<(What, String)>, D::Error> {
+fn columns<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<(ColumnRole, String)>, D::Error> {
     Ok(BTreeMap::deserialize(deserializer)?.into_iter().collect())
 }
 
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn columns_are_read() {
-        assert_eq!(column("key=order_id"), Ok((What::Key, "order_id".into())));
+        assert_eq!(column("key=order_id"), Ok((ColumnRole::Key, "order_id".into())));
         for text in ["key", "key=", "=x", "colour=x"] {
             assert!(column(text).is_err_and(|why| why.contains("key=order_id")), "{text}");
         }

@@ -1,6 +1,6 @@
 //! The relay of an outbox table that malote did not make.
 
-use super::settings::{Layout as Known, Settings, What};
+use super::settings::{ColumnRole, Layout as Known, Settings};
 use malote::{
     ClaimRelay, StoreError, Transport,
     postgres::{Adopted, Adoption, Layout, Mark, Postgres, Topic},
@@ -43,20 +43,20 @@ fn layout(table: &str, settings: &Settings) -> Layout {
     };
     let mut columns = settings.columns.clone();
     // whatever is said of the type, a topic of its own counts
-    columns.sort_by_key(|(what, _)| matches!(what, What::Topic));
+    columns.sort_by_key(|(what, _)| matches!(what, ColumnRole::Topic));
     for (what, column) in columns {
         match what {
-            What::Id => layout.id = column,
-            What::Type => {
+            ColumnRole::Id => layout.id = column,
+            ColumnRole::Type => {
                 // the topic is the type, unless something else is said of it
                 topic = if topic == layout.kind { column.clone() } else { topic };
                 layout.kind = column;
             }
-            What::Topic => topic = column,
-            What::Key => layout.key = column,
-            What::Payload => layout.payload = column,
-            What::Order => layout.order = Some(column),
-            What::Published => layout.mark = Mark::Time(column),
+            ColumnRole::Topic => topic = column,
+            ColumnRole::Key => layout.key = column,
+            ColumnRole::Payload => layout.payload = column,
+            ColumnRole::Order => layout.order = Some(column),
+            ColumnRole::Published => layout.mark = Mark::Time(column),
         }
     }
     prefix = settings.topic_prefix.clone().unwrap_or(prefix);
@@ -70,7 +70,7 @@ mod tests {
 
     #[test]
     fn columns_may_be_called_otherwise() {
-        let columns = [(What::Type, "kind"), (What::Key, "order_id"), (What::Published, "sent")];
+        let columns = [(ColumnRole::Type, "kind"), (ColumnRole::Key, "order_id"), (ColumnRole::Published, "sent")];
         let columns = columns.map(|(what, column)| (what, column.to_owned())).to_vec();
         let told = layout("shop.events", &Settings { columns: columns.clone(), ..Settings::default() });
         let expected = Layout {

@@ -1,14 +1,13 @@
 //! Acts on a saga: written down, and dealt with by a process that has its definition.
 
-use super::find::{Beginning, Found};
+use super::find::{FoundSaga, IdPrefix};
 use crate::{
     End, Unusable,
-    confirm::{Acting, undone},
+    confirm::{ActionArgs, action_failed},
+    database::DatabaseArgs,
     files,
     out::{self, plain},
-    outcome,
-    place::Place,
-    when,
+    outcome, when,
 };
 use malote::{
     StoreError,
@@ -24,7 +23,7 @@ const LOOK: Duration = Duration::from_millis(100);
 
 /// Asking for an act.
 #[derive(clap::Args)]
-pub struct Asking {
+pub struct SagaActionArgs {
     /// How long to wait for a process that carries it out, in seconds or as an age; it stays recorded in any case
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = when::seconds)]
     wait: u64,
@@ -32,9 +31,9 @@ pub struct Asking {
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, default_missing_value = "5m", value_parser = when::seconds)]
     follow: Option<u64>,
     #[command(flatten)]
-    acting: Acting,
+    action: ActionArgs,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// An act, as scripts read it.
@@ -46,12 +45,12 @@ struct Outcome<'a> {
     step: Option<&'a str>,
     dry_run: bool,
     #[serde(flatten)]
-    came: Came,
+    result: ActionResult,
 }
 
-/// What came of it.
+/// The result of an action on a saga.
 #[derive(Default, Serialize)]
-struct Came {
+struct ActionResult {
     /// The act's number in the store; none where nothing was asked.
     number: Option<i64>,
     /// `done`, `denied`, or `open` as long as no process has dealt with it.
@@ -60,17 +59,17 @@ struct Came {
     says: String,
     /// Where it was followed: how it stands at last, and why.
     #[serde(flatten)]
-    followed: Option<Followed>,
+    followed: Option<FollowedStatus>,
 }
 
-/// How a saga stands that was followed.
+/// The saga's status when `--follow` ends.
 #[derive(Serialize)]
-struct Followed {
+struct FollowedStatus {
     status: Status,
     reason: Option<String>,
 }
 
-impl Followed {
+impl FollowedStatus {
     fn end(&self) -> End {
         outcome::end(self.status.into()).unwrap_or(End::Fine)
     }
@@ -99,11 +98,11 @@ pub fn answer(text: &str) -> Result<String, Unusable> {
     }
 }
 
-impl Asking {
+impl SagaActionArgs {
     /// Runs the command.
-    pub async fn run(&self, id: &Beginning, deed: SagaAction) -> Result<End, Unusable> {
-        let Some(found) = id.find(&self.place).await? else {
-            out::say(&format!("malote: {}", id.missing(&self.place)));
+    pub async fn run(&self, id: &IdPrefix, deed: SagaAction) -> Result<End, Unusable> {
+        let Some(found) = id.find(&self.database).await? else {
+            out::say(&format!("malote: {}", id.missing(&self.database)));
             return Ok(End::Refused);
         };
         let end = self.carry_out(&found, &deed).await;
@@ -111,41 +110,46 @@ impl Asking {
         end
     }
 
-    async fn carry_out(&self, found: &Found, deed: &SagaAction) -> Result<End, Unusable> {
-        let Found { service, saga, .. } = found;
+    async fn carry_out(&self, found: &FoundSaga, deed: &SagaAction) -> Result<End, Unusable> {
+        let FoundSaga { service, saga, .. } = found;
         let what = format!("{} {}", deed.as_str(), target(found, deed));
-        if self.acting.is_dry() {
+        if self.action.is_dry() {
             let (may, says) = foreseen(found, deed);
-            let says = self.place.advised(&says, None);
+            let says = self.database.advised(&says, None);
             let outcome = if may { "would be asked" } else { "would be denied" };
             let text = format!("{outcome}: {says}");
             self.print(
                 found,
                 deed,
                 &text,
-                Came { outcome: if may { "open" } else { "denied" }, says, ..Came::default() },
+                ActionResult { outcome: if may { "open" } else { "denied" }, says, ..ActionResult::default() },
             )?;
             return Ok(if may { End::Fine } else { End::Refused });
         }
-        let act = self.acting.act()?;
+        let act = self.action.act()?;
         let stands = format!("{} version {} is {}", saga.definition, saga.version, saga.status.as_str());
-        if let Some(end) = self.acting.sure(&stands, &what)? {
+        if let Some(end) = self.action.confirm(&stands, &what)? {
             return Ok(end);
         }
-        let failed = |error: StoreError| undone(&self.place, &service.name, &error);
+        let failed = |error: StoreError| action_failed(&self.database, &service.name, &error);
         let number = service.store.inspect().ask_deed(&act, saga.id, deed).await.map_err(failed)?;
         match self.outcome(found, number).await.map_err(failed)? {
             Some(ActionOutcome { denied: false, says }) => {
                 let followed = self.followed(found).await.map_err(failed)?;
                 let then = followed.as_ref().map(|followed| format!(", then {}", followed.text())).unwrap_or_default();
                 let (text, end) =
-                    (format!("done: it is {says}{then}"), followed.as_ref().map_or(End::Fine, Followed::end));
-                self.print(found, deed, &text, Came { number: Some(number), outcome: "done", says, followed })?;
+                    (format!("done: it is {says}{then}"), followed.as_ref().map_or(End::Fine, FollowedStatus::end));
+                self.print(found, deed, &text, ActionResult { number: Some(number), outcome: "done", says, followed })?;
                 Ok(end)
             }
             Some(ActionOutcome { denied: true, says }) => {
                 let text = format!("denied: {says}");
-                self.print(found, deed, &text, Came { number: Some(number), outcome: "denied", says, followed: None })?;
+                self.print(
+                    found,
+                    deed,
+                    &text,
+                    ActionResult { number: Some(number), outcome: "denied", says, followed: None },
+                )?;
                 Ok(End::Refused)
             }
             None => {
@@ -154,16 +158,16 @@ impl Asking {
                      runs that has the code of {} version {}. Do not ask again; `malote audit` shows the result",
                     self.wait, saga.definition, saga.version
                 );
-                let says = self.place.advised(&says, None);
-                let came = Came { number: Some(number), outcome: "open", says: says.clone(), followed: None };
-                self.print(found, deed, &says, came)?;
+                let says = self.database.advised(&says, None);
+                let result = ActionResult { number: Some(number), outcome: "open", says: says.clone(), followed: None };
+                self.print(found, deed, &says, result)?;
                 Ok(End::Open)
             }
         }
     }
 
     /// Waits for whoever deals with it, for a bounded time.
-    async fn outcome(&self, found: &Found, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
+    async fn outcome(&self, found: &FoundSaga, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
         let end = Instant::now() + Duration::from_secs(self.wait);
         loop {
             let outcome = found.service.store.inspect().deed_outcome(number).await?;
@@ -175,21 +179,24 @@ impl Asking {
     }
 
     /// Follows the saga where somebody wants to know what comes of the act.
-    async fn followed(&self, Found { service, saga, .. }: &Found) -> Result<Option<Followed>, StoreError> {
+    async fn followed(
+        &self,
+        FoundSaga { service, saga, .. }: &FoundSaga,
+    ) -> Result<Option<FollowedStatus>, StoreError> {
         let Some(seconds) = self.follow else { return Ok(None) };
         out::say("malote: it is carried out; following the saga");
         let end = Instant::now() + Duration::from_secs(seconds);
         loop {
             let Some(now) = service.store.inspect().saga(saga.id).await? else { return Ok(None) };
             if State::from(now.status) != State::Waiting || Instant::now() >= end {
-                return Ok(Some(Followed { status: now.status, reason: now.reason }));
+                return Ok(Some(FollowedStatus { status: now.status, reason: now.reason }));
             }
             sleep(LOOK).await;
         }
     }
 
-    fn print(&self, found: &Found, deed: &SagaAction, text: &str, came: Came) -> Result<(), Unusable> {
-        if !self.acting.is_json() {
+    fn print(&self, found: &FoundSaga, deed: &SagaAction, text: &str, result: ActionResult) -> Result<(), Unusable> {
+        if !self.action.is_json() {
             return out::print(&format!("{} {}: {}\n", deed.as_str(), plain(&target(found, deed)), plain(text)));
         }
         out::json(&Outcome {
@@ -197,19 +204,19 @@ impl Asking {
             saga: found.saga.id.to_string(),
             act: deed.as_str(),
             step: deed.step(),
-            dry_run: self.acting.is_dry(),
-            came,
+            dry_run: self.action.is_dry(),
+            result,
         })
     }
 }
 
-fn target(found: &Found, deed: &SagaAction) -> String {
+fn target(found: &FoundSaga, deed: &SagaAction) -> String {
     let step = deed.step().map(|step| format!(", step {step}")).unwrap_or_default();
     format!("saga {}{step}", found.saga.id)
 }
 
 /// What the process that deals with it would most likely say, as far as the stored definition tells.
-fn foreseen(Found { saga, outline, .. }: &Found, deed: &SagaAction) -> (bool, String) {
+fn foreseen(FoundSaga { saga, outline, .. }: &FoundSaga, deed: &SagaAction) -> (bool, String) {
     let stands = format!("it is {}", saga.status.as_str());
     match outline {
         None => (true, format!("{stands}, and no process has told how it is defined")),

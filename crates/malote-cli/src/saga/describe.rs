@@ -2,8 +2,8 @@
 
 use super::super::{
     End, Unusable,
-    out::{self, Of, plain},
-    place::Place,
+    database::DatabaseArgs,
+    out::{self, ServiceRow, plain},
     store::Store,
 };
 use malote::saga::Outline;
@@ -24,20 +24,22 @@ pub struct Args {
     #[arg(long)]
     mermaid: bool,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
-        let looked = self.place.look(async |store: &Store| store.inspect().saga_definitions().await).await?;
-        let all: Vec<Of<Outline>> = looked
+        let results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
+        let all: Vec<ServiceRow<Outline>> = results
             .answers
             .into_iter()
-            .flat_map(|Of { service, row }| row.into_iter().map(move |row| Of { service: service.clone(), row }))
+            .flat_map(|ServiceRow { service, row }| {
+                row.into_iter().map(move |row| ServiceRow { service: service.clone(), row })
+            })
             .collect();
         // of what could not be asked nobody can say that it is not there
-        if all.is_empty() && !looked.failed.is_empty() {
+        if all.is_empty() && !results.failed.is_empty() {
             return Ok(End::Unusable);
         }
         let chosen = self.chosen(&all)?;
@@ -49,11 +51,11 @@ impl Args {
                 chosen.iter().map(|of| shown(&of.row).lines().map(|line| plain(line) + "\n").collect::<String>());
             out::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }
-        Ok(if looked.failed.is_empty() { End::Fine } else { End::Unusable })
+        Ok(if results.failed.is_empty() { End::Fine } else { End::Unusable })
     }
 
     /// The newest version of each service, or the one that is asked for.
-    fn chosen<'o>(&self, all: &'o [Of<Outline>]) -> Result<Vec<&'o Of<Outline>>, Unusable> {
+    fn chosen<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
         let named: Vec<_> = all.iter().filter(|of| of.row.saga == self.definition).collect();
         if named.is_empty() {
             let names: BTreeSet<_> = all.iter().map(|of| of.row.saga.as_str()).collect();
@@ -63,10 +65,11 @@ impl Args {
             };
             return Err(Unusable::new(&self.definition, format!("there is no saga of this name; {there}")));
         }
-        let newest = |of: &Of<Outline>| {
+        let newest = |of: &ServiceRow<Outline>| {
             !named.iter().any(|other| other.service == of.service && other.row.version > of.row.version)
         };
-        let wanted = |of: &Of<Outline>| self.version.map_or_else(|| newest(of), |version| of.row.version == version);
+        let wanted =
+            |of: &ServiceRow<Outline>| self.version.map_or_else(|| newest(of), |version| of.row.version == version);
         let chosen: Vec<_> = named.iter().copied().filter(|of| wanted(of)).collect();
         if chosen.is_empty() {
             let versions: BTreeSet<_> = named.iter().map(|of| of.row.version.to_string()).collect();

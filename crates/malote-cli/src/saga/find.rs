@@ -2,8 +2,8 @@
 
 use crate::{
     Unusable,
+    database::{DatabaseArgs, Service},
     out::plain,
-    place::{Place, Service},
 };
 use malote::{
     chain,
@@ -22,20 +22,20 @@ const NAMED: u32 = 3;
 
 /// An id, or the beginning of one.
 #[derive(Clone)]
-pub struct Beginning {
+pub struct IdPrefix {
     text: String,
     first: Uuid,
     last: Uuid,
 }
 
-impl fmt::Display for Beginning {
+impl fmt::Display for IdPrefix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text)
     }
 }
 
 /// Reads it; hyphens do not count.
-pub fn beginning(text: &str) -> Result<Beginning, String> {
+pub fn beginning(text: &str) -> Result<IdPrefix, String> {
     let text = bare(text);
     let digits: String = text.chars().filter(|c| *c != '-').collect();
     let expected = || format!("a saga's id is expected, or at least its first {LEAST} digits (0-9, a-f)");
@@ -46,11 +46,11 @@ pub fn beginning(text: &str) -> Result<Beginning, String> {
         let text = digits.clone() + &with.repeat(DIGITS - digits.len());
         Uuid::try_parse(&text).map_err(|_| expected())
     };
-    Ok(Beginning { text: text.to_owned(), first: filled("0")?, last: filled("f")? })
+    Ok(IdPrefix { text: text.to_owned(), first: filled("0")?, last: filled("f")? })
 }
 
 /// A saga with its service.
-pub struct Found {
+pub struct FoundSaga {
     /// Whose it is.
     pub service: Service,
     /// As it is stored.
@@ -59,12 +59,12 @@ pub struct Found {
     pub outline: Option<Outline>,
 }
 
-impl Beginning {
+impl IdPrefix {
     /// The one saga that is meant, in all services together; none where there is none.
-    pub async fn find(&self, place: &Place) -> Result<Option<Found>, Unusable> {
+    pub async fn find(&self, database: &DatabaseArgs) -> Result<Option<FoundSaga>, Unusable> {
         let mut found: Vec<(Service, Uuid)> = Vec::new();
         let mut names: Vec<String> = Vec::new();
-        for service in place.open().await? {
+        for service in database.open().await? {
             let ids = service.store.inspect().saga_ids(self.first, self.last, NAMED).await;
             let ids = ids.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
             names.extend(ids.iter().map(|id| format!("{id} of {}", plain(&service.name))));
@@ -87,12 +87,12 @@ impl Beginning {
         .map_err(|error: malote::StoreError| Unusable::new(&service.name, chain(&error)))?;
         let Some(saga) = saga else { return Ok(None) };
         let outline = outlines.into_iter().find(|of| of.saga == saga.definition && of.version == saga.version);
-        Ok(Some(Found { service, saga, outline }))
+        Ok(Some(FoundSaga { service, saga, outline }))
     }
 
     /// What is said where there is none.
-    pub fn missing(&self, place: &Place) -> Unusable {
-        let list = place.command("saga list", None);
+    pub fn missing(&self, database: &DatabaseArgs) -> Unusable {
+        let list = database.command("saga list", None);
         let why =
             format!("there is no such saga; one that ended long ago is removed, and `{list}` shows what is there");
         Unusable::new(self, why)

@@ -11,9 +11,9 @@ mod show;
 mod steps;
 
 use crate::{End, Unusable, listing::Listing, out::Listed, store::Store, when};
-use act::Asking;
+use act::SagaActionArgs;
 use clap::Subcommand;
-use find::Beginning;
+use find::IdPrefix;
 use malote::{
     saga::{SagaAction, SagaFilter, Status},
     store_url::bare,
@@ -40,7 +40,7 @@ enum Command {
         #[arg(long, value_name = "STEP")]
         step: Option<String>,
         #[command(flatten)]
-        asking: Asking,
+        asking: SagaActionArgs,
     },
     /// Treat a step as done (or as undone, if it is being undone)
     Skip {
@@ -56,21 +56,21 @@ enum Command {
         #[arg(long, value_name = "JSON")]
         answer: Option<String>,
         #[command(flatten)]
-        asking: Asking,
+        asking: SagaActionArgs,
     },
     /// Turn back and undo what was done; after the pivot, as far as the definition says how
     Compensate {
         #[command(flatten)]
         id: Id,
         #[command(flatten)]
-        asking: Asking,
+        asking: SagaActionArgs,
     },
     /// End it as it is; nothing is undone
     Abandon {
         #[command(flatten)]
         id: Id,
         #[command(flatten)]
-        asking: Asking,
+        asking: SagaActionArgs,
     },
 }
 
@@ -79,7 +79,7 @@ enum Command {
 struct Id {
     /// Its id, or the first digits of it
     #[arg(value_name = "ID", value_parser = find::beginning)]
-    id: Beginning,
+    id: IdPrefix,
 }
 
 /// List sagas: those that wait for a person, those under way, the longest unchanged first, and the latest that ended

@@ -2,13 +2,13 @@
 
 use super::{
     Id,
-    find::Found,
-    steps::{self, StepNow},
+    find::FoundSaga,
+    steps::{self, StepView},
 };
 use crate::{
     End, Unusable,
+    database::DatabaseArgs,
     out::{self, Cell, age, maybe, plain, text, time},
-    place::Place,
     status::SILENT_SECONDS,
     watch::{Keep, Watch},
 };
@@ -39,12 +39,12 @@ pub struct Args {
     #[command(flatten)]
     watch: Watch,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
 /// An act that is possible now.
 #[derive(Serialize)]
-struct ActNow {
+struct AllowedAction {
     act: &'static str,
     step: Option<String>,
     /// The command line, where TEXT and JSON stand for what only a person can say.
@@ -56,7 +56,7 @@ struct ActNow {
 
 /// An act that a person asked for, and that no process has dealt with. Not its answer, which may be private.
 #[derive(Serialize)]
-struct Awaited {
+struct PendingAction {
     number: i64,
     act: &'static str,
     step: Option<String>,
@@ -81,9 +81,9 @@ struct Story {
     code_seen_seconds: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     state: Option<serde_json::Value>,
-    steps: Vec<StepNow>,
-    acts: Vec<ActNow>,
-    awaited: Vec<Awaited>,
+    steps: Vec<StepView>,
+    acts: Vec<AllowedAction>,
+    awaited: Vec<PendingAction>,
     history: Vec<LogRow>,
     #[serde(skip)]
     outlined: bool,
@@ -92,11 +92,11 @@ struct Story {
 impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
-        self.watch.run(Keep::End, async || self.look().await).await
+        self.watch.run(Keep::End, async || self.print_once().await).await
     }
 
-    async fn look(&self) -> Result<End, Unusable> {
-        let found = self.id.id.find(&self.place).await?.ok_or_else(|| self.id.id.missing(&self.place))?;
+    async fn print_once(&self) -> Result<End, Unusable> {
+        let found = self.id.id.find(&self.database).await?.ok_or_else(|| self.id.id.missing(&self.database))?;
         if self.mermaid {
             found.service.store.close().await;
             let outline = found.outline.as_ref().ok_or_else(|| {
@@ -106,7 +106,7 @@ impl Args {
             out::print(&picture.lines().map(|line| plain(line) + "\n").collect::<String>())?;
             return Ok(End::Fine);
         }
-        let story = story(&self.place, &found, self.payload).await;
+        let story = story(&self.database, &found, self.payload).await;
         found.service.store.close().await;
         let story = story.map_err(|error| Unusable::new(&found.service.name, chain(&error)))?;
         if self.json { out::json(&story) } else { out::tell(&story.text()) }?;
@@ -114,8 +114,8 @@ impl Args {
     }
 }
 
-async fn story(place: &Place, found: &Found, payload: bool) -> Result<Story, StoreError> {
-    let Found { service, saga, outline } = found;
+async fn story(database: &DatabaseArgs, found: &FoundSaga, payload: bool) -> Result<Story, StoreError> {
+    let FoundSaga { service, saga, outline } = found;
     let inspect = service.store.inspect();
     let due = inspect.scheduled_of(&steps::timers(saga)).await?;
     let due: BTreeMap<_, _> = due.iter().filter_map(|row| Some((row.id.parse().ok()?, row.due_at))).collect();
@@ -136,21 +136,21 @@ async fn story(place: &Place, found: &Found, payload: bool) -> Result<Story, Sto
         state: payload.then(|| serde_json::from_str(&saga.state).unwrap_or_else(|_| saga.state.clone().into())),
         steps: steps::of(saga, outline.as_ref(), &due),
         awaited: inspect.open_deeds(saga.id).await?.into_iter().map(awaited).collect(),
-        acts: outline.as_ref().map(|outline| acts(place, found, outline)).unwrap_or_default(),
+        acts: outline.as_ref().map(|outline| acts(database, found, outline)).unwrap_or_default(),
         history,
         outlined: outline.is_some(),
     })
 }
 
-fn awaited(OpenAction { number, asked_at, act, deed }: OpenAction) -> Awaited {
+fn awaited(OpenAction { number, asked_at, act, deed }: OpenAction) -> PendingAction {
     let (step, name) = (deed.step().map(str::to_owned), deed.as_str());
-    Awaited { number, act: name, step, at: asked_at, actor: act.actor, reason: act.reason }
+    PendingAction { number, act: name, step, at: asked_at, actor: act.actor, reason: act.reason }
 }
 
-fn acts(place: &Place, Found { service, saga, .. }: &Found, outline: &Outline) -> Vec<ActNow> {
+fn acts(database: &DatabaseArgs, FoundSaga { service, saga, .. }: &FoundSaga, outline: &Outline) -> Vec<AllowedAction> {
     let act = |SagaAct { deed, arguments, meaning }| {
-        let command = place.command(&arguments, Some(&service.name)) + " --reason TEXT";
-        ActNow { act: deed.as_str(), step: deed.step().map(str::to_owned), command, meaning }
+        let command = database.command(&arguments, Some(&service.name)) + " --reason TEXT";
+        AllowedAction { act: deed.as_str(), step: deed.step().map(str::to_owned), command, meaning }
     };
     saga_acts(saga, outline).into_iter().map(act).collect()
 }

@@ -9,7 +9,7 @@ use uuid::Uuid;
 
 /// A step, or one part of it.
 #[derive(Serialize)]
-pub struct StepNow {
+pub struct StepView {
     /// Its name.
     step: String,
     /// What it is in the saga; none where no process has told the definition.
@@ -35,7 +35,7 @@ pub fn timers(saga: &Stored) -> Vec<Uuid> {
 }
 
 /// Every step, in order.
-pub fn of(saga: &Stored, outline: Option<&Outline>, due: &BTreeMap<Uuid, DateTime<Utc>>) -> Vec<StepNow> {
+pub fn of(saga: &Stored, outline: Option<&Outline>, due: &BTreeMap<Uuid, DateTime<Utc>>) -> Vec<StepView> {
     let Some(outline) = outline else {
         return saga.legs.iter().map(|leg| reached(saga, leg, None, due)).collect();
     };
@@ -51,9 +51,9 @@ pub fn of(saga: &Stored, outline: Option<&Outline>, due: &BTreeMap<Uuid, DateTim
     all
 }
 
-fn to_come(saga: &Stored, step: &StepOutline) -> StepNow {
+fn to_come(saga: &Stored, step: &StepOutline) -> StepView {
     let goes_on = saga.heading == Direction::Do && !saga.status.is_final();
-    StepNow {
+    StepView {
         step: step.name.clone(),
         kind: Some(step.kind),
         state: if goes_on { "to come" } else { "not reached" }.into(),
@@ -65,7 +65,7 @@ fn to_come(saga: &Stored, step: &StepOutline) -> StepNow {
     }
 }
 
-fn reached(saga: &Stored, leg: &Leg, step: Option<&StepOutline>, due: &BTreeMap<Uuid, DateTime<Utc>>) -> StepNow {
+fn reached(saga: &Stored, leg: &Leg, step: Option<&StepOutline>, due: &BTreeMap<Uuid, DateTime<Utc>>) -> StepView {
     let direction = leg.direction();
     let asking = leg.asking(direction);
     let timer = asking.and_then(|asking| asking.timer.as_ref());
@@ -75,7 +75,7 @@ fn reached(saga: &Stored, leg: &Leg, step: Option<&StepOutline>, due: &BTreeMap<
     if is_to_be_undone(saga, leg, step) {
         state += ", to be undone";
     }
-    StepNow {
+    StepView {
         step: leg.id.to_string(),
         kind: step.map(|step| step.kind),
         state,
@@ -95,7 +95,7 @@ fn is_to_be_undone(saga: &Stored, leg: &Leg, step: Option<&StepOutline>) -> bool
 }
 
 /// For people.
-pub fn table(steps: &[StepNow]) -> String {
+pub fn table(steps: &[StepView]) -> String {
     let rows = steps.iter().map(|step| {
         let state = Cell::new(&step.state);
         let next = step.due.map(|due| match (due, step.due_at) {

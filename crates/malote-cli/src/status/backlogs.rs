@@ -1,10 +1,10 @@
 //! What waits for each service, asked of the transport itself: services write down what waits for them, but one that is
 //! not running sees nothing come.
 
-use super::Standing;
+use super::ServiceStatus;
 use crate::{
     Unusable,
-    out::{Of, say},
+    out::{ServiceRow, say},
     relay, sources,
 };
 use futures::future::try_join_all;
@@ -13,20 +13,20 @@ use malote_core::PartitionBacklog;
 use std::time::Duration;
 
 /// How long the transport may take for all services, where somebody named it, and where not: what the stores know is not to
-/// wait for a broker that is away.
+/// wait for a broker that is unavailable.
 const PATIENCE: Duration = Duration::from_secs(5);
 const SHORTLY: Duration = Duration::from_secs(1);
 
 /// Puts what the transport says in place of what services saw last. What cannot be asked changes nothing: whoever named a
 /// transport is told.
-pub async fn ask(said: Option<&str>, answers: &mut [Of<Standing>]) {
+pub async fn ask(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) {
     if let (Err(why), Some(_)) = (asked(said, answers).await, said) {
         say(&format!("malote: the backlogs are as services saw them last: {why}"));
     }
 }
 
 /// The flow documents say which topics each service reads.
-async fn asked(said: Option<&str>, answers: &mut [Of<Standing>]) -> Result<(), String> {
+async fn asked(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) -> Result<(), String> {
     let unusable = |error: Unusable| error.to_string();
     let Some(transport) = relay::existing_transport(said).await.map_err(unusable)? else { return Ok(()) };
     let flow = sources::flow().map_err(unusable)?;

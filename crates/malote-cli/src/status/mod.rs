@@ -6,8 +6,8 @@ mod notes;
 
 use crate::{
     End, Unusable,
-    out::{self, Cell, Color, Of, age, bad, count, counted, say},
-    place::Place,
+    database::DatabaseArgs,
+    out::{self, Cell, Color, ServiceRow, age, bad, count, counted, say},
     store::Store,
     watch::Watch,
     when,
@@ -54,12 +54,12 @@ pub struct Args {
     #[command(flatten)]
     pub watch: Watch,
     #[command(flatten)]
-    place: Place,
+    database: DatabaseArgs,
 }
 
-/// How a service stands.
+/// The status of one service.
 #[derive(Serialize)]
-pub struct Standing {
+pub struct ServiceStatus {
     #[serde(flatten)]
     status: Status,
     /// Who publishes what it writes, and whether it runs.
@@ -74,7 +74,7 @@ pub struct Standing {
     stuck_flows: Vec<FlowRow>,
 }
 
-impl Standing {
+impl ServiceStatus {
     async fn of(store: &dyn Inspect) -> Result<Self, StoreError> {
         let status = store.status().await?;
         Ok(Self {
@@ -88,7 +88,7 @@ impl Standing {
     }
 }
 
-impl Deref for Standing {
+impl Deref for ServiceStatus {
     type Target = Status;
     fn deref(&self) -> &Status {
         &self.status
@@ -97,20 +97,20 @@ impl Deref for Standing {
 
 /// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
-    let mut looked = args.place.look(async |store: &Store| Standing::of(store.inspect()).await).await?;
-    backlogs::ask(args.transport.as_deref(), &mut looked.answers).await;
+    let mut results = args.database.query(async |store: &Store| ServiceStatus::of(store.inspect()).await).await?;
+    backlogs::ask(args.transport.as_deref(), &mut results.answers).await;
     if args.json {
-        out::json(&looked.answers.iter().map(document).collect::<Result<Vec<_>, _>>()?)?;
-    } else if !looked.answers.is_empty() {
-        let notes = notes::text(&args.place, &looked.answers, looked.several);
+        out::json(&results.answers.iter().map(document).collect::<Result<Vec<_>, _>>()?)?;
+    } else if !results.answers.is_empty() {
+        let notes = notes::text(&args.database, &results.answers, results.several);
         // of what could not be asked nobody can say so
-        let fine = notes.is_empty() && looked.failed.is_empty();
+        let fine = notes.is_empty() && results.failed.is_empty();
         let fine = if fine { "\nNothing needs attention.\n" } else { "" };
-        out::tell(&(tables(&looked.answers) + &notes::publishers(&looked.answers) + &notes + fine))?;
+        out::tell(&(tables(&results.answers) + &notes::publishers(&results.answers) + &notes + fine))?;
     }
-    let late: Vec<_> = looked.answers.iter().flat_map(|of| args.too_much(of)).collect();
+    let late: Vec<_> = results.answers.iter().flat_map(|of| args.too_much(of)).collect();
     late.iter().for_each(|late| say(&format!("malote: {late}")));
-    Ok(match (looked.failed.is_empty(), late.is_empty()) {
+    Ok(match (results.failed.is_empty(), late.is_empty()) {
         (false, _) => End::Unusable,
         (true, false) => End::Wrong,
         (true, true) => End::Fine,
@@ -119,7 +119,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 
 impl Args {
     /// What is more than it may be, in words; nothing without `--check`.
-    fn too_much(&self, Of { service, row: status }: &Of<Standing>) -> Vec<String> {
+    fn too_much(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
         if !self.check {
             return Vec::new();
         }
@@ -152,11 +152,11 @@ fn stuck(status: &Status) -> u64 {
     status.sagas.iter().filter(|of| of.status == saga::Status::Stuck).map(|of| of.count).sum()
 }
 
-fn stuck_flows(standing: &Standing) -> u64 {
+fn stuck_flows(standing: &ServiceStatus) -> u64 {
     standing.flows.iter().map(|of| of.stuck).sum()
 }
 
-fn tables(answers: &[Of<Standing>]) -> String {
+fn tables(answers: &[ServiceRow<ServiceStatus>]) -> String {
     let head = ["service", "pending", "relay", "backlog", "parked", "held", "dead", "scheduled"];
     let table = out::table(&head, answers.iter().map(cells));
     if answers.iter().all(|of| of.row.sagas.is_empty()) {
@@ -166,7 +166,7 @@ fn tables(answers: &[Of<Standing>]) -> String {
     format!("{table}\n{}", out::table(&head, answers.iter().flat_map(sagas)))
 }
 
-fn cells(Of { service, row: status }: &Of<Standing>) -> Vec<Cell> {
+fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<Cell> {
     let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| status.consumers.iter().map(of).sum::<u64>();
     let with = |count: Cell, says: &str, seconds: Option<f64>| match seconds {
         Some(seconds) => Cell::new(format!("{}{says} {}", count.content(), age(seconds))),
@@ -189,7 +189,7 @@ fn cells(Of { service, row: status }: &Of<Standing>) -> Vec<Cell> {
 }
 
 /// How much has waited for more than a moment, and since when.
-fn backlog(standing: &Standing) -> Cell {
+fn backlog(standing: &ServiceStatus) -> Cell {
     let waits = notes::waiting(standing);
     let oldest = waits.clone().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     match waits.map(|backlog| backlog.messages).sum::<u64>() {
@@ -199,7 +199,7 @@ fn backlog(standing: &Standing) -> Cell {
 }
 
 /// Sagas by definition, version and status.
-fn sagas(Of { service, row: status }: &Of<Standing>) -> impl Iterator<Item = Vec<Cell>> {
+fn sagas(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> impl Iterator<Item = Vec<Cell>> {
     status.sagas.iter().map(move |of| {
         vec![
             out::text(service),
@@ -222,7 +222,7 @@ enum Relay {
 }
 
 impl Relay {
-    fn of(standing: &Standing) -> Self {
+    fn of(standing: &ServiceStatus) -> Self {
         match standing.processes.publish() {
             true => Self::Leads,
             false if standing.processes.publishers.is_empty() && standing.outbox.last == 0 => Self::Unneeded,
@@ -232,7 +232,7 @@ impl Relay {
 }
 
 /// The status with named parts where the port has pairs.
-fn document(of: &Of<Standing>) -> Result<Value, Unusable> {
+fn document(of: &ServiceRow<ServiceStatus>) -> Result<Value, Unusable> {
     let mut value = serde_json::to_value(of).map_err(|error| Unusable::new("the output", error))?;
     let (has, knows) = of.row.tables;
     value["tables"] = json!({"version": has, "known": knows});

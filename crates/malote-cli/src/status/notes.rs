@@ -1,9 +1,9 @@
 //! What needs somebody, each with the command that says more about it.
 
-use super::{Relay, Standing, dead, stuck, stuck_flows};
+use super::{Relay, ServiceStatus, dead, stuck, stuck_flows};
 use crate::{
-    out::{Of, age, count, plain, quoted, short},
-    place::Place,
+    database::DatabaseArgs,
+    out::{ServiceRow, age, count, plain, quoted, short},
 };
 use malote::inspect::{Backlog, Status};
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,29 +26,29 @@ const NAMED: usize = 3;
 struct Note(String, Vec<String>);
 
 /// For people; nothing when all is well.
-pub fn text(place: &Place, answers: &[Of<Standing>], several: bool) -> String {
+pub fn text(database: &DatabaseArgs, answers: &[ServiceRow<ServiceStatus>], several: bool) -> String {
     let mut text = idle(answers);
-    for Of { service, row } in answers {
+    for ServiceRow { service, row } in answers {
         let only = several.then_some(service.as_str());
         // what holds up a flow is often in another service than the one that began it
         let notes = of(row).into_iter().map(|note| (note, only)).chain(flows(row).map(|note| (note, None)));
         for (Note(says, next), only) in notes {
             text += &format!("\n{}: {says}\n", plain(service));
-            next.iter().for_each(|next| text += &format!("  {}\n", plain(&place.command(next, only))));
+            next.iter().for_each(|next| text += &format!("  {}\n", plain(&database.command(next, only))));
         }
     }
     text
 }
 
 /// What has waited to be handled for more than a moment.
-pub fn waiting(standing: &Standing) -> impl Iterator<Item = &Backlog> + Clone {
+pub fn waiting(standing: &ServiceStatus) -> impl Iterator<Item = &Backlog> + Clone {
     standing.backlogs.iter().filter(|backlog| backlog.oldest_seconds > BACKLOG_SECONDS)
 }
 
 /// Which processes publish, each with its services.
-pub fn publishers(answers: &[Of<Standing>]) -> String {
+pub fn publishers(answers: &[ServiceRow<ServiceStatus>]) -> String {
     let mut processes = BTreeMap::<String, BTreeSet<String>>::new();
-    for Of { service, row } in answers {
+    for ServiceRow { service, row } in answers {
         for process in row.processes.publishers.iter().filter(|one| one.leads).filter_map(|one| one.process.as_ref()) {
             processes.entry(process.to_string()).or_default().insert(plain(service));
         }
@@ -61,10 +61,10 @@ pub fn publishers(answers: &[Of<Standing>]) -> String {
 }
 
 /// A process that is gone is gone for all its services.
-fn idle(answers: &[Of<Standing>]) -> String {
+fn idle(answers: &[ServiceRow<ServiceStatus>]) -> String {
     let idle = answers.iter().filter(|of| Relay::of(&of.row) == Relay::Nobody);
     let (at_work, gone): (Vec<_>, Vec<_>) = idle.partition(|of| of.row.processes.runs == Some(true));
-    let says = |services: &[&Of<Standing>], why: &str| {
+    let says = |services: &[&ServiceRow<ServiceStatus>], why: &str| {
         let (who, their) = match services {
             [] => return String::new(),
             [one] => (plain(&one.service), "its"),
@@ -75,7 +75,7 @@ fn idle(answers: &[Of<Standing>]) -> String {
     says(&gone, "is one running?") + &says(&at_work, "a relay of its own does that here, and is not running")
 }
 
-fn of(status: &Standing) -> Vec<Note> {
+fn of(status: &ServiceStatus) -> Vec<Note> {
     let mut notes = Vec::new();
     let mut note =
         |says: String, next: Option<&str>| notes.push(Note(says, next.map(str::to_owned).into_iter().collect()));
@@ -141,7 +141,7 @@ fn of(status: &Standing) -> Vec<Note> {
 }
 
 /// Flows that stand still, with a command for each of the first.
-fn flows(standing: &Standing) -> Option<Note> {
+fn flows(standing: &ServiceStatus) -> Option<Note> {
     let stuck = stuck_flows(standing);
     let oldest = standing.flows.iter().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
     let first = standing.stuck_flows.iter().take(NAMED);
@@ -160,7 +160,7 @@ fn undecided(n: u64, what: &str) -> String {
     format!("{} need{} a decision", count(n, what), if n == 1 { "s" } else { "" })
 }
 
-/// Sagas under way of which no process has the code.
+/// Unfinished sagas whose definition no process has.
 fn without_code(status: &Status) -> Vec<String> {
     let mut under_way: Vec<(&str, u32, u64)> = Vec::new();
     for of in status.sagas.iter().filter(|of| !of.status.is_final()) {

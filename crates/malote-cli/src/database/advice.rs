@@ -1,13 +1,13 @@
-//! Commands that are told to people: whoever pastes one means the same databases.
+//! Suggested commands. They repeat the database options, so that a pasted one reaches the same databases.
 
-use super::Place;
+use super::DatabaseArgs;
 use crate::{out::quoted, secrets};
 use std::env;
 
-impl Place {
-    /// `malote …` with what this call was told about the place, and the service where there are several.
+impl DatabaseArgs {
+    /// `malote …` with this call's database options, and the service where there are several.
     pub fn command(&self, command: &str, service: Option<&str>) -> String {
-        // what the environment says is still said there
+        // MALOTE_STORE applies to the next command, too
         let store = self.store.as_ref().filter(|store| env::var("MALOTE_STORE").ok().as_ref() != Some(store));
         let store = store.map(|store| secrets::with_placeholder(store));
         let options = [
@@ -20,7 +20,7 @@ impl Place {
         format!("malote {command}{}", options.collect::<String>())
     }
 
-    /// A text in which commands stand between backticks, each as [`Place::command`] says it.
+    /// A text in which commands stand between backticks, each as [`DatabaseArgs::command`] says it.
     pub fn advised(&self, text: &str, service: Option<&str>) -> String {
         let pieces = text.split('`').enumerate().map(|(n, piece)| match piece.strip_prefix("malote ") {
             Some(command) if n % 2 == 1 => self.command(command, service),

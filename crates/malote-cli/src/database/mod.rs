@@ -1,4 +1,4 @@
-//! Whose database is meant.
+//! Finds the databases that a command applies to, and queries them.
 //!
 //! ```text
 //!   --store, MALOTE_STORE ─▶ one database, or one for each service by {service}
@@ -11,7 +11,7 @@ mod advice;
 
 use crate::{
     Unusable, completions, demo, map,
-    out::{Of, say},
+    out::{ServiceRow, say},
     settings,
     store::{Store, Url},
 };
@@ -20,15 +20,15 @@ use futures::future::join_all;
 use malote::{StoreError, chain, store_url::bare};
 use std::{env, time::Duration};
 
-/// The longest that a question may take; acts may take longer.
-const PATIENCE: Duration = Duration::from_secs(30);
-/// Stands for the service's name in the URL of a store.
+/// The time limit of a query; actions may take longer.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// The placeholder for the service's name in the URL of a store.
 const NAME: &str = "{service}";
 
 /// Whose database.
 #[derive(clap::Args)]
 #[command(next_help_heading = "Which database")]
-pub struct Place {
+pub struct DatabaseArgs {
     /// A path, sqlite:PATH, or postgres://user:password@host:port/database
     ///
     /// Also as other tools write it: 'host=db user=app dbname=ledger', 'Host=db;Username=app;Database=ledger', jdbc:…
@@ -56,55 +56,58 @@ pub struct Service {
 }
 
 /// What several services answered.
-pub struct Looked<T> {
+pub struct ServiceResults<T> {
     /// Each answer with its service.
-    pub answers: Vec<Of<T>>,
+    pub answers: Vec<ServiceRow<T>>,
     /// Whether more than one service was asked.
     pub several: bool,
     /// The services that gave none, and why.
-    pub failed: Vec<Of<String>>,
+    pub failed: Vec<ServiceRow<String>>,
 }
 
-impl Place {
-    /// Asks every service that is meant, all at once; says which ones cannot be asked.
-    pub async fn look<T>(&self, ask: impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<Looked<T>, Unusable> {
-        let looked = self.ask_each(async |url: &Url| asked(url, &ask).await).await?;
-        for Of { service, row } in &looked.failed {
-            say(&format!("malote: {service}: {row}"));
-        }
-        Ok(looked)
-    }
-
-    /// As [`Place::look`], for those who ask tables of any version and say themselves what failed.
-    pub async fn look_at_any<T>(
+impl DatabaseArgs {
+    /// Queries all selected services concurrently, and reports those that fail.
+    pub async fn query<T>(
         &self,
         ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
-    ) -> Result<Looked<T>, Unusable> {
-        self.ask_each(async |url: &Url| answered(url.open_any().await?, &ask).await).await
+    ) -> Result<ServiceResults<T>, Unusable> {
+        let results = self.query_each(async |url: &Url| open_and_query(url, &ask).await).await?;
+        for ServiceRow { service, row } in &results.failed {
+            say(&format!("malote: {service}: {row}"));
+        }
+        Ok(results)
     }
 
-    async fn ask_each<T>(&self, ask: impl AsyncFn(&Url) -> Result<T, String>) -> Result<Looked<T>, Unusable> {
+    /// As [`DatabaseArgs::query`], but accepts any schema version and leaves reporting failures to the caller.
+    pub async fn query_any_version<T>(
+        &self,
+        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+    ) -> Result<ServiceResults<T>, Unusable> {
+        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &ask).await).await
+    }
+
+    async fn query_each<T>(&self, ask: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let answers = join_all(services.into_iter().map(async |(name, url)| {
-            let answer = tokio::time::timeout(PATIENCE, ask(&url)).await;
-            let answer = answer.unwrap_or_else(|_| Err(format!("no answer within {} s", PATIENCE.as_secs())));
+            let answer = tokio::time::timeout(QUERY_TIMEOUT, ask(&url)).await;
+            let answer = answer.unwrap_or_else(|_| Err(format!("no answer within {} s", QUERY_TIMEOUT.as_secs())));
             (name, answer)
         }));
-        let mut looked = Looked { answers: Vec::new(), several, failed: Vec::new() };
+        let mut results = ServiceResults { answers: Vec::new(), several, failed: Vec::new() };
         for (service, answer) in answers.await {
             match answer {
-                Ok(row) => looked.answers.push(Of { service, row }),
+                Ok(row) => results.answers.push(ServiceRow { service, row }),
                 Err(why) => {
                     let row = self.advised(&why, several.then_some(service.as_str()));
-                    looked.failed.push(Of { service, row });
+                    results.failed.push(ServiceRow { service, row });
                 }
             }
         }
-        Ok(looked)
+        Ok(results)
     }
 
-    /// Opens every service that is meant; one that cannot be opened stops it, so that nothing is done by halves.
+    /// Opens all selected services, or fails if one cannot be opened, so that no action is applied to only some.
     pub async fn open(&self) -> Result<Vec<Service>, Unusable> {
         let services = self.services().await?;
         let several = services.len() > 1;
@@ -120,9 +123,9 @@ impl Place {
         join_all(services).await.into_iter().collect()
     }
 
-    /// The services that are meant, by name.
+    /// The selected services, by name.
     pub async fn services(&self) -> Result<Vec<(String, Url)>, Unusable> {
-        let mut found = self.found().await?;
+        let mut found = self.all_services().await?;
         let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
         let names: Vec<_> = found.iter().map(|(name, _)| name.clone()).collect();
         found.retain(|(found, _)| found == name);
@@ -142,7 +145,7 @@ impl Place {
         }
     }
 
-    async fn found(&self) -> Result<Vec<(String, Url)>, Unusable> {
+    async fn all_services(&self) -> Result<Vec<(String, Url)>, Unusable> {
         if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
             return self.named(store);
         }
@@ -177,13 +180,13 @@ impl Place {
     }
 }
 
-async fn asked<T>(url: &Url, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+async fn open_and_query<T>(url: &Url, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
     let (store, newer) = url.open().await?;
-    let answer = answered(store, ask).await;
+    let answer = query_and_close(store, ask).await;
     answer.map_err(|why| newer.map_or(why.clone(), |newer| format!("{why}; {newer}")))
 }
 
-async fn answered<T>(store: Store, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+async fn query_and_close<T>(store: Store, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
     let answer = ask(&store).await;
     store.close().await;
     answer.map_err(|error| chain(&error))
