@@ -78,13 +78,13 @@ struct Watermark {
 impl Deadlines {
     /// Records whether the service is working. Call it at each poll of the schedule.
     pub fn look(&mut self, at: Instant, schedule: &Schedule, works: bool) {
-        let away = match self.looked.replace(schedule.now) {
+        let was_down = match self.looked.replace(schedule.now) {
             // of a schedule on which nothing is near, nothing was missed
             None => schedule.next.is_some_and(|next| next < SETTLED),
             Some(last) => (schedule.now - last).to_std().is_ok_and(|since| since > AWAY) || self.began && !works,
         };
-        self.began |= works || away;
-        if away {
+        self.began |= works || was_down;
+        if was_down {
             let same = self.outage.filter(|outage| at < outage.last + SETTLED + SPREAD);
             self.outage = Some(Outage { first: same.map_or(at, |outage| outage.first), last: at });
         }

@@ -54,7 +54,7 @@ impl CursorTracker {
         Self { high: cursor.high, unbound: cursor.gaps, asked: None, bounded: Vec::new(), outstanding: Ranges::new() }
     }
 
-    /// What to read next. Only one read may be under way at a time.
+    /// What to read next. Only one read may be in flight at a time.
     pub fn window(&self, limit: usize) -> Window {
         Window { high: self.high, gaps: self.gaps(), limit }
     }
@@ -146,7 +146,7 @@ impl CursorTracker {
         self.outstanding.contains(at)
     }
 
-    /// These rows are not under way any more, and have no report.
+    /// These rows are not in flight any more, and have no report.
     pub(super) fn take_back(&mut self, rows: &Ranges) {
         self.outstanding.subtract(rows);
     }

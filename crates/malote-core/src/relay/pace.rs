@@ -35,7 +35,7 @@ impl Pace {
         self.now = FIRST.min(self.share);
     }
 
-    /// After `stored` rows were confirmed, as many more may be under way.
+    /// After `stored` rows were confirmed, as many more may be in flight.
     pub(super) fn grow(&mut self, stored: usize) {
         self.now = self.now.saturating_add(stored).min(self.share);
     }

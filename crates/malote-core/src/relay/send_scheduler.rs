@@ -5,7 +5,7 @@
 //! and it is reread when the sender has room. Rows in flight without a report are held likewise.
 //!
 //! ```text
-//!   read ─┬─▶ sender a ──▶ under way ──▶ report ──▶ settled
+//!   read ─┬─▶ sender a ──▶ in flight ──▶ report ──▶ settled
 //!         │      └─ full or shut ─▶ held ─▶ read again, first of its sender
 //!         └─▶ sender b ──▶ …
 //! ```
@@ -86,14 +86,14 @@ impl SendScheduler {
         self.sender(topic)
     }
 
-    /// Sets how many rows each sender may have under way.
+    /// Sets how many rows each sender may have in flight.
     pub fn resize(&mut self, share: usize) {
         self.share = share.max(1);
         self.senders.iter_mut().for_each(|sender| sender.pace.resize(self.share));
     }
 
     /// What to read next: the gaps, held rows of senders that have room, and the tail if wanted. Of
-    /// what may have been sent before, `again` rows at most. One read may be under way at a time.
+    /// what may have been sent before, `again` rows at most. One read may be in flight at a time.
     pub fn window(&self, limit: usize, tail: bool, mut again: usize) -> Window {
         let mut window = self.tracker.window(limit);
         let ready: Vec<&SenderState> = self.senders.iter().filter(|sender| sender.is_ready(again)).collect();
@@ -162,7 +162,7 @@ impl SendScheduler {
             let go = wanted && self.admit(*at, *sender);
             sorted.again += usize::from(go && sender.is_some_and(|sender| *at <= self.senders[sender].doubtful));
             sorted.go.push(go);
-            // one that was under way before still has no report, however often it is read
+            // one that was in flight before still has no report, however often it is read
             if !go && !under_way {
                 dropped.push(*at);
             }
@@ -172,7 +172,7 @@ impl SendScheduler {
         sorted
     }
 
-    /// Which of the rows are not settled or under way already: ranges of held rows may have been
+    /// Which of the rows are not settled or in flight already: ranges of held rows may have been
     /// merged over those of others.
     fn wanted(&self, rows: &[(i64, Option<usize>)]) -> Vec<bool> {
         let (high, gaps) = (self.tracker.window(0).high, self.tracker.gaps());

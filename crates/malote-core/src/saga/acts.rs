@@ -3,7 +3,7 @@
 use super::{
     Answered, Direction, EntryKind, SagaAction, Status, StepState,
     exchange::DecodedReply,
-    transition::{LegIndex, Transition},
+    working_state::{LegIndex, Transition},
 };
 use crate::inspect::Act;
 
@@ -84,7 +84,7 @@ impl<S> Transition<'_, S> {
             Direction::Do => StepState::Skipped,
             Direction::Undo => StepState::Undone,
         };
-        self.set(at, state);
+        self.set_step_state(at, state);
         self.proceed();
     }
 
@@ -129,7 +129,7 @@ impl<S> Transition<'_, S> {
             self.instance.on_request = true;
         }
         let reason = self.by.as_ref().map(|act| format!("{} asked for it: {}", act.actor, act.reason));
-        self.turn_back(reason.unwrap_or_default());
+        self.start_compensation(reason.unwrap_or_default());
     }
 
     /// Steps that may have been done and have no compensation, not even on request.

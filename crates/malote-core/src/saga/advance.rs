@@ -8,7 +8,7 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{DecodedReply, Exchange},
-    transition::{LegIndex, Transition},
+    working_state::{LegIndex, Transition},
 };
 use crate::{
     Class,
@@ -28,10 +28,10 @@ impl<S> Saga<S> {
             return transition.decision;
         }
         match input {
-            Input::Started => transition.started(),
-            Input::Reply(reply) => transition.reply(reply),
-            Input::Deadline(name) => transition.deadline(&name),
-            Input::GivenUp { operation, reason } => transition.given_up(&operation, reason),
+            Input::Started => transition.on_started(),
+            Input::Reply(reply) => transition.on_reply(reply),
+            Input::Deadline(name) => transition.on_deadline(&name),
+            Input::GivenUp { operation, reason } => transition.on_given_up(&operation, reason),
             Input::Act(act, deed) => transition.act(act, deed),
         }
         transition.decision
@@ -42,26 +42,26 @@ impl<S> Saga<S> {
 type ReplyTarget = Result<(LegIndex, Direction), (Option<LegIndex>, IgnoredReason)>;
 
 impl<'a, S> Transition<'a, S> {
-    /// Once in its life: an instance that has ended stays as a tombstone against a late second start.
-    fn started(&mut self) {
+    /// An instance starts once: after its end it stays as a tombstone, so that a late second start is ignored.
+    fn on_started(&mut self) {
         if self.instance.status != Status::Running || !self.instance.legs.is_empty() {
-            return self.note(None, IgnoredReason::StartedAlready, "started");
+            return self.log_ignored(None, IgnoredReason::StartedAlready, "started");
         }
         self.log_saga(EntryKind::Started, None);
         self.proceed();
     }
 
-    fn reply(&mut self, reply: Reply) {
+    fn on_reply(&mut self, reply: Reply) {
         self.envelope = reply.envelope;
-        match self.asked(&reply.operation) {
-            Err((at, why)) => self.note(at.map(|at| (at, reply.operation.direction)), why, &reply.kind),
-            Ok((at, direction)) => self.answered(at, direction, &reply),
+        match self.reply_target(&reply.operation) {
+            Err((at, why)) => self.log_ignored(at.map(|at| (at, reply.operation.direction)), why, &reply.kind),
+            Ok((at, direction)) => self.apply_reply(at, direction, &reply),
         }
     }
 
     /// The leg that waits for this operation's answer. An answer's type would not tell which attempt, which part, or
     /// which saga.
-    fn asked(&self, operation: &OperationId) -> ReplyTarget {
+    fn reply_target(&self, operation: &OperationId) -> ReplyTarget {
         let at = self.instance.legs.iter().position(|leg| leg.id == operation.leg);
         let Some(at) = at.filter(|_| operation.saga == self.instance.id) else {
             return Err((None, IgnoredReason::NotAsked));
@@ -79,31 +79,33 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    fn answered(&mut self, at: LegIndex, direction: Direction, reply: &Reply) {
+    fn apply_reply(&mut self, at: LegIndex, direction: Direction, reply: &Reply) {
         let Some(exchange) = self.exchange(at, direction) else {
-            return self.note(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
+            return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
         let part = self.instance.legs[at].id.part().to_owned();
         match exchange.apply_reply(&mut self.instance.state, &part, &reply.kind, &reply.payload) {
-            DecodedReply::Other => self.note(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
+            DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
-                self.lost(at, direction, format!("the answer cannot be read: {why}"));
+                self.on_reply_lost(at, direction, format!("the answer cannot be read: {why}"));
             }
-            DecodedReply::Unreadable(_) => self.note(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind),
+            DecodedReply::Unreadable(_) => {
+                self.log_ignored(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind)
+            }
             DecodedReply::Done => {
-                self.definite(at, direction, Answered::Done, None);
-                self.was_done(at, direction);
+                self.on_final_reply(at, direction, Answered::Done, None);
+                self.on_done(at, direction);
             }
             DecodedReply::Refused(reason) => {
-                self.definite(at, direction, Answered::Refused, Some(reason.clone()));
-                self.was_refused(at, direction, reason);
+                self.on_final_reply(at, direction, Answered::Refused, Some(reason.clone()));
+                self.on_refused(at, direction, reason);
             }
         }
     }
 
     /// Records a definite answer and cancels its timer.
-    fn definite(&mut self, at: LegIndex, direction: Direction, answer: Answered, reason: Option<String>) {
+    fn on_final_reply(&mut self, at: LegIndex, direction: Direction, answer: Answered, reason: Option<String>) {
         let what = match answer {
             Answered::Done => EntryKind::Done,
             Answered::Refused => EntryKind::Refused,
@@ -115,52 +117,54 @@ impl<'a, S> Transition<'a, S> {
         self.log_leg(what, at, direction, reason);
     }
 
-    fn was_done(&mut self, at: LegIndex, direction: Direction) {
+    fn on_done(&mut self, at: LegIndex, direction: Direction) {
         match (direction, &self.instance.legs[at].state) {
-            (Direction::Do, state) if !state.is_undo() => self.set(at, StepState::Done),
+            (Direction::Do, state) if !state.is_undo() => self.set_step_state(at, StepState::Done),
             (Direction::Do, _) => {} // late: it is being undone already, and the state knows more now
-            (Direction::Undo, _) => self.set(at, StepState::Undone),
+            (Direction::Undo, _) => self.set_step_state(at, StepState::Undone),
         }
         self.proceed();
     }
 
-    fn was_refused(&mut self, at: LegIndex, direction: Direction, reason: String) {
+    fn on_refused(&mut self, at: LegIndex, direction: Direction, reason: String) {
         match (direction, &self.instance.legs[at].state) {
-            (Direction::Do, state) if !state.is_undo() => self.set(at, StepState::Refused { reason }),
+            (Direction::Do, state) if !state.is_undo() => self.set_step_state(at, StepState::Refused { reason }),
             (Direction::Do, _) => {} // late: undoing what was not done is harmless
-            (Direction::Undo, StepState::UndoFailed { .. }) => self.set(at, StepState::UndoFailed { reason }),
-            (Direction::Undo, _) => self.undo_refused(at, reason),
+            (Direction::Undo, StepState::UndoFailed { .. }) => {
+                self.set_step_state(at, StepState::UndoFailed { reason })
+            }
+            (Direction::Undo, _) => self.on_compensation_refused(at, reason),
         }
         self.proceed();
     }
 
     /// A compensation that is refused is tried again for a while: there is nothing better to do.
-    fn undo_refused(&mut self, at: LegIndex, reason: String) {
+    fn on_compensation_refused(&mut self, at: LegIndex, reason: String) {
         let policy = self.policy(at, Direction::Undo);
-        match policy.is_some_and(|policy| self.rest(at, Direction::Undo, Class::Transient, &policy)) {
-            true => self.set(at, StepState::UndoResting { reason }),
-            false => self.failed(at, reason),
+        match policy.is_some_and(|policy| self.schedule_retry(at, Direction::Undo, Class::Transient, &policy)) {
+            true => self.set_step_state(at, StepState::UndoResting { reason }),
+            false => self.fail_compensation(at, reason),
         }
     }
 
-    fn failed(&mut self, at: LegIndex, reason: String) {
+    fn fail_compensation(&mut self, at: LegIndex, reason: String) {
         self.log_leg(EntryKind::Failed, at, Direction::Undo, Some(reason.clone()));
-        self.set(at, StepState::UndoFailed { reason });
+        self.set_step_state(at, StepState::UndoFailed { reason });
     }
 
-    fn deadline(&mut self, name: &str) {
+    fn on_deadline(&mut self, name: &str) {
         let set = (0..self.instance.legs.len()).find_map(|at| {
             let is =
                 |direction| self.instance.legs[at].asking(direction).is_some_and(|a| a.timer.as_deref() == Some(name));
             [Direction::Do, Direction::Undo].into_iter().find(|d| is(*d)).map(|direction| (at, direction))
         });
         let Some((at, direction)) = set else {
-            return self.note(None, IgnoredReason::NotSet, name);
+            return self.log_ignored(None, IgnoredReason::NotSet, name);
         };
         self.asking(at, direction).timer = None;
         match self.instance.legs[at].state {
             StepState::Resting | StepState::UndoResting { .. } => self.ask_again(at, direction),
-            _ => self.timed_out(at, direction),
+            _ => self.on_timeout(at, direction),
         }
         self.proceed();
     }
@@ -175,28 +179,28 @@ impl<'a, S> Transition<'a, S> {
     }
 
     /// A timeout leaves the outcome unknown.
-    fn timed_out(&mut self, at: LegIndex, direction: Direction) {
+    fn on_timeout(&mut self, at: LegIndex, direction: Direction) {
         let Some(policy) = self.policy(at, direction) else { return };
-        // the policy's time begins when it has been asked in vain for the first time
+        // the policy's time limit counts from the first timeout
         if self.asking(at, direction).failures > 0 {
             self.asking(at, direction).waited_ms += policy.deadline.as_millis() as u64;
         }
         let reason = format!("no answer within {:?}", policy.deadline);
         self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
-        if self.rest(at, direction, Class::Unknown, &policy) {
+        if self.schedule_retry(at, direction, Class::Unknown, &policy) {
             let state = match direction {
                 Direction::Do => StepState::Resting,
                 Direction::Undo => StepState::UndoResting { reason },
             };
-            return self.set(at, state);
+            return self.set_step_state(at, state);
         }
         let asks = self.asking(at, direction).asks;
         let reason = format!("no answer within {:?}, asked {asks} times", policy.deadline);
-        self.unanswered(at, direction, reason);
+        self.on_no_reply(at, direction, reason);
     }
 
-    /// Counts a failure; sets the timer for the next time, unless it is to be given up.
-    fn rest(&mut self, at: LegIndex, direction: Direction, class: Class, policy: &Policy) -> bool {
+    /// Counts a failure and sets the retry timer. Returns `false` if the policy allows no more attempts.
+    fn schedule_retry(&mut self, at: LegIndex, direction: Direction, class: Class, policy: &Policy) -> bool {
         let dice =
             jitter(&self.instance.operation(&self.instance.legs[at], direction), self.asking(at, direction).failures);
         let asking = self.asking(at, direction);
@@ -209,28 +213,28 @@ impl<'a, S> Transition<'a, S> {
         true
     }
 
-    fn given_up(&mut self, operation: &OperationId, reason: String) {
-        match self.asked(operation) {
-            Ok((at, direction)) if self.awaits(at, direction) => self.lost(at, direction, reason),
-            Ok((at, direction)) => self.note(Some((at, direction)), IgnoredReason::NotAwaited, &reason),
-            Err((at, why)) => self.note(at.map(|at| (at, operation.direction)), why, &reason),
+    fn on_given_up(&mut self, operation: &OperationId, reason: String) {
+        match self.reply_target(operation) {
+            Ok((at, direction)) if self.awaits(at, direction) => self.on_reply_lost(at, direction, reason),
+            Ok((at, direction)) => self.log_ignored(Some((at, direction)), IgnoredReason::NotAwaited, &reason),
+            Err((at, why)) => self.log_ignored(at.map(|at| (at, operation.direction)), why, &reason),
         }
     }
 
-    /// No answer will come that can be used.
-    fn lost(&mut self, at: LegIndex, direction: Direction, reason: String) {
+    /// No usable answer will come.
+    fn on_reply_lost(&mut self, at: LegIndex, direction: Direction, reason: String) {
         self.cancel_timer(at, direction);
-        self.unanswered(at, direction, reason);
+        self.on_no_reply(at, direction, reason);
         self.proceed();
     }
 
-    fn unanswered(&mut self, at: LegIndex, direction: Direction, reason: String) {
+    fn on_no_reply(&mut self, at: LegIndex, direction: Direction, reason: String) {
         match direction {
             Direction::Do => {
                 self.log_leg(EntryKind::Unknown, at, direction, Some(reason.clone()));
-                self.set(at, StepState::Unknown { reason });
+                self.set_step_state(at, StepState::Unknown { reason });
             }
-            Direction::Undo => self.failed(at, reason),
+            Direction::Undo => self.fail_compensation(at, reason),
         }
     }
 
@@ -240,7 +244,7 @@ impl<'a, S> Transition<'a, S> {
         leg.state.is_pending() && leg.direction() == direction
     }
 
-    /// The command that is under way, or was last.
+    /// The command that is in flight, or was sent last.
     pub fn exchange(&self, at: LegIndex, direction: Direction) -> Option<&'a Exchange<S>> {
         let (_, step) = self.step(at)?;
         match direction {
@@ -253,7 +257,7 @@ impl<'a, S> Transition<'a, S> {
     }
 
     /// Records an input that changes nothing.
-    fn note(&mut self, leg: Option<(LegIndex, Direction)>, why: IgnoredReason, what: &str) {
+    fn log_ignored(&mut self, leg: Option<(LegIndex, Direction)>, why: IgnoredReason, what: &str) {
         self.ignore(why);
         let reason = Some(format!("{what}: {why}"));
         match leg {

@@ -14,37 +14,40 @@
 //!  compensated ◀── release ◀── void        after the pivot: forward only, or stuck until a person acts
 //! ```
 
+// A saga decides in `advance.rs`, which applies an input (`input.rs`) and lets `next_steps.rs` choose what follows.
+// Both write to a `Transition` (`working_state.rs`), which collects the `Decision` (`output.rs`).
+
 mod acts;
 mod address;
 mod advance;
 mod allowed_acts;
 mod check;
 mod command;
-mod decision;
 mod definition;
 mod draw;
+mod erased;
 mod exchange;
 mod fields;
 mod input;
 mod instance;
-mod machine;
+mod next_steps;
 mod operation;
 mod outline;
-mod proceed;
+mod output;
 mod step;
 mod store;
-mod transition;
+mod working_state;
 
 pub use address::{Address, BadAddress, DEFINITION, INSTANCE, OPERATION, Presence, Reception, UNDOES, VERSION};
 pub use check::{BadDefinition, Mistake};
 pub use command::{Answer, Command, CommandType, Never};
-pub use decision::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
 pub use definition::{Group, Saga};
+pub use erased::Machine;
 pub use input::{Input, Reply, SagaAction};
 pub use instance::{Answered, Instance, Leg, Sent, Status, StepRequest, StepState, Stored, UnreadableState};
-pub use machine::Machine;
 pub use operation::{Direction, LegId, NoOperation, OperationId};
 pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
+pub use output::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
 pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
 pub use store::{
     ActionOutcome, Loaded, LogRow, OpenAction, Recalled, RequestedAction, SagaChange, SagaCount, SagaFilter, SagaRow,

@@ -5,16 +5,16 @@
 //!   ──────────                                     ────────────
 //!   a step refused or unknown                      a step is being undone ──▶ wait
 //!     before the pivot, or the pivot refused       the last stage with something to undo ──▶ undo it
-//!         ──▶ turn back                            nothing left
+//!         ──▶ compensate                           nothing left
 //!     otherwise ──▶ stuck                            all undone ──▶ compensated
 //!   a step pending ──▶ wait                          some failed ──▶ stuck
 //!   all done ──▶ next stage, or completed
 //! ```
 
-use super::{Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, transition::Transition};
+use super::{Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, working_state::Transition};
 
 impl<S> Transition<'_, S> {
-    /// Goes on as far as it goes without another input.
+    /// Advances as far as possible without another input.
     pub fn proceed(&mut self) {
         match self.instance.heading {
             Direction::Do => self.forward(),
@@ -23,50 +23,50 @@ impl<S> Transition<'_, S> {
     }
 
     fn forward(&mut self) {
-        while let Some(stage) = self.reached() {
+        while let Some(stage) = self.last_stage_reached() {
             let legs = self.legs_of(stage);
             let failed = legs.iter().copied().find(|at| self.instance.legs[*at].is_open(Direction::Do));
             if let Some(failed) = failed {
                 let leg = &self.instance.legs[failed];
                 let reason = format!("{}: {}", leg.id, leg.state.reason().unwrap_or_default());
                 return match self.may_turn_back() {
-                    true => self.turn_back(reason),
-                    false => self.stuck(reason),
+                    true => self.start_compensation(reason),
+                    false => self.set_stuck(reason),
                 };
             }
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
-                return self.goes(Status::Running);
+                return self.set_status(Status::Running);
             }
             if stage + 1 >= self.saga.stages.len() {
                 return self.end(Status::Completed, EntryKind::Completed);
             }
-            self.enter(stage + 1);
+            self.enter_stage(stage + 1);
         }
         match self.saga.stages.is_empty() {
             true => self.end(Status::Completed, EntryKind::Completed),
             false => {
-                self.enter(0);
+                self.enter_stage(0);
                 self.forward();
             }
         }
     }
 
     /// The last stage of which a step was reached.
-    pub fn reached(&self) -> Option<usize> {
+    pub fn last_stage_reached(&self) -> Option<usize> {
         (0..self.instance.legs.len()).filter_map(|at| self.step(at)).map(|(stage, _)| stage).max()
     }
 
     /// Asks for every step of a stage that the state calls for.
-    fn enter(&mut self, stage: usize) {
+    fn enter_stage(&mut self, stage: usize) {
         let saga = self.saga;
         let first = self.instance.legs.len();
         for step in &saga.stages[stage] {
             let called = step.called_for(&self.instance.state);
             if called.is_empty() {
-                self.reach(LegId::of(&step.name), StepState::LeftOut);
+                self.add_leg(LegId::of(&step.name), StepState::LeftOut);
             }
             for leg in called {
-                self.reach(leg, StepState::Asked);
+                self.add_leg(leg, StepState::Asked);
             }
         }
         for at in first..self.instance.legs.len() {
@@ -77,7 +77,7 @@ impl<S> Transition<'_, S> {
         }
     }
 
-    fn reach(&mut self, id: LegId, state: StepState) {
+    fn add_leg(&mut self, id: LegId, state: StepState) {
         let doing = StepRequest { attempt: 1, ..StepRequest::default() };
         self.instance.legs.push(Leg { id, state, doing, undoing: None });
     }
@@ -85,14 +85,14 @@ impl<S> Transition<'_, S> {
     /// Whether the saga may still undo what it did by itself: up to the pivot, and when the pivot itself
     /// has definitely not been done.
     pub fn may_turn_back(&self) -> bool {
-        let (Some(pivot), Some(reached)) = (self.saga.pivot(), self.reached()) else { return true };
+        let (Some(pivot), Some(reached)) = (self.saga.pivot(), self.last_stage_reached()) else { return true };
         let refused =
             || self.legs_of(pivot).iter().all(|at| matches!(self.instance.legs[*at].state, StepState::Refused { .. }));
         reached < pivot || (reached == pivot && refused())
     }
 
-    /// Turns the saga back. Whatever has not answered yet may have been done, and is undone, too.
-    pub fn turn_back(&mut self, reason: String) {
+    /// Starts compensating. A step that has not answered yet may have been done, so it is compensated, too.
+    pub fn start_compensation(&mut self, reason: String) {
         self.instance.heading = Direction::Undo;
         self.instance.reason = Some(reason.clone());
         self.log_saga(EntryKind::TurnedBack, Some(reason));
@@ -101,7 +101,7 @@ impl<S> Transition<'_, S> {
                 self.cancel_timer(at, Direction::Do);
                 let reason = "the saga turned back before it answered".to_owned();
                 self.log_leg(EntryKind::Unknown, at, Direction::Do, Some(reason.clone()));
-                self.set(at, StepState::Unknown { reason });
+                self.set_step_state(at, StepState::Unknown { reason });
             }
         }
         self.unwind();
@@ -119,13 +119,13 @@ impl<S> Transition<'_, S> {
                 }
             }
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
-                return self.goes(Status::Compensating);
+                return self.set_status(Status::Compensating);
             }
         }
         let open: Vec<String> = self.instance.open().map(|leg| leg.id.to_string()).collect();
         match open.is_empty() {
             true => self.end(Status::Compensated, EntryKind::Compensated),
-            false => self.stuck(format!("not undone: {}", open.join(", "))),
+            false => self.set_stuck(format!("not undone: {}", open.join(", "))),
         }
     }
 
@@ -137,15 +137,15 @@ impl<S> Transition<'_, S> {
         asked && self.step(at).is_some_and(|(_, step)| step.undo(state, *on_request).is_some())
     }
 
-    fn goes(&mut self, status: Status) {
+    fn set_status(&mut self, status: Status) {
         if self.instance.heading == Direction::Do {
             self.instance.reason = None;
         }
         self.instance.status = status;
     }
 
-    /// Going back, the reason stays the one for turning back; what is open is seen by the steps.
-    fn stuck(&mut self, reason: String) {
+    /// While compensating, the instance keeps the reason why that began; the steps show what is still open.
+    fn set_stuck(&mut self, reason: String) {
         if self.instance.status != Status::Stuck {
             self.log_saga(EntryKind::Stuck, Some(reason.clone()));
         }

@@ -46,7 +46,7 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    pub fn set(&mut self, at: LegIndex, state: StepState) {
+    pub fn set_step_state(&mut self, at: LegIndex, state: StepState) {
         self.instance.legs[at].state = state;
     }
 
@@ -62,7 +62,7 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    /// Makes the command if none is under way, sends it, and sets its timer.
+    /// Makes the command if none is in flight, sends it, and sets its timer.
     pub fn ask(&mut self, at: LegIndex, direction: Direction) {
         if let Err(reason) = self.write_command(at, direction) {
             return self.cannot_ask(at, direction, reason);
@@ -81,7 +81,7 @@ impl<'a, S> Transition<'a, S> {
             Direction::Do => StepState::Asked,
             Direction::Undo => StepState::Undoing,
         };
-        self.set(at, state);
+        self.set_step_state(at, state);
         self.log_leg(EntryKind::Asked, at, direction, None);
         if let Some(policy) = policy {
             self.set_timer(at, direction, "deadline", policy.deadline);
@@ -112,7 +112,7 @@ impl<'a, S> Transition<'a, S> {
     fn cannot_ask(&mut self, at: LegIndex, direction: Direction, reason: String) {
         self.log_leg(EntryKind::Unfit, at, direction, Some(reason.clone()));
         self.asking(at, direction).answer = Some(Answered::Refused);
-        self.set(
+        self.set_step_state(
             at,
             match direction {
                 Direction::Do => StepState::Refused { reason },
