@@ -1,6 +1,6 @@
-//! The outbox: rows in by statement, rows out by position.
+//! The outbox: transactions publish to it, and the relay reads it by position.
 
-use crate::{Problem, sql::Statement, store::Inner, tx::still_open};
+use crate::{Problem, flow, sql::Statement, store::Inner, tx::still_open};
 use bytes::Bytes;
 use futures::TryStreamExt as _;
 use malote_core::{
@@ -14,8 +14,28 @@ use sqlx::{
     query::Query,
 };
 use std::sync::atomic::Ordering;
+use uuid::Uuid;
 
 impl Inner {
+    /// Writes envelopes to the outbox, and records the flows that they begin and end. Returns the events that begin one.
+    pub(crate) async fn publish(
+        &self,
+        connection: &mut PgConnection,
+        envelopes: &[Envelope],
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let published = envelopes.iter().map(|envelope| (envelope.id, &*envelope.kind, &*envelope.key));
+        let flows = self.expectations.changes(published);
+        let ended = self.end_flows(connection, &flows.ended, &[]).await;
+        ended.map_err(|error| self.failed("noting that flows have ended", error))?;
+        if flows.begun.is_empty() {
+            return self.append(connection, envelopes).await.map(|()| Vec::new());
+        }
+        // the outbox's own parameters are $1 to $6
+        let begin = self.sql.begin_flows.with(&[("$1", "$7")]);
+        self.append_beside(&begin, flow::begun_rows(&flows.begun), connection, envelopes).await?;
+        Ok(flows.begun.into_values().map(|(event, _)| event).collect())
+    }
+
     /// Writes sealed envelopes, in the order given.
     pub(crate) async fn append(&self, connection: &mut PgConnection, envelopes: &[Envelope]) -> Result<(), StoreError> {
         let query = match envelopes {
@@ -26,8 +46,8 @@ impl Inner {
         self.append_by(query, connection, envelopes).await
     }
 
-    /// The same by a statement that does something else besides, and has one argument more for that.
-    pub(crate) async fn append_beside(
+    /// Appends, and runs `other` with its one argument in the same round trip.
+    async fn append_beside(
         &self,
         other: &Statement,
         argument: String,
@@ -53,13 +73,17 @@ impl Inner {
     pub(crate) async fn read(&self, window: &Window) -> Result<Read, StoreError> {
         let read = async {
             let (since, mut session) = self.reader().await?;
-            let read = self.show(&mut session, window).await?;
+            let read = self.read_window(&mut session, window).await?;
             self.keep_reader(since, session).await.map(|()| read)
         };
         read.await.map_err(|error| self.failed("reading the outbox", error))
     }
 
-    pub(crate) async fn show(&self, connection: &mut PgConnection, window: &Window) -> Result<Read, sqlx::Error> {
+    pub(crate) async fn read_window(
+        &self,
+        connection: &mut PgConnection,
+        window: &Window,
+    ) -> Result<Read, sqlx::Error> {
         let limit = i64::try_from(window.limit).unwrap_or(i64::MAX).max(1);
         let share = (UNEVEN * Read::BYTES / limit).min(Read::BYTES);
         let sql = &self.sql;

@@ -45,7 +45,7 @@ impl Inner {
 
     async fn rows_of(&self, window: &Window) -> Result<Read, sqlx::Error> {
         let mut session = self.session().await?;
-        let read = self.show(&mut session, window).await?;
+        let read = self.read_window(&mut session, window).await?;
         session.done().await.map(|()| read)
     }
 

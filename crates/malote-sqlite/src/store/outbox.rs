@@ -8,11 +8,26 @@ use malote_core::{
 };
 use serde_json::{Value, json};
 use sqlx::{AssertSqlSafe, Row as _, SqliteConnection, query};
+use uuid::Uuid;
 
 /// Rows removed in one transaction, so that nobody waits long behind it.
 const REMOVED_AT_ONCE: i64 = 1_000;
 /// Transactions of one round of upkeep.
 const ROUNDS: u32 = 20;
+
+/// Writes envelopes to the outbox, and records the flows that they begin and end. Returns the last row's position,
+/// and the events that begin a flow.
+pub(super) async fn publish(
+    store: &Sqlite,
+    tx: &mut SqliteConnection,
+    envelopes: &[Envelope],
+) -> Result<(i64, Vec<Uuid>), StoreError> {
+    let published = envelopes.iter().map(|envelope| (envelope.id, &*envelope.kind, &*envelope.key));
+    let changes = store.0.expectations.changes(published);
+    flow::end(tx, &changes.ended, &[]).await?;
+    let last = append(tx, envelopes, flow::begun_rows(&changes)).await?;
+    Ok((last, changes.begun.into_values().map(|(event, _)| event).collect()))
+}
 
 /// Writes envelopes, and with them the rows of flows that begin. Returns the last envelope's position.
 pub(super) async fn append(
@@ -20,7 +35,7 @@ pub(super) async fn append(
     envelopes: &[Envelope],
     flows: Option<String>,
 ) -> Result<i64, StoreError> {
-    // in one go: each statement that is waited for costs two threads a turn
+    // one call: each awaited statement costs two thread switches
     let behind_flows = |append: &'static str| match flows {
         Some(flows) => query(AssertSqlSafe([flow::BEGIN, append].join(";"))).bind(flows),
         None => query(append),

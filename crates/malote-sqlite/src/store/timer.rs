@@ -96,7 +96,7 @@ async fn fire(store: &Sqlite, until: Option<i64>, most: u32) -> Result<Fired, St
     let gone = sqlx::query_as(include_str!("../../sql/fire_remove.sql")).bind(moved).fetch_all(&mut *tx).await;
     let published: Vec<(String, String, String)> = gone.map_err(failed(doing))?;
     let published = published.into_iter().map(|(id, kind, key)| (id.parse().unwrap_or_default(), kind, key));
-    flow::published(store, &mut tx, &published.collect::<Vec<_>>()).await?;
+    flow::note_flows(store, &mut tx, &published.collect::<Vec<_>>()).await?;
     let woken = store.clone();
     tx.commit(doing, move || {
         if moved > 0 {

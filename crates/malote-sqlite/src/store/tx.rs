@@ -167,7 +167,7 @@ impl Transaction for Tx {
         }
         self.locked.check(GOING_ON)?;
         let store = self.store.clone();
-        let (last, begun) = super::flow::publish(&store, self, &envelopes).await?;
+        let (last, begun) = super::outbox::publish(&store, self, &envelopes).await?;
         self.appended = Some(last);
         self.begun.extend(begun);
         Ok(())
