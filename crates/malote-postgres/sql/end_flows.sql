@@ -1,5 +1,5 @@
 -- Ends the open flows of consumers $1 that began with types $2 for keys $3, but not with the events $4. One that is
--- late stays for a while, to be counted. The last condition: as in append.sql.
+-- late stays for a while, to be counted. The last condition: as in append_outbox.sql.
 WITH ended AS (
     DELETE FROM malote.flow f
      USING unnest($1::text[], $2::text[], $3::text[]) AS e (consumer, type, key)

@@ -1,7 +1,7 @@
 -- Writes changed instances over the revisions that were read, and adds to their histories. Returns a row for each one
 -- that still had its revision. What was only noted, such as a duplicate, leaves changed_at: it would make a saga that
 -- stands still look alive. LIMIT: as in load_saga.sql. IS NOT TRUE keeps the planner off the partial indexes.
--- The last condition: as in append.sql. unnest is in the select list: in FROM, each array would get a tuple store.
+-- The last condition: as in append_outbox.sql. unnest is in the select list: in FROM, each array would get a tuple store.
 WITH written AS (
     UPDATE malote.saga s
        SET status = c.status, heading = c.heading, on_request = c.on_request, reason = c.reason, state = c.state,

@@ -52,7 +52,7 @@ impl Inner {
     ) -> Result<Due, sqlx::Error> {
         let mut tx = self.begin().await?;
         let types: Vec<String> = types.iter().map(|kind| text(kind)).collect();
-        let lanes = self.sql.claim_unhandled.query().bind(consumer).bind(types).bind(i64::from(ask.most));
+        let lanes = self.sql.claim_unhandled_lanes.query().bind(consumer).bind(types).bind(i64::from(ask.most));
         let lanes = lanes.fetch_all(&mut *tx).await?;
         if lanes.is_empty() {
             tx.rollback().await?;
@@ -78,7 +78,7 @@ impl Inner {
 
     /// How many second attempts may be made now.
     async fn tokens(&self, connection: &mut PgConnection, consumer: &str, ask: &ClaimDue) -> Result<f64, sqlx::Error> {
-        let budget = self.sql.claim_budget.query().bind(consumer);
+        let budget = self.sql.refill_retry_budget.query().bind(consumer);
         budget.bind(ask.budget.per_second).bind(ask.budget.burst).fetch_one(connection).await?.try_get("tokens")
     }
 
@@ -88,7 +88,7 @@ impl Inner {
         connection: &mut PgConnection,
         consumer: &str,
     ) -> Result<(bool, Option<Duration>), sqlx::Error> {
-        let row = self.sql.due.query().bind(consumer).fetch_one(connection).await?;
+        let row = self.sql.next_due_lane.query().bind(consumer).fetch_one(connection).await?;
         let next = row.try_get::<Option<i64>, _>("next")?;
         Ok((row.try_get("overdue")?, next.map(|next| Duration::from_micros(next.max(0).cast_unsigned()))))
     }
@@ -101,7 +101,7 @@ impl Inner {
         ask: &ClaimDue,
         tokens: f64,
     ) -> Result<Vec<PgRow>, sqlx::Error> {
-        let lanes = self.sql.claim_due.query().bind(consumer).bind(i64::from(ask.most)).bind(tokens >= 1.0);
+        let lanes = self.sql.claim_due_lanes.query().bind(consumer).bind(i64::from(ask.most)).bind(tokens >= 1.0);
         let lanes =
             lanes.bind(LOOKED_AT.max(i64::from(ask.most))).bind(ask.suspect).fetch_all(&mut *connection).await?;
         let mut empty = Vec::new();

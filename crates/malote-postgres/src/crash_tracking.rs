@@ -18,7 +18,7 @@ impl Inner {
         let take = async {
             let (topics, numbers): (Vec<String>, Vec<i32>) = partitions.iter().cloned().unzip();
             let mut session = self.session().await?;
-            let query = self.sql.take_custody.query().bind(consumer).bind(who.0).bind(topics).bind(numbers);
+            let query = self.sql.claim_custody.query().bind(consumer).bind(who.0).bind(topics).bind(numbers);
             let rows = query.fetch_all(&mut *session).await?;
             session.done().await?;
             rows.iter()
@@ -32,18 +32,18 @@ impl Inner {
     pub(crate) async fn give_back(&self, consumer: &str, who: ProcessId) -> Result<(), StoreError> {
         let give = async {
             let mut session = self.session().await?;
-            self.sql.give_back.query().bind(consumer).bind(who.0).execute(&mut *session).await?;
+            self.sql.release_custody.query().bind(consumer).bind(who.0).execute(&mut *session).await?;
             session.done().await
         };
         give.await.map_err(|error| self.failed(format!("giving back the partitions of {consumer}"), error))
     }
 
     pub(crate) async fn runs(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.counts(&self.sql.runs, consumer, what).await
+        self.counts(&self.sql.list_open_runs, consumer, what).await
     }
 
     pub(crate) async fn runs_begin(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.counts(&self.sql.runs_begin, consumer, what).await
+        self.counts(&self.sql.begin_runs, consumer, what).await
     }
 
     async fn counts(&self, sql: &Statement, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
@@ -61,7 +61,7 @@ impl Inner {
     }
 
     pub(crate) async fn runs_ended(&self, tx: &mut Tx, consumer: &str, what: &[String]) -> Result<(), StoreError> {
-        let ended = self.sql.runs_ended.query().bind(consumer).bind(texts(what)).execute(&mut **tx).await;
+        let ended = self.sql.end_runs.query().bind(consumer).bind(texts(what)).execute(&mut **tx).await;
         ended.map(drop).map_err(|error| self.failed(format!("ending runs of {consumer}"), error))
     }
 }

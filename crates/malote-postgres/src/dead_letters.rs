@@ -26,7 +26,7 @@ impl Inner {
         self.mark_inbox(tx, &consumer, dead.admission.as_slice(), DEAD).await?;
         let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(record::key));
         let Some(key) = key.as_deref() else { return Ok(()) };
-        for (wanted, change) in [(fresh, &self.sql.count_dead), (hold, &self.sql.settle_hold)] {
+        for (wanted, change) in [(fresh, &self.sql.increment_lane_dead), (hold, &self.sql.hold_lane)] {
             if wanted {
                 change.query().bind(&consumer).bind(&topic).bind(key).execute(&mut **tx).await?;
             }
@@ -37,7 +37,7 @@ impl Inner {
     /// Marks the row as rejected, if it is in malote's own outbox.
     async fn refuse(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), sqlx::Error> {
         let Some(seq) = dead.offset else { return Ok(()) };
-        let query = self.sql.refuse.query().bind(seq).bind(text(&dead.by.to_string())).bind(text(&dead.what));
+        let query = self.sql.mark_refused.query().bind(seq).bind(text(&dead.by.to_string())).bind(text(&dead.what));
         query.execute(&mut **tx).await.map(drop)
     }
 
@@ -50,7 +50,7 @@ impl Inner {
         hold: bool,
     ) -> Result<bool, sqlx::Error> {
         let key = dead.key.as_deref().map(record::key);
-        let query = self.sql.set_aside.query();
+        let query = self.sql.insert_dead_letter.query();
         let query = query
             .bind(text(&dead.by.to_string()))
             .bind(text(&dead.what))
@@ -79,13 +79,14 @@ impl Inner {
 
     /// Keeps the place of a letter that had been redriven; see [`malote_core::Parked::redriven`].
     pub(crate) async fn keep_place(&self, tx: &mut Tx, dead: &DeadLetter, place: i64) -> Result<(), sqlx::Error> {
-        let keep = self.sql.keep_place.query().bind(text(&dead.by.to_string())).bind(text(&dead.what)).bind(place);
+        let keep =
+            self.sql.save_letter_place.query().bind(text(&dead.by.to_string())).bind(text(&dead.what)).bind(place);
         keep.execute(&mut **tx).await.map(drop)
     }
 
     /// Reads and locks a dead letter, if it exists.
     pub(crate) async fn letter(&self, connection: &mut PgConnection, id: i64) -> Result<Option<Letter>, sqlx::Error> {
-        let locking = self.sql.dead_letter.with(&[("WHERE id = $1", "WHERE id = $1 FOR UPDATE")]);
+        let locking = self.sql.load_dead_letter.with(&[("WHERE id = $1", "WHERE id = $1 FOR UPDATE")]);
         let row = locking.query().bind(id).fetch_optional(connection).await?;
         row.map(|row| record::read(&row)).transpose()
     }
@@ -100,7 +101,7 @@ impl Inner {
             self.mark_inbox(connection, consumer, letter.admission().as_slice(), DISCARDED).await?;
             if let Some(key) = &letter.dead.key {
                 let topic = &letter.dead.topic;
-                self.sql.settle_lock.query().bind(consumer).bind(topic).bind(key).execute(&mut *connection).await?;
+                self.sql.lock_lane.query().bind(consumer).bind(topic).bind(key).execute(&mut *connection).await?;
                 let lane = self.sql.discard_lane.query().bind(consumer).bind(topic).bind(key).bind(letter.holds_key);
                 lane.execute(&mut *connection).await?;
                 self.sql.end_lane.query().bind(consumer).bind(topic).bind(key).execute(&mut *connection).await?;

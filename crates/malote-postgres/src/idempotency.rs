@@ -32,7 +32,7 @@ impl IdempotencyStore for Postgres {
         let doing = "recording the answer to a request";
         let headers = serde_json::to_string(&answer.headers);
         let headers = headers.map_err(|e| Problem::Database(sqlx::Error::Encode(e.into())).while_doing(doing))?;
-        let query = self.inner.sql.finish.query().bind(name(request)).bind(owner);
+        let query = self.inner.sql.store_response.query().bind(name(request)).bind(owner);
         let query = query.bind(answer.status.cast_signed()).bind(headers).bind(answer.body.as_ref());
         let done = query.execute(&mut **tx).await.map_err(|error| self.inner.failed(doing, error))?;
         Ok(done.rows_affected() == 1)
@@ -42,7 +42,7 @@ impl IdempotencyStore for Postgres {
         let release = async {
             let _place = self.inner.request_permit().await?;
             let mut session = self.inner.session().await?;
-            let query = self.inner.sql.release.query().bind(name(request)).bind(owner);
+            let query = self.inner.sql.release_request.query().bind(name(request)).bind(owner);
             let freed = query.execute(&mut *session).await?.rows_affected();
             session.done().await.map(|()| freed == 1)
         };
@@ -61,7 +61,7 @@ impl Inner {
         let _place = self.request_permit().await?;
         loop {
             let mut session = self.session().await?;
-            let query = self.sql.claim.query().bind(name(request));
+            let query = self.sql.claim_request.query().bind(name(request));
             let query = query.bind(text(&request.caller)).bind(text(&request.scope)).bind(text(&request.key));
             let query = query.bind(fingerprint.as_slice()).bind(owner).bind(micros(lease));
             let found = query.fetch_optional(&mut *session).await?;
@@ -69,7 +69,7 @@ impl Inner {
                 found.map(|row| if row.try_get("won")? { Ok(Claim::Won) } else { record::read(&row) }).transpose()?;
             let decided = match decided {
                 Some(Claim::Running(left)) if left.is_zero() => {
-                    let query = self.sql.take_over.query().bind(name(request)).bind(fingerprint.as_slice());
+                    let query = self.sql.take_over_request.query().bind(name(request)).bind(fingerprint.as_slice());
                     let taken = query.bind(owner).bind(micros(lease)).execute(&mut *session).await?;
                     // If the owner or another attempt won the race, read the claim again.
                     (taken.rows_affected() == 1).then_some(Claim::Won)

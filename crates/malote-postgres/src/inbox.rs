@@ -36,7 +36,7 @@ impl Inner {
             let new = self.write(tx, consumer, &own).await?;
             others.iter().zip(new).for_each(|(other, new)| admitted[other.at].new = new);
             let (ids, days) = columns(others.iter().map(|other| other.first));
-            self.sql.renew.query().bind(consumer).bind(ids).bind(days).execute(tx).await?;
+            self.sql.renew_inbox.query().bind(consumer).bind(ids).bind(days).execute(tx).await?;
         }
         Ok(admitted)
     }
@@ -104,7 +104,7 @@ impl Inner {
         once.dedup_by_key(|(row, _)| *row);
         let (ids, days) = columns(once.iter().map(|(row, _)| *row));
         let sources: Vec<Option<&str>> = once.iter().map(|(_, source)| *source).collect();
-        let query = self.sql.admit.query().bind(consumer).bind(ids).bind(days).bind(sources);
+        let query = self.sql.admit_events.query().bind(consumer).bind(ids).bind(days).bind(sources);
         let written = query.fetch_all(connection).await?;
         let mut written = written.iter().map(admission).collect::<Result<HashSet<_>, _>>()?;
         // of one that comes twice in a batch, the first is new
@@ -122,7 +122,7 @@ impl Inner {
             return Ok(Sources::new());
         }
         let (ids, days) = columns(rows.iter().copied());
-        let there = self.sql.seen.query().bind(consumer).bind(ids).bind(days).fetch_all(connection).await?;
+        let there = self.sql.find_in_inbox.query().bind(consumer).bind(ids).bind(days).fetch_all(connection).await?;
         there.iter().map(|row| Ok((admission(row)?, row.try_get("source")?))).collect()
     }
 

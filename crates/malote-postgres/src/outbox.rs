@@ -40,8 +40,8 @@ impl Inner {
     pub(crate) async fn append(&self, connection: &mut PgConnection, envelopes: &[Envelope]) -> Result<(), StoreError> {
         let query = match envelopes {
             [] => return Ok(()),
-            [envelope] => one(&self.sql.append_one, envelope),
-            _ => all(&self.sql.append, envelopes),
+            [envelope] => one(&self.sql.append_outbox_one, envelope),
+            _ => all(&self.sql.append_outbox, envelopes),
         };
         self.append_by(query, connection, envelopes).await
     }
@@ -54,7 +54,7 @@ impl Inner {
         connection: &mut PgConnection,
         envelopes: &[Envelope],
     ) -> Result<(), StoreError> {
-        let statement = self.sql.append.beside(other);
+        let statement = self.sql.append_outbox.beside(other);
         self.append_by(all(&statement, envelopes).map(|query| query.bind(argument)), connection, envelopes).await
     }
 
@@ -92,12 +92,12 @@ impl Inner {
             false => sql.read_gaps.around("{tail}", &sql.read_tail),
         };
         if !self.has_large_rows.load(Ordering::Relaxed) {
-            let read = ask(&sql.read.around("{rows}", &rows), &mut *connection, window, share).await?;
+            let read = ask(&sql.read_outbox.around("{rows}", &rows), &mut *connection, window, share).await?;
             if !read.cut {
                 return Ok(read);
             }
         }
-        let bounded = sql.read.around("{rows}", &sql.read_bounded.around("{rows}", &rows));
+        let bounded = sql.read_outbox.around("{rows}", &sql.read_bounded.around("{rows}", &rows));
         let read = ask(&bounded, connection, window, Read::BYTES).await?;
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
         self.has_large_rows.store(read.rows.iter().any(is_large), Ordering::Relaxed);
@@ -153,7 +153,7 @@ pub(crate) fn bounds(ranges: &Ranges) -> (Vec<i64>, Vec<i64>) {
     ranges.iter().unzip()
 }
 
-/// A row of `read.sql`, column by column in its order; `None` for the one that only tells which transactions have ended.
+/// A row of `read_outbox.sql`, column by column in its order; `None` for the one that only tells which transactions have ended.
 fn decode(row: &PgRow) -> Result<Option<Row>, sqlx::Error> {
     let Some(seq) = row.try_get_unchecked(2)? else { return Ok(None) };
     let written = || {

@@ -117,12 +117,12 @@ impl Inner {
         lanes: &[Lane],
     ) -> Result<HashMap<(String, String), LaneState>, sqlx::Error> {
         let (topics, keys) = names(lanes);
-        let keep = self.sql.keep_lanes.query().bind(consumer).bind(topics).bind(keys);
+        let keep = self.sql.pin_lanes.query().bind(consumer).bind(topics).bind(keys);
         let (topics, keys) = columns(&keep.fetch_all(&mut **tx).await?)?;
         if topics.is_empty() {
             return Ok(HashMap::new());
         }
-        let rows = self.sql.lanes.query().bind(consumer).bind(topics).bind(keys).fetch_all(&mut **tx).await?;
+        let rows = self.sql.load_lanes.query().bind(consumer).bind(topics).bind(keys).fetch_all(&mut **tx).await?;
         let state = |busy| if busy { LaneState::Busy } else { LaneState::Passing };
         let of = |row: &PgRow| Ok(((row.try_get("topic")?, row.try_get("key")?), state(row.try_get("busy")?)));
         rows.iter().map(of).collect()
@@ -141,7 +141,7 @@ impl Inner {
         let topics: Vec<String> = lanes.iter().map(|lane| text(&lane.topic)).collect();
         let keys: Vec<Cow<'_, str>> = lanes.iter().map(|lane| record::key(&lane.key)).collect();
         let keys: Vec<&str> = keys.iter().map(AsRef::as_ref).collect();
-        let query = self.sql.pass.query().bind(consumer).bind(topics).bind(keys);
+        let query = self.sql.count_passed.query().bind(consumer).bind(topics).bind(keys);
         let passed = query.execute(&mut **tx).await;
         passed
             .map(drop)
@@ -157,7 +157,7 @@ impl Inner {
         let keys: Vec<Cow<'_, str>> = letters.iter().map(|l| record::key(&l.lane.key)).collect();
         let failed = || letters.iter().map(|l| l.setback.as_ref());
         let (first, last) = spans(letters);
-        let query = self.sql.park.query().bind(consumer).bind(topics);
+        let query = self.sql.park_messages.query().bind(consumer).bind(topics);
         let query = query.bind(keys.iter().map(AsRef::as_ref).collect::<Vec<&str>>());
         let query = query.bind(letters.iter().map(|l| text(&l.what)).collect::<Vec<_>>());
         let query = query.bind(letters.iter().map(|l| l.admission.map(|a| a.event_id)).collect::<Vec<_>>());
@@ -186,7 +186,7 @@ impl Inner {
             let lane = (text(&letter.lane.topic), record::key(&letter.lane.key).into_owned());
             lanes.entry(lane).or_insert((wait, letter.setback.is_some()));
         }
-        for (statement, heads) in [(&self.sql.park_lane, false), (&self.sql.park_head, true)] {
+        for (statement, heads) in [(&self.sql.create_parking_lanes, false), (&self.sql.schedule_lane_heads, true)] {
             let chosen = || lanes.iter().filter(|(_, (_, head))| *head || !heads);
             let (topics, keys): (Vec<&str>, Vec<&str>) =
                 chosen().map(|((topic, key), _)| (topic.as_str(), key.as_str())).unzip();

@@ -94,11 +94,11 @@ impl Inner {
 
     fn outbox_partition(&self, (first, beyond): &Bounds) -> Statement {
         let words = [("FIRST", first.as_str()), ("BEYOND", beyond), ("MARGIN", &(self.partition_rows / 4).to_string())];
-        self.sql.make_outbox_partition.with(&words)
+        self.sql.create_outbox_partition.with(&words)
     }
 
     fn inbox_partition(&self, (first, beyond): &Bounds) -> Statement {
-        self.sql.make_inbox_partition.with(&[("FIRST", first), ("BEYOND", beyond)])
+        self.sql.create_inbox_partition.with(&[("FIRST", first), ("BEYOND", beyond)])
     }
 
     /// Ranges of the outbox from `first` up to and including `last`, as far as one run goes.
@@ -141,7 +141,7 @@ impl Inner {
         from: i32,
         to: i32,
     ) -> Result<Vec<Bounds>, sqlx::Error> {
-        let rows = self.sql.days_ahead.query().bind(from).bind(to).fetch_all(connection).await?;
+        let rows = self.sql.list_days_ahead.query().bind(from).bind(to).fetch_all(connection).await?;
         rows.iter().map(|row| Ok((row.try_get("first")?, row.try_get("beyond")?))).collect()
     }
 
@@ -172,7 +172,7 @@ impl Inner {
             return Ok(false);
         }
         let mut session = self.session().await?;
-        let statement = self.sql.newest_row.with(&[("NAME", &partition.name)]);
+        let statement = self.sql.check_partition_age.with(&[("NAME", &partition.name)]);
         let row = statement.query().bind(micros(self.keep_outbox)).fetch_optional(&mut *session).await?;
         session.done().await?;
         row.map_or(Ok(false), |row| row.try_get("young"))
@@ -222,7 +222,7 @@ impl Inner {
         connection: &mut PgConnection,
         of: &str,
     ) -> Result<Vec<Partition>, sqlx::Error> {
-        let rows = self.sql.partitions.query().bind(of).fetch_all(connection).await?;
+        let rows = self.sql.list_partitions.query().bind(of).fetch_all(connection).await?;
         let partition = |row: &sqlx::postgres::PgRow| {
             Ok(Partition {
                 name: row.try_get("name")?,
@@ -237,11 +237,11 @@ impl Inner {
     /// Runs statements in their own transaction, under the maintenance lock and with short timeouts.
     pub(crate) async fn step(&self, statements: &Statement) -> Result<DdlOutcome, sqlx::Error> {
         let mut tx = self.begin().await?;
-        let ours: bool = tx.fetch_one(self.sql.partition_lock.text()).await?.try_get("ours")?;
+        let ours: bool = tx.fetch_one(self.sql.lock_partition_upkeep.text()).await?.try_get("ours")?;
         if !ours {
             return Ok(DdlOutcome::Later);
         }
-        tx.execute(self.sql.partition_limits.text()).await?;
+        tx.execute(self.sql.set_partition_limits.text()).await?;
         let done = match tx.execute(statements.text()).await {
             Ok(_) => tx.commit().await,
             Err(error) => tx.rollback().await.and(Err(error)),

@@ -29,7 +29,7 @@ impl Inner {
                 session.done().await?;
                 return answer(&row, name, who, lasts);
             }
-            self.sql.make_relay.query().bind(name).execute(&mut *session).await?;
+            self.sql.create_relay.query().bind(name).execute(&mut *session).await?;
             session.done().await?;
         }
     }
@@ -70,7 +70,7 @@ impl Inner {
     async fn store_cursor(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, sqlx::Error> {
         let (first, last) = bounds(&cursor.gaps);
         let mut session = self.relay_session().await?;
-        let query = self.sql.save.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
+        let query = self.sql.save_cursor.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
         let query = query.bind(cursor.high).bind(first).bind(last).bind(micros(lasts));
         let kept = query.fetch_optional(&mut *session).await?;
         session.done().await?;
@@ -86,7 +86,7 @@ impl Inner {
     pub(crate) async fn gap_holders(&self) -> Result<Vec<String>, StoreError> {
         let ask = async {
             let mut session = self.relay_session().await?;
-            let rows = self.sql.gap_holders.query().fetch_all(&mut *session).await?;
+            let rows = self.sql.list_gap_holders.query().fetch_all(&mut *session).await?;
             session.done().await?;
             rows.iter().map(|row| row.try_get("holder")).collect::<Result<Vec<String>, sqlx::Error>>()
         };

@@ -9,7 +9,7 @@ use malote_core::{Release, inspect::UnhandledType};
 impl Inner {
     pub(crate) async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), sqlx::Error> {
         let mut session = self.session().await?;
-        let note = self.sql.note_release.query().bind(consumer).bind(Release::id(types));
+        let note = self.sql.record_release.query().bind(consumer).bind(Release::id(types));
         let types: Vec<String> = types.iter().map(|kind| text(kind)).collect();
         note.bind(types).bind(micros(Release::REMEMBERED)).execute(&mut *session).await?;
         session.done().await
@@ -17,7 +17,7 @@ impl Inner {
 
     pub(crate) async fn releases(&self, consumer: &str) -> Result<Vec<Release>, sqlx::Error> {
         let mut session = self.session().await?;
-        let asked = self.sql.releases.query().bind(consumer).bind(micros(Release::REMEMBERED));
+        let asked = self.sql.list_releases.query().bind(consumer).bind(micros(Release::REMEMBERED));
         let rows = asked.fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(record::read).collect()
@@ -25,7 +25,7 @@ impl Inner {
 
     pub(crate) async fn unhandled(&self, most: i64) -> Result<Vec<UnhandledType>, sqlx::Error> {
         let mut session = self.session().await?;
-        let rows = self.sql.unhandled.query().bind(most).fetch_all(&mut *session).await?;
+        let rows = self.sql.list_unhandled.query().bind(most).fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(record::read).collect()
     }

@@ -48,7 +48,7 @@ impl Inner {
                 tx.commit().await?;
                 Ok(batch(rows, most))
             }
-            Prune::Answers(_) => self.prune_by(&self.sql.prune_answers, what, most).await,
+            Prune::Answers(_) => self.prune_by(&self.sql.prune_responses, what, most).await,
             Prune::Audit(_) => self.prune_by(&self.sql.prune_audit, what, most).await,
             Prune::Sagas(_) => self.prune_by(&self.sql.prune_sagas, what, most).await,
             Prune::Tombstones(_) => self.prune_by(&self.sql.prune_tombstones, what, most).await,
@@ -62,14 +62,14 @@ impl Inner {
     async fn keep_backlog(&self, consumer: &str, messages: u64, oldest: Duration) -> Result<(), sqlx::Error> {
         let mut session = self.session().await?;
         let query =
-            self.sql.keep_backlog.query().bind(text(consumer)).bind(messages.cast_signed()).bind(micros(oldest));
+            self.sql.save_backlog.query().bind(text(consumer)).bind(messages.cast_signed()).bind(micros(oldest));
         query.execute(&mut *session).await?;
         session.done().await
     }
 
     async fn keep_replayable(&self, young: Duration) -> Result<(), sqlx::Error> {
         let mut session = self.session().await?;
-        self.sql.keep_replayable.query().bind(seconds(young)).execute(&mut *session).await?;
+        self.sql.save_replay_limit.query().bind(seconds(young)).execute(&mut *session).await?;
         session.done().await
     }
 
@@ -120,7 +120,7 @@ impl Inner {
     async fn prune_day(&self, name: &str, keep: Duration, most: u32, cutoff: NaiveDate) -> Result<Pruned, sqlx::Error> {
         let word = [("NAME", name)];
         let mut session = self.session().await?;
-        let look = self.sql.prune_inbox_look.with(&word);
+        let look = self.sql.prune_inbox_check.with(&word);
         let look = look.query().bind(micros(keep)).fetch_one(&mut *session).await?;
         let open = look.try_get::<bool, _>("open")?;
         if open || look.try_get("young")? {

@@ -12,7 +12,7 @@ impl Inner {
         let (names, values): (Vec<String>, Vec<i64>) =
             settings.iter().map(|(name, value)| (text(name), *value)).unzip();
         let mut session = self.session().await?;
-        let query = self.sql.keep_settings.query().bind(text(prefix)).bind(names).bind(values);
+        let query = self.sql.save_settings.query().bind(text(prefix)).bind(names).bind(values);
         query.execute(&mut *session).await?;
         session.done().await
     }

@@ -68,7 +68,7 @@ impl Inner {
     ) -> Result<bool, sqlx::Error> {
         let heads = || lanes.iter().map(|lane| &lane.claimed[0]);
         let (topics, keys) = names(heads());
-        let query = self.sql.settle_take.query().bind(consumer).bind(topics).bind(keys);
+        let query = self.sql.remove_parked.query().bind(consumer).bind(topics).bind(keys);
         let query = query.bind(heads().map(|head| head.epoch).collect::<Vec<_>>());
         let gone = query.bind(places(messages)).bind(state).fetch_one(&mut **tx).await?;
         let (lanes_there, messages_there): (i64, i64) = (gone.try_get("lanes")?, gone.try_get("messages")?);
@@ -91,7 +91,7 @@ impl Inner {
         if what.is_empty() {
             return Ok(());
         }
-        let keep = self.sql.keep_failed_attempts.query().bind(consumer).bind(what).bind(keys).bind(histories);
+        let keep = self.sql.save_failed_attempts.query().bind(consumer).bind(what).bind(keys).bind(histories);
         keep.execute(connection).await.map(drop)
     }
 
@@ -100,7 +100,7 @@ impl Inner {
         if messages.is_empty() {
             return Ok(());
         }
-        let back = self.sql.settle_back.query().bind(consumer).bind(places(messages));
+        let back = self.sql.uncount_runs.query().bind(consumer).bind(places(messages));
         back.execute(&mut **tx).await.map(drop)
     }
 
@@ -115,7 +115,7 @@ impl Inner {
             return Ok(true);
         }
         let failed = || heads.iter().map(|(_, failed)| failed);
-        let query = self.sql.settle_again.query().bind(consumer);
+        let query = self.sql.postpone_retries.query().bind(consumer);
         let query = query.bind(heads.iter().map(|(head, _)| head.n).collect::<Vec<_>>());
         let query = query.bind(failed().map(|failed| micros(failed.wait)).collect::<Vec<_>>());
         let query = query.bind(failed().map(|failed| count(failed.attempts)).collect::<Vec<_>>());
@@ -135,7 +135,7 @@ impl Inner {
         let heads = || lanes.iter().map(|lane| &lane.claimed[0]);
         let Some(holds) = heads().map(|head| head.holds).min() else { return Ok(HashMap::new()) };
         let (topics, keys) = names(heads());
-        let query = self.sql.settle_next.query().bind(consumer).bind(topics).bind(keys).bind(micros(holds));
+        let query = self.sql.claim_next_messages.query().bind(consumer).bind(topics).bind(keys).bind(micros(holds));
         let query = query.bind(lanes.iter().map(|lane| i64::from(lane.most)).collect::<Vec<_>>());
         let query = query.bind(heads().map(Parked::is_suspect).collect::<Vec<_>>());
         let rows = query.bind(Parked::BYTES / lanes.len() as i64).fetch_all(&mut **tx).await?;
@@ -163,14 +163,15 @@ impl Inner {
         lanes: Vec<(String, String)>,
     ) -> Result<(), sqlx::Error> {
         let (topics, keys): (Vec<String>, Vec<String>) = lanes.into_iter().unzip();
-        let lock = self.sql.lock_empty.query().bind(consumer).bind(&topics).bind(&keys);
+        let lock = self.sql.lock_empty_lanes.query().bind(consumer).bind(&topics).bind(&keys);
         let locked = columns(&lock.fetch_all(&mut *connection).await?)?;
         if locked.0.len() < topics.len() {
-            let put_off = self.sql.postpone_empty.query().bind(consumer).bind(topics).bind(keys).bind(micros(SOON));
+            let put_off =
+                self.sql.postpone_empty_lanes.query().bind(consumer).bind(topics).bind(keys).bind(micros(SOON));
             put_off.execute(&mut *connection).await?;
         }
         if !locked.0.is_empty() {
-            let end = self.sql.end_empty.query().bind(consumer).bind(locked.0).bind(locked.1);
+            let end = self.sql.end_empty_lanes.query().bind(consumer).bind(locked.0).bind(locked.1);
             end.execute(&mut *connection).await?;
         }
         Ok(())

@@ -42,7 +42,7 @@ impl Inner {
             When::After(after) => (None, micros(after)),
         });
         let (at, after): (Vec<_>, Vec<_>) = due.unzip();
-        let query = self.sql.schedule.query().bind(column(all, |(_, e)| e.id)).bind(at).bind(after);
+        let query = self.sql.insert_scheduled.query().bind(column(all, |(_, e)| e.id)).bind(at).bind(after);
         let query = query.bind(column(all, |(_, e)| &*e.kind)).bind(column(all, |(_, e)| &*e.topic));
         let query = query.bind(column(all, |(_, e)| &*e.key)).bind(headers).bind(column(all, |(_, e)| &*e.payload));
         let written = query.execute(connection).await.map_err(|error| self.failed(doing(), error))?;
@@ -54,7 +54,7 @@ impl Inner {
         if ids.is_empty() {
             return Ok(0);
         }
-        let gone = self.sql.cancel.query().bind(ids).execute(connection).await;
+        let gone = self.sql.cancel_scheduled.query().bind(ids).execute(connection).await;
         let gone = gone.map_err(|error| self.failed("taking back what was scheduled", error))?;
         Ok(gone.rows_affected())
     }
@@ -69,7 +69,7 @@ impl Inner {
 
     async fn read_schedule(&self) -> Result<Schedule, sqlx::Error> {
         let mut session = self.session().await?;
-        let row = self.sql.scheduled_due.query().fetch_one(&mut *session).await?;
+        let row = self.sql.count_scheduled_due.query().fetch_one(&mut *session).await?;
         session.done().await?;
         let (due, next): (i64, Option<i64>) = (row.try_get("due")?, row.try_get("next")?);
         let next = next.map(|next| Duration::from_micros(next.cast_unsigned()));
@@ -84,9 +84,9 @@ impl Inner {
             return Ok(Fired { moved: 0, next });
         }
         let mut tx = self.begin().await?;
-        let ours: bool = self.sql.fire_lock.query().fetch_one(&mut *tx).await?.try_get("ours")?;
+        let ours: bool = self.sql.lock_scheduled.query().fetch_one(&mut *tx).await?.try_get("ours")?;
         let moved = if ours {
-            let fired = self.sql.fire.query().bind(i64::from(most)).bind(until).fetch_all(&mut *tx).await?;
+            let fired = self.sql.fire_scheduled.query().bind(i64::from(most)).bind(until).fetch_all(&mut *tx).await?;
             let published = fired.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?, row.try_get(2)?)));
             self.note_flows(&mut tx, &published.collect::<Result<Vec<_>, sqlx::Error>>()?).await?;
             fired.len()

@@ -82,8 +82,14 @@ impl Adopted {
         let mut session = inner.session().await.map_err(failed)?;
         let types =
             table.look(&mut session).await.map_err(failed)?.map_err(|error| error.while_doing(doing.clone()))?;
-        let about =
-            inner.sql.adopting.query().bind(inner.schema.as_str()).fetch_one(&mut *session).await.map_err(failed)?;
+        let about = inner
+            .sql
+            .check_adoption
+            .query()
+            .bind(inner.schema.as_str())
+            .fetch_one(&mut *session)
+            .await
+            .map_err(failed)?;
         session.done().await.map_err(failed)?;
         let keeps_dead: bool = about.try_get("keeps_dead").map_err(failed)?;
         let names_process: bool = about.try_get("names_process").map_err(failed)?;
@@ -122,13 +128,21 @@ impl Adopted {
     /// No rows when it is another relay's turn.
     async fn lock(&self, most: u32, except: &ClaimExclusions) -> Result<(Claimed, Option<Vec<ReadRow>>), sqlx::Error> {
         let mut tx = self.inner.begin().await?;
-        let turn =
-            self.inner.sql.take_turn.query().bind(&*self.name).bind(self.one_at_a_time).fetch_one(&mut *tx).await?;
+        let turn = self
+            .inner
+            .sql
+            .lock_adopted_table
+            .query()
+            .bind(&*self.name)
+            .bind(self.one_at_a_time)
+            .fetch_one(&mut *tx)
+            .await?;
         if !turn.try_get::<bool, _>("ours")? {
             return Ok((Claimed { tx, ids: Vec::new() }, None));
         }
         let topics = except.topics.iter().filter_map(|topic| topic.strip_prefix(&self.common.prefix));
-        let query = self.sql.claim.query().bind(i64::from(most)).bind(&except.ids).bind(topics.collect::<Vec<_>>());
+        let query =
+            self.sql.claim_rows.query().bind(i64::from(most)).bind(&except.ids).bind(topics.collect::<Vec<_>>());
         let rows = query.fetch_all(&mut *tx).await?;
         let rows = rows.iter().map(|row| self.common.read(row)).collect::<Result<Vec<ReadRow>, _>>()?;
         self.found.fetch_or(!rows.is_empty(), Ordering::Relaxed);
@@ -144,13 +158,13 @@ impl Adopted {
     ) -> Result<(), sqlx::Error> {
         let ids: Vec<&str> = published.iter().filter_map(|at| claimed.ids.get(*at)).map(String::as_str).collect();
         if !ids.is_empty() {
-            self.sql.mark.query().bind(ids).execute(&mut *claimed.tx).await?;
+            self.sql.mark_rows.query().bind(ids).execute(&mut *claimed.tx).await?;
         }
         for (at, letter) in dead.iter().filter(|_| self.keeps_dead()) {
             let Some(id) = claimed.ids.get(*at) else { continue };
             self.inner.insert_dead(&mut claimed.tx, letter, false).await?;
             let by = letter.by.to_string();
-            self.inner.sql.skip.query().bind(by).bind(id).execute(&mut *claimed.tx).await?;
+            self.inner.sql.skip_row.query().bind(by).bind(id).execute(&mut *claimed.tx).await?;
         }
         claimed.tx.commit().await
     }
@@ -159,7 +173,8 @@ impl Adopted {
     async fn look(&self) -> Result<(TableStatus, (i64, i64)), sqlx::Error> {
         let mut session = self.inner.inspection_session().await?;
         let counted = i64::try_from(Status::COUNTED).unwrap_or(i64::MAX);
-        let row = self.sql.standing.query().bind(counted + 1).bind(&*self.quoted).fetch_one(&mut *session).await?;
+        let row =
+            self.sql.status_adopted.query().bind(counted + 1).bind(&*self.quoted).fetch_one(&mut *session).await?;
         session.done().await?;
         let standing = TableStatus {
             pending: row.try_get::<i64, _>("pending")?.cast_unsigned(),
@@ -172,7 +187,7 @@ impl Adopted {
 
     /// Stops skipping rows that were resolved directly in the table.
     async fn forget(&self) -> Result<(), sqlx::Error> {
-        let Some(statement) = &self.sql.skipped_gone else { return Ok(()) };
+        let Some(statement) = &self.sql.prune_skipped else { return Ok(()) };
         let mut session = self.inner.session().await?;
         statement.query().execute(&mut *session).await?;
         session.done().await
@@ -227,7 +242,7 @@ impl ClaimSource for Adopted {
     }
 
     fn keeps_dead(&self) -> bool {
-        self.sql.skipped_gone.is_some()
+        self.sql.prune_skipped.is_some()
     }
 
     async fn settle(

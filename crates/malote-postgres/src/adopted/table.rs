@@ -8,11 +8,11 @@ use sqlx::{PgConnection, Row};
 /// What is done with the table.
 #[derive(Clone)]
 pub(super) struct TableStatements {
-    pub(super) claim: Statement,
-    pub(super) mark: Statement,
-    pub(super) standing: Statement,
+    pub(super) claim_rows: Statement,
+    pub(super) mark_rows: Statement,
+    pub(super) status_adopted: Statement,
     /// Forgets dead letters' rows that are gone, where there is a place for them.
-    pub(super) skipped_gone: Option<Statement>,
+    pub(super) prune_skipped: Option<Statement>,
 }
 
 /// The names of a layout, checked, and quoted for a statement.
@@ -70,7 +70,7 @@ impl Table {
         &self,
         connection: &mut PgConnection,
     ) -> Result<Result<ColumnTypes, Problem>, sqlx::Error> {
-        let query = sqlx::query(include_str!("../../sql/columns.sql")).bind(self.schema.as_str());
+        let query = sqlx::query(include_str!("../../sql/list_columns.sql")).bind(self.schema.as_str());
         let rows = query.bind(self.table.as_str()).fetch_all(connection).await?;
         let columns: Vec<(String, String)> =
             rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?))).collect::<Result<_, sqlx::Error>>()?;
@@ -144,13 +144,13 @@ impl Table {
         ];
         let statement = |text| Statement::of(text, &words);
         TableStatements {
-            claim: statement(include_str!("../../sql/claim_rows.sql")),
-            mark: statement(match self.mark {
+            claim_rows: statement(include_str!("../../sql/claim_rows.sql")),
+            mark_rows: statement(match self.mark {
                 Some(_) => include_str!("../../sql/mark_rows.sql"),
                 None => include_str!("../../sql/delete_rows.sql"),
             }),
-            standing: statement(include_str!("../../sql/standing.sql")),
-            skipped_gone: by.is_some().then(|| statement(include_str!("../../sql/skipped_gone.sql"))),
+            status_adopted: statement(include_str!("../../sql/status_adopted.sql")),
+            prune_skipped: by.is_some().then(|| statement(include_str!("../../sql/prune_skipped.sql"))),
         }
     }
 

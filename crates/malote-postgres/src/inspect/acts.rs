@@ -22,7 +22,7 @@ impl Inner {
         target: &str,
         outcome: &str,
     ) -> Result<(), sqlx::Error> {
-        let query = self.sql.audit.query().bind(text(&act.actor)).bind(name).bind(text(target));
+        let query = self.sql.insert_audit.query().bind(text(&act.actor)).bind(name).bind(text(target));
         query.bind(text(&act.reason)).bind(text(outcome)).execute(connection).await.map(drop)
     }
 
@@ -69,7 +69,7 @@ impl Inner {
     pub(super) async fn erase(&self, act: &Act, key: &str, dry: bool) -> Result<Acted, sqlx::Error> {
         let lane = record::key(key);
         let mut tx = self.begin().await?;
-        self.sql.erase_lock.query().bind(&*lane).execute(&mut *tx).await?;
+        self.sql.lock_key_lanes.query().bind(&*lane).execute(&mut *tx).await?;
         let parked: i64 = self.sql.erase_parked.query().bind(&*lane).fetch_one(&mut *tx).await?.try_get("rows")?;
         let parked = parked.max(0).cast_unsigned();
         let dead = self.sql.erase_dead.query().bind(&*lane).bind(text(key)).execute(&mut *tx).await?.rows_affected();

@@ -85,7 +85,7 @@ impl Inner {
 
     pub(super) async fn check_partitions(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
-        let rest = self.sql.doctor_rest.query().fetch_one(&mut *session).await?;
+        let rest = self.sql.doctor_default_partitions.query().fetch_one(&mut *session).await?;
         let last: i64 = self.sql.last_position.query().fetch_one(&mut *session).await?.try_get("last")?;
         let outbox = self.partitions(&mut session, "outbox").await?;
         let inbox = self.partitions(&mut session, "inbox").await?;
@@ -170,7 +170,7 @@ impl Inner {
 
     pub(super) async fn check_gaps(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
-        let holders = self.sql.gap_holders.query().fetch_all(&mut *session).await?;
+        let holders = self.sql.list_gap_holders.query().fetch_all(&mut *session).await?;
         let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
         session.done().await?;
         let holders = holders.iter().map(|row| row.try_get("holder")).collect::<Result<Vec<String>, _>>()?;

@@ -69,7 +69,7 @@ impl Inner {
     pub(super) async fn dead_letter(&self, id: i64) -> Result<Option<(DeadRow, DeadLetter)>, sqlx::Error> {
         let filter = Filter { ids: Some(vec![id]), ..Filter::default() };
         let Some(row) = self.list_dead(&filter, 0, 1).await?.pop() else { return Ok(None) };
-        let letter: Option<Letter> = self.find(self.sql.dead_letter.query().bind(id)).await?.pop();
+        let letter: Option<Letter> = self.find(self.sql.load_dead_letter.query().bind(id)).await?.pop();
         Ok(letter.map(|letter| (row, letter.dead)))
     }
 

@@ -237,7 +237,7 @@ impl Inner {
     /// Begins a transaction for operator queries.
     pub(crate) async fn inspection_session(&self) -> Result<Session, sqlx::Error> {
         let mut tx = self.begin().await?;
-        tx.execute(self.sql.look.text()).await?;
+        tx.execute(self.sql.set_inspect_limits.text()).await?;
         Ok(Session::Within(tx))
     }
 

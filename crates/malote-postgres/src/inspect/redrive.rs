@@ -26,7 +26,7 @@ impl Inner {
         let (mut acted, mut lanes, mut sent) = (Acted::default(), 0, false);
         for group in self.by_lane(filter).await.map_err(failed)? {
             let mut tx = self.begin().await.map_err(failed)?;
-            self.sql.lock_letters.query().bind(&group).execute(&mut *tx).await.map_err(failed)?;
+            self.sql.lock_dead_letters.query().bind(&group).execute(&mut *tx).await.map_err(failed)?;
             // the letters of a lane become due together
             let (wait, mut opened) = (how.wait(lanes), false);
             for id in group {
@@ -91,13 +91,13 @@ impl Inner {
         }
         let (topic, key) = (&letter.dead.topic, record::key(&letter.key()).into_owned());
         self.lock_lane(connection, consumer, topic, &key).await?;
-        let look = self.sql.redrive_look.query().bind(consumer).bind(topic).bind(&key).bind(letter.place);
+        let look = self.sql.check_redrive_lane.query().bind(consumer).bind(topic).bind(&key).bind(letter.place);
         let lane: LaneProgress = record::read(&look.fetch_one(&mut *connection).await?)?;
         if let Some(refused) = letter.overtaken(&lane, how) {
             return Ok(refused);
         }
         let admission = letter.admission();
-        let parked = self.sql.redrive.query().bind(letter.id).bind(consumer).bind(&key);
+        let parked = self.sql.redrive_dead_letter.query().bind(letter.id).bind(consumer).bind(&key);
         let parked =
             parked.bind(letter.history(act).to_json()).bind(admission.map(|event| event.day)).bind(letter.place);
         if parked.execute(&mut *connection).await?.rows_affected() == 0 {
@@ -124,7 +124,7 @@ impl Inner {
         key: &str,
     ) -> Result<(), sqlx::Error> {
         loop {
-            for statement in [&self.sql.make_lane, &self.sql.settle_lock] {
+            for statement in [&self.sql.create_lane, &self.sql.lock_lane] {
                 let query = statement.query().bind(consumer).bind(topic).bind(key);
                 if query.fetch_optional(&mut *connection).await?.is_some() {
                     return Ok(());
@@ -137,7 +137,7 @@ impl Inner {
     async fn send_again(&self, connection: &mut PgConnection, letter: &Letter) -> Result<Redriven, StoreError> {
         let failed = |error| self.failed("sending a dead letter again", error);
         let by = letter.dead.by.to_string();
-        let claimed = self.sql.claim_again.query().bind(by).bind(&letter.dead.what).execute(&mut *connection).await;
+        let claimed = self.sql.unskip_row.query().bind(by).bind(&letter.dead.what).execute(&mut *connection).await;
         if claimed.map_err(failed)?.rows_affected() == 0 {
             match letter.to_send() {
                 Ok(envelope) => self.append(connection, &[envelope]).await?,

@@ -68,7 +68,8 @@ impl Inner {
         let since = if how.although_forgotten {
             None
         } else {
-            let since = self.sql.replayable.query().bind(seconds(Replay::YOUNG)).fetch_one(&mut *session).await?;
+            let since =
+                self.sql.load_replay_limit.query().bind(seconds(Replay::YOUNG)).fetch_one(&mut *session).await?;
             since.try_get("since")?
         };
         session.done().await?;

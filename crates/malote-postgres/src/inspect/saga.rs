@@ -73,7 +73,7 @@ impl Inner {
         let ask = async {
             let deed = serde_json::to_string(deed).map_err(unwritable)?;
             let mut session = self.session().await?;
-            let query = self.sql.ask_deed.query().bind(saga).bind(deed);
+            let query = self.sql.request_action.query().bind(saga).bind(deed);
             let query = query.bind(text(&act.actor)).bind(cut_reason(&act.reason));
             let row = query.fetch_optional(&mut *session).await?;
             session.done().await?;
@@ -88,7 +88,7 @@ impl Inner {
     }
 
     pub(super) async fn deed_outcome(&self, id: i64) -> Result<Option<ActionOutcome>, sqlx::Error> {
-        Ok(self.find(self.sql.deed_outcome.query().bind(id)).await?.pop())
+        Ok(self.find(self.sql.load_action_outcome.query().bind(id)).await?.pop())
     }
 
     /// Counts instances by definition, version and status.

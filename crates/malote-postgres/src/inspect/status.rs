@@ -17,7 +17,7 @@ impl Inner {
         let outbox = self.sql.status_outbox.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
         let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
         let consumers = self.sql.status_consumers.query().bind(COUNTED + 1).fetch_all(&mut *session).await?;
-        let rest = self.sql.status_rest.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
+        let rest = self.sql.status_counts.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
         let sagas = self.saga_counts(&mut session).await?;
         let saga_versions = self.saga_versions(&mut session).await?;
         let oldest_transaction = self.oldest_transaction(&mut session).await?;

@@ -10,13 +10,14 @@ use sqlx::Row;
 impl Inner {
     pub(super) async fn open_acts(&self, after: i64, most: u32) -> Result<Vec<i64>, sqlx::Error> {
         let mut session = self.session().await?;
-        let rows = self.sql.open_acts.query().bind(after).bind(i64::from(most)).fetch_all(&mut *session).await?;
+        let rows =
+            self.sql.poll_open_actions.query().bind(after).bind(i64::from(most)).fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(|row| row.try_get("id")).collect()
     }
 
     pub(super) async fn take_act(&self, tx: &mut Tx, id: i64) -> Result<Option<RequestedAction>, sqlx::Error> {
-        let row = self.sql.take_act.query().bind(id).fetch_optional(&mut **tx).await?;
+        let row = self.sql.claim_action.query().bind(id).fetch_optional(&mut **tx).await?;
         row.map(|row| record::read(&row)).transpose()
     }
 
@@ -26,7 +27,8 @@ impl Inner {
         asked: &RequestedAction,
         outcome: &ActionOutcome,
     ) -> Result<(), sqlx::Error> {
-        let query = self.sql.answer_act.query().bind(asked.id).bind(cut_reason(&outcome.says)).bind(outcome.denied);
+        let query =
+            self.sql.store_action_outcome.query().bind(asked.id).bind(cut_reason(&outcome.says)).bind(outcome.denied);
         query.execute(&mut **tx).await?;
         let came = cut_reason(&outcome.to_string());
         self.note(tx, &asked.act, &asked.name(), &asked.target(), &came).await

@@ -26,7 +26,7 @@ impl Inner {
     ) -> Result<Vec<Recalled>, sqlx::Error> {
         let ids = column(operations, id);
         self.recall_lock(tx, consumer, &ids).await?;
-        let rows = self.sql.recall.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
+        let rows = self.sql.load_operations.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
         let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
         let found = found.collect::<Result<HashMap<&str, Recalled>, sqlx::Error>>()?;
         Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(Recalled::Unknown)))
@@ -46,7 +46,8 @@ impl Inner {
         answers: &[(OperationId, Message)],
     ) -> Result<(), sqlx::Error> {
         let texts = |of: fn(&Message) -> &str| column(answers, |(_, answer)| text(of(answer)));
-        let query = self.sql.remember.query().bind(consumer).bind(column(answers, |(operation, _)| id(operation)));
+        let query =
+            self.sql.store_operations.query().bind(consumer).bind(column(answers, |(operation, _)| id(operation)));
         let query = query.bind(texts(|it| &it.kind)).bind(texts(|it| &it.topic)).bind(texts(|it| &it.key));
         let query = query.bind(texts(|it| &it.content_type)).bind(column(answers, |(_, answer)| &*answer.payload));
         query.execute(&mut **tx).await.map(drop)
@@ -59,7 +60,7 @@ impl Inner {
         operation: &OperationId,
     ) -> Result<(), sqlx::Error> {
         self.recall_lock(tx, consumer, &[id(operation)]).await?;
-        let query = self.sql.call_off.query().bind(consumer).bind(id(operation));
+        let query = self.sql.cancel_operation.query().bind(consumer).bind(id(operation));
         query.execute(&mut **tx).await.map(drop)
     }
 }

@@ -101,7 +101,7 @@ fn statement(read: &str) -> String {
     if read == "read_bounded" {
         rows = text(include_str!("../../sql/read_bounded.sql")).replace("{rows}", &rows);
     }
-    text(include_str!("../../sql/read.sql")).replace("{rows}", &rows)
+    text(include_str!("../../sql/read_outbox.sql")).replace("{rows}", &rows)
 }
 
 /// A connection with 100,000 rows in the outbox, on which they are prepared.

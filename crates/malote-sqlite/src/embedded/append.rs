@@ -112,7 +112,7 @@ fn take_offsets(log: &LogTx<'_>, partition: i64, records: i64) -> rusqlite::Resu
 fn insert(log: &mut LogTx<'_>, new: &NewRecord, partition: i64, offset: i64) -> rusqlite::Result<()> {
     let record = &new.record;
     log.run(
-        include_str!("../../sql/embedded/insert.sql"),
+        include_str!("../../sql/embedded/insert_record.sql"),
         (log::at(partition, offset), record.key.as_deref(), &new.headers, record.payload.as_deref()),
     )?;
     log.changed.appended.push(Appended { partition, offset, record: record.clone() });
@@ -124,7 +124,7 @@ pub(super) fn topic(log: &mut LogTx<'_>, name: &str) -> rusqlite::Result<Option<
     if let Some(topic) = log.topics.get(name) {
         return Ok(Some(topic.clone()));
     }
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/topic.sql"))?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_partitions.sql"))?;
     let rows = statement.query_map([name], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let rows = rows.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let Some(&(id, _)) = rows.first() else { return Ok(None) };

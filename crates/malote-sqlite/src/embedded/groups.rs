@@ -52,7 +52,7 @@ pub(super) fn join(
             log.connection.last_insert_rowid()
         }
     };
-    log.run(include_str!("../../sql/embedded/join.sql"), (group, millis(lease)))?;
+    log.run(include_str!("../../sql/embedded/join_group.sql"), (group, millis(lease)))?;
     let member = log.connection.last_insert_rowid();
     for name in topics {
         let topic = append::ensure_topic(log, name, partitions)?;
@@ -65,7 +65,7 @@ pub(super) fn join(
 }
 
 fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/group.sql"))?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/find_group.sql"))?;
     statement.query_row([name], |row| row.get(0)).optional()
 }
 
@@ -76,7 +76,7 @@ pub(super) fn renew(
     lease: Duration,
 ) -> rusqlite::Result<(HashSet<i64>, HashSet<i64>)> {
     let ids = Value::from_iter(members.iter().map(|who| who.member)).to_string();
-    let mut statement = log.prepare_cached(include_str!("../../sql/embedded/renew.sql"))?;
+    let mut statement = log.prepare_cached(include_str!("../../sql/embedded/renew_leases.sql"))?;
     let mut rows = statement.query((ids, millis(lease)))?;
     let (mut alive, mut groups) = (HashSet::new(), HashSet::new());
     while let Some(row) = rows.next()? {
@@ -89,7 +89,7 @@ pub(super) fn renew(
 /// Takes out members of these groups whose lease is over.
 pub(super) fn expire_members(log: &mut LogTx<'_>, groups: &HashSet<i64>) -> rusqlite::Result<()> {
     let groups = Value::from_iter(groups.iter().copied()).to_string();
-    let groups = numbers(log, include_str!("../../sql/embedded/bury.sql"), [groups])?;
+    let groups = numbers(log, include_str!("../../sql/embedded/remove_expired_members.sql"), [groups])?;
     groups.into_iter().try_for_each(|group| rebalance(log, group))
 }
 
@@ -100,16 +100,16 @@ fn numbers(log: &LogTx<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlit
 
 /// Takes a member out; what it had goes to the others at once.
 pub(super) fn leave(log: &mut LogTx<'_>, who: Membership) -> rusqlite::Result<()> {
-    log.run(include_str!("../../sql/embedded/leave.sql"), [who.member])?;
+    log.run(include_str!("../../sql/embedded/leave_group.sql"), [who.member])?;
     rebalance(log, who.group)
 }
 
 /// Computes the target assignment, and applies it to unowned partitions.
 fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/members.sql"))?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_members.sql"))?;
     let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let readers = readers.collect::<rusqlite::Result<Vec<_>>>()?;
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/targets.sql"))?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_targets.sql"))?;
     let shares = statement.query_map([group], |row| {
         Ok(PartitionOwner { partition: row.get(0)?, topic: row.get(1)?, target: row.get(2)? })
     })?;
@@ -117,20 +117,20 @@ fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
     for share in assign::assign(&readers, &shares).iter().filter(|share| !shares.contains(share)) {
         log.run(include_str!("../../sql/embedded/set_target.sql"), (group, share.partition, share.target))?;
     }
-    log.run(include_str!("../../sql/embedded/hand_out.sql"), [group])?;
+    log.run(include_str!("../../sql/embedded/assign_unowned.sql"), [group])?;
     changed(log, group)
 }
 
 /// Gives partitions to those who should have them. Ones that are lost already are passed over.
 pub(super) fn hand_over(log: &mut LogTx<'_>, who: Membership, held: &[Assignment]) -> rusqlite::Result<()> {
     for Assignment { partition, epoch } in held {
-        log.run(include_str!("../../sql/embedded/hand_over.sql"), (who.group, partition, who.member, epoch))?;
+        log.run(include_str!("../../sql/embedded/transfer_partition.sql"), (who.group, partition, who.member, epoch))?;
     }
     changed(log, who.group)
 }
 
 fn changed(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
-    log.run(include_str!("../../sql/embedded/changed.sql"), [group])?;
+    log.run(include_str!("../../sql/embedded/bump_generation.sql"), [group])?;
     log.changed.groups.insert(group);
     Ok(())
 }
@@ -145,7 +145,7 @@ pub(super) fn acknowledge(log: &LogTx<'_>, who: Membership, handled: &[(Assignme
 
 /// What a group has not acknowledged of these topics, a JSON array.
 pub(super) fn waiting(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<PartitionBacklog>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/unread.sql"))?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_unread.sql"))?;
     let found = statement.query_map([name, topics], |row| {
         let (partition, offset, records) = (row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.cast_unsigned());
         let age = row.get::<_, Option<i64>>(3)?.map(|age| Duration::from_millis(age.max(0).cast_unsigned()));

@@ -165,12 +165,12 @@ impl Heartbeats {
         let mut concerns = false;
         if std::mem::replace(&mut self.version, version) != version {
             self.others = Some(Instant::now());
-            let generations = pairs(connection, include_str!("../../sql/embedded/generations.sql"))?;
+            let generations = pairs(connection, include_str!("../../sql/embedded/list_generations.sql"))?;
             let is_other = |(group, generation): &(&i64, &i64)| self.generations.get(*group) != Some(generation);
             let groups: HashSet<i64> = generations.iter().filter(is_other).map(|(group, _)| *group).collect();
             assign(members, &groups, connection)?;
             self.generations = generations;
-            let ends = pairs(connection, include_str!("../../sql/embedded/ends.sql"))?;
+            let ends = pairs(connection, include_str!("../../sql/embedded/list_end_offsets.sql"))?;
             for member in members {
                 concerns |= member.state().reaches(&ends);
             }
@@ -200,7 +200,7 @@ impl Heartbeats {
 fn assign(members: &[Arc<Member>], groups: &HashSet<i64>, connection: &Connection) -> Result<()> {
     for member in members {
         let Some(who) = member.state().who.filter(|who| groups.contains(&who.group)) else { continue };
-        let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/owned.sql"))?;
+        let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/list_owned_partitions.sql"))?;
         let rows = statement.query_map([who.group, who.member], |row| {
             Ok(Assigned {
                 partition: row.get(0)?,

@@ -90,7 +90,7 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
 
 /// Reads a range, and returns whether more records may follow.
 fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch.sql"))?;
+    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch_records.sql"))?;
     let ReadRange { partition, from, .. } = range;
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), AT_ONCE as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);

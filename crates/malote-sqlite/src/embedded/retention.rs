@@ -9,13 +9,14 @@ pub(super) const MOST: u64 = 1_000;
 /// Removes some records that are older than `keep` and that every group has acknowledged.
 pub(super) fn retain(open: &LogTx<'_>, keep: Duration) -> rusqlite::Result<u64> {
     let keep = i64::try_from(keep.as_millis()).unwrap_or(i64::MAX);
-    let mut statement = open.connection.prepare_cached(include_str!("../../sql/embedded/floors.sql"))?;
+    let mut statement =
+        open.connection.prepare_cached(include_str!("../../sql/embedded/list_acknowledged_offsets.sql"))?;
     let floors = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let floors = floors.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let mut removed = 0;
     for (partition, floor) in floors {
         let range = (log::at(partition, 0), log::at(partition, floor), keep, (MOST - removed).cast_signed());
-        removed += open.run(include_str!("../../sql/embedded/remove.sql"), range)? as u64;
+        removed += open.run(include_str!("../../sql/embedded/remove_records.sql"), range)? as u64;
     }
     Ok(removed)
 }
@@ -33,7 +34,7 @@ mod tests {
             let fill = "WITH n (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n LIMIT ?1)
                         INSERT INTO record (at, written_at, headers) SELECT n, now, '' FROM n, log_clock";
             log.execute(fill, [records]).unwrap();
-            let mut remove = log.prepare(include_str!("../../sql/embedded/remove.sql")).unwrap();
+            let mut remove = log.prepare(include_str!("../../sql/embedded/remove_records.sql")).unwrap();
             assert_eq!(remove.execute((0, i64::MAX, 3_600_000, 100)).unwrap(), 0, "all are young");
             remove.get_status(StatementStatus::VmStep)
         };

@@ -73,7 +73,7 @@ async fn unhandled(
     types: &[String],
     most: u32,
 ) -> Result<Vec<Candidate>, StoreError> {
-    let rows = sqlx::query(include_str!("../../sql/claim_unhandled.sql"))
+    let rows = sqlx::query(include_str!("../../sql/claim_unhandled_lanes.sql"))
         .bind(record::text(consumer))
         .bind(json!(types).to_string())
         .bind(most)
@@ -109,7 +109,7 @@ async fn claim_some(
         suspect_may &= !suspect;
     }
     let heads = claim(tx, consumer, &lanes, ask.holds).await?;
-    sqlx::query(include_str!("../../sql/spend.sql"))
+    sqlx::query(include_str!("../../sql/spend_retry_budget.sql"))
         .bind(record::text(consumer))
         .bind(spent)
         .execute(tx)
@@ -124,7 +124,7 @@ async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreEr
         return Ok(next);
     }
     let before = store.mark();
-    let left: Option<i64> = sqlx::query_scalar(include_str!("../../sql/due.sql"))
+    let left: Option<i64> = sqlx::query_scalar(include_str!("../../sql/next_due_lane.sql"))
         .bind(record::text(consumer))
         .fetch_one(&store.0.readers)
         .await
@@ -136,7 +136,7 @@ async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreEr
 
 async fn candidates(tx: &mut SqliteConnection, consumer: &str, most: u32) -> Result<Vec<Candidate>, StoreError> {
     let doing = || format!("looking for lanes of {consumer:?} that are due");
-    let rows = sqlx::query(include_str!("../../sql/claim_due.sql"))
+    let rows = sqlx::query(include_str!("../../sql/claim_due_lanes.sql"))
         .bind(record::text(consumer))
         .bind(i64::from(most.saturating_add(LOOK_FURTHER)))
         .fetch_all(tx)
@@ -151,7 +151,7 @@ fn candidate(row: &SqliteRow) -> Result<Candidate, sqlx::Error> {
 }
 
 async fn tokens(tx: &mut SqliteConnection, consumer: &str, budget: Budget) -> Result<f64, StoreError> {
-    sqlx::query_scalar(include_str!("../../sql/claim_budget.sql"))
+    sqlx::query_scalar(include_str!("../../sql/refill_retry_budget.sql"))
         .bind(record::text(consumer))
         .bind(budget.per_second)
         .bind(budget.burst)

@@ -36,7 +36,7 @@ impl Sqlite {
 async fn delete(mut tx: Locked, claims: &[PendingWrite<ReleaseRequest, bool>]) -> Result<Vec<bool>, StoreError> {
     let mut freed = Vec::with_capacity(claims.len());
     for PendingWrite { what: (request, owner), .. } in claims {
-        let deleted = sqlx::query(include_str!("../../sql/release.sql"))
+        let deleted = sqlx::query(include_str!("../../sql/release_request.sql"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)

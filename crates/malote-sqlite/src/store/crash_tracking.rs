@@ -18,7 +18,7 @@ pub(super) async fn take_custody(
     let doing = || format!("taking {} partitions for {consumer:?}", partitions.len());
     let which = json!(partitions).to_string();
     let mut tx = store.lock_light(WriterKind::Task).await?;
-    let left = sqlx::query(include_str!("../../sql/look_custody.sql"))
+    let left = sqlx::query(include_str!("../../sql/list_unreleased_custody.sql"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
         .bind(&which)
@@ -27,7 +27,7 @@ pub(super) async fn take_custody(
         .map_err(failed(doing()))?;
     let left = left.iter().map(|row| Ok((row.try_get("topic")?, row.try_get("partition")?)));
     let left = left.collect::<Result<HashSet<(String, i32)>, sqlx::Error>>().map_err(failed(doing()))?;
-    sqlx::query(include_str!("../../sql/take_custody.sql"))
+    sqlx::query(include_str!("../../sql/claim_custody.sql"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
         .bind(&which)
@@ -41,7 +41,7 @@ pub(super) async fn take_custody(
 pub(super) async fn give_back(store: &Sqlite, consumer: &str, who: ProcessId) -> Result<(), StoreError> {
     let doing = format!("giving back the partitions of {consumer:?}");
     let give_back = || {
-        let give_back = sqlx::query(include_str!("../../sql/give_back.sql")).bind(record::text(consumer));
+        let give_back = sqlx::query(include_str!("../../sql/release_custody.sql")).bind(record::text(consumer));
         give_back.bind(who.0.to_string())
     };
     store.write(WriterKind::Task, &doing, give_back).await.map(drop)
@@ -49,7 +49,7 @@ pub(super) async fn give_back(store: &Sqlite, consumer: &str, who: ProcessId) ->
 
 pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("looking for runs of {} messages", what.len());
-    let rows = sqlx::query(include_str!("../../sql/runs.sql"))
+    let rows = sqlx::query(include_str!("../../sql/list_open_runs.sql"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .fetch_all(&store.0.readers)
@@ -60,7 +60,7 @@ pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Res
 pub(super) async fn runs_begin(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("counting runs of {} messages", what.len());
     let mut tx = store.lock_light(WriterKind::Task).await?;
-    let rows = sqlx::query(include_str!("../../sql/runs_begin.sql"))
+    let rows = sqlx::query(include_str!("../../sql/begin_runs.sql"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .fetch_all(&mut *tx)
@@ -77,7 +77,7 @@ fn counts(rows: &[SqliteRow], what: &[String]) -> Result<Vec<u32>, sqlx::Error> 
 }
 
 pub(super) async fn runs_ended(tx: &mut SqliteConnection, consumer: &str, what: &[String]) -> Result<(), StoreError> {
-    sqlx::query(include_str!("../../sql/runs_ended.sql"))
+    sqlx::query(include_str!("../../sql/end_runs.sql"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .execute(tx)

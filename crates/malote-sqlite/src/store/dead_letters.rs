@@ -15,13 +15,13 @@ pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: 
     let by = dead.by.to_string();
     let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(text));
     let consumer = dead.by.consumer().map(text);
-    let known: Option<i64> = sqlx::query_scalar(include_str!("../../sql/dead_known.sql"))
+    let known: Option<i64> = sqlx::query_scalar(include_str!("../../sql/find_dead_letter.sql"))
         .bind(&by)
         .bind(&dead.what)
         .fetch_optional(&mut *tx)
         .await
         .map_err(failed(doing()))?;
-    query(include_str!("../../sql/set_aside.sql"))
+    query(include_str!("../../sql/insert_dead_letter.sql"))
         .bind(&by)
         .bind(&dead.what)
         .bind(dead.admission.map(|a| a.event_id.to_string()))
@@ -49,10 +49,10 @@ pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: 
     let Some(consumer) = consumer else { return refuse(tx, dead).await };
     if let Some(key) = key {
         if known.is_none() {
-            on_lane(tx, include_str!("../../sql/count_dead.sql"), &consumer, &topic, &key).await?;
+            on_lane(tx, include_str!("../../sql/increment_lane_dead.sql"), &consumer, &topic, &key).await?;
         }
         if hold {
-            on_lane(tx, include_str!("../../sql/settle_hold.sql"), &consumer, &topic, &key).await?;
+            on_lane(tx, include_str!("../../sql/hold_lane.sql"), &consumer, &topic, &key).await?;
         }
     }
     inbox::mark(tx, dead.by.consumer().unwrap_or_default(), dead.admission.as_slice(), inbox::DEAD).await
@@ -62,22 +62,23 @@ pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: 
 async fn refuse(tx: &mut SqliteConnection, dead: &DeadLetter) -> Result<(), StoreError> {
     let Some(seq) = dead.offset else { return Ok(()) };
     let doing = || format!("refusing row {seq} of the outbox");
-    query(include_str!("../../sql/refuse.sql")).bind(seq).execute(&mut *tx).await.map_err(failed(doing()))?;
-    let letter = query(include_str!("../../sql/refuse_letter.sql"));
+    query(include_str!("../../sql/mark_refused.sql")).bind(seq).execute(&mut *tx).await.map_err(failed(doing()))?;
+    let letter = query(include_str!("../../sql/describe_refused.sql"));
     let letter = letter.bind(seq).bind(dead.by.to_string()).bind(&dead.what).execute(tx).await;
     letter.map(drop).map_err(failed(doing()))
 }
 
 /// Keeps the place of a letter that had been redriven; see [`malote_core::Parked::redriven`].
 pub(super) async fn keep_place(tx: &mut SqliteConnection, dead: &DeadLetter, place: i64) -> Result<(), StoreError> {
-    let keep = query(include_str!("../../sql/keep_place.sql")).bind(dead.by.to_string()).bind(&dead.what).bind(place);
+    let keep =
+        query(include_str!("../../sql/save_letter_place.sql")).bind(dead.by.to_string()).bind(&dead.what).bind(place);
     keep.execute(tx).await.map(drop).map_err(failed(format!("setting aside {:?}", dead.what)))
 }
 
 /// Reads a letter; none when there is none of that number.
 pub(super) async fn letter(connection: &mut SqliteConnection, id: i64) -> Result<Option<Letter>, StoreError> {
     let doing = || format!("reading dead letter {id}");
-    let row = query(include_str!("../../sql/dead_letter.sql")).bind(id).fetch_optional(connection).await;
+    let row = query(include_str!("../../sql/load_dead_letter.sql")).bind(id).fetch_optional(connection).await;
     row.map_err(failed(doing()))?.map(|row| record::read(&row)).transpose().map_err(failed(doing()))
 }
 
@@ -91,7 +92,7 @@ pub(super) async fn remove(tx: &mut SqliteConnection, letter: &Letter, wait: i64
         .map_err(failed(format!("taking out dead letter {}", letter.id)))?;
     let (Some(consumer), Some(key)) = (letter.dead.by.consumer().map(text), &letter.dead.key) else { return Ok(()) };
     let topic = &letter.dead.topic;
-    on_lane(tx, include_str!("../../sql/uncount_dead.sql"), &consumer, topic, key).await?;
+    on_lane(tx, include_str!("../../sql/decrement_lane_dead.sql"), &consumer, topic, key).await?;
     if letter.holds_key {
         query(include_str!("../../sql/release_lane.sql"))
             .bind(&consumer)

@@ -12,7 +12,7 @@ use std::{collections::HashSet, time::Duration};
 use uuid::Uuid;
 
 const CLAIMING: &str = "claiming a request";
-const CLAIM: &str = include_str!("../../sql/claim.sql");
+const CLAIM: &str = include_str!("../../sql/claim_request.sql");
 /// The part of it that stands there for each request.
 const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 /// Requests that one statement claims: SQLite takes 32,766 values.
@@ -77,7 +77,7 @@ impl IdempotencyStore for Sqlite {
         if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
             return Ok(Claim::Won);
         }
-        let row = sqlx::query(include_str!("../../sql/claimed.sql"))
+        let row = sqlx::query(include_str!("../../sql/load_request.sql"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)
@@ -108,7 +108,7 @@ impl IdempotencyStore for Sqlite {
         let doing = "recording the answer to a request";
         let headers = serde_json::to_string(&answer.headers).map_err(|error| sqlx::Error::Encode(error.into()));
         let headers = headers.map_err(failed(doing))?;
-        let done = sqlx::query(include_str!("../../sql/finish.sql"))
+        let done = sqlx::query(include_str!("../../sql/store_response.sql"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)

@@ -35,7 +35,7 @@ async fn admit_arrivals(
         let (new, _) = write(tx, consumer, &own).await?;
         others.iter().zip(new).for_each(|(other, new)| admitted[other.at].new = new);
         let first = to_json(others.iter().map(|other| (other.first, None)));
-        sqlx::query(include_str!("../../sql/renew.sql")).bind(consumer).bind(first).execute(tx).await?;
+        sqlx::query(include_str!("../../sql/renew_inbox.sql")).bind(consumer).bind(first).execute(tx).await?;
     }
     Ok((admitted, free))
 }
@@ -74,12 +74,12 @@ async fn write(
         return Ok((Vec::new(), false));
     }
     let admit = match rows {
-        [(row, source)] => sqlx::query(include_str!("../../sql/admit_one.sql"))
+        [(row, source)] => sqlx::query(include_str!("../../sql/admit_one_event.sql"))
             .bind(consumer)
             .bind(row.event_id.to_string())
             .bind(row.day.to_string())
             .bind(*source),
-        _ => sqlx::query(include_str!("../../sql/admit.sql")).bind(consumer).bind(to_json(rows.iter().copied())),
+        _ => sqlx::query(include_str!("../../sql/admit_events.sql")).bind(consumer).bind(to_json(rows.iter().copied())),
     };
     let new = admit.fetch_all(tx).await?;
     let free = new.first().map_or(Ok(false), |row| row.try_get("free"))?;
@@ -97,7 +97,7 @@ async fn sources(
     if rows.is_empty() {
         return Ok((Sources::new(), false));
     }
-    let there = sqlx::query(include_str!("../../sql/seen.sql")).bind(consumer);
+    let there = sqlx::query(include_str!("../../sql/find_in_inbox.sql")).bind(consumer);
     let there = there.bind(to_json(rows.iter().map(|row| (*row, None)))).fetch_all(connection).await?;
     let free = there.first().map_or(Ok(false), |row| row.try_get("free"))?;
     let known = there.iter().filter_map(|row| Some((record::read::<Option<_>>(row).transpose()?, row)));

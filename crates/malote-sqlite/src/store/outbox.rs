@@ -41,7 +41,7 @@ pub(super) async fn append(
         None => query(append),
     };
     let append = match envelopes {
-        [envelope] => behind_flows(include_str!("../../sql/append_one.sql"))
+        [envelope] => behind_flows(include_str!("../../sql/append_outbox_one.sql"))
             .bind(envelope.id.to_string())
             .bind(&envelope.kind)
             .bind(&envelope.topic)
@@ -50,7 +50,7 @@ pub(super) async fn append(
             .bind(envelope.payload.as_ref()),
         _ => {
             let (payloads, rows) = to_rows(envelopes);
-            behind_flows(include_str!("../../sql/append.sql")).bind(payloads).bind(rows)
+            behind_flows(include_str!("../../sql/append_outbox.sql")).bind(payloads).bind(rows)
         }
     };
     let appended = append.execute(tx).await;
@@ -88,7 +88,7 @@ pub(super) async fn read(store: &Sqlite, window: &Window) -> Result<Read, StoreE
         return Ok(Read { ended_below, rows: Vec::new(), cut: false });
     }
     let before = store.mark();
-    let rows = query(include_str!("../../sql/read.sql"))
+    let rows = query(include_str!("../../sql/read_outbox.sql"))
         .bind(ranges_to_json(&window.gaps))
         .bind(window.high)
         .bind(i64::try_from(window.limit).unwrap_or(i64::MAX))

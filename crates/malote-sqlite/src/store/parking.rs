@@ -78,7 +78,7 @@ async fn lanes(tx: &mut SqliteConnection, consumer: &str, lanes: &[Lane]) -> Res
     let doing = || format!("looking at {} lanes of {consumer:?}", lanes.len());
     let asked: Vec<(String, String)> =
         lanes.iter().map(|lane| (record::text(&lane.topic), record::text(&lane.key))).collect();
-    let rows = sqlx::query(include_str!("../../sql/lanes.sql"))
+    let rows = sqlx::query(include_str!("../../sql/load_lanes.sql"))
         .bind(record::text(consumer))
         .bind(json!(asked).to_string())
         .fetch_all(tx)
@@ -103,13 +103,13 @@ async fn park(tx: &mut SqliteConnection, consumer: &str, letters: &[ToPark]) -> 
     let doing = || format!("parking {} messages of {consumer:?}", letters.len());
     let (rows, bytes) = to_rows(letters);
     let rows = Value::Array(rows).to_string();
-    sqlx::query(include_str!("../../sql/park_lane.sql"))
+    sqlx::query(include_str!("../../sql/create_parking_lanes.sql"))
         .bind(record::text(consumer))
         .bind(&rows)
         .execute(&mut *tx)
         .await
         .map_err(failed(doing()))?;
-    sqlx::query(include_str!("../../sql/park.sql"))
+    sqlx::query(include_str!("../../sql/park_messages.sql"))
         .bind(record::text(consumer))
         .bind(&rows)
         .bind(bytes)
@@ -166,7 +166,7 @@ pub(super) async fn pass(
         return Ok(());
     }
     let rows = counts.iter().map(|(lane, n)| json!([record::text(&lane.topic), record::text(&lane.key), n]));
-    sqlx::query(include_str!("../../sql/pass.sql"))
+    sqlx::query(include_str!("../../sql/count_passed.sql"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(rows).to_string())
         .execute(tx)

@@ -16,7 +16,7 @@ pub(super) async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> 
     let file = options.get_filename().to_owned();
     let look = async {
         let mut connection = options.connect().await?;
-        let holds = sqlx::query_scalar(include_str!("../../sql/holds_tables.sql")).fetch_one(&mut connection).await?;
+        let holds = sqlx::query_scalar(include_str!("../../sql/check_tables.sql")).fetch_one(&mut connection).await?;
         connection.close().await.map(|()| holds)
     };
     look.await.map_err(|error| match no_file(&file).or_else(|| permission_hint(&error)) {

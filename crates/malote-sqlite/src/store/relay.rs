@@ -42,7 +42,11 @@ pub(super) async fn take_lease(
     let high = row.try_get("high").map_err(failed(doing()))?;
     let gaps: String = row.try_get("gaps").map_err(failed(doing()))?;
     let last = row.try_get("last").map_err(failed(doing()))?;
-    sqlx::query(include_str!("../../sql/one_lease.sql")).bind(name).execute(&mut *tx).await.map_err(failed(doing()))?;
+    sqlx::query(include_str!("../../sql/remove_other_leases.sql"))
+        .bind(name)
+        .execute(&mut *tx)
+        .await
+        .map_err(failed(doing()))?;
     tx.commit(&doing(), || ()).await?;
     let lease = Lease { name: name.to_owned(), who, epoch };
     Ok(LeaseOutcome::Mine { lease, cursor: Cursor { high, gaps: outbox::ranges_from_json(&gaps)? }, last })
@@ -66,7 +70,7 @@ pub(super) async fn save(
     let doing = format!("storing the cursor of relay {:?}", lease.name);
     // no sync: an older cursor only resends rows, which the inbox deduplicates
     let save = || {
-        sqlx::query(include_str!("../../sql/save.sql"))
+        sqlx::query(include_str!("../../sql/save_cursor.sql"))
             .bind(&lease.name)
             .bind(lease.who.0.to_string())
             .bind(lease.epoch)

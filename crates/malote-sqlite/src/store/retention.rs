@@ -26,7 +26,7 @@ macro_rules! statements {
 fn statements(what: Prune) -> Result<PruneStatements, StoreError> {
     Ok(match what {
         Prune::Inbox(_) => statements!("../../sql/prune_inbox.sql", "malote_inbox", "(consumer, event_id, day)"),
-        Prune::Answers(_) => statements!("../../sql/prune_answers.sql", "malote_idempotency", "rowid"),
+        Prune::Answers(_) => statements!("../../sql/prune_responses.sql", "malote_idempotency", "rowid"),
         Prune::Dead(_) => statements!("../../sql/prune_dead.sql", "malote_dead", "id"),
         Prune::Audit(_) => statements!("../../sql/prune_audit.sql", "malote_audit", "id"),
         Prune::Sagas(_) => statements!("../../sql/prune_sagas.sql", "malote_saga", "id"),
@@ -76,7 +76,7 @@ impl RetentionStore for Sqlite {
     async fn keep_backlog(&self, consumer: &str, messages: u64, oldest: Duration) -> Result<(), StoreError> {
         let doing = "writing down what waits to be handled";
         let keep = || {
-            let keep = sqlx::query(include_str!("../../sql/keep_backlog.sql")).bind(record::text(consumer));
+            let keep = sqlx::query(include_str!("../../sql/save_backlog.sql")).bind(record::text(consumer));
             keep.bind(messages.cast_signed()).bind(millis(oldest))
         };
         self.write(WriterKind::Task, doing, keep).await.map(drop)
@@ -84,7 +84,7 @@ impl RetentionStore for Sqlite {
 
     async fn keep_replayable(&self, young: Duration) -> Result<(), StoreError> {
         let doing = "writing down what may be replayed";
-        let keep = || sqlx::query(include_str!("../../sql/keep_replayable.sql")).bind(seconds(young));
+        let keep = || sqlx::query(include_str!("../../sql/save_replay_limit.sql")).bind(seconds(young));
         self.write(WriterKind::Task, doing, keep).await.map(drop)
     }
 }

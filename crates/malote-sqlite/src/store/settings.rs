@@ -9,9 +9,9 @@ pub(super) async fn keep(store: &Sqlite, prefix: &str, settings: &[(String, i64)
     let doing = "writing down what a process says of itself";
     let settings = json!(settings).to_string();
     let mut tx = store.lock_light(WriterKind::Task).await?;
-    let forget = query(include_str!("../../sql/forget_settings.sql")).bind(prefix).bind(&settings);
+    let forget = query(include_str!("../../sql/remove_settings.sql")).bind(prefix).bind(&settings);
     forget.execute(&mut *tx).await.map_err(failed(doing))?;
-    let keep = query(include_str!("../../sql/keep_settings.sql")).bind(&settings);
+    let keep = query(include_str!("../../sql/save_settings.sql")).bind(&settings);
     keep.execute(&mut *tx).await.map_err(failed(doing))?;
     tx.commit(doing, || ()).await
 }

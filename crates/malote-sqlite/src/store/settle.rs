@@ -20,10 +20,10 @@ pub(super) async fn settle(
     }
     let Attempts { done, again, dead, not_begun, go_on } = Attempts::of(lanes);
     let over: Vec<&Parked> = done.iter().copied().chain(dead.iter().map(|(_, message, ..)| *message)).collect();
-    if !change(tx, &over, include_str!("../../sql/settle_take.sql")).await? || !postpone(tx, &again).await? {
+    if !change(tx, &over, include_str!("../../sql/remove_parked.sql")).await? || !postpone(tx, &again).await? {
         return Ok(None);
     }
-    change(tx, &not_begun, include_str!("../../sql/settle_back.sql")).await?;
+    change(tx, &not_begun, include_str!("../../sql/uncount_runs.sql")).await?;
     let admissions: Vec<Admission> = done.iter().filter_map(|message| message.admission).collect();
     inbox::mark(tx, consumer, &admissions, inbox::DONE).await?;
     keep_failed_attempts(tx, consumer, done.iter().map(|message| message.failed_attempts())).await?;
@@ -57,7 +57,7 @@ pub(super) async fn keep_failed_attempts<'m>(
     if rows.is_empty() {
         return Ok(());
     }
-    query(include_str!("../../sql/keep_failed_attempts.sql"))
+    query(include_str!("../../sql/save_failed_attempts.sql"))
         .bind(record::text(consumer))
         .bind(Value::from(rows).to_string())
         .execute(tx)
@@ -70,7 +70,7 @@ pub(super) async fn keep_failed_attempts<'m>(
 async fn are_held(tx: &mut SqliteConnection, consumer: &str, lanes: &[Attempted<'_>]) -> Result<bool, StoreError> {
     let heads = lanes.iter().map(|lane| &lane.claimed[0]);
     let claims = heads.map(|head| json!([head.lane.topic, head.lane.key, head.epoch]));
-    let held: i64 = query_scalar(include_str!("../../sql/settle_held.sql"))
+    let held: i64 = query_scalar(include_str!("../../sql/count_claimed_lanes.sql"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(claims).to_string())
         .fetch_one(tx)
@@ -100,7 +100,7 @@ async fn postpone(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -
     let rows = heads.iter().map(|(head, failed)| {
         json!([head.n, failed.attempts, failed.class.as_str(), failed.error, failed.history.to_json()])
     });
-    let kept = query(include_str!("../../sql/settle_again.sql"))
+    let kept = query(include_str!("../../sql/postpone_retries.sql"))
         .bind(Value::from_iter(rows).to_string())
         .execute(tx)
         .await
@@ -126,7 +126,7 @@ async fn follow(
 /// them it is due at once if something is parked.
 pub(super) async fn wait(tx: &mut SqliteConnection, consumer: &str, lanes: Vec<Value>) -> Result<(), StoreError> {
     let lanes = Value::from(lanes);
-    query(include_str!("../../sql/settle_wait.sql"))
+    query(include_str!("../../sql/set_lanes_due.sql"))
         .bind(record::text(consumer))
         .bind(lanes.to_string())
         .execute(&mut *tx)

@@ -16,7 +16,7 @@ pub(super) async fn schedule(tx: &mut SqliteConnection, when: When, envelope: &E
         When::After(after) => (Some(millis(after.saturating_add(Duration::from_nanos(999_999)))), None),
         When::At(at) => (None, Some(at.timestamp_millis().saturating_add(1))),
     };
-    sqlx::query(include_str!("../../sql/schedule.sql"))
+    sqlx::query(include_str!("../../sql/insert_scheduled.sql"))
         .bind(envelope.id.to_string())
         .bind(&envelope.kind)
         .bind(&envelope.topic)
@@ -32,7 +32,7 @@ pub(super) async fn schedule(tx: &mut SqliteConnection, when: When, envelope: &E
 }
 
 pub(super) async fn cancel(tx: &mut SqliteConnection, id: Uuid) -> Result<bool, StoreError> {
-    let gone = sqlx::query(include_str!("../../sql/cancel.sql"))
+    let gone = sqlx::query(include_str!("../../sql/cancel_scheduled.sql"))
         .bind(id.to_string())
         .execute(tx)
         .await
@@ -55,7 +55,7 @@ impl TimerStore for Sqlite {
             return Ok(schedule);
         }
         let before = self.mark();
-        let asked = sqlx::query_as(include_str!("../../sql/scheduled_due.sql")).fetch_one(&self.0.readers).await;
+        let asked = sqlx::query_as(include_str!("../../sql/count_scheduled_due.sql")).fetch_one(&self.0.readers).await;
         let (now, due, next): (i64, i64, Option<i64>) = asked.map_err(failed("looking for what is due"))?;
         let now = DateTime::from_timestamp_millis(now).unwrap_or_default();
         let schedule = Schedule { now, due: due.cast_unsigned(), next: next.map(left) };
@@ -86,14 +86,14 @@ async fn fire(store: &Sqlite, until: Option<i64>, most: u32) -> Result<Fired, St
     }
     let doing = "moving what is due to the outbox";
     let mut tx = store.lock(WriterKind::Task).await?;
-    let moved = sqlx::query(include_str!("../../sql/fire.sql"))
+    let moved = sqlx::query(include_str!("../../sql/fire_scheduled.sql"))
         .bind(i64::from(most))
         .bind(until)
         .execute(&mut *tx)
         .await
         .map_err(failed(doing))?;
     let moved = u32::try_from(moved.rows_affected()).unwrap_or(u32::MAX);
-    let gone = sqlx::query_as(include_str!("../../sql/fire_remove.sql")).bind(moved).fetch_all(&mut *tx).await;
+    let gone = sqlx::query_as(include_str!("../../sql/remove_fired.sql")).bind(moved).fetch_all(&mut *tx).await;
     let published: Vec<(String, String, String)> = gone.map_err(failed(doing))?;
     let published = published.into_iter().map(|(id, kind, key)| (id.parse().unwrap_or_default(), kind, key));
     flow::note_flows(store, &mut tx, &published.collect::<Vec<_>>()).await?;

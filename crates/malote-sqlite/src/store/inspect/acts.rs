@@ -27,7 +27,7 @@ pub(in super::super) async fn note(
     target: &str,
     outcome: &str,
 ) -> Result<(), StoreError> {
-    let audit = query(include_str!("../../../sql/audit.sql")).bind(&act.actor).bind(name).bind(target);
+    let audit = query(include_str!("../../../sql/insert_audit.sql")).bind(&act.actor).bind(name).bind(target);
     let written = audit.bind(&act.reason).bind(cut_reason(outcome)).execute(tx).await;
     written.map(drop).map_err(failed(format!("writing down: {name}")))
 }

@@ -118,7 +118,7 @@ async fn tables(reader: &mut SqliteConnection) -> Finding {
 }
 
 async fn clock(reader: &mut SqliteConnection) -> Finding {
-    match sqlx::query_scalar::<_, i64>(include_str!("../../../sql/clock_off.sql")).fetch_one(reader).await {
+    match sqlx::query_scalar::<_, i64>(include_str!("../../../sql/clock_offset.sql")).fetch_one(reader).await {
         Ok(off) if off.abs() <= CLOCKS => found(Grade::Fine, "clock", "the machine's own"),
         Ok(off) => {
             let says = format!("the view malote_clock is {off} ms off the machine's clock: it was replaced");

@@ -54,7 +54,7 @@ pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Red
 }
 
 async fn newest(store: &Sqlite) -> Result<i64, StoreError> {
-    sqlx::query_scalar(include_str!("../../../sql/dead_newest.sql"))
+    sqlx::query_scalar(include_str!("../../../sql/last_dead_letter.sql"))
         .fetch_one(&store.0.readers)
         .await
         .map_err(failed("looking for the latest dead letter"))
@@ -88,14 +88,14 @@ async fn park_again(
     }
     let before = lanes.len();
     let wait = millis(how.wait(*lanes.entry((name.clone(), topic.clone(), key.clone())).or_insert(before)));
-    query(include_str!("../../../sql/park_lane.sql"))
+    query(include_str!("../../../sql/create_parking_lanes.sql"))
         .bind(&name)
         .bind(json!([{ "topic": topic, "key": key, "wait": wait }]).to_string())
         .execute(&mut *tx)
         .await
         .map_err(failed("making a lane for a dead letter"))?;
     let admission = letter.admission();
-    let parked = query(include_str!("../../../sql/redrive.sql"))
+    let parked = query(include_str!("../../../sql/redrive_dead_letter.sql"))
         .bind(&name)
         .bind(topic)
         .bind(&key)
@@ -125,7 +125,8 @@ async fn progress(
     place: i64,
 ) -> Result<LaneProgress, StoreError> {
     let doing = "looking at the lane of a dead letter";
-    let look = query(include_str!("../../../sql/redrive_look.sql")).bind(consumer).bind(topic).bind(key).bind(place);
+    let look =
+        query(include_str!("../../../sql/check_redrive_lane.sql")).bind(consumer).bind(topic).bind(key).bind(place);
     let lane = look.fetch_optional(tx).await.map_err(failed(doing))?;
     lane.map_or(Ok(LaneProgress::FREE), |row| record::read(&row)).map_err(failed(doing))
 }

@@ -51,7 +51,7 @@ async fn remembered_since(store: &Sqlite, how: &Replay) -> Result<Option<DateTim
     if how.although_forgotten {
         return Ok(None);
     }
-    let since: i64 = query_scalar(include_str!("../../../sql/replayable.sql"))
+    let since: i64 = query_scalar(include_str!("../../../sql/load_replay_limit.sql"))
         .bind(seconds(Replay::YOUNG))
         .fetch_one(&store.0.readers)
         .await

@@ -64,7 +64,7 @@ pub(super) async fn ask(store: &Sqlite, act: &Act, saga: Uuid, deed: &SagaAction
     act.check(&doing())?;
     let text = serde_json::to_string(deed).map_err(|error| sqlx::Error::Encode(error.into()));
     let mut tx = store.lock(WriterKind::Request).await?;
-    let asked: Option<i64> = query_scalar(include_str!("../../../sql/ask_deed.sql"))
+    let asked: Option<i64> = query_scalar(include_str!("../../../sql/request_action.sql"))
         .bind(saga.to_string())
         .bind(text.map_err(failed(doing()))?)
         .bind(&act.actor)
@@ -86,7 +86,7 @@ pub(super) async fn open_deeds(store: &Sqlite, saga: Uuid) -> Result<Vec<OpenAct
 }
 
 pub(super) async fn outcome(store: &Sqlite, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
-    let row = query(include_str!("../../../sql/deed_outcome.sql")).bind(number);
+    let row = query(include_str!("../../../sql/load_action_outcome.sql")).bind(number);
     Ok(store.find("asking what came of an act", row).await?.pop())
 }
 

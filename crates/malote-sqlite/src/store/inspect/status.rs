@@ -44,7 +44,7 @@ fn aged_status(mut status: Status, since: Duration) -> Option<Status> {
 /// Without the relays and the size of the log.
 async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
     let mut reader = store.reader(DOING).await?;
-    let rest = query(include_str!("../../../sql/status_rest.sql")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
+    let rest = query(include_str!("../../../sql/status_counts.sql")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
     let rest = rest.map_err(failed(DOING))?;
     let relay_dead: i64 = rest.try_get("relay_dead").map_err(failed(DOING))?;
     let open_acts: i64 = rest.try_get("open_acts").map_err(failed(DOING))?;
@@ -118,7 +118,7 @@ pub(super) async fn unhandled(store: &Sqlite) -> Result<Vec<UnhandledType>, Stor
     }
     let before = store.mark();
     let mut reader = store.reader(doing).await?;
-    let rows = query(include_str!("../../../sql/unhandled.sql")).bind(COUNTED + 1).fetch_all(&mut *reader).await;
+    let rows = query(include_str!("../../../sql/list_unhandled.sql")).bind(COUNTED + 1).fetch_all(&mut *reader).await;
     let rows = rows.map_err(failed(doing))?;
     if rows.is_empty() {
         nothing.keep("", before, ());

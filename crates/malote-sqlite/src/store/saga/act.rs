@@ -13,7 +13,7 @@ pub(super) async fn open(store: &Sqlite, after: i64, most: u32) -> Result<Vec<i6
         return Ok(Vec::new());
     }
     let before = store.mark();
-    let numbers = sqlx::query_scalar(include_str!("../../../sql/open_acts.sql")).bind(after).bind(most);
+    let numbers = sqlx::query_scalar(include_str!("../../../sql/poll_open_actions.sql")).bind(after).bind(most);
     let numbers: Vec<i64> = numbers.fetch_all(&store.0.readers).await.map_err(failed("looking for acts on sagas"))?;
     if after == 0 && numbers.is_empty() {
         nothing.keep("", before, ());
@@ -23,7 +23,7 @@ pub(super) async fn open(store: &Sqlite, after: i64, most: u32) -> Result<Vec<i6
 
 pub(super) async fn take(tx: &mut Tx, id: i64) -> Result<Option<RequestedAction>, StoreError> {
     let doing = || format!("taking act {id} on a saga");
-    let row = query(include_str!("../../../sql/take_act.sql"))
+    let row = query(include_str!("../../../sql/claim_action.sql"))
         .bind(id)
         .fetch_optional(&mut **tx)
         .await
@@ -32,7 +32,7 @@ pub(super) async fn take(tx: &mut Tx, id: i64) -> Result<Option<RequestedAction>
 }
 
 pub(super) async fn answer(tx: &mut Tx, asked: &RequestedAction, outcome: &ActionOutcome) -> Result<(), StoreError> {
-    query(include_str!("../../../sql/answer_act.sql"))
+    query(include_str!("../../../sql/store_action_outcome.sql"))
         .bind(asked.id)
         .bind(cut_reason(&outcome.says))
         .bind(outcome.denied)

@@ -93,7 +93,7 @@ pub(in super::super) async fn leave_tombstones(
     for statement in [
         include_str!("../../../sql/remove_saga_log.sql"),
         include_str!("../../../sql/remove_saga_acts.sql"),
-        include_str!("../../../sql/leave_tombstone.sql"),
+        include_str!("../../../sql/leave_tombstones.sql"),
     ] {
         query(statement).bind(&these).execute(&mut *tx).await.map_err(failed(doing))?;
     }

@@ -16,7 +16,7 @@ fn doing(what: &str, operation: &OperationId) -> String {
 
 pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<Recalled, StoreError> {
     let doing = || doing("recalling", operation);
-    let row = query(include_str!("../../../sql/recall.sql"))
+    let row = query(include_str!("../../../sql/load_operations.sql"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .fetch_optional(&mut **tx)
@@ -31,7 +31,7 @@ pub(super) async fn remember(
     operation: &OperationId,
     answer: &Message,
 ) -> Result<(), StoreError> {
-    query(include_str!("../../../sql/remember.sql"))
+    query(include_str!("../../../sql/store_operations.sql"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .bind(&answer.kind)
@@ -46,7 +46,7 @@ pub(super) async fn remember(
 }
 
 pub(super) async fn call_off(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<(), StoreError> {
-    query(include_str!("../../../sql/call_off.sql"))
+    query(include_str!("../../../sql/cancel_operation.sql"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .execute(&mut **tx)
