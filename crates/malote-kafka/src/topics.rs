@@ -64,11 +64,11 @@ impl Topics {
 
     /// Creates what is missing and waits until the brokers show it.
     pub(crate) async fn ensure(&self, topics: &[String]) -> Result<(), TransportError> {
-        let mut missing = self.look(topics).await?;
+        let mut missing = self.find_missing(topics).await?;
         let deadline = Instant::now() + SHOW;
         while !missing.is_empty() {
             self.create(&missing).await?;
-            missing = self.look(topics).await?;
+            missing = self.find_missing(topics).await?;
             if missing.is_empty() {
                 break;
             }
@@ -81,8 +81,8 @@ impl Topics {
         Ok(())
     }
 
-    /// Compares what the brokers show, and names what is not there, or not ready, yet.
-    pub(crate) async fn look(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
+    /// Checks topics against the brokers' metadata, and returns those that are missing or not ready.
+    pub(crate) async fn find_missing(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
         let shown = self.shown().await?;
         let mut missing = Vec::new();
         for topic in topics {
@@ -199,7 +199,7 @@ impl Topics {
         };
         async move {
             let topics: Vec<String> = lock(&again.known).keys().cloned().collect();
-            match again.look(&topics).await {
+            match again.find_missing(&topics).await {
                 // a topic that is gone is made sure of again before the next record for it
                 Ok(gone) => lock(&again.known).retain(|topic, _| !gone.contains(topic)),
                 Err(error) => tracing::warn!(target: "malote::kafka", %error, "the partition counts are not known"),

@@ -43,8 +43,8 @@ struct ReportsState {
     /// Records without a report.
     left: usize,
     /// Those of them that the client has.
-    away: usize,
-    /// How often anything has happened to it; and how often it had when that was looked at last, and had changed.
+    in_flight: usize,
+    /// Counts changes to the slots. `seen` is the count and the time at which a change was last noticed.
     moves: usize,
     seen: (usize, Instant),
     done: Option<oneshot::Sender<Vec<Report>>>,
@@ -52,9 +52,9 @@ struct ReportsState {
 
 /// Where a record is.
 enum Slot {
-    Here,
-    Away,
-    Told(Report),
+    Unsent,
+    InFlight,
+    Reported(Report),
 }
 
 /// Travels with a record through the client.
@@ -82,8 +82,9 @@ impl DeliveryReports {
     /// Opens a batch of `count` records.
     pub(super) fn open(&self, count: usize) -> (OpenBatch, Reports) {
         let (done, reports) = oneshot::channel();
-        let slots = std::iter::repeat_with(|| Slot::Here).take(count).collect();
-        let state = ReportsState { slots, left: count, away: 0, moves: 0, seen: (0, Instant::now()), done: Some(done) };
+        let slots = std::iter::repeat_with(|| Slot::Unsent).take(count).collect();
+        let state =
+            ReportsState { slots, left: count, in_flight: 0, moves: 0, seen: (0, Instant::now()), done: Some(done) };
         let batch = Arc::new(Batch { state: Mutex::new(state) });
         lock(&self.batches).push(batch.clone());
         let unknown = move |_| vec![Report::Unknown("the publisher is gone".into()); count];
@@ -109,7 +110,7 @@ impl DeliveryReports {
         self.wake();
     }
 
-    /// Takes in what became of a record that failed; the publisher ends with the first.
+    /// Reports a failed record. The first failure ends the publisher.
     pub(super) fn failed(&self, entry: &RecordTag, verdict: SendFailure) {
         if let SendFailure::Suspect(_) = verdict {
             self.caution.fetch_max(self.open_records(), SeqCst);
@@ -153,7 +154,7 @@ impl DeliveryReports {
             if state.seen.0 != state.moves {
                 state.seen = (state.moves, now);
             }
-            state.away > 0 && now.saturating_duration_since(state.seen.1) > limit
+            state.in_flight > 0 && now.saturating_duration_since(state.seen.1) > limit
         })
     }
 
@@ -205,13 +206,13 @@ impl OpenBatch {
     }
 
     /// The client is about to get this record, now or when its gate opens.
-    pub(super) fn away(&self, at: usize) {
-        self.0.place(at, Slot::Away);
+    pub(super) fn mark_in_flight(&self, at: usize) {
+        self.0.place(at, Slot::InFlight);
     }
 
     /// The client did not take it.
-    pub(super) fn back(&self, at: usize) {
-        self.0.place(at, Slot::Here);
+    pub(super) fn mark_unsent(&self, at: usize) {
+        self.0.place(at, Slot::Unsent);
     }
 }
 
@@ -228,21 +229,21 @@ impl Batch {
 
     fn report(&self, at: usize, report: Report) {
         let mut state = lock(&self.state);
-        state.put(at, Slot::Told(report));
+        state.put(at, Slot::Reported(report));
         state.notify();
     }
 
-    /// What is here, or even away, will have no report.
-    fn give_up(&self, why: &str, even_away: bool) {
+    /// Reports the unsent records as unknown, and optionally those in flight.
+    fn give_up(&self, why: &str, also_in_flight: bool) {
         let mut state = lock(&self.state);
         for at in 0..state.slots.len() {
             let lost = match state.slots[at] {
-                Slot::Here => true,
-                Slot::Away => even_away,
-                Slot::Told(_) => false,
+                Slot::Unsent => true,
+                Slot::InFlight => also_in_flight,
+                Slot::Reported(_) => false,
             };
             if lost {
-                state.put(at, Slot::Told(Report::Unknown(why.to_owned())));
+                state.put(at, Slot::Reported(Report::Unknown(why.to_owned())));
             }
         }
         state.notify();
@@ -255,14 +256,14 @@ impl ReportsState {
         self.moves += 1;
         let Some(slot) = self.slots.get_mut(at) else { return };
         match slot {
-            Slot::Told(_) => return,
-            Slot::Away => self.away -= 1,
-            Slot::Here => {}
+            Slot::Reported(_) => return,
+            Slot::InFlight => self.in_flight -= 1,
+            Slot::Unsent => {}
         }
         match to {
-            Slot::Told(_) => self.left -= 1,
-            Slot::Away => self.away += 1,
-            Slot::Here => {}
+            Slot::Reported(_) => self.left -= 1,
+            Slot::InFlight => self.in_flight += 1,
+            Slot::Unsent => {}
         }
         *slot = to;
     }
@@ -271,12 +272,12 @@ impl ReportsState {
         if self.left == 0
             && let Some(done) = self.done.take()
         {
-            let told = std::mem::take(&mut self.slots).into_iter().filter_map(|slot| match slot {
-                Slot::Told(report) => Some(report),
-                Slot::Here | Slot::Away => None,
+            let reports = std::mem::take(&mut self.slots).into_iter().filter_map(|slot| match slot {
+                Slot::Reported(report) => Some(report),
+                Slot::Unsent | Slot::InFlight => None,
             });
             // nobody may wait for them any more
-            let _ = done.send(told.collect());
+            let _ = done.send(reports.collect());
         }
     }
 }

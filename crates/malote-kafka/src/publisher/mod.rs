@@ -2,7 +2,7 @@
 //!
 //! The promise is that a record is never on a topic behind a later one of its partition, counting
 //! first occurrences. Kafka's idempotent producer keeps that only while nothing fails, so the first
-//! failure ends the publisher, and whoever sends takes a new one and sends again from the first
+//! failure ends the publisher, and the caller takes a new one and sends again from the first
 //! record without a report. Three cases need more than that:
 //!
 //! - **The first request of a producer to a partition** is not protected by the broker: [`first_records`].
@@ -15,8 +15,8 @@
 //! ```text
 //!   send ──▶ gates ──▶ client's buffer ──▶ broker
 //!    ▲                                       │
-//!    └─ reports ◀── delivery reports ◀── thread ◀─────┘   the first failure: nothing is handed over any more,
-//!                                                what is queued or under way is given up
+//!    └─ reports ◀── delivery reports ◀── thread ◀─────┘   the first failure: nothing is enqueued any more,
+//!                                                what is queued or in flight is given up
 //! ```
 
 mod classify;
@@ -35,10 +35,10 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How many records are handed over before others get their turn.
+/// How many records are enqueued before the task yields.
 const STRIDE: usize = 128;
 /// How soon a full buffer of the client is tried again.
-const LOOK_AGAIN: Duration = Duration::from_millis(5);
+const FULL_BUFFER_RETRY: Duration = Duration::from_millis(5);
 
 pub(crate) struct KafkaPublisher {
     shared: Arc<KafkaShared>,
@@ -46,24 +46,24 @@ pub(crate) struct KafkaPublisher {
     /// Topics that were not there. They stay so for this publisher even if somebody makes them: later
     /// records must not be stored before the ones that had no topic.
     missing: HashSet<String>,
-    looked: Instant,
+    topics_checked_at: Instant,
 }
 
 impl KafkaPublisher {
     pub(crate) fn start(shared: Arc<KafkaShared>) -> Result<Self, TransportError> {
         let producer = ProducerHandle::start(&shared)?;
-        Ok(Self { shared, producer, missing: HashSet::new(), looked: Instant::now() })
+        Ok(Self { shared, producer, missing: HashSet::new(), topics_checked_at: Instant::now() })
     }
 
-    async fn take(&mut self, batch: Vec<Envelope>) -> Result<Reports, TransportError> {
+    async fn send_batch(&mut self, batch: Vec<Envelope>) -> Result<Reports, TransportError> {
         self.restore_batching().await?;
         if let Some(why) = self.producer.state.reports.ended() {
             return Err(TransportError::transient("sending to Kafka", why));
         }
-        // whatever has not been handed over when this is dropped is reported as not sent
+        // whatever has not been enqueued when this is dropped is reported as not sent
         let (open_batch, reports) = self.producer.state.reports.open(batch.len());
-        self.look(&batch).await?;
-        self.hand_over(batch, &open_batch).await;
+        self.check_topics(&batch).await?;
+        self.enqueue_batch(batch, &open_batch).await;
         Ok(reports)
     }
 
@@ -80,28 +80,28 @@ impl KafkaPublisher {
         Ok(())
     }
 
-    /// Looks at topics that are new to this transport. Nothing is ever sent to one that is not there,
-    /// since some brokers would make it, with whatever partition count they like.
-    async fn look(&mut self, batch: &[Envelope]) -> Result<(), TransportError> {
-        if self.looked.elapsed() > self.shared.config.watch {
-            self.looked = Instant::now();
+    /// Checks topics that are new to this transport. Nothing is sent to a missing one, since some brokers
+    /// would create it with their own partition count.
+    async fn check_topics(&mut self, batch: &[Envelope]) -> Result<(), TransportError> {
+        if self.topics_checked_at.elapsed() > self.shared.config.watch {
+            self.topics_checked_at = Instant::now();
             tokio::spawn(self.shared.topics.watch());
         }
         let topics = batch.iter().map(|envelope| envelope.topic.as_str());
         let unknown = self.shared.topics.unknown(topics.filter(|topic| !self.missing.contains(*topic)));
         if !unknown.is_empty() {
-            self.missing.extend(self.shared.topics.look(&unknown).await?);
+            self.missing.extend(self.shared.topics.find_missing(&unknown).await?);
         }
         Ok(())
     }
 
     /// Partition by partition, so that the client has many records for one request.
-    async fn hand_over(&self, batch: Vec<Envelope>, open_batch: &OpenBatch) {
+    async fn enqueue_batch(&self, batch: Vec<Envelope>, open_batch: &OpenBatch) {
         let partitions = batch.iter().map(|envelope| self.partition(envelope));
         let mut order: Vec<(i32, usize)> = partitions.zip(0..).collect();
         order.sort_unstable();
         let mut batch: Vec<Option<Envelope>> = batch.into_iter().map(Some).collect();
-        for (handed, (partition, at)) in order.into_iter().enumerate() {
+        for (enqueued, (partition, at)) in order.into_iter().enumerate() {
             let Some(envelope) = batch[at].take() else { continue };
             if self.missing.contains(&envelope.topic) {
                 let why = format!("there is no topic {:?}, or it is not ready", envelope.topic);
@@ -109,31 +109,31 @@ impl KafkaPublisher {
             } else if !self.enqueue(envelope, partition, at, open_batch).await {
                 return;
             }
-            if handed % STRIDE == STRIDE - 1 {
+            if enqueued % STRIDE == STRIDE - 1 {
                 tokio::task::yield_now().await;
             }
         }
     }
 
-    /// Hands one record over, waiting for room. False once the publisher has ended.
+    /// Enqueues one record, waiting for room. False once the publisher has ended.
     async fn enqueue(&self, envelope: Envelope, partition: i32, at: usize, open_batch: &OpenBatch) -> bool {
         let mut pending = PendingRecord { partition, envelope, entry: Box::new(open_batch.entry(at)) };
         let reports = &self.producer.state.reports;
         loop {
             let reported = reports.reported();
-            open_batch.away(at);
+            open_batch.mark_in_flight(at);
             pending = match self.producer.state.enqueue(pending) {
                 Enqueued::Taken | Enqueued::Refused => return true,
                 Enqueued::Full(pending) => *pending,
                 Enqueued::Ended => {
-                    open_batch.back(at);
+                    open_batch.mark_unsent(at);
                     return false;
                 }
             };
-            open_batch.back(at);
-            // the room is free a moment after the reports, so they are not waited for alone
+            open_batch.mark_unsent(at);
+            // the buffer frees up a moment after the reports, so a timeout backs them up
             let room = reports.wait(|| reports.reported() > reported || reports.is_ended());
-            let _ = tokio::time::timeout(LOOK_AGAIN, room).await;
+            let _ = tokio::time::timeout(FULL_BUFFER_RETRY, room).await;
         }
     }
 
@@ -145,6 +145,6 @@ impl KafkaPublisher {
 
 impl Publisher for KafkaPublisher {
     fn send(&mut self, batch: Vec<Envelope>) -> BoxFuture<'_, Result<Reports, TransportError>> {
-        Box::pin(self.take(batch))
+        Box::pin(self.send_batch(batch))
     }
 }

@@ -77,7 +77,7 @@ impl ProducerHandle {
     }
 }
 
-/// A relay that was replaced must not go on sending: what is queued or under way is given up.
+/// A relay that was replaced must not go on sending: what is queued or in flight is given up.
 impl Drop for ProducerHandle {
     fn drop(&mut self) {
         self.state.reports.end("the publisher was dropped");
