@@ -1,3 +1,3 @@
--- Calls an operation off that has not come yet; an answer that was given stays. $1 consumer, $2 operation.
+-- Cancels an operation whose command has not arrived yet; a stored answer stays. $1 consumer, $2 operation.
 INSERT INTO malote.operation (consumer, id) VALUES ($1, $2)
 ON CONFLICT (consumer, id) DO NOTHING

@@ -1,5 +1,5 @@
--- How a locked lane stands to somebody who is to wait in it at place $4: how many messages have been handled, whether a
--- newer one is being handled just now, and whether it would be the next.
+-- For a redrive to place $4 of a locked lane: how many messages have been handled, whether a newer one is being handled
+-- now, and whether the redriven one would be next.
 SELECT l.passed, coalesce(head.n > $4 AND head.begun > 0 AND l.due_at > malote.clock(), false) AS under_way,
        coalesce(head.n > $4, true) AS next
   FROM malote.lane l

@@ -1,4 +1,4 @@
--- Takes partitions for incarnation $2; returns those that somebody else had not given back.
+-- Takes partitions for incarnation $2; returns those that another incarnation had not released.
 WITH old AS MATERIALIZED (
     SELECT c.topic, c."partition", c.incarnation
       FROM malote.custody c

@@ -1,7 +1,7 @@
--- Locks lanes of consumer $1 that are due, the longest overdue first, at most $2; those that somebody is at
--- are left out. Without a token ($3) those are looked for whose head is not a second attempt, among the
--- first $4 only; where $5 is false, those that did not die with a process. The head that is seen here is a hint:
--- it may have changed before the lock was had. One that is empty could not be ended when its last message was handled.
+-- Locks at most $2 due lanes of consumer $1, the longest overdue first, and skips locked ones. Without a retry token
+-- ($3) it looks for heads on their first attempt, among the first $4 lanes only; where $5 is false, for heads that did
+-- not crash a process. The head seen here is a hint: it may change before the lock is taken. An empty lane is one that
+-- could not be ended when its last message was handled.
 SELECT l.topic, l.key, head.attempts IS NULL AS empty
   FROM (SELECT o.topic, o.key FROM malote.lane o
          WHERE o.consumer = $1 AND o.due_at <= (SELECT malote.clock()) ORDER BY o.due_at LIMIT $4) AS due

@@ -1,5 +1,5 @@
--- Locks lanes of consumer $1 whose head waits for a process that handles one of types $2, at most $3. What somebody is at
--- is left out, also where they came between this statement's look and its lock.
+-- Locks at most $3 lanes of consumer $1 whose head waits for a process that handles one of types $2. Skips lanes that
+-- another process has claimed, even between this statement's snapshot and its lock.
 SELECT l.topic, l.key
   FROM unnest($2::text[]) AS handled (type)
  CROSS JOIN LATERAL (SELECT p.n, p.topic, p.key FROM malote.parked p

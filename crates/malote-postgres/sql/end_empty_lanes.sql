@@ -1,6 +1,5 @@
--- Ends these locked lanes: of one in which nothing is parked any more the row goes, unless a dead letter is to
--- be remembered; one in which there is something after all is due. A statement of its own, so that it sees
--- what was put behind before the locks were had.
+-- Ends these locked lanes. An empty one is removed, unless it has a dead letter; one that has messages after all
+-- becomes due. A separate statement, so that it sees what was parked before the locks were taken.
 WITH lane AS MATERIALIZED (
     SELECT l.topic, l.key, NOT EXISTS (SELECT FROM malote.parked p
                                         WHERE p.consumer = $1 AND p.topic = l.topic AND p.key = l.key) AS empty

@@ -1,4 +1,4 @@
--- Acts of people, the latest first, at most $1. What is NULL chooses all: $2 actor, $3 act, $4 since, $5 until; and $6, a
+-- Acts of people, the latest first, at most $1. A NULL filter matches all: $2 actor, $3 act, $4 since, $5 until; and $6, a
 -- key, event or saga, or its first digits, or $7, the hash of that key, has to be a word of the target.
 SELECT id, at, actor, act, target, reason, outcome FROM malote.audit
  WHERE ($2::text IS NULL OR actor = $2) AND ($3::text IS NULL OR act = $3)

@@ -1,4 +1,4 @@
--- The columns of a table of somebody else's, with their types, and whether it is a view. The -1 says that a `char(36)` is a
+-- The columns of an adopted table, with their types, and whether it is a view. The -1 says that a `char(36)` is a
 -- `bpchar`: a `character` without a length is one letter.
 SELECT a.attname::text, format_type(a.atttypid, -1), c.relkind IN ('v', 'f') AS view
   FROM pg_attribute a

@@ -1,4 +1,4 @@
--- What consumers did with the events $1. The key of the table begins with the consumer, so each is gone into by itself.
+-- What consumers did with the events $1. The key of the table begins with the consumer, so each is looked up separately.
 WITH RECURSIVE consumers (name) AS (
     (SELECT consumer FROM malote.inbox ORDER BY consumer LIMIT 1)
     UNION ALL

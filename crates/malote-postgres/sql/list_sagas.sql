@@ -1,6 +1,6 @@
--- Sagas, the longest unchanged first. $1 definition, $2 version (what is NULL chooses all), $3 statuses, $4 unchanged
+-- Sagas, the longest unchanged first. $1 definition, $2 version (NULL matches all), $3 statuses, $4 unchanged
 -- for so many microseconds, $5 a step that waits or is open (NULL: any), $6 at most so many.
--- Each definition, version and status is gone into by itself, along the index and no further than $6 rows: a list
+-- Each definition, version and status is looked up separately, along the index and no further than $6 rows: a list
 -- costs the same however many have ended.
 WITH RECURSIVE kind AS (
     (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)

@@ -1,2 +1,2 @@
--- What came of act $1; no row as long as nobody has dealt with it.
+-- The outcome of act $1; no row while it is open.
 SELECT outcome, denied FROM malote.saga_act WHERE id = $1 AND done_at IS NOT NULL

@@ -1,3 +1,3 @@
--- Locks the dead letters of a lane that are acted upon together ($1), in one order and before the lane: whoever acts upon
--- one of them locks it, and then the lane.
+-- Locks the dead letters $1 of a lane in a fixed order. Every action locks its dead letters first and then the lane, so
+-- that two do not deadlock.
 SELECT FROM malote.dead WHERE id = ANY ($1) ORDER BY id FOR UPDATE

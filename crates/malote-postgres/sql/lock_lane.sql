@@ -1,2 +1,3 @@
--- Waits for those who are putting something behind. The next statement sees it; nobody else comes.
+-- Waits for transactions that are parking messages in this lane, and keeps new ones out. The next statement sees their
+-- rows.
 SELECT FROM malote.lane WHERE consumer = $1 AND topic = $2 AND key = $3 FOR UPDATE

@@ -1,5 +1,5 @@
--- Locks these lanes of consumer $1 for change, those that are not there made free, in the one order in which
--- everybody locks lanes. Nothing is changed in those that are there: to lock them is all that is wanted.
+-- Locks these lanes of consumer $1 for update, and creates missing ones as free. All transactions lock lanes in this
+-- order. Existing lanes are only locked, not changed.
 INSERT INTO malote.lane AS l (consumer, topic, key)
 SELECT $1, asked.topic, asked.key
   FROM unnest($2::text[], $3::text[]) AS asked (topic, key)

@@ -1,2 +1,2 @@
--- One keeper at a time; the lock ends with the transaction, however that ends.
+-- Lets one process at a time maintain partitions. The lock ends with the transaction.
 SELECT pg_try_advisory_xact_lock(hashtextextended('malote keeper malote.', 0)) AS ours

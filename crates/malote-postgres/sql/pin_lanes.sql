@@ -1,5 +1,5 @@
--- Keeps those of these lanes of consumer $1 that are there from ending until the transaction does. KEY SHARE keeps no
--- claim waiting; the order is one for all, so that nobody waits in a circle.
+-- Keeps these lanes of consumer $1, where they exist, from being removed until the transaction ends. KEY SHARE blocks
+-- no claim, and the fixed order prevents deadlocks.
 SELECT l.topic, l.key
   FROM malote.lane l
   JOIN unnest($2::text[], $3::text[]) AS asked (topic, key) ON l.topic = asked.topic AND l.key = asked.key

@@ -1,5 +1,5 @@
--- Of sagas that ended more than $1 microseconds ago, at most $2, the oldest first, the tombstone stays, which a late
--- second start meets. What people asked of them goes where somebody has dealt with it; audit still tells of it.
+-- Reduces sagas that ended more than $1 microseconds ago to tombstones, which block a late second start; at most $2,
+-- the oldest first. Their finished actions are removed; the audit still has them.
 WITH old AS MATERIALIZED (
     SELECT id FROM malote.saga
      WHERE NOT removed AND ended_at IS NOT NULL

@@ -1,6 +1,5 @@
--- One transaction at a time is about one operation, also where no row tells of it yet: a row that were written in
--- order to be locked would be taken for "called off" as soon as it is committed. A lock by name ends with the
--- transaction, however that ends. Two names that meet in one number only wait for each other. Several operations in
--- one transaction, in another order than somebody else's: the server finds the circle, and one of the two
--- comes again. $1 consumer, $2 operations.
+-- Serialises transactions on one operation, even before it has a row: a row inserted only to be locked would read as
+-- "cancelled" once committed. An advisory lock ends with the transaction. Two names with one hash only wait for each
+-- other. If two transactions lock several operations in different orders, the server detects the deadlock and one of
+-- them is retried. $1 consumer, $2 operations.
 SELECT pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || $1 || ' ' || id, 0)) FROM unnest($2::text[]) AS id

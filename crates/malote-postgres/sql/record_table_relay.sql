@@ -1,4 +1,4 @@
--- A process publishes a table of somebody else's now, or no more ($3: 1 or -1). $1 stands for the table, $2 for both. Others
+-- A process publishes an adopted table now, or no more ($3: 1 or -1). $1 stands for the table, $2 for both. Others
 -- that have said nothing for a day are forgotten.
 WITH gone AS (DELETE FROM malote.setting
                WHERE starts_with(name, $1) AND name <> $2 AND abs(value) < extract(epoch FROM malote.clock()) - 86400)

@@ -1,2 +1,2 @@
--- Gives back all that incarnation $2 holds.
+-- Releases all partitions that incarnation $2 holds.
 DELETE FROM malote.custody WHERE consumer = $1 AND incarnation = $2

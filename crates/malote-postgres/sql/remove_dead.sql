@@ -1,2 +1,2 @@
--- A dead letter that has been acted upon.
+-- Removes a dead letter that was redriven or discarded.
 DELETE FROM malote.dead WHERE id = $1

@@ -1,4 +1,4 @@
--- Keeps rows of the inbox as long as if they had been written now. Who has one of them locked says so itself.
+-- Restarts the retention of inbox rows. A locked row is left to the transaction that holds it.
 WITH free AS (
     SELECT i.event_id, i.day
       FROM unnest($2::uuid[], $3::date[]) AS e (event_id, day)

@@ -1,5 +1,5 @@
--- Makes lanes due now whose head is one of the parked messages $1 (their numbers). What somebody is at is left, also where
--- they came between this statement's look and its lock; and so is what a process died over until its claim ends.
+-- Makes lanes due now whose head is one of the parked messages $1 (their numbers). Skips a lane that is claimed, even
+-- between this statement's snapshot and its lock; one whose process crashed waits until its claim ends.
 WITH lane AS MATERIALIZED (
     SELECT l.consumer, l.topic, l.key, least(l.due_at, (SELECT malote.clock())) AS due_at
       FROM malote.lane AS seen

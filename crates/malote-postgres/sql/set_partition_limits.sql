@@ -1,2 +1,2 @@
--- Whoever waits for a lock makes others wait behind it, and whoever holds one too: neither for long.
+-- Short timeouts: both waiting for a lock and holding one make other statements queue up.
 SET LOCAL lock_timeout = '100ms'; SET LOCAL statement_timeout = '500ms'

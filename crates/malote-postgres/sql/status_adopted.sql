@@ -1,4 +1,4 @@
--- How a table of somebody else's stands: rows that wait, counted up to $1, the age of the first one, dead letters, and how
+-- How an adopted table stands: rows that wait, counted up to $1, the age of the first one, dead letters, and how
 -- many rows were ever inserted and deleted. Braces are names and what follows from them. Rows of dead letters wait in the
 -- table, too, and are taken off: to ask each row would take seconds where there is a backlog.
 SELECT greatest(0, (SELECT count(*) FROM (SELECT FROM {TABLE} AS t WHERE true {WAITING} LIMIT $1) AS one) - {SKIPPED}) AS pending,

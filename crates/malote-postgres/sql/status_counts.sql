@@ -1,4 +1,4 @@
--- Dead letters of relays, acts on sagas that nobody has dealt with, what is scheduled, each counted up to $1, how late what
+-- Dead letters of relays, acts on sagas that are still open, what is scheduled, each counted up to $1, how late what
 -- is scheduled is, and the version of the tables.
 WITH RECURSIVE dead AS (
     SELECT min(by) AS by FROM malote.dead

@@ -301,7 +301,7 @@ fn describe_hosts(hosts: &[PgConnectOptions]) -> String {
     format!(" at {at}, database {database:?}")
 }
 
-/// What stands in the way of a connection.
+/// The error that prevents a connection.
 async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
     match tokio::time::timeout(SINGLE, options.connect()).await {
         Ok(Err(error)) => error,
@@ -332,7 +332,7 @@ async fn clean(connection: &mut PgConnection, behind_pooler: bool) -> Result<(),
     let quiet = async {
         match behind_pooler {
             true => connection.ping().await,
-            // sends nothing from the second time on, and waits for what is under way
+            // sends nothing from the second time on, and waits for what is in flight
             false => connection.prepare("SELECT".into_sql_str()).await.map(drop),
         }
     };

@@ -5,7 +5,7 @@
 //! | SQLSTATE | class | why |
 //! |---|---|---|
 //! | 40001, 40P01, 55P03 | conflict | two transactions met; the same again works |
-//! | 08, 53, 57, 58, 25006, 25P03, 25P04, 55006 | transient | away, full, stopping, or demoted to read-only; the connection is replaced |
+//! | 08, 53, 57, 58, 25006, 25P03, 25P04, 55006 | transient | unavailable, full, stopping, or demoted to read-only; the connection is replaced |
 //! | 0A000 of a plan that was cached | transient | a table has other columns than when the statement was prepared; all connections are replaced |
 //! | 23503, 23505, 23P01 | transient | depends on rows of others, which change: a parent that is still to come, a race for a key |
 //! | 42 | transient | a missing table, column or right: a person deploys or grants, then it works |

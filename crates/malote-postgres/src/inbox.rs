@@ -72,7 +72,7 @@ impl Inner {
         Ok(events.iter().map(|event| seen.contains_key(event)).collect())
     }
 
-    /// Says in the inbox what became of events.
+    /// Records the state of events in the inbox.
     pub(crate) async fn mark_inbox(
         &self,
         connection: &mut PgConnection,

@@ -17,7 +17,7 @@ use tokio::{runtime::Handle, task::JoinHandle};
 const UNUSED: Duration = Duration::from_millis(100);
 /// How often it is looked whether others may wait for one in the pool.
 const LOOK: Duration = Duration::from_millis(20);
-/// How long one is away from the pool at most, which sees to its age.
+/// How long a connection stays out of the pool at most; only the pool enforces a connection's lifetime.
 const AWAY: Duration = Duration::from_secs(60);
 
 /// Those that wait, the last one used at the end.
@@ -39,7 +39,7 @@ struct Spare {
     runtime: Handle,
 }
 
-/// A transaction of sqlx, and since when its connection is away from the pool.
+/// A transaction of sqlx, and since when its connection is out of the pool.
 pub(crate) type Begun = (sqlx::Transaction<'static, Db>, Instant);
 
 impl Inner {

@@ -1,4 +1,4 @@
--- Lanes whose head waits for a process that handles its type, and that nobody is at.
+-- Lanes whose head waits for a process that handles its type, and that are not claimed.
 -- $1 consumer, $2 the types, $3 at most so many.
 SELECT p.topic, p.key, p.attempts, p.begun
   FROM json_each($2) AS each

@@ -1,4 +1,4 @@
--- What consumers did with the events $1 [id, …]. The key of the table begins with the consumer, so each is gone into by itself.
+-- What consumers did with the events $1 [id, …]. The key of the table begins with the consumer, so each is looked up separately.
 WITH RECURSIVE consumers (name) AS (
     SELECT min(consumer) FROM malote_inbox
     UNION ALL SELECT (SELECT min(consumer) FROM malote_inbox WHERE consumer > name) FROM consumers WHERE name IS NOT NULL)

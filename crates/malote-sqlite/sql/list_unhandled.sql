@@ -1,5 +1,5 @@
 -- The types of which messages wait for a process that handles them, each counted up to $1. The different consumers and
--- types are few, and each is gone into along the index.
+-- types are few, and each is looked up in the index.
 WITH RECURSIVE waiting (consumer, type) AS (
     SELECT * FROM (SELECT consumer, type FROM malote_parked WHERE class = 'unhandled' ORDER BY consumer, type LIMIT 1)
     UNION ALL

@@ -1,4 +1,4 @@
--- Dead letters of relays, acts on sagas that nobody has dealt with, and what is not due yet, each counted up to $1, with
+-- Dead letters of relays, acts on sagas that are still open, and what is not due yet, each counted up to $1, with
 -- the lateness of the oldest that is due.
 WITH RECURSIVE dead (by) AS (
     SELECT min(by) FROM malote_dead

@@ -93,7 +93,7 @@ impl FromRow for Release {
     }
 }
 
-/// What stands in the way of a claim, in this order: another request, an answer, somebody who is at it.
+/// What prevents a claim, in this order: a different request, a stored response, another owner.
 impl FromRow for Claim {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         if !row.get::<bool>("same")? {

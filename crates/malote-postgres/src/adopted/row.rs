@@ -55,7 +55,7 @@ pub(super) struct RowDefaults {
     /// The columns that no row can do without.
     pub(super) kind: String,
     pub(super) topic: String,
-    /// What stands before the topic's column.
+    /// The prefix for the value of the topic's column.
     pub(super) prefix: String,
     pub(super) payload: Payload,
     pub(super) media_type: Option<String>,

@@ -1,4 +1,4 @@
-//! What people ask to be done to an instance, and what came of it.
+//! Operators' actions on saga instances, and their outcomes.
 
 use crate::{Tx, record, store::Inner};
 use malote_core::{

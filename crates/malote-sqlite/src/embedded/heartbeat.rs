@@ -181,7 +181,7 @@ impl Heartbeats {
         Ok(())
     }
 
-    /// Gives partitions away that another member should have, once nothing of them is with the handler.
+    /// Transfers partitions that are assigned to another member, once none of their records is being handled.
     fn hand_over(&self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         for member in members {
             let (who, free) = {

@@ -143,7 +143,7 @@ impl Sqlite {
         }
         if let Some(connection) = &mut **writer
             && connection.is_in_transaction()
-            // its rollback may be under way
+            // its rollback may be in progress
             && (connection.ping().await.is_err() || connection.is_in_transaction())
         {
             **writer = None;

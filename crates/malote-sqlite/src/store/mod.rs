@@ -251,7 +251,7 @@ impl Sqlite {
         self.0.on_disk.fetch_max(row, Ordering::Relaxed);
     }
 
-    /// Closes the connections after the transactions that are under way. What was written goes from
+    /// Closes the connections after the transactions that are in flight. What was written goes from
     /// the WAL into the file, and the WAL goes away, unless another process has the file open.
     pub async fn close(&self) {
         let _permit = self.0.write_queue.take(WriterKind::Request).await;
