@@ -1,6 +1,6 @@
-//! The outbox: rows in by statement, rows out by position.
+//! The outbox: transactions publish to it, and the relay reads it by position.
 
-use crate::{Problem, sql::Statement, store::Inner, tx::still_open};
+use crate::{Problem, flow, sql::Statement, store::Inner, tx::still_open};
 use bytes::Bytes;
 use futures::TryStreamExt as _;
 use malote_core::{
@@ -14,27 +14,47 @@ use sqlx::{
     query::Query,
 };
 use std::sync::atomic::Ordering;
+use uuid::Uuid;
 
 impl Inner {
+    /// Writes envelopes to the outbox, and records the flows that they begin and end. Returns the events that begin one.
+    pub(crate) async fn publish(
+        &self,
+        connection: &mut PgConnection,
+        envelopes: &[Envelope],
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let published = envelopes.iter().map(|envelope| (envelope.id, &*envelope.kind, &*envelope.key));
+        let flows = self.expectations.changes(published);
+        let ended = self.end_flows(connection, &flows.ended, &[]).await;
+        ended.map_err(|error| self.failed("noting that flows have ended", error))?;
+        if flows.begun.is_empty() {
+            return self.append(connection, envelopes).await.map(|()| Vec::new());
+        }
+        // the outbox's own parameters are $1 to $6
+        let begin = self.sql.begin_flows.with(&[("$1", "$7")]);
+        self.append_beside(&begin, flow::begun_rows(&flows.begun), connection, envelopes).await?;
+        Ok(flows.begun.into_values().map(|(event, _)| event).collect())
+    }
+
     /// Writes sealed envelopes, in the order given.
     pub(crate) async fn append(&self, connection: &mut PgConnection, envelopes: &[Envelope]) -> Result<(), StoreError> {
         let query = match envelopes {
             [] => return Ok(()),
-            [envelope] => one(&self.sql.append_one, envelope),
-            _ => all(&self.sql.append, envelopes),
+            [envelope] => one(&self.sql.append_outbox_one, envelope),
+            _ => all(&self.sql.append_outbox, envelopes),
         };
         self.append_by(query, connection, envelopes).await
     }
 
-    /// The same by a statement that does something else besides, and has one argument more for that.
-    pub(crate) async fn append_beside(
+    /// Appends, and runs `other` with its one argument in the same round trip.
+    async fn append_beside(
         &self,
         other: &Statement,
         argument: String,
         connection: &mut PgConnection,
         envelopes: &[Envelope],
     ) -> Result<(), StoreError> {
-        let statement = self.sql.append.beside(other);
+        let statement = self.sql.append_outbox.beside(other);
         self.append_by(all(&statement, envelopes).map(|query| query.bind(argument)), connection, envelopes).await
     }
 
@@ -53,13 +73,17 @@ impl Inner {
     pub(crate) async fn read(&self, window: &Window) -> Result<Read, StoreError> {
         let read = async {
             let (since, mut session) = self.reader().await?;
-            let read = self.show(&mut session, window).await?;
+            let read = self.read_window(&mut session, window).await?;
             self.keep_reader(since, session).await.map(|()| read)
         };
         read.await.map_err(|error| self.failed("reading the outbox", error))
     }
 
-    pub(crate) async fn show(&self, connection: &mut PgConnection, window: &Window) -> Result<Read, sqlx::Error> {
+    pub(crate) async fn read_window(
+        &self,
+        connection: &mut PgConnection,
+        window: &Window,
+    ) -> Result<Read, sqlx::Error> {
         let limit = i64::try_from(window.limit).unwrap_or(i64::MAX).max(1);
         let share = (UNEVEN * Read::BYTES / limit).min(Read::BYTES);
         let sql = &self.sql;
@@ -68,12 +92,12 @@ impl Inner {
             false => sql.read_gaps.around("{tail}", &sql.read_tail),
         };
         if !self.has_large_rows.load(Ordering::Relaxed) {
-            let read = ask(&sql.read.around("{rows}", &rows), &mut *connection, window, share).await?;
+            let read = ask(&sql.read_outbox.around("{rows}", &rows), &mut *connection, window, share).await?;
             if !read.cut {
                 return Ok(read);
             }
         }
-        let bounded = sql.read.around("{rows}", &sql.read_bounded.around("{rows}", &rows));
+        let bounded = sql.read_outbox.around("{rows}", &sql.read_bounded.around("{rows}", &rows));
         let read = ask(&bounded, connection, window, Read::BYTES).await?;
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
         self.has_large_rows.store(read.rows.iter().any(is_large), Ordering::Relaxed);
@@ -129,7 +153,7 @@ pub(crate) fn bounds(ranges: &Ranges) -> (Vec<i64>, Vec<i64>) {
     ranges.iter().unzip()
 }
 
-/// A row of `read.sql`, column by column in its order; `None` for the one that only tells which transactions have ended.
+/// A row of `read_outbox.sql`, column by column in its order; `None` for the one that only tells which transactions have ended.
 fn decode(row: &PgRow) -> Result<Option<Row>, sqlx::Error> {
     let Some(seq) = row.try_get_unchecked(2)? else { return Ok(None) };
     let written = || {

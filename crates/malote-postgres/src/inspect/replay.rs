@@ -45,7 +45,7 @@ impl Inner {
 
     async fn rows_of(&self, window: &Window) -> Result<Read, sqlx::Error> {
         let mut session = self.session().await?;
-        let read = self.show(&mut session, window).await?;
+        let read = self.read_window(&mut session, window).await?;
         session.done().await.map(|()| read)
     }
 
@@ -68,7 +68,8 @@ impl Inner {
         let since = if how.although_forgotten {
             None
         } else {
-            let since = self.sql.replayable.query().bind(seconds(Replay::YOUNG)).fetch_one(&mut *session).await?;
+            let since =
+                self.sql.load_replay_limit.query().bind(seconds(Replay::YOUNG)).fetch_one(&mut *session).await?;
             since.try_get("since")?
         };
         session.done().await?;

@@ -1,0 +1,349 @@
+//! What all subcommands that change something share: the dry run, the confirmation and the report.
+//!
+//! ```text
+//!   which ones ─▶ dry run: how many, what is refused ─▶ asked on a terminal, or --yes ─▶ done, and in `audit`
+//! ```
+//!
+//! The act and its row in `audit` are one transaction, in the service's own database.
+
+use crate::{
+    End, Unusable,
+    database::{DatabaseArgs, Service},
+    out::{self, ServiceRow, count, plain, say},
+    outcome::{self, Wait},
+    shortened,
+};
+use malote::{
+    StoreError, chain,
+    inspect::{Act, Acted, Filter, Refused, Rows},
+};
+use malote_console::acts;
+use serde::Serialize;
+use std::io::{self, BufRead, IsTerminal as _, Write};
+
+/// Refused rows that people are shown.
+const SHOWN: usize = 10;
+
+/// Who acts, why, and how sure they are.
+#[derive(clap::Args)]
+#[command(next_help_heading = "The act")]
+pub struct ActionArgs {
+    /// Why, in your own words, for the audit
+    #[arg(long, value_name = "TEXT", value_parser = not_blank, required_unless_present = "dry_run")]
+    reason: Option<String>,
+    /// Who acts, for the audit [default: your login name]
+    #[arg(long, value_name = "NAME", value_parser = not_blank)]
+    actor: Option<String>,
+    /// Show what would be done, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Do not ask for confirmation; needed where there is no terminal
+    #[arg(long, short = 'y')]
+    yes: bool,
+    /// Print the result as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+/// Rejects blank text.
+pub fn not_blank(text: &str) -> Result<String, String> {
+    match text.trim() {
+        "" => Err("it may not be empty".into()),
+        text => Ok(text.to_owned()),
+    }
+}
+
+/// What an act is called.
+#[derive(Clone, Copy)]
+pub struct ActWords {
+    /// As a verb.
+    pub verb: &'static str,
+    /// When it has been done.
+    pub done: &'static str,
+    /// What it is done to, one of it.
+    pub what: &'static str,
+    /// The command that lists what it can be done to.
+    pub list: &'static str,
+    /// How long to wait for what comes of it, and among which rows it is done.
+    pub wait: Option<(Wait, Rows)>,
+}
+
+/// A service, and which of its rows are meant.
+pub struct Target {
+    /// The service.
+    pub service: Service,
+    /// Its rows.
+    pub filter: Filter,
+}
+
+/// The services and rows that an action applies to.
+pub struct ActionScope<'a> {
+    /// The options that selected the services.
+    pub database: &'a DatabaseArgs,
+    /// Each service with its rows.
+    pub targets: Vec<Target>,
+    /// Numbers that no service has.
+    pub missing: Vec<Refused>,
+    /// Whether specific rows were asked for; matching none is then an error.
+    pub is_named: bool,
+}
+
+impl<'a> ActionScope<'a> {
+    /// Applies one filter to every selected service.
+    pub async fn all_services(
+        database: &'a DatabaseArgs,
+        action: &ActionArgs,
+        rows: &[Rows],
+        filter: Filter,
+        is_named: bool,
+    ) -> Result<Self, Unusable> {
+        let services = database.open().await?;
+        let filter = shortened::of_all(&services, rows, filter, action).await?;
+        let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
+        Ok(Self { database, targets, missing: Vec::new(), is_named })
+    }
+}
+
+/// What came of an act, as scripts read it.
+#[derive(Serialize)]
+struct Outcome {
+    act: &'static str,
+    dry_run: bool,
+    done: u64,
+    refused: Vec<ServiceRow<Refused>>,
+    /// Where somebody has waited: what came of it for each message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outcomes: Option<Vec<ServiceRow<acts::Outcome>>>,
+    #[serde(skip)]
+    of_each: Vec<(String, u64)>,
+}
+
+impl ActionArgs {
+    /// Carries an act out on each target in turn. What is missing counts as refused.
+    pub async fn carry_out(
+        &self,
+        words: ActWords,
+        scope: &ActionScope<'_>,
+        act: impl AsyncFn(&Target, &Act, bool) -> Result<Acted, StoreError>,
+    ) -> Result<End, Unusable> {
+        let who = self.act()?;
+        let done = async |dry: bool| {
+            let refused =
+                scope.missing.iter().map(|row| ServiceRow { service: "-".into(), row: row.clone() }).collect();
+            let mut outcome =
+                Outcome { act: words.verb, dry_run: dry, done: 0, refused, outcomes: None, of_each: Vec::new() };
+            for target in &scope.targets {
+                let name = &target.service.name;
+                match act(target, &who, dry).await {
+                    Ok(acted) => outcome.add(name, acted),
+                    Err(error) => return Err((outcome, action_failed(scope.database, name, &error))),
+                }
+            }
+            Ok(outcome)
+        };
+        if !self.dry_run && self.has_to_ask() {
+            if !can_ask() {
+                return Ok(no_terminal());
+            }
+            let planned = done(true).await.map_err(|(_, why)| why)?;
+            if !planned.confirmed(words, scope)? {
+                return Ok(not_confirmed());
+            }
+        }
+        // --wait compares with the state before the action
+        let awaited = match words.wait.filter(|_| !self.dry_run) {
+            Some((wait, rows)) => wait.begin(rows, &scope.targets).await?,
+            None => None,
+        };
+        let mut outcome = match done(self.dry_run).await {
+            Ok(outcome) => outcome,
+            Err((before, why)) => {
+                // report what succeeded before the failure
+                if !self.dry_run && before.done > 0 {
+                    before.print(words, scope, self.json)?;
+                }
+                return Err(why);
+            }
+        };
+        let is_done = outcome.refused.is_empty() && !outcome.found_nothing(scope);
+        let end = if is_done { End::Fine } else { End::Refused };
+        let Some(awaited) = awaited else {
+            outcome.print(words, scope, self.json)?;
+            return Ok(end);
+        };
+        if !self.json {
+            outcome.print(words, scope, false)?;
+        }
+        let outcomes = match awaited.outcomes(&outcome.refused).await {
+            Ok(outcomes) => outcomes,
+            Err(why) => {
+                // it has been done, whatever came of it
+                if self.json {
+                    out::json(&outcome)?;
+                }
+                return Err(why);
+            }
+        };
+        let end = outcomes.first().and_then(|worst| outcome::end(worst.row.state)).unwrap_or(end);
+        if self.json {
+            outcome.outcomes = Some(outcomes);
+            out::json(&outcome)?;
+        } else {
+            out::tell(&outcome::text(&outcomes, scope.targets.len() > 1))?;
+        }
+        Ok(end)
+    }
+
+    /// Whether somebody has to be asked first.
+    fn has_to_ask(&self) -> bool {
+        !self.yes
+    }
+
+    /// Confirms a single action, by --yes or at the terminal. Returns the exit code if it is not confirmed.
+    pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<End>, Unusable> {
+        if !self.has_to_ask() {
+            return Ok(None);
+        }
+        if !can_ask() {
+            return Ok(Some(no_terminal()));
+        }
+        say(stands);
+        let question = format!("{}? [y/N] ", plain(what));
+        let yes = prompt(&question, &mut io::stdin().lock(), &mut io::stderr());
+        let yes = yes.map_err(|error| Unusable::new("the terminal", error))?;
+        Ok((!yes).then(not_confirmed))
+    }
+
+    /// Who acts, and why.
+    pub fn act(&self) -> Result<Act, Unusable> {
+        Ok(Act {
+            actor: actor(self.actor.as_deref())?,
+            reason: self.reason.clone().unwrap_or_else(|| "dry run".into()),
+        })
+    }
+
+    /// Whether the action runs without anyone seeing its rows first.
+    pub fn is_unreviewed(&self) -> bool {
+        !self.dry_run && !self.has_to_ask()
+    }
+
+    /// Whether it only says what would be done.
+    pub fn is_dry(&self) -> bool {
+        self.dry_run
+    }
+
+    /// Whether it prints for scripts.
+    pub fn is_json(&self) -> bool {
+        self.json
+    }
+}
+
+/// An act that failed, and what to do about it where that is known.
+pub fn action_failed(database: &DatabaseArgs, service: &str, error: &StoreError) -> Unusable {
+    let why = chain(error);
+    let hint = if why.contains("database is locked") { "; `malote doctor` says which process holds it" } else { "" };
+    Unusable::new(service, database.advised(&(why + hint), None))
+}
+
+/// The login name of the operating system's user, unless another name is given.
+pub fn actor(given: Option<&str>) -> Result<String, Unusable> {
+    match given {
+        Some(actor) => Ok(actor.to_owned()),
+        None => whoami::username().map_err(|_| Unusable::new("--actor", "the login name is not known: say who acts")),
+    }
+}
+
+impl Outcome {
+    fn add(&mut self, service: &str, Acted { done, refused }: Acted) {
+        self.done += done;
+        self.of_each.push((service.to_owned(), done));
+        self.refused.extend(refused.into_iter().map(|row| ServiceRow { service: service.to_owned(), row }));
+    }
+
+    /// Whether specific rows were asked for and none matched. `--all` on no rows is a success.
+    fn found_nothing(&self, scope: &ActionScope<'_>) -> bool {
+        scope.is_named && self.done == 0 && self.refused.is_empty()
+    }
+
+    /// Asks on the terminal, after saying how many. Nothing to do needs no asking.
+    fn confirmed(&self, words: ActWords, scope: &ActionScope<'_>) -> Result<bool, Unusable> {
+        if self.done == 0 {
+            return Ok(true);
+        }
+        say(self.text(words, scope).trim_end());
+        let (mut answer, stdin) = (io::stderr(), io::stdin());
+        prompt(&format!("{} {}? [y/N] ", words.verb, count(self.done, words.what)), &mut stdin.lock(), &mut answer)
+            .map_err(|error| Unusable::new("the terminal", error))
+    }
+
+    fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), Unusable> {
+        if as_json { out::json(self) } else { out::tell(&self.text(words, scope)) }
+    }
+
+    fn text(&self, words: ActWords, scope: &ActionScope<'_>) -> String {
+        let several = scope.targets.len() > 1;
+        let is = if self.dry_run { "would be " } else { "" };
+        let mut lines = String::new();
+        for (service, done) in self.of_each.iter().filter(|(_, done)| *done > 0) {
+            let of = if several { format!("{}: ", plain(service)) } else { String::new() };
+            lines += &format!("{of}{} {is}{}\n", count(*done, words.what), words.done);
+        }
+        if self.done == 0 {
+            lines += &format!("no {}s {is}{}\n", words.what, words.done);
+        }
+        if self.found_nothing(scope) {
+            lines += &format!("nothing matches; `{}` shows what is there\n", scope.database.command(words.list, None));
+        }
+        if !self.refused.is_empty() {
+            lines += &out::table_of(&self.refused[..self.refused.len().min(SHOWN)], several);
+        }
+        if self.refused.len() > SHOWN {
+            lines += &format!("{} were refused, of which these are the first; --json names all\n", self.refused.len());
+        }
+        if self.refused.iter().any(|of| of.row.stale) {
+            lines += "to redrive even so, add --although-newer\n";
+        }
+        lines
+    }
+}
+
+fn can_ask() -> bool {
+    io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
+/// Nobody said yes, because nobody could be asked.
+fn no_terminal() -> End {
+    say("malote: there is no terminal to ask for confirmation at: add --yes, or try --dry-run");
+    not_confirmed()
+}
+
+fn not_confirmed() -> End {
+    say("malote: nothing was done");
+    End::Refused
+}
+
+/// Whether the answer is yes.
+fn prompt(question: &str, input: &mut impl BufRead, output: &mut impl Write) -> io::Result<bool> {
+    write!(output, "{question}")?;
+    output.flush()?;
+    let mut answer = String::new();
+    input.read_line(&mut answer)?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_yes_is_a_yes() {
+        let answer = |text: &str| {
+            let mut output = Vec::new();
+            let yes = prompt("erase 1 message? [y/N] ", &mut text.as_bytes(), &mut output).expect("asked");
+            assert_eq!(output, b"erase 1 message? [y/N] ");
+            yes
+        };
+        assert!(["y\n", "Y\n", " yes \n", "YES"].into_iter().all(answer));
+        assert!(!["", "\n", "n\n", "yep\n", "j\n", "\u{0}y\n"].into_iter().any(answer));
+    }
+}

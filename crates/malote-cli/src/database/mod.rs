@@ -1,0 +1,193 @@
+//! Finds the databases that a command applies to, and queries them.
+//!
+//! ```text
+//!   --store, MALOTE_STORE ─▶ one database, or one for each service by {service}
+//!   MALOTE_DATA ───────────▶ a demonstration: the SQLite files in it
+//!   malote.toml ───────────▶ [services.NAME] store = "…"
+//!   none of these ─────────▶ a demonstration in ./data
+//! ```
+
+mod advice;
+
+use crate::{
+    Unusable, completions, demo, map,
+    out::{ServiceRow, say},
+    settings,
+    store::{Store, Url},
+};
+use clap_complete::ArgValueCandidates;
+use futures::future::join_all;
+use malote::{StoreError, chain, store_url::bare};
+use std::{env, time::Duration};
+
+/// The time limit of a query; actions may take longer.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// The placeholder for the service's name in the URL of a store.
+const NAME: &str = "{service}";
+
+/// Whose database.
+#[derive(clap::Args)]
+#[command(next_help_heading = "Which database")]
+pub struct DatabaseArgs {
+    /// A path, sqlite:PATH, or postgres://user:password@host:port/database
+    ///
+    /// Also as other tools write it: 'host=db user=app dbname=ledger', 'Host=db;Username=app;Database=ledger', jdbc:…
+    /// With a password in it, it is better kept in MALOTE_STORE: everybody on this machine can read the options of a command.
+    ///
+    /// {service} in it is replaced by the service's name: the value of --service, or each name in the flow documents that
+    /// malote.toml lists. Default: the demonstration in the folder MALOTE_DATA; else the services in malote.toml, in this
+    /// folder or one above; else the demonstration in ./data. If there are several services, the command applies to all.
+    #[arg(long, value_name = "URL", env = "MALOTE_STORE", hide_env_values = true)]
+    store: Option<String>,
+    /// Only this service
+    #[arg(long, value_name = "NAME", add = ArgValueCandidates::new(completions::services))]
+    service: Option<String>,
+    /// The schema of malote's tables on PostgreSQL, where it is not `malote`
+    #[arg(long, value_name = "NAME")]
+    schema: Option<String>,
+}
+
+/// A service whose database is open.
+pub struct Service {
+    /// Its name.
+    pub name: String,
+    /// Its database.
+    pub store: Store,
+}
+
+/// What several services answered.
+pub struct ServiceResults<T> {
+    /// Each answer with its service.
+    pub answers: Vec<ServiceRow<T>>,
+    /// Whether more than one service was asked.
+    pub several: bool,
+    /// The services that gave none, and why.
+    pub failed: Vec<ServiceRow<String>>,
+}
+
+impl DatabaseArgs {
+    /// Queries all selected services concurrently, and reports those that fail.
+    pub async fn query<T>(
+        &self,
+        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+    ) -> Result<ServiceResults<T>, Unusable> {
+        let results = self.query_each(async |url: &Url| open_and_query(url, &ask).await).await?;
+        for ServiceRow { service, row } in &results.failed {
+            say(&format!("malote: {service}: {row}"));
+        }
+        Ok(results)
+    }
+
+    /// As [`DatabaseArgs::query`], but accepts any schema version and leaves reporting failures to the caller.
+    pub async fn query_any_version<T>(
+        &self,
+        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+    ) -> Result<ServiceResults<T>, Unusable> {
+        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &ask).await).await
+    }
+
+    async fn query_each<T>(&self, ask: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
+        let services = self.services().await?;
+        let several = services.len() > 1;
+        let answers = join_all(services.into_iter().map(async |(name, url)| {
+            let answer = tokio::time::timeout(QUERY_TIMEOUT, ask(&url)).await;
+            let answer = answer.unwrap_or_else(|_| Err(format!("no answer within {} s", QUERY_TIMEOUT.as_secs())));
+            (name, answer)
+        }));
+        let mut results = ServiceResults { answers: Vec::new(), several, failed: Vec::new() };
+        for (service, answer) in answers.await {
+            match answer {
+                Ok(row) => results.answers.push(ServiceRow { service, row }),
+                Err(why) => {
+                    let row = self.advised(&why, several.then_some(service.as_str()));
+                    results.failed.push(ServiceRow { service, row });
+                }
+            }
+        }
+        Ok(results)
+    }
+
+    /// Opens all selected services, or fails if one cannot be opened, so that no action is applied to only some.
+    pub async fn open(&self) -> Result<Vec<Service>, Unusable> {
+        let services = self.services().await?;
+        let several = services.len() > 1;
+        let services = services.into_iter().map(async |(name, url)| match url.open().await {
+            Ok((store, newer)) => {
+                if let Some(newer) = newer {
+                    say(&format!("malote: {name}: {newer}"));
+                }
+                Ok(Service { name, store })
+            }
+            Err(why) => Err(Unusable::new(&name, self.advised(&why, several.then_some(name.as_str())))),
+        });
+        join_all(services).await.into_iter().collect()
+    }
+
+    /// The selected services, by name.
+    pub async fn services(&self) -> Result<Vec<(String, Url)>, Unusable> {
+        let mut found = self.all_services().await?;
+        let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
+        let names: Vec<_> = found.iter().map(|(name, _)| name.clone()).collect();
+        found.retain(|(found, _)| found == name);
+        match found.is_empty() {
+            true if self.store.is_some() => Err(Unusable::new(
+                "--service",
+                format!(
+                    "--store (or MALOTE_STORE) names one database, that of {:?}, not of {name:?}: leave --service out, or \
+                     write {NAME} where the name stands in the URL",
+                    names.join(", ")
+                ),
+            )),
+            true => {
+                Err(Unusable::new("--service", format!("there is no service {name:?} here, only {}", names.join(", "))))
+            }
+            false => Ok(found),
+        }
+    }
+
+    async fn all_services(&self) -> Result<Vec<(String, Url)>, Unusable> {
+        if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
+            return self.named(store);
+        }
+        if let Some(folder) = demo::told() {
+            return demo::services(&folder).await;
+        }
+        let services = settings::services(self.schema.as_deref())?;
+        match services.is_empty() {
+            true => demo::services(&demo::usual()).await,
+            false => Ok(services.into_iter().map(|(name, _, url)| (name, url)).collect()),
+        }
+    }
+
+    /// The services of `--store`.
+    fn named(&self, store: &str) -> Result<Vec<(String, Url)>, Unusable> {
+        let told = if env::var("MALOTE_STORE").is_ok_and(|told| told == store) { "MALOTE_STORE" } else { "--store" };
+        let url = |store: &str| Url::new(store, self.schema.as_deref()).map_err(|why| Unusable::new(told, why));
+        if !store.contains(NAME) {
+            let url = url(store)?;
+            // `--service` picks one of those there are, here as everywhere
+            return Ok(vec![(url.name(), url)]);
+        }
+        let names = match &self.service {
+            Some(name) => vec![bare(name).to_owned()],
+            None => map::names(&settings::flows()?)?,
+        };
+        if names.is_empty() {
+            let why = format!("{NAME} stands for a name, and neither --service nor a flow document gives one");
+            return Err(Unusable::new(told, why));
+        }
+        names.into_iter().map(|name| Ok((name.clone(), url(&store.replace(NAME, &name))?))).collect()
+    }
+}
+
+async fn open_and_query<T>(url: &Url, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+    let (store, newer) = url.open().await?;
+    let answer = query_and_close(store, ask).await;
+    answer.map_err(|why| newer.map_or(why.clone(), |newer| format!("{why}; {newer}")))
+}
+
+async fn query_and_close<T>(store: Store, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+    let answer = ask(&store).await;
+    store.close().await;
+    answer.map_err(|error| chain(&error))
+}

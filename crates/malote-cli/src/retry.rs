@@ -1,0 +1,48 @@
+//! `malote retry`: makes parked messages due now.
+
+use crate::{
+    End, Unusable,
+    confirm::{ActWords, ActionArgs, ActionScope, Target},
+    database::DatabaseArgs,
+    filters::{FailureFilters, Filters, all_or_some},
+    outcome::Wait,
+};
+use malote::inspect::{Act, Rows};
+
+/// Try parked messages now, instead of at their next attempt
+#[derive(clap::Args)]
+pub struct Args {
+    /// All parked messages
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    chosen: Filters,
+    #[command(flatten)]
+    failing: FailureFilters,
+    #[command(flatten)]
+    wait: Wait,
+    #[command(flatten)]
+    action: ActionArgs,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<End, Unusable> {
+        all_or_some(self.all, !(self.chosen.is_empty() && self.failing.is_empty()))?;
+        let filter = self.failing.of_parked(self.chosen.filter()?)?;
+        let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Parked], filter, !self.all).await?;
+        let words = ActWords {
+            verb: "retry",
+            done: "set to be tried now",
+            what: "parked key",
+            list: "parked",
+            wait: Some((self.wait, Rows::Parked)),
+        };
+        let act = async |target: &Target, act: &Act, dry| {
+            target.service.store.inspect().retry_now(act, &target.filter, dry).await
+        };
+        self.action.carry_out(words, &scope, act).await
+    }
+}

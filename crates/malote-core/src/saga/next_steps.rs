@@ -1,0 +1,167 @@
+//! Chooses the next steps from the state of the legs, after every input.
+//!
+//! ```text
+//!   heading do                                     heading undo
+//!   ──────────                                     ────────────
+//!   a step refused or unknown                      a step is being undone ──▶ wait
+//!     before the pivot, or the pivot refused       the last stage with something to undo ──▶ undo it
+//!         ──▶ compensate                           nothing left
+//!     otherwise ──▶ stuck                            all undone ──▶ compensated
+//!   a step pending ──▶ wait                          some failed ──▶ stuck
+//!   all done ──▶ next stage, or completed
+//! ```
+
+use super::{Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, working_state::Transition};
+
+impl<S> Transition<'_, S> {
+    /// Advances as far as possible without another input.
+    pub fn proceed(&mut self) {
+        match self.instance.heading {
+            Direction::Do => self.forward(),
+            Direction::Undo => self.unwind(),
+        }
+    }
+
+    fn forward(&mut self) {
+        while let Some(stage) = self.last_stage_reached() {
+            let legs = self.legs_of(stage);
+            let failed = legs.iter().copied().find(|at| self.instance.legs[*at].is_open(Direction::Do));
+            if let Some(failed) = failed {
+                let leg = &self.instance.legs[failed];
+                let reason = format!("{}: {}", leg.id, leg.state.reason().unwrap_or_default());
+                return match self.may_turn_back() {
+                    true => self.start_compensation(reason),
+                    false => self.set_stuck(reason),
+                };
+            }
+            if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
+                return self.set_status(Status::Running);
+            }
+            if stage + 1 >= self.saga.stages.len() {
+                return self.end(Status::Completed, EntryKind::Completed);
+            }
+            self.enter_stage(stage + 1);
+        }
+        match self.saga.stages.is_empty() {
+            true => self.end(Status::Completed, EntryKind::Completed),
+            false => {
+                self.enter_stage(0);
+                self.forward();
+            }
+        }
+    }
+
+    /// The last stage of which a step was reached.
+    pub fn last_stage_reached(&self) -> Option<usize> {
+        (0..self.instance.legs.len()).filter_map(|at| self.step(at)).map(|(stage, _)| stage).max()
+    }
+
+    /// Asks for every step of a stage that the state calls for.
+    fn enter_stage(&mut self, stage: usize) {
+        let saga = self.saga;
+        let first = self.instance.legs.len();
+        for step in &saga.stages[stage] {
+            let called = step.called_for(&self.instance.state);
+            if called.is_empty() {
+                self.add_leg(LegId::of(&step.name), StepState::LeftOut);
+            }
+            for leg in called {
+                self.add_leg(leg, StepState::Asked);
+            }
+        }
+        for at in first..self.instance.legs.len() {
+            match self.instance.legs[at].state {
+                StepState::LeftOut => self.log_leg(EntryKind::LeftOut, at, Direction::Do, None),
+                _ => self.ask(at, Direction::Do),
+            }
+        }
+    }
+
+    fn add_leg(&mut self, id: LegId, state: StepState) {
+        let doing = StepRequest { attempt: 1, ..StepRequest::default() };
+        self.instance.legs.push(Leg { id, state, doing, undoing: None });
+    }
+
+    /// Whether the saga may still undo what it did by itself: up to the pivot, and when the pivot itself
+    /// has definitely not been done.
+    pub fn may_turn_back(&self) -> bool {
+        let (Some(pivot), Some(reached)) = (self.saga.pivot(), self.last_stage_reached()) else { return true };
+        let refused =
+            || self.legs_of(pivot).iter().all(|at| matches!(self.instance.legs[*at].state, StepState::Refused { .. }));
+        reached < pivot || (reached == pivot && refused())
+    }
+
+    /// Starts compensating. A step that has not answered yet may have been done, so it is compensated, too.
+    pub fn start_compensation(&mut self, reason: String) {
+        self.instance.heading = Direction::Undo;
+        self.instance.reason = Some(reason.clone());
+        self.log_saga(EntryKind::TurnedBack, Some(reason));
+        for at in 0..self.instance.legs.len() {
+            if self.instance.legs[at].state.is_pending() {
+                self.cancel_timer(at, Direction::Do);
+                let reason = "the saga turned back before it answered".to_owned();
+                self.log_leg(EntryKind::Unknown, at, Direction::Do, Some(reason.clone()));
+                self.set_step_state(at, StepState::Unknown { reason });
+            }
+        }
+        self.unwind();
+    }
+
+    /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier
+    /// stages.
+    fn unwind(&mut self) {
+        for stage in (0..self.saga.stages.len()).rev() {
+            let legs = self.legs_of(stage);
+            for at in &legs {
+                if self.is_to_be_undone(*at) {
+                    self.asking(*at, Direction::Undo).attempt = 1;
+                    self.ask(*at, Direction::Undo);
+                }
+            }
+            if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
+                return self.set_status(Status::Compensating);
+            }
+        }
+        let open: Vec<String> = self.instance.open().map(|leg| leg.id.to_string()).collect();
+        match open.is_empty() {
+            true => self.end(Status::Compensated, EntryKind::Compensated),
+            false => self.set_stuck(format!("not undone: {}", open.join(", "))),
+        }
+    }
+
+    /// Only what was asked for and not definitely refused is undone.
+    fn is_to_be_undone(&self, at: usize) -> bool {
+        let leg = &self.instance.legs[at];
+        let asked = matches!(leg.state, StepState::Done | StepState::Skipped | StepState::Unknown { .. });
+        let Instance { state, on_request, .. } = &*self.instance;
+        asked && self.step(at).is_some_and(|(_, step)| step.undo(state, *on_request).is_some())
+    }
+
+    fn set_status(&mut self, status: Status) {
+        if self.instance.heading == Direction::Do {
+            self.instance.reason = None;
+        }
+        self.instance.status = status;
+    }
+
+    /// While compensating, the instance keeps the reason why that began; the steps show what is still open.
+    fn set_stuck(&mut self, reason: String) {
+        if self.instance.status != Status::Stuck {
+            self.log_saga(EntryKind::Stuck, Some(reason.clone()));
+        }
+        if self.instance.heading == Direction::Do {
+            self.instance.reason = Some(reason);
+        }
+        self.instance.status = Status::Stuck;
+    }
+
+    /// Reaches a final status.
+    pub fn end(&mut self, status: Status, what: EntryKind) {
+        self.instance.status = status;
+        self.decision.ended = Some(status);
+        if status == Status::Completed {
+            self.instance.reason = None;
+        }
+        self.log_saga(what, self.instance.reason.clone());
+    }
+}
