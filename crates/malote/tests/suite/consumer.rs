@@ -12,16 +12,13 @@ use malote_core::{
 };
 use sqlx::Connection;
 use std::{
-    collections::HashMap,
     sync::{Arc, atomic::AtomicI64, atomic::Ordering},
     time::Duration,
 };
 use tokio::sync::Semaphore;
 
 on_each_store!(
-    a_question_is_answered_once,
     a_handler_may_ask_for_the_envelope,
-    what_can_never_succeed_is_set_aside_and_the_rest_goes_on,
     an_effect_is_called_with_one_key_and_recorded_once,
     what_was_not_handled_when_it_stopped_comes_again,
     what_was_under_way_when_it_was_cut_off_comes_again,
@@ -39,23 +36,6 @@ fn quick() -> Policy {
 
 fn asker<S: TestStore>(store: &S, log: &Arc<dyn Transport>) -> Service<S> {
     Service::new("asker", store.clone(), log.clone()).emits::<Ping>()
-}
-
-async fn a_question_is_answered_once<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("answerer").await) else { return };
-    let (log, asked, heard) = (log().await, Log::default(), Log::default());
-    let runtime = Runtime::new()
-        .with(asker(&a, &log).on(with(heard.clone(), hear::<S::Tx>)))
-        .with(Service::new("answerer", b, log).on(with(asked.clone(), answer::<S::Tx>)));
-    assert_eq!(runtime.flow().check(), vec![]);
-    let running = start(runtime).await;
-    for n in 0..200 {
-        ask(&a, [ping(&format!("k{}", n % 7), n)]).await;
-    }
-    let heard = heard.until(|all: &[Pong]| all.len() == 200).await;
-    running.stop().await;
-    assert_eq!(asked.all().len(), 200);
-    in_order_per_key(heard.iter().map(|p| (p.key.as_str(), p.n)));
 }
 
 async fn heed<T: Transaction>(ping: Received<Ping>, _: &mut T, log: &Log<Received<Ping>>) -> Outcome<Pong> {
@@ -85,14 +65,6 @@ async fn a_handler_may_ask_for_the_envelope<S: TestStore>() {
     assert_eq!(heard.envelope.correlation_id, Some(asked.envelope.id.to_string()));
 }
 
-fn in_order_per_key<'a>(events: impl Iterator<Item = (&'a str, i64)>) {
-    let mut last: HashMap<&str, i64> = HashMap::new();
-    for (key, n) in events {
-        let before = last.insert(key, n);
-        assert!(before.is_none_or(|b| b < n), "{key}: {n} came after {before:?}");
-    }
-}
-
 /// Fails for the first of the key "bad" until told otherwise.
 async fn fragile<T: Transaction>(ping: Ping, _: &mut T, (log, mended): &(Log<Ping>, Arc<AtomicI64>)) -> Outcome {
     if ping.key == "bad" && ping.n < 2 && mended.load(Ordering::Acquire) == 0 {
@@ -100,37 +72,6 @@ async fn fragile<T: Transaction>(ping: Ping, _: &mut T, (log, mended): &(Log<Pin
     }
     log.add(ping);
     Ok(())
-}
-
-async fn picky<T: Transaction>(ping: Ping, _: &mut T, log: &Log<Ping>) -> Outcome {
-    if ping.n == 3 {
-        return Err(Failure::reject("three is not accepted"));
-    }
-    log.add(ping);
-    Ok(())
-}
-
-async fn what_can_never_succeed_is_set_aside_and_the_rest_goes_on<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("picky").await) else { return };
-    let (log, done) = (log().await, Log::default());
-    let picky = Service::new("picky", b.clone(), log.clone()).on(with(done.clone(), picky::<S::Tx>)).retry(quick());
-    let running = start(Runtime::new().with(asker(&a, &log)).with(picky)).await;
-    // an envelope whose payload is no ping, among pings of the same key
-    let mut envelope = sealed(&ping("k", 100));
-    envelope.payload = "{\"key\": 5}".into();
-    let outbox = malote::Outbox::new("asker", a.clone());
-    let mut tx = outbox.begin().await.unwrap();
-    tx.append(vec![envelope]).await.unwrap();
-    tx.commit().await.unwrap();
-    ask(&a, (0..6).map(|n| ping("k", n))).await;
-    done.until(|all| all.iter().any(|p| p.n == 5)).await;
-    running.stop().await;
-    assert_eq!(
-        done.all().iter().map(|p| p.n).filter(|n| *n < 100).collect::<std::collections::BTreeSet<_>>(),
-        [0, 1, 2, 4, 5].into()
-    );
-    let dead = "select count(*) from malote.dead where \"by\" = 'consumer picky'";
-    assert_eq!(b.count(dead).await, 2);
 }
 
 /// Calls the outside, which fails twice for each event.

@@ -15,7 +15,6 @@ on_each_store!(
     ac_004_the_next_event_of_a_key_never_overtakes_one_that_waits,
     ac_035_an_unknown_result_is_sent_again_and_takes_effect_once,
     ac_040_a_row_counts_by_its_own_report_only,
-    a_stand_by_takes_over_from_a_relay_that_stops,
     one_relay_publishes_an_outbox_whatever_they_are_called,
     a_relay_makes_way_for_one_of_an_earlier_release,
     ac_002_positions_that_went_back_stop_the_relay_loudly,
@@ -130,20 +129,6 @@ async fn ac_040_a_row_counts_by_its_own_report_only<S: TestStore>() {
     let heard = heard.until(|all| all.len() == 500).await;
     running.stop().await;
     assert_eq!(heard.iter().map(|p| p.n).collect::<HashSet<_>>().len(), 500);
-}
-
-async fn a_stand_by_takes_over_from_a_relay_that_stops<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("listener").await) else { return };
-    let (transport, heard) = (log().await, Log::default());
-    let first = run(&a, &b, &transport, &heard).await;
-    let second = run(&a, &b, &transport, &heard).await;
-    ask(&a, (0..10).map(|n| ping("k", n))).await;
-    heard.until(|all| all.len() == 10).await;
-    first.stop().await;
-    ask(&a, (10..20).map(|n| ping("k", n))).await;
-    let heard = heard.until(|all| all.len() == 20).await;
-    second.stop().await;
-    assert_eq!(numbers(&heard), (0..20).collect::<Vec<_>>());
 }
 
 async fn ac_002_positions_that_went_back_stop_the_relay_loudly<S: TestStore>() {

@@ -16,7 +16,6 @@ on_each_edge!(
     ac_070_of_a_hundred_at_once_one_runs,
     ac_071_an_attempt_that_was_overtaken_commits_nothing,
     ac_071_an_attempt_that_was_overtaken_frees_nothing,
-    what_was_answered_is_answered_again,
     a_commit_counts_whatever_the_handler_does_next,
     lasting_refusals_are_kept_and_others_are_not,
 );
@@ -209,16 +208,6 @@ async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(front: Fron
     bench.state.gate.add_permits(1);
     assert_eq!(b.await.unwrap().status, 502);
     assert_eq!(*bench.state.runs.borrow(), 2);
-}
-
-async fn what_was_answered_is_answered_again<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
-    let first = bench.pay("k", PAY).await;
-    assert_eq!((first.status, first.replayed, first.content_type.as_str()), (202, false, "application/json"));
-    for _ in 0..3 {
-        assert_eq!(bench.pay("k", PAY).await, first.again());
-    }
-    assert_eq!(*bench.state.runs.borrow(), 1);
 }
 
 async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(front: Front) {

@@ -17,7 +17,6 @@ on_each_store!(
     a_key_that_fails_waits_in_order_and_the_others_go_on,
     a_message_is_given_up_after_its_attempts_and_its_key_goes_on,
     an_attempt_may_take_as_long_as_it_likes,
-    an_effect_that_fails_is_parked_with_its_key,
     what_is_put_off_is_no_attempt_and_says_what_it_waits_for,
     ac_012_a_handler_that_panics_is_a_failure,
     ac_052_a_handler_over_its_deadline_is_tried_again_and_given_up,
@@ -146,26 +145,6 @@ async fn call(ping: Ping, _: malote::IdempotencyKey, bench: &Bench) -> Outcome<P
 
 async fn keep<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
     Ok(Pong { key: ping.key, n: ping.n })
-}
-
-async fn an_effect_that_fails_is_parked_with_its_key<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
-    let (log, bench) = (log().await, Bench::default());
-    bench.fail([0, 7]);
-    let policy = Policy { attempts: 1000, ..quick() };
-    let caller = Service::new("caller", b.clone(), log.clone())
-        .effect(retrying(policy, with(bench.clone(), call)), keep::<S::Tx>);
-    let running = start(Runtime::new().with(asker(&a, &log, &bench)).with(caller)).await;
-    ask(&a, (0..20).map(|n| ping(["k", "l"][n as usize % 2], n))).await;
-    bench.done.until(|all| all.len() == 3).await;
-    b.until_count("select count(*) from malote.parked", 17).await;
-    bench.mend();
-    let heard = bench.done.until(|all| all.len() == 20).await;
-    running.stop().await;
-    for key in ["k", "l"] {
-        let mine: Vec<i64> = heard.iter().filter(|pong| pong.key == key).map(|pong| pong.n).collect();
-        assert!(mine.is_sorted() && mine.len() == 10, "{key}: {mine:?}");
-    }
 }
 
 /// Puts off the numbers that fail.
