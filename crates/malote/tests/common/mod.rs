@@ -205,14 +205,24 @@ pub async fn log_at(path: &str) -> Arc<dyn Transport> {
 pub struct Running(oneshot::Sender<()>, JoinHandle<()>);
 
 pub async fn start(runtime: Runtime) -> Running {
-    let (stop, stopped) = oneshot::channel::<()>();
     let health = runtime.health();
-    let task = tokio::spawn(async move { runtime.run_until(stopped).await.unwrap() });
+    let running = Running::spawn(runtime);
     tokio::time::timeout(LONG, health.ready()).await.unwrap_or_else(|_| panic!("not ready: {:?}", health.parts()));
-    Running(stop, task)
+    running
 }
 
 impl Running {
+    /// Does not wait until it is ready.
+    pub fn spawn(runtime: Runtime) -> Self {
+        Self::of(|stopped| async move { runtime.run_until(stopped).await.unwrap() })
+    }
+
+    /// Anything else that runs until it is stopped, such as a relay by itself.
+    pub fn of<F: Future<Output = ()> + Send + 'static>(run: impl FnOnce(oneshot::Receiver<()>) -> F) -> Self {
+        let (stop, stopped) = oneshot::channel();
+        Self(stop, tokio::spawn(run(stopped)))
+    }
+
     pub async fn stop(self) {
         drop(self.0);
         self.1.await.unwrap();

@@ -11,7 +11,6 @@ use std::sync::{
     Arc,
     atomic::{AtomicBool, Ordering::Relaxed},
 };
-use tokio::{sync::oneshot, task::JoinHandle};
 
 /// A table as many have it, with nothing that keeps a row from being bad.
 const TABLE: &str =
@@ -50,18 +49,9 @@ async fn transport(decide: impl Fn(&Envelope) -> Fate + Send + Sync + 'static) -
     (transport, sent)
 }
 
-struct Relaying(oneshot::Sender<()>, JoinHandle<()>);
-
-impl Relaying {
-    async fn start(db: &Postgres, layout: Layout, transport: &Faulty) -> Self {
-        let relay = ClaimRelay::new(Adopted::open(db, layout).await.unwrap(), Arc::new(transport.clone()));
-        let (stop, stopped) = oneshot::channel::<()>();
-        Self(stop, tokio::spawn(relay.batch(10).run_until(stopped)))
-    }
-    async fn stop(self) {
-        drop(self.0);
-        self.1.await.unwrap();
-    }
+async fn relaying(db: &Postgres, layout: Layout, transport: &Faulty) -> Running {
+    let relay = ClaimRelay::new(Adopted::open(db, layout).await.unwrap(), Arc::new(transport.clone()));
+    Running::of(|stopped| relay.batch(10).run_until(stopped))
 }
 
 fn act() -> Act {
@@ -92,7 +82,7 @@ async fn a_row_that_cannot_be_read_holds_up_no_other() {
         db.execute("UPDATE outbox SET payload = NULL WHERE id = 14").await;
         insert(&db, "outbox", 101, 130).await;
         let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         sent.until(|all| all.len() == 34).await;
         db.until_count(LEFT, 5).await;
         db.until_count("SELECT count(*) FROM malote.dead", 5).await;
@@ -123,7 +113,7 @@ async fn a_refused_row_is_a_dead_letter_until_a_person_has_decided() {
             }
         })
         .await;
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         db.until_count("SELECT count(*) FROM malote.dead", 2).await;
         sent.until(|all| all.len() == 18).await;
         let letters = db.dead(&Filter::default(), 10).await.unwrap();
@@ -132,7 +122,7 @@ async fn a_refused_row_is_a_dead_letter_until_a_person_has_decided() {
         // a relay that is started again leaves them alone
         relay.stop().await;
         takes.store(true, Relaxed);
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         insert(&db, "outbox", 21, 21).await;
         sent.until(|all| all.len() == 19).await;
         db.until_count(LEFT, 2).await;
@@ -165,7 +155,7 @@ async fn without_malotes_tables_a_bad_row_is_left_alone() {
         insert(&db, "outbox", 1, 30).await;
         db.execute("UPDATE outbox SET event_type = NULL WHERE id = 1").await;
         let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         sent.until(|all| all.len() == 29).await;
         relay.stop().await;
         assert_eq!(db.count(LEFT).await, 1);
@@ -188,7 +178,7 @@ async fn a_topic_that_takes_nothing_holds_up_no_other() {
             _ => Fate::Pass,
         })
         .await;
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         sent.until(|all| all.len() == 30).await;
         takes.store(true, Relaxed);
         let all = sent.until(|all| all.len() == 80).await;
@@ -207,7 +197,7 @@ async fn a_producer_lives_as_long_as_its_relay() {
         table(&db, "outbox").await;
         insert(&db, "outbox", 1, 200).await;
         let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = Relaying::start(&db, Layout::published_at("outbox"), &transport).await;
+        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
         sent.until(|all| all.len() == 200).await;
         relay.stop().await;
         assert_eq!(transport.publishers(), 1, "for 20 batches");
@@ -228,7 +218,7 @@ async fn rows_of_two_tables_with_the_same_ids_are_different_events() {
             table(&db, &of).await;
             insert(&db, &of, 1, 10).await;
             let layout = Layout { schema: schema.into(), ..Layout::published_at(name) };
-            relays.push(Relaying::start(&db, layout, &transport).await);
+            relays.push(relaying(&db, layout, &transport).await);
         }
         let all = sent.until(|all| all.len() == 30).await;
         for relay in relays {
@@ -252,12 +242,10 @@ async fn rows_that_stay_in_their_table_are_told() {
         let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
         let runtime = Runtime::new().with_claim_relay("shop", ClaimRelay::new(source, Arc::new(transport)));
         let health = runtime.health();
-        let (stop, stopped) = oneshot::channel::<()>();
-        let running = tokio::spawn(runtime.run_until(stopped));
+        let running = Running::spawn(runtime);
         let told = |state: &State| matches!(state, State::Failing(why) if why.starts_with("3 rows are not published"));
         eventually("it is told", || health.parts().get("shop outbox").is_some_and(told)).await;
-        drop(stop);
-        running.await.unwrap().unwrap();
+        running.stop().await;
     })
     .await;
 }

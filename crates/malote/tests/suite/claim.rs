@@ -16,7 +16,6 @@ use std::{
     },
     time::Duration,
 };
-use tokio::sync::oneshot;
 
 /// A table as many services have it.
 const TABLE: [&str; 2] = [
@@ -53,9 +52,8 @@ async fn publish_all(replicas: usize, decide: impl Fn() -> Fate + Send + Sync + 
     let mut relays = Vec::new();
     for _ in 0..replicas {
         let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-        let (stop, stopped) = oneshot::channel::<()>();
         let relay = ClaimRelay::new(source, transport.clone()).batch(20);
-        relays.push((stop, tokio::spawn(relay.run_until(stopped))));
+        relays.push(Running::of(|stopped| relay.run_until(stopped)));
     }
     db.execute(INSERT).await;
     let heard = heard.until(|all: &[Ping]| all.len() == 300).await;
@@ -64,9 +62,8 @@ async fn publish_all(replicas: usize, decide: impl Fn() -> Fate + Send + Sync + 
     while left().await > 0 {
         assert!(std::time::Instant::now() < end, "{} rows are not marked", left().await);
     }
-    for (stop, relay) in relays {
-        drop(stop);
-        relay.await.unwrap();
+    for relay in relays {
+        relay.stop().await;
     }
     running.stop().await;
     assert_eq!(heard.iter().map(|p| p.n).collect::<HashSet<_>>().len(), 300);
@@ -103,18 +100,16 @@ async fn refused_rows_hold_up_nobody() {
         db.execute(&rows("bad", 1, 25, "1 hour")).await;
         db.execute(&rows("good", 100, 199, "0")).await;
         let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-        let (stop, stopped) = oneshot::channel::<()>();
         let wait = Backoff { first: Duration::from_secs(1), most: Duration::from_secs(1) };
         let relay = ClaimRelay::new(source, Arc::new(transport)).batch(20).refused(wait, 3);
-        let relay = tokio::spawn(relay.run_until(stopped));
+        let relay = Running::of(|stopped| relay.run_until(stopped));
         sent.until(|all: &[i64]| all.len() == 100).await;
         assert!(refusals.all().len() < 75, "refused rows go before the others again and again");
         refusals.until(|all: &[i64]| all.len() >= 75).await;
         // were they claimed still, they would be in the batch of these, for they are older
         db.execute(&rows("good", 200, 219, "0")).await;
         sent.until(|all: &[i64]| all.len() == 120).await;
-        drop(stop);
-        relay.await.unwrap();
+        relay.stop().await;
         let mut refused = refusals.all();
         refused.sort_unstable();
         assert_eq!(refused, (1..=25).flat_map(|n| [n; 3]).collect::<Vec<i64>>(), "each three times");

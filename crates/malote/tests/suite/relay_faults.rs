@@ -12,7 +12,7 @@ use std::{
     },
     time::{Duration, Instant},
 };
-use tokio::{sync::oneshot, task::JoinHandle};
+use tokio::task::JoinHandle;
 
 on_each_store!(
     ac_010_an_unreadable_row_is_set_aside_and_holds_up_no_key,
@@ -83,19 +83,9 @@ async fn listener<S: TestStore>(transport: &Arc<Faulty>, heard: &Log<Ping>) -> O
 }
 
 /// A runtime that is not waited for.
-struct Brief(oneshot::Sender<()>, JoinHandle<()>);
-
-impl Brief {
-    fn start<S: TestStore>(service: Service<S>) -> Self {
-        let (stop, stopped) = oneshot::channel::<()>();
-        // nothing is to be cut off, however slow the machine
-        let runtime = Runtime::new().with(service).grace(LONG);
-        Self(stop, tokio::spawn(async move { runtime.run_until(stopped).await.unwrap() }))
-    }
-    async fn stop(self) {
-        drop(self.0);
-        self.1.await.unwrap();
-    }
+fn spawn<S: TestStore>(service: Service<S>) -> Running {
+    // nothing is to be cut off, however slow the machine
+    Running::spawn(Runtime::new().with(service).grace(LONG))
 }
 
 /// A runtime that can be ended as a process is killed: with nothing finished and nothing handed back.
@@ -124,7 +114,7 @@ async fn ac_011_a_start_sends_nothing_again_that_was_settled<S: TestStore>() {
     let service = |lease| asker(&a, &transport).lease(Duration::from_secs(lease));
     let mut running = Vec::new();
     for _ in 0..3 {
-        running.push(Brief::start(service(600)));
+        running.push(spawn(service(600)));
     }
     let mut n = 0;
     for _ in 0..10 {
@@ -132,7 +122,7 @@ async fn ac_011_a_start_sends_nothing_again_that_was_settled<S: TestStore>() {
             ask(&a, (n..n + 20).map(|n| ping(&format!("k{}", n % 7), n))).await;
             n += 20;
             running.remove(0).stop().await;
-            running.push(Brief::start(service(600)));
+            running.push(spawn(service(600)));
         }
     }
     eventually("all is sent", || times(&seen).len() as i64 == n).await;
@@ -145,7 +135,7 @@ async fn ac_011_a_start_sends_nothing_again_that_was_settled<S: TestStore>() {
     let killed = start_to_kill(service(2));
     a.until_count("select count(*) from malote.relay where name = 'asker' and high = 600", 1).await;
     killed.abort();
-    let next = Brief::start(service(2));
+    let next = spawn(service(2));
     ask(&a, [ping("k", n)]).await;
     eventually("the next one sends", || times(&seen).contains_key(&n)).await;
     next.stop().await;
@@ -172,7 +162,7 @@ async fn ac_013_a_stop_at_any_moment_sends_nothing_twice<S: TestStore>() {
         for _ in 0..25 {
             let before = seen.lock().unwrap().len();
             // a lease that would outlast the test if it were not given back
-            let running = Brief::start(asker(&a, &transport).lease(Duration::from_secs(600)));
+            let running = spawn(asker(&a, &transport).lease(Duration::from_secs(600)));
             eventually("it sends", || seen.lock().unwrap().len() > before).await;
             tokio::time::sleep(Duration::from_micros(fastrand::u64(0..20_000))).await; // a random moment
             running.stop().await;
@@ -287,7 +277,7 @@ async fn ac_020_a_topic_that_never_answers_holds_up_no_other<S: TestStore>() {
         tx.commit().await.unwrap();
     }
     let service = asker(&a, &transport).answered_within(Duration::from_secs(5)).resent_per_second(1_000_000);
-    let running = Brief::start(service);
+    let running = spawn(service);
     let of = |kind: &str| {
         let seen = seen.lock().unwrap();
         seen.iter().filter(|row| row.0 == kind).map(|row| row.1).collect::<Vec<_>>()
@@ -315,7 +305,7 @@ async fn ac_021_a_batch_that_gets_nowhere_always_waits<S: TestStore>() {
     let waits = Backoff { first: Duration::from_millis(400), most: Duration::from_millis(400) };
     ask(&a, (0..100).map(|n| ping("k", n))).await;
     let service = asker(&a, &transport).backoff(waits).resent_per_second(1_000_000);
-    let running = Brief::start(service);
+    let running = spawn(service);
     eventually("it was tried often", || transport.publishers() > 20).await;
     // the shortest wait is a tenth of the first bound
     let cycles = transport.publishers() as u32 - 1;
@@ -334,7 +324,7 @@ async fn what_is_sent_again_keeps_to_its_budget_whatever_the_number_of_replicas<
     ask(&a, (0..ROWS as i64).map(|n| ping(&format!("k{}", n % 5), n))).await;
     let mut running = Vec::new();
     for _ in 0..3 {
-        running.push(Brief::start(asker(&a, &transport).resent_per_second(RATE)));
+        running.push(spawn(asker(&a, &transport).resent_per_second(RATE)));
     }
     let handed_over = || seen.lock().unwrap().len();
     eventually("the outage was met a few times", || handed_over() > ROWS && transport.publishers() > 3).await;

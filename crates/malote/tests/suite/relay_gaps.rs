@@ -2,7 +2,6 @@
 
 use crate::common::*;
 use malote::{Runtime, Service, postgres::Postgres};
-use tokio::sync::oneshot;
 
 /// More than a relay keeps.
 const GAPS: i64 = 10_500;
@@ -35,14 +34,12 @@ async fn too_many_gaps() {
     // another process takes over what was stored
     let runtime = Runtime::new().with(asker());
     let health = runtime.health();
-    let (stop, stopped) = oneshot::channel::<()>();
-    let running = tokio::spawn(runtime.run_until(stopped));
+    let running = Running::spawn(runtime);
     let says = || format!("{:?}", health.parts());
     eventually("it names who holds the gaps", || says().contains(&format!("process {pid} "))).await;
     ask(&store, [ping("k", 0)]).await;
     holder.rollback().await.unwrap();
     let last = 2 * GAPS + 1;
     store.until_count(&format!("select count(*) from malote.relay where high = {last} and gaps = '{{}}'"), 1).await;
-    drop(stop);
-    running.await.unwrap().unwrap();
+    running.stop().await;
 }

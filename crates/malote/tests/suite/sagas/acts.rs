@@ -122,12 +122,10 @@ async fn an_act_waits_for_a_process_that_can_do_it<S: TestStore>() {
     let other = place.sagas([purchase(2, Patience::default())]);
     let lacking = Runtime::new().with(place.coordinator(&other));
     let health = lacking.health();
-    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
-    let task = tokio::spawn(lacking.run_until(stopped));
+    let without_code = Running::spawn(lacking);
     eventually("it looks", || format!("{:?}", health.parts()).contains("version 1")).await;
     assert_eq!(place.order.deed_outcome(number).await.unwrap(), None, "left to one that has code for it");
-    drop(stop);
-    task.await.unwrap().unwrap();
+    without_code.stop().await;
     let running = start(Runtime::new().with(place.coordinator(&sagas))).await;
     ended(&sagas, id, Status::Abandoned).await;
     assert!(!place.order.deed_outcome(number).await.unwrap().unwrap().denied);

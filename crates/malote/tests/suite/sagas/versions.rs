@@ -63,8 +63,7 @@ async fn ac_063_a_process_without_its_code_leaves_it_alone<S: TestStore>() {
     let new = place.sagas([purchase(2, Patience::default())]);
     let runtime = Runtime::new().with(place.coordinator(&new));
     let health = runtime.health();
-    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
-    let task = tokio::spawn(runtime.run_until(stopped));
+    let without_code = Running::spawn(runtime);
     eventually("it says what it lacks", || format!("{:?}", health.parts()).contains("1 of purchase version 1")).await;
     assert!(!health.is_ready());
     // the answer has come, and waits; what is new goes on
@@ -73,8 +72,7 @@ async fn ac_063_a_process_without_its_code_leaves_it_alone<S: TestStore>() {
     ended(&new, other, Status::Completed).await;
     assert_eq!(new.find(id).await.unwrap().unwrap().version, 1);
     assert_eq!(place.shop.times(Charge::TYPE, id), 0);
-    drop(stop);
-    task.await.unwrap().unwrap();
+    without_code.stop().await;
     // a release that has both finishes it
     let both = place.sagas([purchase(1, Patience::default()), purchase(2, Patience::default())]);
     let running = start(Runtime::new().with(place.coordinator(&both))).await;
@@ -145,8 +143,7 @@ async fn is_left_alone<S: TestStore>(place: &Place<S>, changed: Sagas<S>, says: 
     let id = place.buy(&right).await;
     let runtime = Runtime::new().with(place.coordinator(&changed));
     let health = runtime.health();
-    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
-    let task = tokio::spawn(runtime.run_until(stopped));
+    let without_code = Running::spawn(runtime);
     // the answer has come, and waits; so does what a person asks for
     place.order.until_count("select count(*) from malote.parked", 1).await;
     eventually("it says what is wrong", || format!("{:?}", health.parts()).contains(says)).await;
@@ -155,8 +152,7 @@ async fn is_left_alone<S: TestStore>(place: &Place<S>, changed: Sagas<S>, says: 
     let outcome = changed.act(&act, id, &SagaAction::Retry { step: None }).await.unwrap();
     assert!(!outcome.denied && outcome.says.contains("written down"), "{outcome:?}");
     assert_eq!(place.order.status().await.unwrap().open_acts, 1);
-    drop(stop);
-    task.await.unwrap().unwrap();
+    without_code.stop().await;
     let running = start(Runtime::new().with(place.coordinator(&right))).await;
     ended(&right, id, Status::Completed).await;
     assert_eq!(place.order.count("select count(*) from malote.dead").await, 0);
@@ -224,15 +220,13 @@ async fn ac_063_what_waits_for_its_code_is_never_given_up<S: TestStore>() {
     let id = place.buy(&place.sagas([purchase(1, Patience::default())])).await;
     let new = place.sagas([purchase(2, Patience::default())]);
     let impatient = Policy::default().within(Duration::from_millis(1));
-    let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
-    let running = tokio::spawn(Runtime::new().with(place.coordinator(&new).retry(impatient)).run_until(stopped));
+    let running = Running::spawn(Runtime::new().with(place.coordinator(&new).retry(impatient)));
     place.order.until_count("select count(*) from malote.parked", 1).await;
     place.order.execute("update malote.lane set due_at = (select parked_at from malote.parked)").await;
     // looked at a second time, when its time is over
     let twice = r#"select count(*) from malote.parked where history like '%"attempt"%"attempt"%'"#;
     place.order.until_count(twice, 1).await;
-    drop(stop);
-    running.await.unwrap().unwrap();
+    running.stop().await;
     let both = place.sagas([purchase(1, Patience::default()), purchase(2, Patience::default())]);
     let running = start(Runtime::new().with(place.coordinator(&both))).await;
     ended(&both, id, Status::Completed).await;
