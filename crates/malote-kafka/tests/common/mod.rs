@@ -4,7 +4,7 @@
 
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
-use malote_core::{Delivery, Envelope, Publisher, Report, Reports, Subscription, Transport, wire};
+use malote_core::{Delivery, Envelope, Publisher, RecordOffset, Report, Reports, Subscription, Transport, wire};
 use malote_kafka::{Builder, Kafka};
 use std::{future::Future, time::Duration};
 use uuid::Uuid;
@@ -132,4 +132,20 @@ pub async fn create(bootstrap: &str, topic: &str, settings: &[(&str, &str)]) {
     let new = settings.iter().fold(new, |new, (key, value)| new.set(key, value));
     let results = admin.create_topics([&new], &AdminOptions::new()).await.expect("an answer");
     assert!(results.iter().all(Result::is_ok), "{results:?}");
+}
+
+/// A new topic with so many records, of fifty keys.
+pub async fn filled(kafka: &Kafka, count: usize) -> String {
+    let topic = unique("filled");
+    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let mut publisher = kafka.publisher().await.unwrap();
+    for from in (0..count).step_by(1000) {
+        let rows = (from..count.min(from + 1000)).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
+        assert!(all_stored(&send(&mut publisher, rows).await));
+    }
+    topic
+}
+
+pub fn places<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<RecordOffset> {
+    deliveries.into_iter().map(|delivery| delivery.place.clone()).collect()
 }

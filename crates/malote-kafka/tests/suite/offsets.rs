@@ -5,12 +5,11 @@ mod log_capture;
 
 use crate::common::*;
 use log_capture::LogCapture;
-use malote_core::{Delivery, RecordOffset, TopicRetention, Transport};
-use malote_kafka::Kafka;
+use malote_core::{TopicRetention, Transport};
 use malote_testkit::servers;
 use rdkafka::{
     ClientConfig, Offset, TopicPartitionList,
-    admin::{AdminClient, AdminOptions, NewTopic, TopicReplication},
+    admin::{AdminClient, AdminOptions},
     client::DefaultClientContext,
     consumer::{BaseConsumer, Consumer},
 };
@@ -18,19 +17,6 @@ use std::{collections::BTreeSet, time::Duration};
 
 fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
     ClientConfig::new().set("bootstrap.servers", bootstrap).create().unwrap()
-}
-
-async fn filled(kafka: &Kafka, count: usize) -> String {
-    let topic = unique("offsets");
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
-    let mut publisher = kafka.publisher().await.unwrap();
-    let rows = (0..count).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
-    assert!(all_stored(&send(&mut publisher, rows).await));
-    topic
-}
-
-fn places<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<RecordOffset> {
-    deliveries.into_iter().map(|delivery| delivery.place.clone()).collect()
 }
 
 /// What a group has committed of each partition; none counts as 0.
@@ -141,10 +127,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
 async fn a_topic_keeps_records_for_its_time_and_that_of_a_segment() {
     let Some(bootstrap) = servers::kafka() else { return };
     let name = unique("kept");
-    let topic =
-        NewTopic::new(&name, 3, TopicReplication::Fixed(1)).set("retention.ms", "3600000").set("segment.ms", "600000");
-    let made = admin(&bootstrap).create_topics(&[topic], &AdminOptions::new()).await.unwrap();
-    assert!(made.iter().all(Result::is_ok), "{made:?}");
+    create(&bootstrap, &name, &[("retention.ms", "3600000"), ("segment.ms", "600000")]).await;
     let kafka = builder(&bootstrap).connect().unwrap();
     assert_eq!(kafka.keeps(&[name]).await.unwrap(), TopicRetention::For(Duration::from_secs(70 * 60)));
 }

@@ -2,7 +2,7 @@
 //! broker.
 
 use crate::common::*;
-use malote_core::{Delivery, RecordOffset, Subscription, Transport};
+use malote_core::{Delivery, Subscription, Transport};
 use malote_kafka::{Builder, Kafka};
 use malote_testkit::servers;
 use rdkafka::{
@@ -21,21 +21,6 @@ use std::{
 /// Acknowledgements are committed only when partitions are revoked or the member leaves.
 fn lazy(bootstrap: &str) -> Builder {
     builder(bootstrap).commit_every(Duration::from_secs(3600)).session(Duration::from_secs(6))
-}
-
-async fn filled(kafka: &Kafka, count: usize) -> String {
-    let topic = unique("received");
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
-    let mut publisher = kafka.publisher().await.unwrap();
-    for from in (0..count).step_by(1000) {
-        let rows = (from..count.min(from + 1000)).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
-        assert!(all_stored(&send(&mut publisher, rows).await));
-    }
-    topic
-}
-
-fn places(deliveries: &[Delivery]) -> Vec<RecordOffset> {
-    deliveries.iter().map(|delivery| delivery.place.clone()).collect()
 }
 
 fn partitions(deliveries: &[Delivery]) -> BTreeSet<i32> {

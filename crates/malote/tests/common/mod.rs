@@ -108,6 +108,15 @@ pub async fn answer<T: Transaction>(ping: Ping, _: &mut T, log: &Log<Ping>) -> O
     Ok(Pong { key: ping.key, n: ping.n })
 }
 
+/// Answers and notes nothing: only what is committed is heard.
+pub async fn reply<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
+    Ok(Pong { key: ping.key, n: ping.n })
+}
+
+pub fn numbers(pongs: &[Pong]) -> Vec<i64> {
+    pongs.iter().map(|pong| pong.n).collect()
+}
+
 pub async fn hear<T: Transaction>(pong: Pong, _: &mut T, log: &Log<Pong>) -> Outcome {
     log.add(pong);
     Ok(())

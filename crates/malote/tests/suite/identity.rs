@@ -53,11 +53,6 @@ async fn send(log: &Arc<dyn Transport>, envelopes: Vec<Envelope>) {
     log.publisher().await.unwrap().send(envelopes).await.unwrap().await;
 }
 
-async fn note<T: Transaction>(ping: Ping, _: &mut T, log: &Log<i64>) -> Outcome {
-    log.add(ping.n);
-    Ok(())
-}
-
 async fn two_sources_may_use_one_id_and_an_event_may_come_with_another_time<S: TestStore>() {
     let Some(store) = S::fresh("worker").await else { return };
     let (log, handled) = (log().await, Log::default());
@@ -65,7 +60,7 @@ async fn two_sources_may_use_one_id_and_an_event_may_come_with_another_time<S: T
     let again = [foreign("/shop", 1, &ping("k", 1)), foreign("/billing", 30, &ping("k", 2))];
     let first = [foreign("/shop", 0, &ping("k", 1)), foreign("/billing", 0, &ping("k", 2))];
     send(&log, first.into_iter().chain(again).chain([last]).collect()).await;
-    let worker = Service::new("worker", store, log).on(with(handled.clone(), note::<S::Tx>));
+    let worker = Service::new("worker", store, log).on(with(handled.clone(), record::<S::Tx>));
     let running = start(Runtime::new().with(worker)).await;
     let handled = handled.until(|all: &[i64]| all.contains(&3)).await;
     running.stop().await;

@@ -1,7 +1,7 @@
 //! What runs side by side is acknowledged together, when all of it is done.
 
 use crate::common::*;
-use malote::{IdempotencyKey, Outcome, Runtime, Service, Transaction, Transport, kafka::Kafka, sqlite::Sqlite, with};
+use malote::{IdempotencyKey, Outcome, Runtime, Service, Transport, kafka::Kafka, sqlite::Sqlite, with};
 use malote_testkit::servers;
 use std::{sync::Arc, time::Duration};
 
@@ -16,10 +16,6 @@ async fn call(ping: Ping, _: IdempotencyKey, called: &Log<Ping>) -> Outcome<Ping
     Ok(ping)
 }
 
-async fn keep<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
-    Ok(Pong { key: ping.key, n: ping.n })
-}
-
 /// Dies at random moments; in the end the effects are those of the topic, each recorded once.
 async fn whatever_dies<S: TestStore>(transport: Arc<dyn Transport>) {
     let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
@@ -29,7 +25,7 @@ async fn whatever_dies<S: TestStore>(transport: Arc<dyn Transport>) {
     ask(&a, (0..ROWS).map(|n| ping(&format!("k{}", n % 100), n))).await;
     let caller = || {
         Service::new("caller", b.clone(), transport.clone())
-            .effect(with(called.clone(), call), keep::<S::Tx>)
+            .effect(with(called.clone(), call), reply::<S::Tx>)
             .terminal::<Pong>()
             .without_relay()
             .batch(100)

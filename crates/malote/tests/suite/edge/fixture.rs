@@ -59,7 +59,9 @@ pub trait Bank: TestStore + IdempotencyStore {
     /// Waits until nobody is inside a transaction.
     async fn until_nobody_is_inside(&self);
     /// Forgets all that was answered.
-    async fn forget_everything(&self);
+    async fn forget_everything(&self) {
+        self.execute("delete from malote.idempotency").await;
+    }
     async fn payments(&self, key: &str) -> i64 {
         self.count(&format!("select count(*) from payment where key = '{key}'")).await
     }
@@ -76,14 +78,7 @@ impl Bank for Sqlite {
         sqlx::query(WRONG).execute(&mut **tx).await.map(drop)
     }
     async fn end_leases(&self) {
-        let mut tx = Outbox::new("test", self.clone()).begin().await.unwrap();
-        sqlx::query("update malote_idempotency set lease_until = 0").execute(&mut *tx).await.unwrap();
-        tx.commit().await.unwrap();
-    }
-    async fn forget_everything(&self) {
-        let mut tx = Outbox::new("test", self.clone()).begin().await.unwrap();
-        sqlx::query("delete from malote_idempotency").execute(&mut *tx).await.unwrap();
-        tx.commit().await.unwrap();
+        self.execute("update malote.idempotency set lease_until = 0").await;
     }
     async fn until_nobody_is_inside(&self) {
         // there is one writer, so a second transaction begins when the first is over
@@ -101,9 +96,6 @@ impl Bank for Postgres {
     }
     async fn end_leases(&self) {
         self.execute("update malote.idempotency set lease_until = 'epoch'").await;
-    }
-    async fn forget_everything(&self) {
-        self.execute("delete from malote.idempotency").await;
     }
     async fn until_nobody_is_inside(&self) {
         let inside = "select count(*) from pg_stat_activity \

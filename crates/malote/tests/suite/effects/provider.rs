@@ -2,7 +2,7 @@
 
 use super::tick;
 use crate::common::*;
-use malote::{Class, Failure, IdempotencyKey, Outcome, Service, StoreError, Transaction, Transport, with};
+use malote::{Class, Failure, IdempotencyKey, Outcome, Service, StoreError, Transport, with};
 use std::{
     collections::BTreeSet,
     sync::{
@@ -82,11 +82,6 @@ pub async fn call(ping: Ping, _: IdempotencyKey, provider: &Provider) -> Outcome
     }
 }
 
-/// Notes what is committed, not what is rolled back: what it answers is heard.
-async fn reply<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
-    Ok(Pong { key: ping.key, n: ping.n })
-}
-
 /// A service that calls the provider with pings, and handles ticks of the same topic.
 pub fn caller<S: TestStore>(store: &S, log: &Arc<dyn Transport>, provider: &Provider, ticks: &Log<i64>) -> Service<S> {
     Service::new("caller", store.clone(), log.clone())
@@ -100,8 +95,4 @@ pub fn asker<S: TestStore>(store: &S, log: &Arc<dyn Transport>, heard: &Log<Pong
         .emits::<Ping>()
         .emits::<super::Tick>()
         .on(with(heard.clone(), hear::<S::Tx>))
-}
-
-pub fn numbers(pongs: &[Pong]) -> Vec<i64> {
-    pongs.iter().map(|pong| pong.n).collect()
 }

@@ -97,10 +97,6 @@ async fn takes_its_time(ping: Ping, _: IdempotencyKey) -> Outcome<Ping> {
     Ok(ping)
 }
 
-async fn reply<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
-    Ok(Pong { key: ping.key, n: ping.n })
-}
-
 /// Handled between the calls, and answered like them.
 async fn reply_to_tick<T: Transaction>(tick: Tick, _: &mut T) -> Outcome<Pong> {
     Ok(Pong { key: tick.key, n: tick.n })

@@ -73,10 +73,6 @@ async fn at_work<S: TestStore>(policy: Policy, bench: &Bench) -> Option<(S, S, R
     Some((a, b, running, log))
 }
 
-fn numbers(pongs: &[Pong]) -> Vec<i64> {
-    pongs.iter().map(|pong| pong.n).collect()
-}
-
 async fn a_key_that_fails_waits_in_order_and_the_others_go_on<S: TestStore>() {
     let bench = Bench::default();
     bench.fail([0]);
@@ -143,10 +139,6 @@ async fn call(ping: Ping, _: malote::IdempotencyKey, bench: &Bench) -> Outcome<P
     Ok(ping)
 }
 
-async fn keep<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
-    Ok(Pong { key: ping.key, n: ping.n })
-}
-
 /// Puts off the numbers that fail.
 async fn puts_off<T: Transaction>(ping: Ping, tx: &mut T, bench: &Bench) -> Outcome<Pong> {
     match work(ping, tx, bench).await {
@@ -170,7 +162,7 @@ async fn what_is_put_off_is_no_attempt_and_says_what_it_waits_for<S: TestStore>(
     let worker =
         Service::new("worker", b.clone(), log.clone()).on(with(working.clone(), puts_off::<S::Tx>)).retry(quick());
     let caller = Service::new("caller", c.clone(), log.clone())
-        .effect(retrying(quick(), with(calling.clone(), calls_later)), keep::<S::Tx>);
+        .effect(retrying(quick(), with(calling.clone(), calls_later)), reply::<S::Tx>);
     let running = start(Runtime::new().with(asker(&a, &log, &working)).with(worker).with(caller)).await;
     ask(&a, [ping("k", 1), ping("k", 2)]).await;
     for (store, bench, why) in [(&b, &working, "1 fails"), (&c, &calling, "nobody answers")] {
