@@ -1,4 +1,7 @@
--- The time of the event that was read last of those that the name ?1 stands for.
-SELECT at FROM event WHERE n = max(coalesce((SELECT max(n) FROM event WHERE key = ?1), 0),
-                                   coalesce((SELECT max(n) FROM event WHERE correlation = ?1), 0),
-                                   coalesce((SELECT max(n) FROM event WHERE saga = ?1), 0))
+-- The flow of the event with id ?1, or of the saga with that id: its name, and the time of its event that was read last.
+SELECT coalesce(e.correlation, e.saga, e.key),
+       (SELECT at FROM event WHERE n = coalesce((SELECT max(n) FROM event WHERE correlation = e.correlation),
+                                                (SELECT max(n) FROM event WHERE saga = e.saga),
+                                                (SELECT max(n) FROM event WHERE key = e.key)))
+  FROM event AS e
+ WHERE e.n = (SELECT n FROM event WHERE id = ?1 UNION ALL SELECT n FROM event WHERE saga = ?1 LIMIT 1)

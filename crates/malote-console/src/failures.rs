@@ -233,8 +233,7 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
 
 /// A reason without what differs from one message to the next: words with digits in them.
 pub fn cause(reason: &str) -> String {
-    let word =
-        |word: &str| if word.contains(|c: char| c.is_ascii_digit()) { "…".to_owned() } else { word.to_owned() };
+    let word = |word| if str::contains(word, |c: char| c.is_ascii_digit()) { "…" } else { word };
     reason.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
 }
 

@@ -36,6 +36,12 @@ pub(crate) struct FlowFilter {
     pub source: String,
 }
 
+impl FlowFilter {
+    fn takes_any_event(&self) -> bool {
+        self.kind.is_empty() && self.source.is_empty()
+    }
+}
+
 /// What a filter found.
 pub(crate) struct Found {
     pub lines: Vec<Line>,
@@ -65,7 +71,7 @@ impl Index {
                     list.joins_keys = false;
                     list.add_among(connection, ids, &filter, &mut unindexed)?
                 }
-                None if filter.kind.is_empty() && filter.source.is_empty() => list.add_latest(connection)?,
+                None if filter.takes_any_event() => list.add_latest(connection)?,
                 None => list.add_matching(connection, &filter)?,
             };
             list.lines.sort_by_key(|line| Reverse(line.latest.at));
@@ -137,16 +143,15 @@ impl List {
         let mut last_change = connection.prepare_cached(include_str!("../../sql/last_change.sql"))?;
         let mut flows = Vec::new();
         for id in ids {
-            let Some(found) = by_id.query_row([id], event).optional()? else {
-                unindexed.push(id.clone());
-                continue;
-            };
-            let name = found.correlation.clone().or_else(|| found.saga_text()).unwrap_or_else(|| found.key.clone());
-            flows.push((last_change.query_row([&name], |row| row.get::<_, i64>(0)).optional()?, name, found));
+            match last_change.query_row([id], |row| <(String, i64)>::try_from(row)).optional()? {
+                Some((name, changed)) => flows.push((changed, name, id)),
+                None => unindexed.push(id.clone()),
+            }
         }
         flows.sort_by_key(|(changed, ..)| Reverse(*changed));
-        for (_, name, found) in flows {
-            if has.exists([&name, &filter.kind, &filter.source])? {
+        for (_, name, id) in flows {
+            if filter.takes_any_event() || has.exists([&name, &filter.kind, &filter.source])? {
+                let found = by_id.query_row([id], event)?;
                 let mut events = newest(connection, &name)?;
                 events.retain(|event| event.id != found.id);
                 if ![found].into_iter().chain(events).all(|event| self.add(event)) {

@@ -119,7 +119,10 @@ impl Index {
             rates::add_tally(&mut writer)?;
         }
         let group = writer.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0))?;
-        Ok(Self(Arc::new(Inner { writer: writer.into(), reader: open()?.into(), group })))
+        let reader = open()?;
+        // in KiB; one list of flows touches more pages than the default holds
+        reader.pragma_update(None, "cache_size", -16_384)?;
+        Ok(Self(Arc::new(Inner { writer: writer.into(), reader: reader.into(), group })))
     }
 
     /// The consumer group in which it reads.

@@ -59,7 +59,7 @@ pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
 }
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let (live, silent) = live::rows(&visit.console).await;
+    let (live, silent) = live::rows(&visit.console, live::MOST).await;
     let groups = groups(&live);
     let body = html! {
         (layout::heading("Failures", "Grouped by cause. An action covers its whole group, and shows a dry run first."))

@@ -1,7 +1,7 @@
 //! The latest flows, and a search.
 
 use super::{
-    Console, failures, flow,
+    Console, flow,
     layout::{self, badge, flow_link, link, time},
     live::{self, Live},
     most::Most,
@@ -48,6 +48,16 @@ impl Searched {
     fn filters(&self) -> [(&str, &str); 3] {
         [("state", &self.state), ("service", &self.service), ("type", &self.kind)]
     }
+
+    /// How many rows of each kind a service is asked for. A list by state alone needs no more than it shows.
+    fn troubles_to_read(&self) -> u32 {
+        let shown = self.most.rows() as u32 + 1;
+        match (&*self.state, &*self.service, &*self.kind) {
+            ("", ..) => live::MOST,
+            (_, "", "") => shown,
+            _ => shown.max(live::MOST),
+        }
+    }
 }
 
 pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Response {
@@ -89,8 +99,9 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
         let body = html! { h1 { "Flows" } p.empty { "There is no index of events, so flows are not listed. The search finds what the services still have." } };
         return visit.page("/flows", "Flows", "", &body);
     };
+    let read = searched.troubles_to_read();
     // shared, so that the plain list waits only once for a service that does not answer
-    let asked = live::rows(&visit.console).map(Arc::new).shared();
+    let asked = live::rows(&visit.console, read).map(Arc::new).shared();
     let names: Option<BTreeMap<String, String>> = match searched.state.as_str() {
         "" => None,
         state if STATES.iter().all(|(known, _)| *known != state) => {
@@ -111,12 +122,12 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     };
     let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
     let (live, silent) = &*answers;
+    let has_more = has_more || live.iter().any(|service| is_cut(service, &searched.state, read));
     let troubles = Troubles { waiting, ..Troubles::of(live) };
     let body = html! {
         (layout::heading("Flows", "Every flow across all services, the most recently changed first."))
         (layout::silent(silent))
         (filters(&visit.console, searched))
-        @if !searched.state.is_empty() { (failures::cut(live)) }
         @if !unindexed.is_empty() {
             p.notice { "These are in this state but not in the index, so the other filters do not apply to them:" }
             ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
@@ -129,8 +140,8 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
                     tbody { @for line in &lines { (row(line, &troubles)) } }
                 }
             }
-            @if has_more { (searched.most.cut("the latest flows", "/flows", &searched.filters())) }
         }
+        @if has_more { (searched.most.cut("the latest flows", "/flows", &searched.filters())) }
     };
     visit.page("/flows", "Flows", "", &body)
 }
@@ -152,6 +163,17 @@ fn in_state(service: &Live, state: &str) -> Vec<(String, String)> {
         "overdue" => service.late.iter().map(|row| (row.event.to_string(), row.key.clone())).collect(),
         _ => Vec::new(),
     }
+}
+
+/// Whether a service may have more in a state than the `read` rows of each kind that it was asked for.
+fn is_cut(service: &Live, state: &str, read: u32) -> bool {
+    let longest = match state {
+        "needs_person" => service.dead.len().max(service.stuck.len()),
+        "retrying" => service.parked.len(),
+        "overdue" => service.late.len(),
+        _ => 0,
+    };
+    longest >= read as usize
 }
 
 fn filters(console: &Console, searched: &Searched) -> Markup {

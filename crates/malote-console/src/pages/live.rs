@@ -44,7 +44,7 @@ pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 pub(super) async fn ask(console: &Console) -> (Vec<Live>, Silent) {
     let both =
         |(counted, Live { parked, dead, stuck, late, .. }): (Live, Live)| Live { parked, dead, stuck, late, ..counted };
-    each(console, move |name, store| Box::pin(try_join(count(name, store), list(name, store)).map_ok(both))).await
+    each(console, move |name, store| Box::pin(try_join(count(name, store), list(name, store, MOST)).map_ok(both))).await
 }
 
 /// Asks them for numbers only.
@@ -52,9 +52,9 @@ pub(super) async fn numbers(console: &Console) -> (Vec<Live>, Silent) {
     each(console, |name, store| Box::pin(count(name, store))).await
 }
 
-/// Asks them only for what stands still.
-pub(super) async fn rows(console: &Console) -> (Vec<Live>, Silent) {
-    each(console, |name, store| Box::pin(list(name, store))).await
+/// Asks them only for what stands still, `most` of each kind.
+pub(super) async fn rows(console: &Console, most: u32) -> (Vec<Live>, Silent) {
+    each(console, move |name, store| Box::pin(list(name, store, most))).await
 }
 
 async fn count(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
@@ -71,13 +71,13 @@ async fn standing(store: &dyn Inspect) -> Result<(Status, Processes), StoreError
 }
 
 /// Of dead letters and sagas the latest: a new trouble is not to be hidden by an old one.
-async fn list(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
+async fn list(name: &str, store: &dyn Inspect, most: u32) -> Result<Live, StoreError> {
     let (all, stuck) = (Filter::default(), SagaFilter { statuses: vec![SagaStatus::Stuck], ..SagaFilter::default() });
     let told = try_join4(
-        store.parked(&all, MOST),
-        store.latest_dead(&all, MOST),
-        store.latest_sagas(&stuck, MOST),
-        store.stuck_flows(MOST),
+        store.parked(&all, most),
+        store.latest_dead(&all, most),
+        store.latest_sagas(&stuck, most),
+        store.stuck_flows(most),
     );
     let (parked, dead, stuck, late) = told.await?;
     Ok(Live { name: name.to_owned(), parked, dead, stuck, late, ..Live::default() })

@@ -36,7 +36,7 @@ struct System<'f> {
 }
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let ((live, silent), rates) = join(live::rows(&visit.console), rates(&visit.console)).await;
+    let ((live, silent), rates) = join(live::rows(&visit.console, live::MOST), rates(&visit.console)).await;
     let systems = systems(&visit.console.flow);
     let body = html! {
         (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))

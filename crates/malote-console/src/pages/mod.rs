@@ -141,8 +141,9 @@ pub fn router(console: Console) -> Router {
 
 /// A page in place of the bare text with which axum rejects a parameter.
 async fn explained(response: Response) -> Response {
+    let kind = response.headers().get(header::CONTENT_TYPE);
     match response.status() {
-        StatusCode::BAD_REQUEST => {
+        StatusCode::BAD_REQUEST if !kind.is_some_and(|kind| kind.as_bytes().starts_with(b"text/html")) => {
             failed(StatusCode::BAD_REQUEST, "A parameter of this address is missing or not valid.")
         }
         _ => response,

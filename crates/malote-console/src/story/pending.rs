@@ -336,7 +336,11 @@ fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
     let asking = leg.asking(direction);
     let of_leg =
         |row: &&malote::saga::LogRow| row.entry.leg.as_ref() == Some(&leg.id) && row.entry.direction == Some(direction);
-    let asked = facts.log.iter().filter(of_leg).find(|row| row.entry.what == EntryKind::Asked);
+    // it waits since it asked first, and is stuck since its last entry
+    let since = match leg.state.is_pending() {
+        true => facts.log.iter().filter(of_leg).find(|row| row.entry.what == EntryKind::Asked),
+        false => facts.log.iter().rfind(of_leg),
+    };
     let reasons = || facts.log.iter().filter(of_leg).filter_map(|row| row.entry.reason.clone());
     let timer = timer(facts.saga.id, leg);
     let due = service.scheduled.iter().find(|row| Some(&row.id) == timer.as_ref());
@@ -344,7 +348,7 @@ fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
     Pending {
         what: format!("{undo}{}", leg.id),
         why: if leg.state.is_pending() { Why::Unanswered } else { Why::Stuck },
-        since: asked.map_or_else(|| facts.log.last().map(|row| row.at).unwrap_or_default(), |row| row.at),
+        since: since.or(facts.log.last()).map(|row| row.at).unwrap_or_default(),
         attempts: asking.map_or(0, |asking| asking.asks),
         first_reason: reasons().next(),
         reason: leg.state.reason().map(str::to_owned).or_else(|| reasons().next_back()),

@@ -6,12 +6,12 @@ use chrono::TimeDelta;
 use malote::{
     EventType,
     inspect::{Backlog, DeadRow, FailedAttemptsRow, HandledRow, LaneText, ParkedRow},
-    saga::{Direction, LogRow, Stored},
+    saga::{Direction, Leg, LogRow, Status, Stored},
     topology::{Flow, Reaction, Route, ServiceFlow},
 };
 use malote_core::{
     Class, FailureRecord, History,
-    saga::{Entry, EntryKind, LegId},
+    saga::{Entry, EntryKind, LegId, StepState},
 };
 use uuid::Uuid;
 
@@ -263,43 +263,52 @@ fn a_cause_is_told_before_its_effect() {
     }
 }
 
-/// They are written after the command that they lead to, in the same transaction.
-#[test]
-fn a_saga_begins_before_it_asks() {
-    let row = |n, what, step: Option<&str>, envelope| LogRow {
-        at: at(3),
-        trace: None,
-        entry: Entry {
-            n,
-            what,
-            leg: step.map(LegId::of),
-            direction: step.map(|_| Direction::Do),
-            attempt: step.map(|_| 1),
-            envelope,
-            reason: None,
-            actor: None,
-        },
-    };
-    let log = vec![
-        row(1, EntryKind::Started, None, None),
-        row(2, EntryKind::Done, Some("write it down"), None),
-        row(3, EntryKind::Asked, Some("pay"), Some(id(1))),
-    ];
+fn logged(n: u64, second: i64, what: EntryKind, step: Option<&str>, envelope: Option<Uuid>) -> LogRow {
+    let (leg, direction, attempt) = (step.map(LegId::of), step.map(|_| Direction::Do), step.map(|_| 1));
+    let entry = Entry { n, what, leg, direction, attempt, envelope, reason: None, actor: None };
+    LogRow { at: at(second), trace: None, entry }
+}
+
+fn with_saga(status: Status, legs: Vec<Leg>, log: Vec<LogRow>) -> Facts {
     let saga = Stored {
         id: id(9),
         definition: "buy".into(),
         version: 1,
         state: String::new(),
-        status: Status::Running,
+        status,
         heading: Direction::Do,
         on_request: false,
         reason: None,
-        legs: Vec::new(),
+        legs,
         entries: 3,
         revision: 1,
     };
     let mut facts = approved();
     facts.services[0].sagas = vec![SagaFacts { saga, log, outline: None }];
+    facts
+}
+
+#[test]
+fn a_step_waits_since_it_was_asked_and_is_stuck_since_it_failed_last() {
+    let log = [(3, EntryKind::Asked), (5, EntryKind::Failed), (6, EntryKind::Asked), (8, EntryKind::Failed)];
+    let failed = StepState::Unknown { reason: "no answer".into() };
+    for (status, state, since) in [(Status::Running, StepState::Resting, 3), (Status::Stuck, failed, 8)] {
+        let leg = Leg { id: LegId::of("pay"), state, doing: Default::default(), undoing: None };
+        let log = log.iter().zip(1..).map(|((second, what), n)| logged(n, *second, *what, Some("pay"), None));
+        let story = told(&with_saga(status, vec![leg], log.collect()));
+        assert_eq!(story.pending.iter().find(|one| one.what == "pay").map(|one| one.since), Some(at(since)));
+    }
+}
+
+/// They are written after the command that they lead to, in the same transaction.
+#[test]
+fn a_saga_begins_before_it_asks() {
+    let log = vec![
+        logged(1, 3, EntryKind::Started, None, None),
+        logged(2, 3, EntryKind::Done, Some("write it down"), None),
+        logged(3, 3, EntryKind::Asked, Some("pay"), Some(id(1))),
+    ];
+    let facts = with_saga(Status::Running, Vec::new(), log);
     let moments: Vec<_> = told(&facts).moments.iter().map(|one| format!("{} {}", one.what, one.about)).collect();
     assert_eq!(moments[..3], ["started buy", "done write it down", "published received"]);
 }

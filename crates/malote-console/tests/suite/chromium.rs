@@ -1,6 +1,6 @@
 //! What a real browser makes of the pages.
 
-use crate::pages::{hostile, shop};
+use crate::{hostile::hostile, shop::shop};
 use axum::{Router, response::Html, routing::get};
 use malote_console::access::Access;
 use malote_testkit::servers::Chromium;

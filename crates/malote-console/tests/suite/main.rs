@@ -5,5 +5,8 @@ mod access;
 mod acts;
 mod browser;
 mod chromium;
+mod flows;
+mod hostile;
 mod index;
 mod pages;
+mod shop;

@@ -4,6 +4,7 @@
 use super::{Sqlite, failed};
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate, Utc};
+use futures::TryStreamExt as _;
 use malote_core::{
     RawRecord, StoreError,
     rows::{self, Column, FromRow, Unreadable},
@@ -67,8 +68,12 @@ pub(super) type Query<'q> = sqlx::query::Query<'q, sqlx::Sqlite, SqliteArguments
 impl Sqlite {
     /// Runs a read-only query and decodes its rows.
     pub(super) async fn find<T: FromRow>(&self, doing: &str, query: Query<'_>) -> Result<Vec<T>, StoreError> {
-        let rows = query.fetch_all(&self.0.readers).await.map_err(failed(doing))?;
-        rows.iter().map(read).collect::<Result<_, _>>().map_err(failed(doing))
+        // each row is decoded while the connection's thread reads the next ones
+        let (mut rows, mut found) = (query.fetch(&self.0.readers), Vec::new());
+        while let Some(row) = rows.try_next().await.map_err(failed(doing))? {
+            found.push(read(&row).map_err(failed(doing))?);
+        }
+        Ok(found)
     }
 }
 
