@@ -66,8 +66,8 @@ impl Fill for Postgres {
     }
 }
 
-pub async fn measure<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>> {
-    let (full, empty) = (pages::<S>(home, folder, true).await?, pages::<S>(home, folder, false).await?);
+pub async fn pages<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>> {
+    let (full, empty) = (console::<S>(home, folder, true).await?, console::<S>(home, folder, false).await?);
     let (mut servers, http) = (JoinSet::new(), reqwest::Client::new());
     let mut serve = async |pages: axum::Router| {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
@@ -95,14 +95,13 @@ pub async fn measure<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row
         ));
     }
     // all of them have been printed; the table has the one that is worst off
-    let mut rows = Vec::from_iter(rows.into_iter().min_by(|a, b| a.median().total_cmp(&b.median())));
+    Ok(Vec::from_iter(rows.into_iter().min_by(|a, b| a.median().total_cmp(&b.median()))))
+}
+
+pub async fn writing<S: Fill>(home: &S::Home) -> Fallible<Vec<Row>> {
     let taken = rounds::of(async |console| write::<S>(home, console).await).await?;
-    rows.push(Row::of(
-        format!("{}: writing events while the console indexes them, against no console", S::NAME),
-        0.95,
-        &taken,
-    ));
-    Ok(rows)
+    let what = format!("{}: writing events while the console indexes them, against no console", S::NAME);
+    Ok(vec![Row::of(what, 0.95, &taken)])
 }
 
 /// How long writers take beside their relay, with or without a console in the same process.
@@ -135,7 +134,7 @@ async fn write<S: Fill>(home: &S::Home, console: bool) -> Fallible<Duration> {
     Ok(took)
 }
 
-async fn pages<S: Fill>(home: &S::Home, folder: &Path, is_full: bool) -> Fallible<axum::Router> {
+async fn console<S: Fill>(home: &S::Home, folder: &Path, is_full: bool) -> Fallible<axum::Router> {
     let store = S::fresh(home, "console").await?;
     let file = folder.join(format!("{}-{is_full}.db", S::NAME));
     let index = Index::open(&file)?;

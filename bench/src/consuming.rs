@@ -123,13 +123,14 @@ async fn by_statement(store: Postgres) -> Fallible<Duration> {
 
 pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
-    for (by, what, goal) in [(By::Handler, "a handler", 0.5), (By::BatchHandler, "a handler of batches", 0.8)] {
+    for (by, what, goal) in [
+        (By::Handler, "a handler that changes an account and causes an event", 0.5),
+        (By::Statement, "that handler's statement alone, with no inbox and no event", 0.5),
+        (By::BatchHandler, "a handler of batches that changes an account and causes an event", 0.8),
+    ] {
         let taken = rounds::of(async |malote| run(server, files, if malote { by } else { By::Hand }).await).await?;
-        let what =
-            format!("PostgreSQL: {what} that changes an account and causes an event, against set-based SQL by hand");
+        let what = format!("PostgreSQL: {what}, against set-based SQL by hand");
         rows.push(Row::of(what, goal, &taken));
     }
-    let alone = run(server, files, By::Statement).await?;
-    eprintln!("the handler's statement alone, with no inbox and no event: {alone:.2?}");
     Ok(rows)
 }

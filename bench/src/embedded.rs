@@ -7,10 +7,12 @@ use crate::{
     Fallible,
     rounds::{self, Row},
 };
+use futures::FutureExt as _;
 use malote_testkit::servers::{Port, bound};
 use serde_json::json;
 use sqlx::{SqlitePool, sqlite::SqliteConnectOptions};
 use std::{
+    collections::HashMap,
     fs,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
@@ -23,17 +25,35 @@ const FIRST: &str = "134b7ef";
 const CLIENTS: usize = 12;
 /// Payments of each client in a round.
 const PAYMENTS: usize = 80;
+/// Payments that come one at a time.
+const SINGLY: usize = 100;
+/// For the start to settle, and then once more for measuring what follows; the slowest background task polls every 5 s.
+const IDLE: Duration = Duration::from_secs(5);
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(10);
+
+/// What one start of a demonstration took.
+struct Taken {
+    /// CPU while nothing happens.
+    idle: Duration,
+    /// CPU for payments that come one at a time.
+    singly: Duration,
+    /// All payments of all clients, from the first POST until the last one has ended.
+    together: Duration,
+}
 
 pub async fn measure() -> Fallible<Vec<Row>> {
     let (today, first) = tokio::task::spawn_blocking(|| Fallible::Ok((today()?, first()?))).await??;
     let taken = rounds::of(async |this| run(if this { &today } else { &first }).await).await?;
-    Ok(vec![Row::of(
-        format!("SQLite: payments of `make demo`, against those of {FIRST} ({CLIENTS} clients)"),
-        10.0,
-        &taken,
-    )])
+    let row = |what: &str, goal, of: fn(&Taken) -> Duration| {
+        let pairs: Vec<_> = taken.iter().map(|(today, first)| (of(today), of(first))).collect();
+        Row::of(format!("SQLite: `make demo` against that of {FIRST}: {what}"), goal, &pairs)
+    };
+    Ok(vec![
+        row(&format!("payments of {CLIENTS} clients"), 10.0, |taken| taken.together),
+        row("CPU for a payment, one at a time", 22.0 / 3.0, |taken| taken.singly),
+        row("CPU while nothing happens", 7.0, |taken| taken.idle),
+    ])
 }
 
 fn today() -> Fallible<PathBuf> {
@@ -79,6 +99,25 @@ fn root() -> PathBuf {
 /// A demonstration at work.
 struct Program(Child);
 
+impl Program {
+    /// The CPU that it uses while `work` is done. Threads are counted by themselves, because only they are counted in
+    /// nanoseconds; one that ends meanwhile had nothing to do.
+    async fn cpu_during(&self, work: impl Future<Output = Fallible<()>>) -> Fallible<Duration> {
+        let before = self.threads()?;
+        work.await?;
+        let used = |(thread, now): (PathBuf, u64)| now.saturating_sub(before.get(&thread).copied().unwrap_or(0));
+        Ok(Duration::from_nanos(self.threads()?.into_iter().map(used).sum()))
+    }
+
+    fn threads(&self) -> Fallible<HashMap<PathBuf, u64>> {
+        let used = |thread: PathBuf| {
+            let nanos = fs::read_to_string(thread.join("schedstat")).ok()?.split(' ').next()?.parse().ok()?;
+            Some((thread, nanos))
+        };
+        Ok(fs::read_dir(format!("/proc/{}/task", self.0.id()))?.flatten().filter_map(|it| used(it.path())).collect())
+    }
+}
+
 impl Drop for Program {
     fn drop(&mut self) {
         // one that has ended is none to end
@@ -87,38 +126,54 @@ impl Drop for Program {
     }
 }
 
-/// How long all payments of all clients take, from the first POST until the last one has ended.
-async fn run(program: &Path) -> Fallible<Duration> {
+async fn run(program: &Path) -> Fallible<Taken> {
     let (port, provider, folder) = (Port::claim()?, Port::claim()?, tempfile::tempdir()?);
     let address = |port: &Port| format!("127.0.0.1:{}", port.number());
     let mut command = Command::new(program);
     command.env("MALOTE_HTTP", address(&port)).env("MALOTE_PROVIDER_HTTP", address(&provider));
-    command.env("MALOTE_DATA", folder.path());
-    let _program = Program(bound(&command).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?);
+    // the first release refuses some payments by chance, which is less work
+    command.env("MALOTE_DATA", folder.path()).env("MALOTE_FRAUD_APPROVE_PERCENT", "100");
+    let program = Program(bound(&command).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?);
     let (http, base) = (reqwest::Client::new(), format!("http://{}", address(&port)));
     while !http.get(format!("{base}/ready")).send().await.is_ok_and(|ready| ready.status().is_success()) {
         sleep(LOOK).await;
     }
+    let file = SqliteConnectOptions::new().filename(folder.path().join("payment.db")).read_only(true);
+    let (payments, url) = (SqlitePool::connect_with(file).await?, format!("{base}/payment"));
+    sleep(IDLE).await;
+    let idle = program.cpu_during(sleep(IDLE).map(Ok)).await?;
+    let singly = program.cpu_during(async {
+        for paid in 1..=SINGLY {
+            post(http.clone(), url.clone(), 1).await?;
+            ended(&payments, paid).await?;
+        }
+        Ok(())
+    });
+    let singly = singly.await?;
     let (began, mut clients) = (Instant::now(), JoinSet::new());
     for _ in 0..CLIENTS {
-        clients.spawn(post(http.clone(), format!("{base}/payment")));
+        clients.spawn(post(http.clone(), url.clone(), PAYMENTS));
     }
     while let Some(posted) = clients.join_next().await {
         posted??;
     }
-    let file = SqliteConnectOptions::new().filename(folder.path().join("payment.db")).read_only(true);
-    let payments = SqlitePool::connect_with(file).await?;
+    ended(&payments, SINGLY + CLIENTS * PAYMENTS).await?;
+    Ok(Taken { idle, singly, together: began.elapsed() })
+}
+
+/// Waits until so many payments have ended.
+async fn ended(payments: &SqlitePool, count: usize) -> Fallible<()> {
     let ended = "SELECT count(*) FROM payments WHERE status IN ('SETTLED', 'REJECTED', 'FAILED')";
-    while sqlx::query_scalar::<_, i64>(ended).fetch_one(&payments).await? < (CLIENTS * PAYMENTS) as i64 {
+    while sqlx::query_scalar::<_, i64>(ended).fetch_one(payments).await? < count as i64 {
         sleep(LOOK).await;
     }
-    Ok(began.elapsed())
+    Ok(())
 }
 
 /// One client: the next payment when the last one is answered.
-async fn post(http: reqwest::Client, url: String) -> Fallible<()> {
+async fn post(http: reqwest::Client, url: String, payments: usize) -> Fallible<()> {
     let body = json!({"amount": 1, "from": "alice", "to": "bob"}).to_string();
-    for _ in 0..PAYMENTS {
+    for _ in 0..payments {
         let request = http.post(&url).header("content-type", "application/json").body(body.clone());
         request.header("idempotency-key", uuid::Uuid::now_v7().to_string()).send().await?.error_for_status()?;
     }

@@ -39,21 +39,26 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, what it measures, and the goals of its ratios; [`measure`] says how.
-const GROUPS: [(&str, &str, &str); 14] = [
+const GROUPS: [(&str, &str, &str); 15] = [
     ("writing", "a row and its event in one transaction, against the row alone", "0.85"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row", "0.7, 5, 200"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms", "3.3, 3.3, 1.4"),
     ("debezium", "an outbox to Kafka, against Debezium's engine: just started, warm", "50, 50"),
     ("watermill", "an outbox to Kafka, against Watermill's forwarder", "100"),
-    ("consuming", "accounts that change: a handler, a handler of batches, against set-based SQL", "0.5, 0.8"),
+    (
+        "consuming",
+        "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL",
+        "0.5, 0.5, 0.8",
+    ),
     ("sagas", "five steps over Kafka, and in one service, against DBOS", "10, 20"),
-    ("embedded", "payments of the demonstration, against the first release's", "10"),
+    ("embedded", "the demonstration against the first release's: payments, CPU for one, CPU when idle", "10, 7.3, 7"),
     ("end-to-end", "a row here and its effect there, against two plain inserts", "0.5"),
     ("bad-keys", "good keys beside failing ones, against none that fail", "0.9"),
     ("catch-up", "everything, where each key has failed once, against none that has", "0.5"),
     ("snapshot", "writing and publishing while somebody holds a snapshot, against none held", "0.95"),
     ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting", "0.9, 0.83"),
-    ("console", "the slowest page with a million events, against none; writing with it, against without", "0.1, 0.95"),
+    ("pages", "the console's slowest page with a million events, against none", "0.1"),
+    ("console", "writing events while the console indexes them, against no console", "0.95"),
 ];
 
 async fn measure(group: &str) -> Fallible<Vec<Row>> {
@@ -81,9 +86,10 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "catch-up" => both(bad_keys::catch_up::<Sqlite>(files).await?, bad_keys::catch_up::<Postgres>(postgres).await?),
         "snapshot" => snapshot::measure(&server).await?,
         "large" => large::measure(&server).await?,
-        "console" => {
-            both(console::measure::<Sqlite>(files, files).await?, console::measure::<Postgres>(postgres, files).await?)
+        "pages" => {
+            both(console::pages::<Sqlite>(files, files).await?, console::pages::<Postgres>(postgres, files).await?)
         }
+        "console" => both(console::writing::<Sqlite>(files).await?, console::writing::<Postgres>(postgres).await?),
         _ => return Err("the group is listed, and nothing measures it".into()),
     })
 }

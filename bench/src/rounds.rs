@@ -69,9 +69,9 @@ fn short(ratio: f64) -> String {
 }
 
 /// Measures two ways in turn, the first one first in every second round.
-pub async fn of<M>(mut measure: M) -> Fallible<Vec<(Duration, Duration)>>
+pub async fn of<T, M>(mut measure: M) -> Fallible<Vec<(T, T)>>
 where
-    M: AsyncFnMut(bool) -> Fallible<Duration>,
+    M: AsyncFnMut(bool) -> Fallible<T>,
 {
     let mut taken = Vec::new();
     for round in 0..ROUNDS {
