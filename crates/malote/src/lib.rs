@@ -57,6 +57,7 @@ pub mod saga;
 mod service;
 mod shutdown;
 mod supervise;
+mod tasks;
 pub mod telemetry;
 mod timeout;
 mod timer;

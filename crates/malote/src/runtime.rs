@@ -1,24 +1,14 @@
 //! Runs services until shutdown.
-//!
-//! Each service has background tasks: the relay publishes its outbox, the consumer handles incoming messages, and
-//! others retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
 
 use crate::{
     ClaimRelay, Health,
-    backlog::BacklogMonitor,
-    consumer::{Consumer, Retrier},
-    janitor::Janitor,
-    observer::Observer,
-    relay::Relay,
-    saga::ActionWorker,
     service::Service,
-    supervise::{Ended, Heartbeat, Part, Supervisor},
-    timer::TimerTask,
+    supervise::Supervisor,
+    tasks::{TaskContext, start, start_claims},
 };
 use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{
     BoxFuture, ClaimSource, Class, ProcessId, ServiceStore, Store, StoreError,
-    retry::Backoff,
     topology::{Fault, Flow, Map},
 };
 use std::{
@@ -28,7 +18,6 @@ use std::{
     sync::Arc,
     time::Duration,
 };
-use tokio::sync::Notify;
 use uuid::Uuid;
 
 type Start = Box<dyn FnOnce(&mut Supervisor, &TaskContext) + Send>;
@@ -50,13 +39,6 @@ pub struct Runtime {
     health: Health,
     grace: Option<Duration>,
     stall: Option<Duration>,
-}
-
-/// What the tasks of all services share.
-#[derive(Clone, Copy)]
-struct TaskContext {
-    who: ProcessId,
-    stall: Duration,
 }
 
 /// Why the runtime did not start.
@@ -171,7 +153,7 @@ impl Runtime {
                 CloudEvents' libraries for Java refuse them");
         }
         let grace = self.grace.unwrap_or(GRACE);
-        let context = TaskContext { who: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(STALL) };
+        let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(STALL) };
         let mut tasks = Supervisor::new(self.health, grace);
         for start in self.starts {
             start(&mut tasks, &context);
@@ -199,119 +181,4 @@ async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
             Err(_) => tokio::time::sleep(STARTUP_RETRY).await,
         }
     }
-}
-
-fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
-    let (who, stall) = (context.who, context.stall);
-    // an attempt may use its whole deadline, and then wait as long again to finish
-    let attempt = service.longest().saturating_mul(2).saturating_add(stall);
-    // so may a step of the janitor, which works through many rows
-    let patient = attempt.max(stall * 20);
-    let part = |task, limit| Part { service: service.name.clone(), task, limit, backoff: service.settings.backoff };
-    let of = || service.clone();
-    if service.settings.relay {
-        let (service, limit) = (of(), stall.max(service.settings.lease * 2));
-        tasks.keep(part("relay", limit), move |heartbeat| relay(service.clone(), who, heartbeat));
-    }
-    let seen = of();
-    tasks.keep(part("observer", stall), move |heartbeat| observe(seen.clone(), heartbeat));
-    if service.settings.only_relay {
-        return;
-    }
-    if !service.routes.is_empty() {
-        let parked = Arc::new(Notify::new());
-        let (service, told) = (of(), parked.clone());
-        tasks.keep(part("consumer", attempt), move |heartbeat| consume(service.clone(), who, heartbeat, told.clone()));
-        let service = of();
-        tasks.keep(part("retries", attempt), move |heartbeat| retry(service.clone(), who, heartbeat, parked.clone()));
-        let service = of();
-        tasks.keep(part("backlog", stall), move |heartbeat| watch(service.clone(), heartbeat));
-    }
-    if let Some(sagas) = &service.sagas {
-        let (coordinator, limit) = (sagas.coordinator().clone(), service.settings.retry.deadline);
-        tasks.keep(part("sagas", stall.max(limit.saturating_mul(2))), move |heartbeat| {
-            let worker = ActionWorker::new(coordinator.clone(), limit, heartbeat);
-            async move { Ok(worker.run().await?) }
-        });
-    }
-    let service = of();
-    tasks.keep(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
-    let service = of();
-    tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), who, heartbeat));
-}
-
-fn start_claims<C: ClaimSource>(name: &Arc<str>, relay: &Arc<ClaimRelay<C>>, tasks: &mut Supervisor, stall: Duration) {
-    let part = |task, limit| Part { service: name.clone(), task, limit, backoff: Backoff::default() };
-    let (service, moving) = (name.clone(), relay.clone());
-    // a batch may use the transport's whole timeout
-    tasks.keep(part("relay", stall + relay.longest()), move |heartbeat| {
-        let (service, relay) = (service.clone(), moving.clone());
-        async move {
-            relay.run(&service, heartbeat.stop(), Some(&heartbeat)).await;
-            Ok(())
-        }
-    });
-    let (service, watched) = (name.clone(), relay.clone());
-    tasks.keep(part("observer", stall), move |heartbeat| {
-        let (service, relay) = (service.clone(), watched.clone());
-        async move { Ok(relay.watch(&service, &heartbeat).await?) }
-    });
-}
-
-async fn relay<S: Store>(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Ended {
-    ensure(&service, service.flow().emitted_topics(), &heartbeat).await?;
-    Ok(Relay::new(service, who, heartbeat).run().await?)
-}
-
-async fn consume<S: ServiceStore>(
-    service: Arc<Service<S>>,
-    who: ProcessId,
-    heartbeat: Heartbeat,
-    parked: Arc<Notify>,
-) -> Ended {
-    ensure(&service, service.flow().topics(), &heartbeat).await?;
-    Ok(Consumer::new(service, who, heartbeat, parked).run().await?)
-}
-
-async fn retry<S: ServiceStore>(
-    service: Arc<Service<S>>,
-    who: ProcessId,
-    heartbeat: Heartbeat,
-    parked: Arc<Notify>,
-) -> Ended {
-    Retrier::new(service, who, heartbeat, parked).run().await;
-    Ok(())
-}
-
-async fn fire_timers<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
-    TimerTask::new(service, heartbeat).run().await;
-    Ok(())
-}
-
-async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, who: ProcessId, heartbeat: Heartbeat) -> Ended {
-    let refused = |why: Option<&str>| match why {
-        None => heartbeat.working(),
-        Some(why) => heartbeat.failing(format!("the inbox is not cleaned up: {why}")),
-    };
-    Ok(Janitor::new(service, who, heartbeat.stop().clone()).run(|| heartbeat.advanced(), refused).await?)
-}
-
-async fn watch<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
-    let stands = |why: Option<&str>| match why {
-        None => heartbeat.working(),
-        Some(why) => heartbeat.failing(why),
-    };
-    // nothing is stalled yet, and the transport may be slow to answer
-    heartbeat.working();
-    BacklogMonitor::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), stands).await;
-    Ok(())
-}
-
-async fn observe<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
-    Ok(Observer::new(service, heartbeat.stop().clone()).run(heartbeat.health(), || heartbeat.working()).await?)
-}
-
-async fn ensure<S: Store>(service: &Service<S>, topics: Vec<String>, heartbeat: &Heartbeat) -> Ended {
-    let there = heartbeat.stop().run_until_cancelled(service.transport.ensure(&topics)).await;
-    Ok(there.unwrap_or(Ok(()))?)
 }
