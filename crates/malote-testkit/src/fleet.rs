@@ -91,9 +91,7 @@ impl Fleet {
     /// # Panics
     /// When it cannot be sent.
     pub fn signal(&self, at: usize, name: &str) {
-        let pid = self.members[at].child.id().to_string();
-        let sent = Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", name, &pid]).status();
-        assert!(sent.is_ok_and(|status| status.success()), "{name} cannot be sent");
+        crate::child::signal(self.members[at].child.id(), name);
     }
 
     /// Starts a program again.
