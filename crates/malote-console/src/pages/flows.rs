@@ -49,12 +49,13 @@ impl Searched {
         [("state", &self.state), ("service", &self.service), ("type", &self.kind)]
     }
 
-    /// How many rows of each kind a service is asked for. A list by state alone needs no more than it shows.
+    /// How many rows of each kind a service is asked for. Only dead letters and sagas come newest first, one for each
+    /// line, so that their list needs no more than it shows.
     fn troubles_to_read(&self) -> u32 {
         let shown = self.most.rows() as u32 + 1;
         match (&*self.state, &*self.service, &*self.kind) {
             ("", ..) => live::MOST,
-            (_, "", "") => shown,
+            ("needs_person", "", "") => shown,
             _ => shown.max(live::MOST),
         }
     }
@@ -122,7 +123,7 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     };
     let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
     let (live, silent) = &*answers;
-    let has_more = has_more || live.iter().any(|service| is_cut(service, &searched.state, read));
+    let is_partial = live.iter().any(|service| is_cut(service, &searched.state, read));
     let troubles = Troubles { waiting, ..Troubles::of(live) };
     let body = html! {
         (layout::heading("Flows", "Every flow across all services, the most recently changed first."))
@@ -132,7 +133,9 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
             p.notice { "These are in this state but not in the index, so the other filters do not apply to them:" }
             ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
         }
-        @if lines.is_empty() && unindexed.is_empty() { p.empty { "No flows found." } }
+        @if lines.is_empty() && unindexed.is_empty() {
+            p.empty { "No flows found" @if is_partial { " among the first " (read) " rows of each service" } "." }
+        }
         @if !lines.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
@@ -141,7 +144,7 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
                 }
             }
         }
-        @if has_more { (searched.most.cut("the latest flows", "/flows", &searched.filters())) }
+        @if has_more || is_partial { (searched.most.cut(if is_partial { "some of them" } else { "the latest flows" }, "/flows", &searched.filters())) }
     };
     visit.page("/flows", "Flows", "", &body)
 }
