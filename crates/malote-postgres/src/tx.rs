@@ -52,14 +52,14 @@ pub struct Tx {
     bounded: bool,
     /// Where the clean-up runs, wherever this is dropped.
     runtime: Handle,
-    /// Dropped last, with those from outside.
-    _place: Option<OwnedSemaphorePermit>,
+    /// Held by the application's transactions, not by malote's own. Declared last, so it is released after the connection.
+    _request_permit: Option<OwnedSemaphorePermit>,
 }
 
 impl Tx {
     /// For a task of the service's own, which gives its work up after `most`; or for somebody from outside.
     pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, most: Option<Duration>) -> Result<Self, StoreError> {
-        let place = match most {
+        let permit = match most {
             Some(_) => None,
             None => Some(inner.request_permit().await.map_err(|error| inner.failed("beginning a transaction", error))?),
         };
@@ -83,7 +83,7 @@ impl Tx {
             only_by: None,
             bounded: most.is_some(),
             runtime: Handle::current(),
-            _place: place,
+            _request_permit: permit,
         })
     }
 

@@ -34,16 +34,16 @@ struct SenderState {
     /// How many topics share it.
     topics: usize,
     /// Rows that were handed over and have no report.
-    under_way: Ranges,
+    in_flight: Ranges,
     /// How many those are.
     rows: usize,
     /// In these ranges, the rows of this sender are still to be sent.
     held: Ranges,
     /// Held rows up to here may have been sent before.
-    doubtful: i64,
+    maybe_sent_up_to: i64,
     pace: Pace,
     /// Nothing goes out.
-    shut: bool,
+    closed: bool,
     /// The others do not wait for it.
     slow: bool,
 }
@@ -126,14 +126,14 @@ impl SendScheduler {
     /// Whether a read of `limit` rows of the tail can go out. Senders that keep up are waited for, so
     /// that no row is read twice for nothing; senders that do not are not.
     pub fn has_room(&self, limit: usize) -> bool {
-        let mut keep_up = self.senders.iter().filter(|sender| !sender.slow && !sender.shut).peekable();
+        let mut keep_up = self.senders.iter().filter(|sender| !sender.slow && !sender.closed).peekable();
         let any = self.senders.is_empty() || keep_up.peek().is_some();
         any && keep_up.all(|sender| sender.held.is_empty() && sender.room() >= limit.min(sender.pace.rows()))
     }
 
     /// Senders for which the others wait.
     pub fn waited_for(&self) -> impl Iterator<Item = usize> + '_ {
-        let full = |sender: &SenderState| !sender.slow && !sender.shut && sender.rows > 0;
+        let full = |sender: &SenderState| !sender.slow && !sender.closed && sender.rows > 0;
         self.senders.iter().enumerate().filter(move |(_, sender)| full(sender)).map(|(number, _)| number)
     }
 
@@ -146,7 +146,7 @@ impl SendScheduler {
     /// dead-lettered.
     pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> Sorted {
         let wanted = self.wanted(rows);
-        let under_way: Vec<bool> = rows.iter().map(|row| self.tracker.is_under_way(row.0)).collect();
+        let in_flight: Vec<bool> = rows.iter().map(|row| self.tracker.is_under_way(row.0)).collect();
         let positions: Vec<i64> = rows.iter().map(|row| row.0).collect();
         // a read that was cut short says nothing about what lies above its last row
         let cut = rows.len() >= window.limit;
@@ -158,12 +158,13 @@ impl SendScheduler {
         self.tracker.observe(&Observation { ended_below, positions: &positions, window });
         let mut sorted = Sorted { go: Vec::with_capacity(rows.len()), again: 0 };
         let mut dropped = Vec::new();
-        for (((at, sender), wanted), under_way) in rows.iter().zip(wanted).zip(under_way) {
+        for (((at, sender), wanted), in_flight) in rows.iter().zip(wanted).zip(in_flight) {
             let go = wanted && self.admit(*at, *sender);
-            sorted.again += usize::from(go && sender.is_some_and(|sender| *at <= self.senders[sender].doubtful));
+            sorted.again +=
+                usize::from(go && sender.is_some_and(|sender| *at <= self.senders[sender].maybe_sent_up_to));
             sorted.go.push(go);
             // one that was in flight before still has no report, however often it is read
-            if !go && !under_way {
+            if !go && !in_flight {
                 dropped.push(*at);
             }
         }
@@ -203,17 +204,18 @@ impl SendScheduler {
     /// Closes a sender whose rows in flight will get no report. They are resent, slowly at first, once it is reopened.
     pub fn doubt(&mut self, sender: usize) {
         let sender = &mut self.senders[sender];
-        let back = std::mem::take(&mut sender.under_way);
+        let back = std::mem::take(&mut sender.in_flight);
         self.tracker.take_back(&back);
-        sender.doubtful = back.last_part().map_or(sender.doubtful, |part| sender.doubtful.max(part.1));
+        sender.maybe_sent_up_to =
+            back.last_part().map_or(sender.maybe_sent_up_to, |part| sender.maybe_sent_up_to.max(part.1));
         sender.held.extend(&back);
-        (sender.rows, sender.shut, sender.slow) = (0, true, true);
+        (sender.rows, sender.closed, sender.slow) = (0, true, true);
         sender.pace.shrink();
     }
 
     /// Reopens a sender that [`doubt`](Self::doubt) closed.
     pub fn open(&mut self, sender: usize) {
-        self.senders[sender].shut = false;
+        self.senders[sender].closed = false;
         self.senders[sender].catch_up();
     }
 
@@ -259,22 +261,22 @@ impl SenderState {
     fn new(share: usize) -> Self {
         Self {
             topics: 0,
-            under_way: Ranges::new(),
+            in_flight: Ranges::new(),
             rows: 0,
             held: Ranges::new(),
-            doubtful: i64::MIN,
+            maybe_sent_up_to: i64::MIN,
             pace: Pace::full(share),
-            shut: false,
+            closed: false,
             slow: false,
         }
     }
 
     fn room(&self) -> usize {
-        if self.shut { 0 } else { self.pace.rows().saturating_sub(self.rows) }
+        if self.closed { 0 } else { self.pace.rows().saturating_sub(self.rows) }
     }
 
     fn is_doubtful(&self) -> bool {
-        self.held.first().is_some_and(|first| first <= self.doubtful)
+        self.held.first().is_some_and(|first| first <= self.maybe_sent_up_to)
     }
 
     fn is_ready(&self, again: usize) -> bool {
@@ -288,14 +290,14 @@ impl SenderState {
             self.held.insert(at, at);
             return false;
         }
-        self.under_way.insert(at, at);
+        self.in_flight.insert(at, at);
         self.rows += 1;
         true
     }
 
     fn reported(&mut self, positions: &[i64]) {
         for (from, to) in super::cursor_tracker::runs(positions) {
-            self.under_way.remove(from, to);
+            self.in_flight.remove(from, to);
         }
         self.rows = self.rows.saturating_sub(positions.len());
         self.pace.grow(positions.len());

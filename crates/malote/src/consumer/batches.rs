@@ -42,7 +42,7 @@ pub(super) fn gather<S: Store>(messages: Vec<RoutedMessage<'_, S>>) -> Vec<Route
     if !messages.iter().any(RoutedMessage::is_in_batches) {
         return messages;
     }
-    let runs = runs(messages.iter().map(|it| (it.kind().filter(|_| it.is_in_batches()), it.order())));
+    let runs = runs(messages.iter().map(|it| (it.kind().filter(|_| it.is_in_batches()), it.ordering_key())));
     let mut gathered: Vec<_> = runs.into_iter().zip(messages).collect();
     gathered.sort_by_key(|(run, _)| *run);
     gathered.into_iter().map(|(_, message)| message).collect()

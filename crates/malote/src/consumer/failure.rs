@@ -23,8 +23,8 @@ const MAX_CRASHES: u32 = 3;
 pub(super) enum ExecutionError {
     /// The store is unavailable, or there was a conflict: not the message's fault.
     Store(Class, String),
-    /// The transaction was lost after a handler had run in it: the store is unavailable, or the message takes its connection
-    /// along. Which of them shows when it happens again and again.
+    /// The transaction was lost after a handler had run in it: the store is unavailable, or the message kills its
+    /// connection. If it recurs while the store takes other writes, the message is blamed.
     Lost(HandlerError),
     /// A message's handler failed, or what it returned cannot be written.
     Handler(HandlerError),

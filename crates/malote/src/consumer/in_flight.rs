@@ -62,7 +62,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         let (mut handlers, mut lanes) = (Vec::new(), Vec::new());
         for message in batch {
             let takes_turns = message.is_effect() || message.isolated || message.locked;
-            match self.lanes.entry(message.order()) {
+            match self.lanes.entry(message.ordering_key()) {
                 Entry::Occupied(mut lane) => lane.get_mut().push(message),
                 Entry::Vacant(lane) if takes_turns => {
                     lanes.push(lane.key().clone());

@@ -16,7 +16,7 @@
 //! | `transaction` | `transaction.rs` | BEGIN, inbox, handlers, writes, COMMIT |
 //! | `run_sequence` | `sequence.rs` | one message after the other, with savepoints after a failure |
 //! | `invoke` | `invoke.rs` | adds deadline, trace and metrics |
-//! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's function |
+//! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's `Handler` |
 //!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
 //! (batch handlers), `effects.rs` and `in_flight.rs` (calls to external services), `progress.rs` (which offsets may be

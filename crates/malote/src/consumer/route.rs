@@ -167,8 +167,9 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         self.call_result.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Its topic and key: it keeps this order as long as nothing fails.
-    pub(super) fn order(&self) -> Lane {
+    /// Its topic and record key, by which shards and work in flight keep order. It is parked under `lane`, which for a saga's
+    /// message is narrower.
+    pub(super) fn ordering_key(&self) -> Lane {
         let key = self.envelope().map_or(&self.lane.key, |envelope| &envelope.key);
         Lane { topic: self.lane.topic.clone(), key: key.clone() }
     }

@@ -76,8 +76,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut failed = sequence.failed.clone().map(|error| (0, error));
         // the lanes in which something waits, and from which message on
         let mut blocked: HashMap<&Lane, usize> = HashMap::new();
-        // where the savepoint is, where the next one is due, and how far it is from there to the one after
-        let (mut savepoint, mut due, mut length) = (0, 0, SHORTEST);
+        let (mut savepoint_at, mut next_savepoint_at, mut span) = (0, 0, SHORTEST);
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
         let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
         while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
@@ -104,19 +103,19 @@ impl<S: ServiceStore> Consumer<S> {
             // an effect has the transaction to itself, and nothing to keep from it
             let isolate = sequence.isolate && !message.is_effect();
             let is_apart = message.has_failed() || message.is_in_batches();
-            if isolate && (n >= due || is_apart) {
+            if isolate && (n >= next_savepoint_at || is_apart) {
                 tx.set_savepoint().await.map_err(ExecutionError::after_handler)?;
-                (savepoint, due) = (n, n + if is_apart { together } else { length });
-                length = (length * 2).min(LONGEST);
+                (savepoint_at, next_savepoint_at) = (n, n + if is_apart { together } else { span });
+                span = (span * 2).min(LONGEST);
             }
             match self.invoke(tx, &members[n..n + together], unit.as_mut()).await {
                 Ok(events) => outcomes.extend(events.into_iter().map(MessageOutcome::Handled)),
                 Err(error) if !isolate || error.is_conflict() => return Err(ExecutionError::Handler(error)),
                 Err(error) => {
                     undo(tx, &error).await?;
-                    outcomes.truncate(savepoint);
+                    outcomes.truncate(savepoint_at);
                     match together {
-                        1 => (due, length, failed) = (n + 1, SHORTEST, Some((n, error))),
+                        1 => (next_savepoint_at, span, failed) = (n + 1, SHORTEST, Some((n, error))),
                         _ => suspects.among(n + together),
                     }
                 }
@@ -158,9 +157,10 @@ impl<S: ServiceStore> Consumer<S> {
         known: Option<HandlerError>,
         waits: bool,
     ) -> Option<MessageOutcome> {
-        // a call that has been made is written down in any case, and what kills the process is not kept for later
-        let is_over = message.call_result().is_some() || HandlerError::after_crashes(message.attempt.begun).is_some();
-        if waits && known.is_none() && !is_over {
+        // even in a blocked lane, a finished call is recorded, and a message past the crash limit becomes a dead letter
+        let cannot_wait =
+            message.call_result().is_some() || HandlerError::after_crashes(message.attempt.begun).is_some();
+        if waits && known.is_none() && !cannot_wait {
             return Some(MessageOutcome::Behind);
         }
         if let Some(error) = known.or_else(|| self.precondition_failure(message)) {

@@ -41,7 +41,7 @@ impl<S: ServiceStore> Consumer<S> {
             return vec![Shard::new(messages, &[])];
         }
         let part = |message: &RoutedMessage<'c, S>| {
-            let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(message.order());
+            let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(message.ordering_key());
             hash % transactions as u64
         };
         messages.sort_by_cached_key(part);

@@ -13,8 +13,8 @@ use tokio::time::Instant;
 
 /// Between two saves while rows flow: what was sent in between is sent again if this process dies.
 const SAVE_EVERY: Duration = Duration::from_millis(250);
-/// The same where the relay waits for it.
-const SOON: Duration = Duration::from_millis(25);
+/// The same before the first save, and while too many gaps block reading.
+const URGENT_SAVE: Duration = Duration::from_millis(25);
 
 /// The cursor as the store has it.
 pub(super) struct StoredCursor {
@@ -64,7 +64,7 @@ impl StoredCursor {
         // a relay that dies soon after each start gets on, too; and only a save can close gaps
         let waits = !self.saved_before || is_full(scheduler);
         let wait = match self.dirty || scheduler.wants_bound() {
-            true if waits => SOON,
+            true if waits => URGENT_SAVE,
             true => SAVE_EVERY,
             false => half,
         };

@@ -224,7 +224,7 @@ impl<S: Store> Leader<'_, S> {
         self.scheduler.resize(READS * self.reads.limit());
         self.relay.counts.sent_again(sorted.again);
         if has_tail(window) && read.rows.is_empty() {
-            self.senders.works();
+            self.senders.report_health();
         }
         for ((row, (_, sender)), _) in read.rows.into_iter().zip(senders).zip(sorted.go).filter(|row| row.1) {
             match (sender, &row.envelope) {

@@ -27,7 +27,7 @@ pub(super) struct BatchReport {
     /// Rows that will never be, each with the reason.
     pub refused: Vec<(i64, String)>,
     /// Why some of the rows have to be sent again, if so.
-    pub doubt: Option<String>,
+    pub failure: Option<String>,
 }
 
 /// What a sender tells.
@@ -39,12 +39,12 @@ pub(super) struct SenderMessage {
 pub(super) enum SenderEvent {
     /// All reports of a batch are there.
     BatchReport(BatchReport),
-    /// It has ended, in doubt if there is a reason: rows that were not settled will have no report.
+    /// It has ended, after a failure if there is a reason: rows that were not settled will have no report.
     Ended(Option<String>),
 }
 
 /// Sends the batches that come from `rows` by a publisher of its own, and tells of each when all its
-/// reports are there. Ends when `rows` ends and nothing is in flight; or, after the first doubt, when
+/// reports are there. Ends when `rows` ends and nothing is in flight; or, after the first failure, when
 /// nothing is in flight any more, with the reason. What it has not taken by then is read again.
 pub(super) async fn send_all(
     sender: usize,
@@ -53,11 +53,11 @@ pub(super) async fn send_all(
     events: mpsc::UnboundedSender<SenderMessage>,
 ) {
     let mut reporter = Reporter::new(sender, events);
-    let doubt = send_until_doubt(&context, rows, &mut reporter).await;
-    reporter.report(SenderEvent::Ended(doubt));
+    let failure = send_until_failure(&context, rows, &mut reporter).await;
+    reporter.report(SenderEvent::Ended(failure));
 }
 
-async fn send_until_doubt(
+async fn send_until_failure(
     context: &SendContext,
     mut rows: mpsc::UnboundedReceiver<Vec<Row>>,
     reporter: &mut Reporter,
@@ -68,7 +68,7 @@ async fn send_until_doubt(
         Ok(Err(error)) => return Some(Failure::from(error).to_string()),
         Err(_) => return Some(silent()),
     };
-    let (mut doubt, mut open, mut in_flight) = (None, true, FuturesUnordered::new());
+    let (mut failure, mut open, mut in_flight) = (None, true, FuturesUnordered::new());
     let mut known_topics = BTreeSet::new();
     let mut answered = Instant::now();
     while open || !in_flight.is_empty() {
@@ -76,11 +76,11 @@ async fn send_until_doubt(
             biased;
             Some(settled) = in_flight.next() => {
                 answered = Instant::now();
-                open &= report(reporter, settled, &mut doubt);
+                open &= report(reporter, settled, &mut failure);
                 continue;
             }
             () = tokio::time::sleep_until(answered + context.deadline), if !in_flight.is_empty() => {
-                return doubt.or_else(|| Some(silent()));
+                return failure.or_else(|| Some(silent()));
             }
             batch = rows.recv(), if open => batch,
         };
@@ -98,34 +98,33 @@ async fn send_until_doubt(
                 handed = &mut handing => break handed,
                 Some(settled) = in_flight.next() => {
                     answered = Instant::now();
-                    open &= report(reporter, settled, &mut doubt);
+                    open &= report(reporter, settled, &mut failure);
                 }
-                () = tokio::time::sleep_until(answered + context.deadline) => return doubt.or_else(|| Some(silent())),
+                () = tokio::time::sleep_until(answered + context.deadline) => return failure.or_else(|| Some(silent())),
             }
         };
         match handed {
             Ok(settled) => in_flight.push(settled),
             Err(error) => {
                 open = false;
-                doubt.get_or_insert_with(|| Failure::from(error).to_string());
+                failure.get_or_insert_with(|| Failure::from(error).to_string());
             }
         }
     }
-    doubt
+    failure
 }
 
-/// Tells of a batch; false when it leaves a doubt.
-fn report(reporter: &mut Reporter, settled: BatchReport, doubt: &mut Option<String>) -> bool {
-    let clear = settled.doubt.is_none();
-    if doubt.is_none() {
-        doubt.clone_from(&settled.doubt);
+/// Tells of a batch; false when it leaves a failure.
+fn report(reporter: &mut Reporter, settled: BatchReport, failure: &mut Option<String>) -> bool {
+    let clear = settled.failure.is_none();
+    if failure.is_none() {
+        failure.clone_from(&settled.failure);
     }
     reporter.report(SenderEvent::BatchReport(settled));
     clear
 }
 
-/// Takes the place of a batch on the transport; the future resolves with its reports. `known_topics` are topics that need not be
-/// made.
+/// Enqueues a batch on the transport. The returned future resolves with its delivery reports.
 async fn publish_batch(
     context: &SendContext,
     publisher: &mut dyn Publisher,
@@ -154,11 +153,11 @@ async fn publish_batch(
         // its rows' reports will tell, and the others go on
         known_topics.extend(batch.iter().map(|row| row.topic.clone()));
     }
-    // they are counted by what is in the batch, which the transport takes
-    let (taken, will_be) = oneshot::channel::<Reports>();
-    let will_be = async { if let Ok(reports) = will_be.await { reports.await } else { Vec::new() } };
-    let reports = messaging::sending(system, &batch, Box::pin(will_be));
-    let _ = taken.send(publisher.send(batch).await?);
+    // the metrics need the batch before `send` consumes it, so they get its reports through a channel
+    let (reports_tx, reports_rx) = oneshot::channel::<Reports>();
+    let later = async { if let Ok(reports) = reports_rx.await { reports.await } else { Vec::new() } };
+    let reports = messaging::sending(system, &batch, Box::pin(later));
+    let _ = reports_tx.send(publisher.send(batch).await?);
     Ok(Box::pin(await_reports(context.counts.clone(), positions, spans, reports)))
 }
 
@@ -187,9 +186,9 @@ async fn await_reports(
 ) -> BatchReport {
     let reports = reports.await;
     counts.published_of(positions.iter().map(|(_, time)| *time), &reports);
-    let (mut stored, mut refused, mut doubt) = (Vec::with_capacity(positions.len()), Vec::new(), None);
+    let (mut stored, mut refused, mut failure) = (Vec::with_capacity(positions.len()), Vec::new(), None);
     if reports.len() != positions.len() {
-        doubt = Some(format!("{} reports came for {} rows", reports.len(), positions.len()));
+        failure = Some(format!("{} reports came for {} rows", reports.len(), positions.len()));
     }
     for (i, ((seq, _), report)) in positions.into_iter().zip(reports).enumerate() {
         match report {
@@ -200,11 +199,11 @@ async fn await_reports(
             }
             Report::Unknown(why) => {
                 spans[i].failed(&why);
-                doubt = doubt.or(Some(why));
+                failure = failure.or(Some(why));
             }
         }
     }
-    BatchReport { stored, refused, doubt }
+    BatchReport { stored, refused, failure }
 }
 
 pub(super) fn refusal(relay: &str, envelope: &Envelope, why: &str) -> DeadLetter {

@@ -1,4 +1,4 @@
-//! What a leader asks of its store: each question has a deadline, and the leader does other things until the answer is there.
+//! A leader's calls of its store. Each has a deadline, and the leader goes on meanwhile.
 
 use malote_core::{BoxFuture, Class, StoreError};
 use std::{future::pending, time::Duration};
@@ -6,7 +6,7 @@ use std::{future::pending, time::Duration};
 /// How long a store may take to answer before it is given up, and the relay starts again.
 pub(super) const STORE_ANSWERS: Duration = Duration::from_secs(90);
 
-/// One question at a time. It ends with this, and gets on while its answer is awaited.
+/// At most one pending call of the store. It is not spawned: it runs while `answer` is polled, and a drop cancels it.
 pub(super) struct StoreTask<T>(Option<BoxFuture<'static, T>>);
 
 impl<T> StoreTask<T> {

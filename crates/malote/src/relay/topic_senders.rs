@@ -1,6 +1,6 @@
-//! The ways out, one for each sender: a publisher, a task that uses it, and how it fares.
+//! Each sender's task, publisher and backoff state.
 //!
-//! A sender's first doubt ends its task and with it the publisher. What had no report is sent again by
+//! A sender's first failure ends its task and with it the publisher. What had no report is sent again by
 //! a new one, after a pause that grows while nothing is stored.
 
 use super::counters::Counters;
@@ -44,8 +44,8 @@ struct TopicSender {
     in_flight: usize,
     /// The last time that anything of it was reported, or that it had nothing to do.
     moved: Instant,
-    /// Doubts since anything was stored.
-    doubts: u32,
+    /// Failures since anything was stored.
+    failures: u32,
     /// When it may be tried again.
     opens: Option<Instant>,
     /// What is wrong, until something is stored.
@@ -92,24 +92,24 @@ impl<'b> TopicSenders<'b> {
     pub(super) fn moved(&mut self, number: usize, rows: usize) {
         let Some(sender) = self.senders.get_mut(&number).filter(|_| rows > 0) else { return };
         sender.in_flight = sender.in_flight.saturating_sub(rows);
-        (sender.moved, sender.doubts, sender.trouble) = (Instant::now(), 0, None);
-        self.works();
+        (sender.moved, sender.failures, sender.trouble) = (Instant::now(), 0, None);
+        self.report_health();
     }
 
-    /// The part counts as working when no sender is in trouble.
-    pub(super) fn works(&self) {
+    /// Reports the relay as healthy unless a sender is failing.
+    pub(super) fn report_health(&self) {
         if self.senders.values().all(|sender| sender.trouble.is_none()) {
             self.heartbeat.working();
         }
     }
 
-    /// The task of a sender has ended, in doubt if a reason is given. Then it opens again later.
+    /// The task of a sender has ended, after a failure if a reason is given. Then it opens again later.
     pub(super) fn ended(&mut self, number: usize, why: Option<String>) {
         let Some(sender) = self.senders.get_mut(&number) else { return };
         (sender.rows, sender.in_flight) = (None, 0);
         if let Some(why) = why {
-            sender.doubts += 1;
-            let wait = self.backoff.wait(sender.doubts, fastrand::f64());
+            sender.failures += 1;
+            let wait = self.backoff.wait(sender.failures, fastrand::f64());
             tracing::warn!(service = %self.context.service, "sending failed; what is not confirmed is sent again in {wait:.1?}: {why}");
             sender.opens = Some(Instant::now() + wait);
             sender.trouble = Some(why.clone());
@@ -160,7 +160,7 @@ impl<'b> TopicSenders<'b> {
 
 impl TopicSender {
     fn new() -> Self {
-        Self { rows: None, in_flight: 0, moved: Instant::now(), doubts: 0, opens: None, trouble: None }
+        Self { rows: None, in_flight: 0, moved: Instant::now(), failures: 0, opens: None, trouble: None }
     }
 }
 

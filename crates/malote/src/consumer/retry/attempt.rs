@@ -81,7 +81,7 @@ impl<S: ServiceStore> Retrier<S> {
             if let Some(tried) = tried {
                 return ControlFlow::Continue(tried.and_then(|mut tried| tried.next.pop()));
             }
-            // which of several is to blame is told by trying one, and what came of all of them is not held against it
+            // they failed together: the first one runs alone next, with fresh counts
             if part.len() > 1 {
                 isolation = Isolation::of(lane.messages.len());
             }
@@ -117,9 +117,8 @@ impl<S: ServiceStore> Retrier<S> {
         Ok(Some(RetryOutcome { took: begun.elapsed(), ..tried }))
     }
 
-    /// What was claimed, and what follows in the same lanes while there is time: a lane that has nothing left is free,
-    /// and what comes next needs no retrier. What follows so is not counted before it runs. A process that dies over it
-    /// leaves the count of what was claimed, which is then tried alone.
+    /// Runs the claimed messages, then those queued behind them while time remains: a drained lane needs the retrier no more.
+    /// Runs of the queued ones are not counted, so after a crash the claimed heads are the suspects.
     async fn run_rounds(
         &self,
         tx: &mut S::Tx,
@@ -189,7 +188,7 @@ impl<S: ServiceStore> Retrier<S> {
         self.consumer.publish(tx, &ended, events).await?;
         rounds.go_on &= rounds.begun.elapsed() < ROUND_BUDGET / 2;
         let attempted = lanes.iter().zip(&endings).map(|(lane, endings)| {
-            // what the next transaction begins with is counted, and few are to be tried alone if the process dies
+            // what is claimed for the next transaction is suspect after a crash, so claim little
             let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.go_on;
             let most = if grows { (endings.len() * GROWTH).min(MANY / lanes.len()).max(1) } else { 1 };
             lane.attempted(endings, most as u32)
