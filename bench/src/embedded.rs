@@ -80,7 +80,7 @@ fn first() -> Fallible<PathBuf> {
 fn build(sources: &Path, options: &[&str]) -> Fallible<PathBuf> {
     let target = sources.join("target");
     let mut cargo = Command::new("cargo");
-    cargo.args(["build", "--quiet", "--profile", "demo", "--locked", "-p", "demo"]).args(options);
+    cargo.args(["build", "--quiet", "--profile", "demo", "--locked", "-p", "demo", "-p", "malote-cli"]).args(options);
     done(cargo.current_dir(sources).env("CARGO_TARGET_DIR", &target))?;
     Ok(target.join("demo/demo"))
 }

@@ -57,7 +57,7 @@ const GROUPS: [(&str, &str, &str); 15] = [
     ("catch-up", "everything, where each key has failed once, against none that has", "0.5"),
     ("snapshot", "writing and publishing while somebody holds a snapshot, against none held", "0.95"),
     ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting", "0.9, 0.83"),
-    ("pages", "the console's slowest page with a million events, against none", "0.1"),
+    ("browsing", "the console's slowest page with a million events, against none", "0.1"),
     ("console", "writing events while the console indexes them, against no console", "0.95"),
 ];
 
@@ -86,7 +86,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "catch-up" => both(bad_keys::catch_up::<Sqlite>(files).await?, bad_keys::catch_up::<Postgres>(postgres).await?),
         "snapshot" => snapshot::measure(&server).await?,
         "large" => large::measure(&server).await?,
-        "pages" => {
+        "browsing" => {
             both(console::pages::<Sqlite>(files, files).await?, console::pages::<Postgres>(postgres, files).await?)
         }
         "console" => both(console::writing::<Sqlite>(files).await?, console::writing::<Postgres>(postgres).await?),
