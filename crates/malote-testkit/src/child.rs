@@ -121,6 +121,19 @@ pub fn say(line: impl std::fmt::Display) {
     writeln!(out, "\nsaid: {line}").and_then(|()| out.flush()).unwrap();
 }
 
+/// Sends a signal. After `STOP` it waits until every thread has stopped: on a busy machine some run on for a while.
+pub(crate) fn signal(pid: u32, name: &str) {
+    let sent = Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", name, &pid.to_string()]).status();
+    assert!(sent.is_ok_and(|status| status.success()), "{name} cannot be sent");
+    let runs = |thread: std::fs::DirEntry| {
+        let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
+        stat.rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'S', 'D']))
+    };
+    while name == "STOP" && std::fs::read_dir(format!("/proc/{pid}/task")).is_ok_and(|all| all.flatten().any(runs)) {
+        std::thread::yield_now();
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::child_of;
@@ -132,18 +145,5 @@ mod tests {
         assert_eq!(child_of("crates/a/tests/suite/deaths.rs"), "deaths::child");
         assert_eq!(child_of("crates/a/tests/suite/effects/moved.rs"), "effects::moved::child");
         assert_eq!(child_of("crates/a/tests/suite/effects/mod.rs"), "effects::child");
-    }
-}
-
-/// Sends a signal. After `STOP` it waits until every thread has stopped: on a busy machine some run on for a while.
-pub(crate) fn signal(pid: u32, name: &str) {
-    let sent = Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", name, &pid.to_string()]).status();
-    assert!(sent.is_ok_and(|status| status.success()), "{name} cannot be sent");
-    let runs = |thread: std::fs::DirEntry| {
-        let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
-        stat.rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'S', 'D']))
-    };
-    while name == "STOP" && std::fs::read_dir(format!("/proc/{pid}/task")).is_ok_and(|all| all.flatten().any(runs)) {
-        std::thread::yield_now();
     }
 }
