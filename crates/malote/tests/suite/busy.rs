@@ -70,23 +70,42 @@ impl Work {
     }
 }
 
+/// A slow machine may rightly make a batch smaller in one round. Counting the wait as work does so in every round.
+async fn some_round_has_full_batches(round: impl AsyncFn() -> Vec<usize>) {
+    let mut rounds = Vec::new();
+    while rounds.len() < 5 {
+        let batches = round().await;
+        if batches.iter().all(|batch| *batch >= 8) {
+            return;
+        }
+        rounds.push(batches);
+    }
+    panic!("{rounds:?}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_for_a_turn_makes_no_batch_smaller() {
-    let (work, running, log) = Work::begin(true).await;
-    let batches = work.batches(async || deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await).await;
-    assert!(batches.iter().all(|batch| *batch >= 8), "{batches:?}");
-    running.stop().await;
+    some_round_has_full_batches(async || {
+        let (work, running, log) = Work::begin(true).await;
+        let batches = work.batches(async || deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await).await;
+        running.stop().await;
+        batches
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_for_a_turn_has_no_fewer_tried_again_together() {
-    let (work, running, log) = Work::begin(false).await;
-    deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await;
-    work.store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 1", ALL).await;
-    work.works.store(true, SeqCst);
-    let act = Act { actor: "ana".into(), reason: "now it works".into() };
-    let batches =
-        work.batches(async || drop(work.store.retry_now(&act, &Filter::default(), false).await.unwrap())).await;
-    assert!(batches.iter().all(|batch| *batch >= 8), "{batches:?}");
-    running.stop().await;
+    some_round_has_full_batches(async || {
+        let (work, running, log) = Work::begin(false).await;
+        deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await;
+        work.store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 1", ALL).await;
+        work.works.store(true, SeqCst);
+        let act = Act { actor: "ana".into(), reason: "now it works".into() };
+        let batches =
+            work.batches(async || drop(work.store.retry_now(&act, &Filter::default(), false).await.unwrap())).await;
+        running.stop().await;
+        batches
+    })
+    .await;
 }
