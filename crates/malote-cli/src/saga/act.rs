@@ -189,7 +189,10 @@ impl SagaActionArgs {
         loop {
             let Some(now) = service.store.inspect().saga(saga.id).await? else { return Ok(None) };
             if State::from(now.status) != State::Waiting || Instant::now() >= end {
-                return Ok(Some(FollowedStatus { status: now.status, reason: now.reason }));
+                return Ok(Some(FollowedStatus {
+                    status: now.status,
+                    reason: malote_console::story::saga_reason(&now),
+                }));
             }
             sleep(LOOK).await;
         }

@@ -293,7 +293,7 @@ async fn of_saga(store: &dyn Inspect, id: Uuid, number: i64) -> Result<(State, O
     }
     // that the service has taken the act does not say that it has helped
     let Some(saga) = store.saga(id).await? else { return Ok((State::Done, Some(done.says))) };
-    let why = saga.reason.map(|why| format!(": {why}")).unwrap_or_default();
+    let why = crate::story::saga_reason(&saga).map(|why| format!(": {why}")).unwrap_or_default();
     Ok((saga.status.into(), Some(format!("it is {} now{why}", saga.status.as_str()))))
 }
 

@@ -203,7 +203,7 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
     }
 }
 
-/// What stands still, by the ids of messages and sagas.
+/// What stands still, by the ids of messages and the names of their flows.
 struct Troubles {
     dead: HashSet<String>,
     parked: HashSet<String>,
@@ -214,9 +214,14 @@ struct Troubles {
 
 impl Troubles {
     fn of(live: &[Live]) -> Self {
-        let dead = live.iter().flat_map(|service| service.dead.iter().map(|row| row.what.clone()));
+        // a line has only its latest events, so messages are also known by their conversation or key
+        let dead = live.iter().flat_map(|service| &service.dead).flat_map(|row| {
+            let flow = row.correlation_id.as_deref().or(row.key.as_deref().map(flow_of_lane));
+            [Some(&*row.what), flow].into_iter().flatten().map(str::to_owned)
+        });
         let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
-        let parked = live.iter().flat_map(|service| service.parked.iter().map(|row| row.what.clone()));
+        let parked = live.iter().flat_map(|service| &service.parked);
+        let parked = parked.flat_map(|row| [&*row.what, flow_of_lane(&row.lane.key)].map(str::to_owned));
         let late = live
             .iter()
             .flat_map(|service| service.late.iter().flat_map(|row| [row.event.to_string(), row.key.clone()]))

@@ -31,7 +31,7 @@ impl Most {
 
     /// Says that a list is cut here, and leads on: to the same path with the same fields.
     pub fn cut(self, which: &str, path: &str, fields: &[(&str, &str)]) -> Markup {
-        let (rows, next) = (self.rows(), (self.0.saturating_mul(MORE)).min(LAST));
+        let (rows, next) = (self.rows(), (self.0.max(1).saturating_mul(MORE)).min(LAST));
         let most = next.to_string();
         let fields = serde_urlencoded::to_string([fields, &[("most", most.as_str())]].concat()).unwrap_or_default();
         html! {

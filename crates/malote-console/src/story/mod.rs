@@ -20,7 +20,7 @@ pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
 pub use moments::{Grade, Moment};
 pub(crate) use pending::REMEMBERED;
-pub use pending::{Pending, Why};
+pub use pending::{Pending, Why, saga_reason};
 
 use crate::{
     facts::Facts,

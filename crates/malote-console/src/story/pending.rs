@@ -7,10 +7,10 @@ use crate::{
 use chrono::{DateTime, TimeDelta, Utc};
 use malote::{
     inspect::ParkedRow,
-    saga::{Direction, Leg, Status},
+    saga::{Direction, Leg, Status, Stored},
     topology::Route,
 };
-use malote_core::saga::EntryKind;
+use malote_core::saga::{EntryKind, StepState};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -102,6 +102,10 @@ impl Pending {
         };
         match self.why {
             Why::GivenUp => format!("{service} gave up on {what} {since} ago, after {tried}{why}"),
+            // a redrive starts the count anew
+            Why::Failing if self.attempts == 0 => {
+                format!("{service} has {what} waiting for another attempt{next}{why}")
+            }
             Why::Failing => format!("{service} has been failing on {what} for {since}, {tried} so far{next}{why}"),
             Why::Held => {
                 format!(
@@ -296,6 +300,15 @@ pub(super) fn is_timer(service: &ServiceFacts, id: &str) -> bool {
 fn timer(saga: Uuid, leg: &Leg) -> Option<String> {
     let name = leg.asking(leg.direction())?.timer.as_ref()?;
     Some(malote_core::saga::timer_id(saga, name).to_string())
+}
+
+/// Why a saga stands as it does. If it is stuck at a compensation, that is why this failed, not why it turned back.
+pub fn saga_reason(saga: &Stored) -> Option<String> {
+    let undo_failed = saga.legs.iter().find_map(|leg| match &leg.state {
+        StepState::UndoFailed { reason } if saga.status == Status::Stuck => Some(format!("{}: {reason}", leg.id)),
+        _ => None,
+    });
+    undo_failed.or_else(|| saga.reason.clone())
 }
 
 /// The steps at which a saga waits or is stuck.

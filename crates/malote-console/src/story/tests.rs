@@ -218,6 +218,27 @@ fn a_failing_message_is_told_with_its_attempts_and_the_command_that_helps() {
 }
 
 #[test]
+fn what_was_just_redriven_waits_for_an_attempt() {
+    let mut facts = approved();
+    facts.services[2].parked = vec![parked(2, KEY, 0)];
+    let headline = told(&facts).headline;
+    assert!(headline.starts_with("ledger has approved waiting for another attempt"), "{headline}");
+}
+
+#[test]
+fn a_saga_that_cannot_be_undone_tells_why_not_rather_than_why_it_turned_back() {
+    let refund = |state| Leg { id: LegId::of("pay"), state, doing: Default::default(), undoing: None };
+    let failed = StepState::UndoFailed { reason: "no refunds".into() };
+    for (status, state, expected) in
+        [(Status::Stuck, failed, "pay: no refunds"), (Status::Compensated, StepState::Undone, "ana asked for it")]
+    {
+        let mut saga = with_saga(status, vec![refund(state)], Vec::new()).services.remove(0).sagas.remove(0).saga;
+        saga.reason = Some("ana asked for it".into());
+        assert_eq!(saga_reason(&saga).as_deref(), Some(expected));
+    }
+}
+
+#[test]
 fn what_was_handled_in_the_end_tells_how_it_failed_before() {
     let mut facts = approved();
     facts.services[2].handled = vec![HandledRow { at: at(9), ..handled("ledger", 2) }];

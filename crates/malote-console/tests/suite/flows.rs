@@ -16,7 +16,7 @@ use malote_console::{
     index::{Index, Published},
     pages::{Console, router},
 };
-use malote_core::{Envelope, LeaseOutcome, ParkingStore as _, ProcessId, Store as _, Transaction as _};
+use malote_core::{DeadLetter, Envelope, LeaseOutcome, ParkingStore as _, ProcessId, Store as _, Transaction as _};
 use std::{
     sync::{
         Arc,
@@ -219,6 +219,25 @@ async fn every_filter_shows_trouble_outside_the_saga_of_a_flow() {
     for filter in ["", "type=command", "service=command+service", "state=needs_person&type=command"] {
         assert_eq!(browser.get(&format!("/flows?{filter}")).await.text.matches("badge bad").count(), 1, "{filter}");
     }
+}
+
+/// The list is full before it comes to the events that failed.
+#[tokio::test]
+async fn a_flow_shows_its_trouble_however_long_ago_that_began() {
+    let folder = tempfile::tempdir().unwrap();
+    let events = || (0..60).map(|n| envelope(&format!("order-{n}")));
+    let (store, failed) = (open(folder.path()).await, Vec::from_iter(events()));
+    let mut tx = store.begin(sealer()).await.unwrap();
+    for (n, envelope) in failed.iter().enumerate() {
+        let correlation_id = (n % 2 == 0).then(|| envelope.key.clone());
+        store.set_aside(&mut tx, &DeadLetter { correlation_id, ..letter(envelope, &envelope.key) }).await.unwrap();
+    }
+    tx.commit().await.unwrap();
+    let index = indexed(folder.path(), failed.into_iter().chain(events())).await;
+    let shop = vec![service("shop", Arc::new(store))];
+    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    assert_eq!(browser.get("/flows").await.text.matches("badge bad").count(), 50);
+    assert_eq!(browser.get("/flows?most=0").await.links("/flows?"), ["/flows?state=&service=&type=&most=5"]);
 }
 
 #[tokio::test]
