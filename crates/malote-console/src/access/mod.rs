@@ -13,9 +13,12 @@ mod users;
 pub use users::{User, UsersError};
 
 use axum::http::{HeaderMap, HeaderName};
-use chrono::{TimeDelta, Utc};
+use chrono::TimeDelta;
 use ipnet::IpNet;
-use malote::inspect::{Act, Right};
+use malote::{
+    Clock as _, SystemClock,
+    inspect::{Act, Right},
+};
 use seal::Seal;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -134,7 +137,7 @@ impl Access {
     /// A session for whoever has this token, as a cookie keeps it.
     pub(crate) fn session(&self, token: &str) -> Option<String> {
         let name = self.owner(token)?.to_owned();
-        let until = (Utc::now() + SESSION).timestamp();
+        let until = (SystemClock.now() + SESSION).timestamp();
         let seal = self.seal.of("session", &format!("{until} {name}"));
         serde_urlencoded::to_string(Session { until, seal, name }).ok()
     }
@@ -142,7 +145,7 @@ impl Access {
     fn name_in(&self, session: &str) -> Option<String> {
         let Session { until, seal, name } = serde_urlencoded::from_str(session).ok()?;
         let is_ours = self.seal.is_of("session", &format!("{until} {name}"), &seal);
-        (is_ours && until > Utc::now().timestamp()).then_some(name)
+        (is_ours && until > SystemClock.now().timestamp()).then_some(name)
     }
 
     /// What the forms of a visitor bring back, so that no other site can send them.
@@ -204,7 +207,7 @@ mod tests {
     #[test]
     fn a_session_ends() {
         let access = access();
-        let ended = Utc::now().timestamp() - 1;
+        let ended = SystemClock.now().timestamp() - 1;
         let seal = access.seal.of("session", &format!("{ended} ana"));
         assert!(access.name_in(&format!("until={ended}&seal={seal}&name=ana")).is_none());
     }
