@@ -234,6 +234,8 @@ async fn a_transaction_begins_anew() {
 async fn a_connection_that_nobody_wants_is_the_pools() {
     let Some(url) = servers::fresh_database("store") else { return };
     let store = migrated(Postgres::builder(url).connections(2)).await;
+    // none is kept while the pool has no other
+    until("the migration's are back", async || store.pool().num_idle() == store.pool().size() as usize).await;
     store.begin(sealer()).await.unwrap().commit().await.unwrap();
     let (_first, _second) = (store.pool().acquire().await.unwrap(), store.pool().acquire().await.unwrap());
 }
