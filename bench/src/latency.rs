@@ -10,7 +10,9 @@ use crate::{
     rounds::{ROUNDS, Row},
 };
 use cpu::Cpu;
-use malote::{Event, Message, Outbox, Runtime, Service, Transaction, Transport, kafka::Kafka, postgres::Postgres};
+use malote::{
+    Envelope, Event, Message, Outbox, Runtime, Service, Transaction, Transport, kafka::Kafka, postgres::Postgres,
+};
 use malote_testkit::servers;
 use std::{
     sync::Arc,
@@ -63,9 +65,13 @@ impl Writer {
     }
 }
 
+fn number(envelope: &Envelope) -> i64 {
+    envelope.open::<Ping>().expect("nothing else is written").n
+}
+
 async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken> {
     let store = fresh(server).await?;
-    let (kafka, stored) = Observed::new(kafka);
+    let (kafka, stored) = Observed::new(kafka, number);
     let service = Service::new("asker", store.clone(), Arc::new(kafka)).emits::<Ping>().terminal::<Pong>();
     let running = start(Runtime::new().with(service));
     let taken = measure_one(Writer::Malote(Outbox::new("asker", store.clone())), stored).await?;
@@ -76,7 +82,7 @@ async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken> 
 async fn by_polling(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken> {
     let store = fresh(server).await?;
     make_polled(&store).await?;
-    let (kafka, stored) = Observed::new(kafka);
+    let (kafka, stored) = Observed::new(kafka, number);
     let mut publisher = kafka.publisher().await?;
     let polled = store.clone();
     let mut polling = JoinSet::new();
@@ -100,8 +106,8 @@ async fn fresh(server: &servers::Postgres) -> Fallible<Postgres> {
     Ok(store)
 }
 
-/// Writes at the rate, whatever the others do, and hears when each event is stored.
-async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>) -> Fallible<Taken> {
+/// Writes at the rate, whatever the others do. Returns when each event was committed, and the CPU used before those that count.
+async fn write_all(writer: Writer) -> Fallible<(Vec<Option<Instant>>, Cpu)> {
     let mut writes = JoinSet::new();
     let (mut before, mut ticks) = (Cpu::default(), tokio::time::interval(Duration::from_secs(1) / RATE));
     for n in 0..WARM + EVENTS {
@@ -117,11 +123,25 @@ async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>
         let (n, at) = write??;
         committed[n as usize] = Some(at);
     }
+    Ok((committed, before))
+}
+
+/// What the writers take with no relay at all.
+async fn writers_alone(server: &servers::Postgres) -> Fallible<Duration> {
+    let store = fresh(server).await?;
+    make_polled(&store).await?;
+    let (_, before) = write_all(Writer::ByHand(store)).await?;
+    let cpu = Cpu::now()? - before;
+    Ok(cpu.own + cpu.postgres)
+}
+
+/// Writes, and hears when each event is stored.
+async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>) -> Fallible<Taken> {
+    let (mut committed, before) = write_all(writer).await?;
     let (mut waits, mut left) = (Vec::new(), WARM + EVENTS);
     while left > 0 {
         let batch = tokio::time::timeout(Duration::from_secs(60), stored.recv()).await?.ok_or("the relay has ended")?;
-        for payload in batch.payloads {
-            let n = serde_json::from_slice::<Ping>(&payload)?.n;
+        for n in batch.numbers {
             // one that is sent a second time was there before
             let Some(commit) = committed[n as usize].take() else { continue };
             left -= 1;
@@ -140,6 +160,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
     let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
     kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
+    eprintln!("{RATE} events a second, the writers alone: CPU {:.1?} for {EVENTS}", writers_alone(server).await?);
     let mut taken = Vec::new();
     for _ in 0..ROUNDS {
         let round = (by_relay(server, &kafka).await?, by_polling(server, &kafka).await?);

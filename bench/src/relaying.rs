@@ -6,7 +6,6 @@ use crate::{
     places::{Ping, Place, Pong, ping, start, write},
     rounds::{self, Row},
 };
-use bytes::Bytes;
 use malote::{
     Event, Message, Runtime, Service, SystemClock, Transport, TransportError, kafka::Kafka, postgres::Postgres,
 };
@@ -33,20 +32,23 @@ pub const PARTITIONS: u32 = 8;
 #[derive(Clone)]
 pub struct Observed {
     kafka: Kafka,
-    stored: mpsc::UnboundedSender<Stored>,
+    listener: Listener,
 }
+
+/// Who hears it, and which number it wants of each envelope.
+type Listener = (mpsc::UnboundedSender<Stored>, fn(&Envelope) -> i64);
 
 /// A batch of which the broker has everything.
 pub struct Stored {
     pub sent: Instant,
     pub at: Instant,
-    pub payloads: Vec<Bytes>,
+    pub numbers: Vec<i64>,
 }
 
 impl Observed {
-    pub fn new(kafka: &Kafka) -> (Self, mpsc::UnboundedReceiver<Stored>) {
+    pub fn new(kafka: &Kafka, number: fn(&Envelope) -> i64) -> (Self, mpsc::UnboundedReceiver<Stored>) {
         let (stored, hears) = mpsc::unbounded_channel();
-        (Self { kafka: kafka.clone(), stored }, hears)
+        (Self { kafka: kafka.clone(), listener: (stored, number) }, hears)
     }
 }
 
@@ -60,7 +62,7 @@ impl Transport for Observed {
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         Box::pin(async {
             let publisher = self.kafka.publisher().await?;
-            Ok(Box::new(ObservedPublisher { publisher, stored: self.stored.clone() }) as Box<dyn Publisher>)
+            Ok(Box::new(ObservedPublisher { publisher, listener: self.listener.clone() }) as Box<dyn Publisher>)
         })
     }
     fn subscribe<'a>(
@@ -74,19 +76,19 @@ impl Transport for Observed {
 
 struct ObservedPublisher {
     publisher: Box<dyn Publisher>,
-    stored: mpsc::UnboundedSender<Stored>,
+    listener: Listener,
 }
 
 impl Publisher for ObservedPublisher {
     fn send(&mut self, batch: Vec<Envelope>) -> BoxFuture<'_, Result<Reports, TransportError>> {
-        let (sent, stored) = (Instant::now(), self.stored.clone());
-        let payloads = batch.iter().map(|envelope| envelope.payload.clone()).collect();
+        let (sent, (stored, number)) = (Instant::now(), self.listener.clone());
+        let numbers = batch.iter().map(number).collect();
         Box::pin(async move {
             let reports = self.publisher.send(batch).await?;
             Ok(Box::pin(async move {
                 let reports = reports.await;
                 // nobody listens after the last one
-                let _ = stored.send(Stored { sent, at: Instant::now(), payloads });
+                let _ = stored.send(Stored { sent, at: Instant::now(), numbers });
                 reports
             }) as Reports)
         })
@@ -102,14 +104,14 @@ pub async fn drain(store: Postgres, kafka: &Kafka) -> Fallible<Duration> {
     for first in (0..ROWS).step_by(EACH as usize) {
         write(&store, (first..first + EACH).map(|n| ping(n % 1_000, n))).await?;
     }
-    let (kafka, mut stored) = Observed::new(kafka);
+    let (kafka, mut stored) = Observed::new(kafka, |_| 0);
     let service = Service::new("asker", store, Arc::new(kafka)).emits::<Ping>().terminal::<Pong>();
     let running = start(Runtime::new().with(service));
     let (mut left, mut began, mut took, before) = (ROWS as usize, None, Duration::ZERO, Cpu::now()?);
     while left > 0 {
         let batch =
             tokio::time::timeout(Duration::from_secs(120), stored.recv()).await?.ok_or("the relay has ended")?;
-        left = left.saturating_sub(batch.payloads.len());
+        left = left.saturating_sub(batch.numbers.len());
         took = batch.at - *began.get_or_insert(batch.sent);
     }
     say("the relay", took, before)?;
@@ -145,6 +147,9 @@ async fn from_memory(bootstrap: &str) -> Fallible<Duration> {
         .set("queue.buffering.max.messages", "50000")
         .create()?;
     tokio::task::spawn_blocking(move || {
+        // the client may wait 500 ms for its producer id
+        produce(&producer, records[0].0, &records[0].1)?;
+        producer.flush(Duration::from_secs(60))?;
         let (began, before) = (Instant::now(), Cpu::now()?);
         records.iter().try_for_each(|(partition, record)| produce(&producer, *partition, record))?;
         producer.flush(Duration::from_secs(60))?;
@@ -243,6 +248,10 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
     let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
     kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
+    // the broker compiles its code while it works, at the expense of whoever comes first
+    for _ in 0..3 {
+        by_relay(server, &kafka).await?;
+    }
     let mut rows = Vec::new();
     for (other, what, goal) in [
         (None, "the same records from memory", 0.7),
