@@ -57,7 +57,7 @@ pub async fn measure() -> Fallible<Vec<Row>> {
 }
 
 fn today() -> Fallible<PathBuf> {
-    build(&root(), &["--no-default-features"])
+    build(&root(), &["--no-default-features", "--config", "dev/sqlite.toml"])
 }
 
 fn first() -> Fallible<PathBuf> {

@@ -127,6 +127,7 @@ pub trait Subscription: Send {
 
     /// Pauses these partitions and resumes all others. Partitions that this member does not own are ignored. Paused
     /// partitions take no buffer space from the others.
+    #[doc(alias("pause", "resume"))]
     fn hold(&mut self, partitions: &[(String, i32)]);
 
     /// Acknowledges all records up to and including these offsets. Offsets of partitions that were revoked in the
@@ -141,6 +142,7 @@ pub trait Subscription: Send {
 #[derive(Clone, Debug)]
 pub struct Delivery {
     /// Its topic, partition and offset.
+    #[doc(alias = "offset")]
     pub place: RecordOffset,
     /// The raw record; [`crate::wire::decode`] decodes it.
     pub record: RawRecord,

@@ -106,6 +106,9 @@ impl Inner {
         let sources: Vec<Option<&str>> = once.iter().map(|(_, source)| *source).collect();
         let query = self.sql.admit_events.query().bind(consumer).bind(ids).bind(days).bind(sources);
         let written = query.fetch_all(connection).await?;
+        if written.len() == rows.len() {
+            return Ok(vec![true; rows.len()]);
+        }
         let mut written = written.iter().map(admission).collect::<Result<HashSet<_>, _>>()?;
         // of one that comes twice in a batch, the first is new
         Ok(rows.iter().map(|(row, _)| written.remove(row)).collect())

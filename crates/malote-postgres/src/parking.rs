@@ -105,6 +105,9 @@ impl Inner {
         let states = self.not_free(tx, consumer, lanes).await;
         let states =
             states.map_err(|error| self.failed(format!("asking for {} lanes of {consumer}", lanes.len()), error))?;
+        if states.is_empty() {
+            return Ok(vec![LaneState::Free; lanes.len()]);
+        }
         let of = |lane: &Lane| states.get(&(text(&lane.topic), record::key(&lane.key).into_owned())).copied();
         Ok(lanes.iter().map(|lane| of(lane).unwrap_or(LaneState::Free)).collect())
     }

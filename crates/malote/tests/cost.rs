@@ -1,4 +1,4 @@
-//! What a message costs: SQL statements. A count, so that a slow machine does not matter. Whoever changes a figure here has
+//! What a message costs: SQL statements and allocations. Counts, so that a slow machine does not matter. Whoever changes a figure here has
 //! made every message dearer, or cheaper.
 #![allow(missing_docs)]
 
@@ -13,7 +13,9 @@ use malote::{
 };
 use malote_core::{ProcessId, Store};
 use malote_testkit::servers;
+use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 use std::{
+    alloc::System,
     ops::RangeInclusive,
     sync::{
         Arc,
@@ -44,6 +46,14 @@ const HANDLED_TOGETHER: f64 = 1.15;
 const SAGAS: f64 = 7.0;
 /// How far a count may be off: small tasks of both services look around meanwhile, and more on a slow machine.
 const TOLERANCE: RangeInclusive<f64> = 0.75..=1.5;
+
+/// Of each of the two thousand questions with its answer, and of each of the messages for PostgreSQL, from its outbox on.
+const ALLOCATED: (f64, f64) = (260.0, 140.0);
+/// Most of them are a message's own, so they vary less.
+const ALLOCATED_TOLERANCE: RangeInclusive<f64> = 0.85..=1.2;
+
+#[global_allocator]
+static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 /// The tests take turns: what counts for one is heard by all.
 static COUNTING: Mutex<()> = Mutex::const_new(());
@@ -81,6 +91,15 @@ fn as_expected(what: &str, cost: f64, expected: f64) {
     assert!(is_expected, "{cost:.1} statements {what}, and {expected} were expected");
 }
 
+/// Of each of two thousand messages, in the whole process.
+fn allocations(since: &Region<'_, System>) -> f64 {
+    (since.change().allocations + since.change().reallocations) as f64 / 2_000.0
+}
+
+fn allocated_as_expected(cost: f64, expected: f64) {
+    assert!(ALLOCATED_TOLERANCE.contains(&(cost / expected)), "{cost:.0} allocations, and {expected} were expected");
+}
+
 #[tokio::test]
 async fn a_message_costs_as_many_statements_as_before() {
     let _alone = COUNTING.lock().await;
@@ -102,12 +121,14 @@ async fn a_message_costs_as_many_statements_as_before() {
         heard.until(|all| all.len() == 101 + n as usize).await;
     }
     let alone = statements.taken() / 100.0;
+    let since = Region::new(ALLOCATOR);
     ask(&a, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
     heard.until(|all| all.len() == 2_200).await;
-    let together = statements.taken() / 2_000.0;
+    let (allocated, together) = (allocations(&since), statements.taken() / 2_000.0);
     running.stop().await;
     as_expected("for a question and its answer", alone, ALONE);
     as_expected("for each of many questions and its answer", together, TOGETHER);
+    allocated_as_expected(allocated, ALLOCATED.0);
 }
 
 /// The statements that a PostgreSQL server of its own has run.
@@ -171,13 +192,15 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
         handled.until(|all| all.len() == 101 + n as usize).await;
     }
     let alone = server.taken() / 100.0;
+    let since = Region::new(ALLOCATOR);
     ask(&asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
     handled.until(|all| all.len() == 2_200).await;
-    let together = server.taken() / 2_000.0;
+    let (allocated, together) = (allocations(&since), server.taken() / 2_000.0);
     running.stop().await;
     as_expected("to publish an event", published, PUBLISHED);
     as_expected("to handle a message", alone, HANDLED);
     as_expected("to handle each of many messages", together, HANDLED_TOGETHER);
+    allocated_as_expected(allocated, ALLOCATED.1);
 }
 
 impl Command for Ping {

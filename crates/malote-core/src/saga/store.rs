@@ -108,6 +108,7 @@ pub trait SagaStore: Store {
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Looks up an operation of `consumer`, and locks it until the transaction ends.
+    #[doc(alias = "load_operation")]
     fn recall(
         &self,
         tx: &mut Self::Tx,
@@ -125,6 +126,7 @@ pub trait SagaStore: Store {
     ) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Cancels an operation that has not arrived yet. Does nothing if it was answered.
+    #[doc(alias = "cancel_operation")]
     fn call_off(
         &self,
         tx: &mut Self::Tx,

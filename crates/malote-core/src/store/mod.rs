@@ -86,6 +86,7 @@ pub trait Store: Clone + Send + Sync + 'static {
     }
 
     /// Whether `consumer` has handled an event already.
+    #[doc(alias = "is_duplicate")]
     fn knows(
         &self,
         _tx: &mut Self::Tx,

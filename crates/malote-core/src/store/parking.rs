@@ -330,6 +330,7 @@ pub trait ParkingStore: Store {
     ) -> impl Future<Output = Result<Vec<bool>, StoreError>> + Send;
 
     /// Releases the partitions of `who`, which must have no work in flight.
+    #[doc(alias = "release_partitions")]
     fn give_back(&self, consumer: &str, who: ProcessId) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Returns the number of unfinished runs of each message.

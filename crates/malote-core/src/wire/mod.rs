@@ -25,6 +25,7 @@ mod time;
 mod write;
 
 pub use time::read as time;
+pub(crate) use time::write as time_text;
 pub use write::{OWN, encode, headers, record_key};
 
 use crate::{Envelope, RawRecord};
@@ -50,8 +51,9 @@ pub fn decode(topic: &str, record: &RawRecord) -> Result<Envelope, Malformed> {
 }
 
 fn binary(topic: &str, record: &RawRecord, content_type: &str) -> Result<Envelope, Malformed> {
-    let list = record.headers.iter().filter_map(|(name, value)| Some((attribute(name)?, Cow::Borrowed(&value[..]))));
-    let mut attributes = RecordAttributes::new(list.collect(), true);
+    let mut list = Vec::with_capacity(record.headers.len());
+    list.extend(record.headers.iter().filter_map(|(name, value)| Some((attribute(name)?, Cow::Borrowed(&value[..])))));
+    let mut attributes = RecordAttributes::new(list, true);
     if !attributes.has("specversion") {
         let members = structured::members(record).ok().filter(|members| members.contains_key("specversion"));
         return structured::read(topic, record, members.ok_or(Malformed::Missing("ce_specversion"))?);

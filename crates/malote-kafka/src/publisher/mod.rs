@@ -63,6 +63,9 @@ impl KafkaPublisher {
         // whatever has not been enqueued when this is dropped is reported as not sent
         let (open_batch, reports) = self.producer.state.reports.open(batch.len());
         self.check_topics(&batch).await?;
+        if let Some(first) = batch.first() {
+            self.producer.hasten(&first.topic);
+        }
         self.enqueue_batch(batch, &open_batch).await;
         Ok(reports)
     }

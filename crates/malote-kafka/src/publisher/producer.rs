@@ -23,6 +23,8 @@ use std::{
 /// How often the thread looks at the clock and at whether it should end. The client sleeps for the whole milliseconds
 /// that are left when it is called and spins for the rest: with 50 ms even, an idle publisher would take 2 % of a core.
 const TICK: Duration = Duration::from_micros(50_030);
+/// After this the client asks for its producer id by itself.
+const ID_TIMER: Duration = Duration::from_millis(500);
 /// How long the last reports may take after everything was given up.
 const LAST_REPORTS: Duration = Duration::from_secs(5);
 
@@ -31,6 +33,7 @@ pub(super) struct ProducerHandle {
     pub(super) state: Arc<ProducerState>,
     /// How many records are still to be sent one at a time; none at full speed.
     singly: usize,
+    is_hastened: bool,
 }
 
 /// What senders, the thread and the client's callbacks share.
@@ -62,13 +65,28 @@ impl ProducerHandle {
         let producer = Arc::new(producer);
         // the only place that sets it
         let _ = state.producer.set(Arc::downgrade(&producer));
-        let handle = Self { state: state.clone(), singly };
+        let handle = Self { state: state.clone(), singly, is_hastened: false };
         let limit = shared.config.delivery_limit;
         thread::Builder::new()
             .name("malote-kafka-out".into())
             .spawn(move || serve(producer, &state, limit))
             .map_err(|e| failed(&e))?;
         Ok(handle)
+    }
+
+    /// Has the client ask for its producer id now. It does so when metadata come while a broker that it has learnt of is
+    /// connected, and else after 500 ms. The first answer names the brokers, so it takes a second one.
+    pub(super) fn hasten(&mut self, topic: &str) {
+        if std::mem::replace(&mut self.is_hastened, true) {
+            return;
+        }
+        let (state, topic) = (self.state.clone(), topic.to_owned());
+        let ask = move || {
+            let ask = || state.producer()?.client().fetch_metadata(Some(&topic), ID_TIMER).ok();
+            ask().and_then(|_| ask());
+        };
+        // without a thread, the client's timer does it
+        let _ = thread::Builder::new().name("malote-kafka-id".into()).spawn(ask);
     }
 
     /// Whether what had to be sent singly has its reports.

@@ -37,7 +37,7 @@ impl Inner {
 
     pub(super) async fn list_refused(&self, positions: &[i64]) -> Result<Vec<i64>, sqlx::Error> {
         let mut session = self.inspection_session().await?;
-        let rows = self.sql.refused.query().bind(positions).fetch_all(&mut *session).await?;
+        let rows = self.sql.list_refused.query().bind(positions).fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(|row| row.try_get("seq")).collect()
     }
@@ -60,7 +60,7 @@ impl Inner {
     /// What begins with a text, of the names that `of` stands for in the statement.
     pub(super) async fn complete(&self, of: &str, beginning: &str, most: u32) -> Result<Vec<String>, sqlx::Error> {
         let mut session = self.inspection_session().await?;
-        let query = self.sql.complete.query().bind(of).bind(text(beginning)).bind(i64::from(most));
+        let query = self.sql.complete_names.query().bind(of).bind(text(beginning)).bind(i64::from(most));
         let rows = query.fetch_all(&mut *session).await?;
         session.done().await?;
         rows.iter().map(|row| row.try_get("name")).collect()

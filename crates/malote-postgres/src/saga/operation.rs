@@ -25,7 +25,7 @@ impl Inner {
         operations: &[OperationId],
     ) -> Result<Vec<Recalled>, sqlx::Error> {
         let ids = column(operations, id);
-        self.recall_lock(tx, consumer, &ids).await?;
+        self.lock_operations(tx, consumer, &ids).await?;
         let rows = self.sql.load_operations.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
         let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
         let found = found.collect::<Result<HashMap<&str, Recalled>, sqlx::Error>>()?;
@@ -34,8 +34,8 @@ impl Inner {
 
     /// Waits for whoever is about the same operation. Not for the answer only: who calls off what somebody is
     /// just doing has to find the answer.
-    async fn recall_lock(&self, tx: &mut Tx, consumer: &str, ids: &[String]) -> Result<(), sqlx::Error> {
-        let query = self.sql.recall_lock.query().bind(consumer).bind(ids);
+    async fn lock_operations(&self, tx: &mut Tx, consumer: &str, ids: &[String]) -> Result<(), sqlx::Error> {
+        let query = self.sql.lock_operations.query().bind(consumer).bind(ids);
         query.execute(&mut **tx).await.map(drop)
     }
 
@@ -59,7 +59,7 @@ impl Inner {
         consumer: &str,
         operation: &OperationId,
     ) -> Result<(), sqlx::Error> {
-        self.recall_lock(tx, consumer, &[id(operation)]).await?;
+        self.lock_operations(tx, consumer, &[id(operation)]).await?;
         let query = self.sql.cancel_operation.query().bind(consumer).bind(id(operation));
         query.execute(&mut **tx).await.map(drop)
     }

@@ -27,7 +27,7 @@ pub(super) fn read(mut rest: Bytes) -> Option<Vec<(String, Bytes)>> {
         let length = rest.try_get_u32_le().ok()? as usize;
         (length <= rest.len()).then(|| Some(rest.split_to(length)))
     };
-    let mut headers = Vec::new();
+    let mut headers = Vec::with_capacity(wire::OWN);
     while let Some(name) = part()? {
         headers.push((String::from_utf8(name.to_vec()).ok()?, part()??));
     }

@@ -39,7 +39,8 @@ impl Suspects {
 
 /// Brings the messages of each type that is handled in batches together. Those of one key keep their order.
 pub(super) fn gather<S: Store>(messages: Vec<RoutedMessage<'_, S>>) -> Vec<RoutedMessage<'_, S>> {
-    if !messages.iter().any(RoutedMessage::is_in_batches) {
+    let is_one_type = messages.windows(2).all(|pair| pair[0].kind() == pair[1].kind());
+    if is_one_type || !messages.iter().any(RoutedMessage::is_in_batches) {
         return messages;
     }
     let runs = runs(messages.iter().map(|it| (it.kind().filter(|_| it.is_in_batches()), it.ordering_key())));

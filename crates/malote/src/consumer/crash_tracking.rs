@@ -43,10 +43,10 @@ struct OwnedPartition {
 impl OwnedPartitions {
     /// The partitions of these deliveries whose assignment is new, with that assignment.
     fn newly_assigned(&self, deliveries: &[Delivery]) -> BTreeMap<(String, i32), u64> {
-        let partitions = deliveries.iter().map(|Delivery { place, .. }| {
-            let partition = (place.topic.clone(), place.partition);
-            (partition, place.assignment)
-        });
+        let places = deliveries.iter().map(|Delivery { place, .. }| (&place.topic, place.partition, place.assignment));
+        let mut places: Vec<_> = places.collect();
+        places.dedup();
+        let partitions = places.into_iter().map(|(topic, number, assignment)| ((topic.clone(), number), assignment));
         let newly_assigned = partitions.filter(|(partition, assignment)| {
             let owned = self.owned.get(partition);
             owned.is_none_or(|owned| owned.assignment != *assignment)

@@ -1,46 +1,70 @@
-//! What is in flight while the consumer goes on: effects, and what comes behind one in its lane.
+//! What is in flight while the consumer goes on receiving: a batch in each shard, and effects with their lanes.
 //!
 //! ```text
-//!   taken ──▶ handlers of free lanes ──▶ done with their batch
-//!        └──▶ effects, and what comes behind one in its lane ──▶ steps, side by side ──▶ done one by one
+//!   taken ──▶ shards ──▶ handlers of free lanes ──▶ done transaction by transaction
+//!                   └──▶ effects, and what comes behind one in its lane ──▶ steps, side by side ──▶ done one by one
 //! ```
 //!
 //! A call that takes long holds up its own lane and nothing else. What is done is acknowledged up to the
 //! oldest record that is not, so a process that dies leaves no more behind than one batch of a partition.
 
-use super::{Consumer, progress::Progress, route::RoutedMessage, shards::Shard};
+use super::{
+    Consumer, batches,
+    progress::Progress,
+    route::{RoutedBatch, RoutedMessage},
+    shards::{self, Shards},
+};
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
-use malote_core::{BoxFuture, Lane, RecordOffset, ServiceStore, Store};
+use malote_core::{BoxFuture, Lane, ServiceStore, Store, isolation::Isolation};
 use std::{
     collections::{HashMap, hash_map::Entry},
     future::Future,
     ops::ControlFlow,
+    sync::atomic::Ordering,
+    time::Instant,
 };
 
 /// How many batches may be open in all partitions together: what is taken is in memory.
 pub(crate) const BATCHES: usize = 16;
 
-/// The keys of which something is in flight, and what has been taken and is not acknowledged.
+/// What has been taken and is not acknowledged.
 pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
-    /// With what came since, and waits.
+    shards: Shards<RoutedMessage<'c, S>>,
+    /// A batch between two of its transactions.
+    unfinished: Option<Batch<'c, S>>,
+    /// Whether the last records that came were crash suspects.
+    has_suspects: bool,
+    /// Whether the consumer is ending: no batch begins any more.
+    is_closed: bool,
+    /// The keys of which an effect is in flight, with what came since, and waits.
     lanes: HashMap<Lane, Vec<RoutedMessage<'c, S>>>,
     steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
     pub(super) progress: Progress,
 }
 
-/// A step in a lane has ended.
-struct FinishedStep<'c, S: Store> {
-    lane: Lane,
-    done: Vec<RecordOffset>,
-    left: Vec<RoutedMessage<'c, S>>,
-    /// Whether the consumer was told to stop meanwhile.
-    stopped: bool,
+/// What a shard runs.
+struct Batch<'c, S: Store> {
+    shard: usize,
+    handlers: Vec<RoutedMessage<'c, S>>,
+    isolation: Isolation,
+    committed: usize,
+    /// They start when all handlers are committed: some may be of their keys.
+    lanes: Vec<Lane>,
+}
+
+/// A step has ended, with how many messages it has committed, or because the consumer was told to stop.
+enum FinishedStep<'c, S: Store> {
+    Transaction(Batch<'c, S>, ControlFlow<(), usize>),
+    /// With the messages that it began with.
+    Lane(Lane, Vec<RoutedMessage<'c, S>>, ControlFlow<(), usize>),
 }
 
 impl<'c, S: ServiceStore> InFlight<'c, S> {
     pub(super) fn of(consumer: &'c Consumer<S>) -> Self {
-        Self { consumer, lanes: HashMap::new(), steps: FuturesUnordered::new(), progress: Progress::default() }
+        let shards = Shards::new(consumer.service.store.parallel());
+        let (unfinished, has_suspects, is_closed, lanes, steps, progress) = Default::default();
+        Self { consumer, shards, unfinished, has_suspects, is_closed, lanes, steps, progress }
     }
 
     /// Returns the partitions to pause (those with half a batch unacknowledged), and how many records may be fetched of the
@@ -52,17 +76,66 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         (full, if all { 0 } else { most - open })
     }
 
+    /// Whether the shards can use more messages. Suspects end first: their runs and locks would pass for the previous owner's.
+    pub(super) fn has_room(&self) -> bool {
+        if self.has_suspects {
+            return self.shards.len() == 0;
+        }
+        self.shards.has_room(self.consumer.transaction_size().0.min(self.consumer.service.settings.batch))
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.steps.is_empty()
     }
 
+    /// Queues what was routed.
+    pub(super) fn add(&mut self, RoutedBatch { messages, ignored }: RoutedBatch<'c, S>) {
+        ignored.iter().for_each(|place| self.progress.done(place));
+        if messages.is_empty() && self.is_empty() {
+            self.consumer.heartbeat.working();
+        }
+        self.has_suspects = messages.iter().any(|message| message.suspect);
+        for message in messages {
+            let hash = shards::hash_of(message.ordering_key());
+            self.shards.push(hash, message.size(), message);
+        }
+    }
+
+    /// Begins the next transaction in each shard that has none. They run while [`next_ended`](Self::next_ended) is awaited.
+    pub(super) fn run_batches(&mut self) {
+        let consumer = self.consumer;
+        while let Some(mut batch) = self.unfinished.take().or_else(|| self.next_batch()) {
+            self.steps.push(Box::pin(async move {
+                let committed = match consumer.record_run_starts(&mut batch.handlers).await {
+                    ControlFlow::Continue(()) => consumer.commit_next(&batch.handlers, &[], &mut batch.isolation).await,
+                    ControlFlow::Break(()) => ControlFlow::Break(()),
+                };
+                FinishedStep::Transaction(batch, committed)
+            }));
+        }
+    }
+
+    fn next_batch(&mut self) -> Option<Batch<'c, S>> {
+        if self.is_closed || self.consumer.stop.is_cancelled() {
+            return None;
+        }
+        let (shard, messages) = self.shards.take(self.consumer.service.settings.batch, Instant::now())?;
+        let (handlers, lanes) = self.split(batches::gather(messages));
+        Some(Batch { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, lanes })
+    }
+
     /// Keeps back effects, what runs alone, what is locked, and what comes behind any of these in its lane. Returns the
-    /// others, which are handled at once, and the lanes that [start](Self::start) after them.
-    pub(super) fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
-        let (mut handlers, mut lanes) = (Vec::new(), Vec::new());
+    /// others, which are handled at once, and the lanes that start after them.
+    fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
+        let (mut handlers, mut lanes) = (Vec::with_capacity(batch.len()), Vec::new());
         for message in batch {
             let takes_turns = message.is_effect() || message.isolated || message.locked;
-            match self.lanes.entry(message.ordering_key()) {
+            if !takes_turns && self.lanes.is_empty() {
+                handlers.push(message);
+                continue;
+            }
+            let (topic, key) = message.ordering_key();
+            match self.lanes.entry(Lane { topic: topic.into(), key: key.into() }) {
                 Entry::Occupied(mut lane) => lane.get_mut().push(message),
                 Entry::Vacant(lane) if takes_turns => {
                     lanes.push(lane.key().clone());
@@ -75,33 +148,54 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Begins the next step in a lane, with all that waits in it.
-    pub(super) fn start(&mut self, lane: Lane) {
+    fn run_lane(&mut self, lane: Lane) {
         let (consumer, mut run) = (self.consumer, self.lanes.insert(lane.clone(), Vec::new()).unwrap_or_default());
         self.steps.push(Box::pin(async move {
             let committed = consumer.step(&mut run).await;
-            let left = run.split_off(committed.continue_value().unwrap_or(0));
-            FinishedStep {
-                lane,
-                done: run.into_iter().filter_map(|message| message.place).collect(),
-                left,
-                stopped: committed.is_break(),
-            }
+            FinishedStep::Lane(lane, run, committed)
         }));
     }
 
-    /// What a step has dealt with is done, and what waits in its lane goes on.
-    fn ended(&mut self, FinishedStep { lane, done, mut left, stopped }: FinishedStep<'c, S>) {
-        self.consumer.heartbeat.working();
-        done.iter().for_each(|place| self.progress.done(place));
+    /// What a step has committed is done, and what waited for it goes on. At a stop the rest stays unacknowledged, and is
+    /// delivered again.
+    fn ended(&mut self, step: FinishedStep<'c, S>) {
+        match step {
+            FinishedStep::Transaction(batch, ControlFlow::Continue(count)) => self.transaction_ended(batch, count),
+            FinishedStep::Lane(lane, run, ControlFlow::Continue(count)) => self.lane_step_ended(lane, run, count),
+            FinishedStep::Transaction(..) | FinishedStep::Lane(..) => {}
+        }
+        self.run_batches();
+    }
+
+    fn transaction_ended(&mut self, mut batch: Batch<'c, S>, count: usize) {
+        self.done(&batch.handlers[batch.committed..][..count]);
+        batch.committed += count;
+        if batch.committed < batch.handlers.len() {
+            self.unfinished = Some(batch);
+            return;
+        }
+        batch.lanes.into_iter().for_each(|lane| self.run_lane(lane));
+        self.shards.ended(batch.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));
+    }
+
+    fn lane_step_ended(&mut self, lane: Lane, mut run: Vec<RoutedMessage<'c, S>>, count: usize) {
+        let mut left = run.split_off(count);
+        self.done(&run);
         left.extend(self.lanes.remove(&lane).unwrap_or_default());
         if left.is_empty() {
             return;
         }
         self.lanes.insert(lane.clone(), left);
-        // at a stop the rest of the lane stays unacknowledged, and is delivered again
-        if !stopped && !self.consumer.stop.is_cancelled() {
-            self.start(lane);
+        if !self.consumer.stop.is_cancelled() {
+            self.run_lane(lane);
         }
+    }
+
+    fn done(&mut self, messages: &[RoutedMessage<'c, S>]) {
+        if !messages.is_empty() {
+            self.consumer.heartbeat.working();
+        }
+        messages.iter().filter_map(|message| message.place.as_ref()).for_each(|place| self.progress.done(place));
     }
 
     /// Waits for the end of a step, and takes note of all that have ended; false if none is in flight.
@@ -114,12 +208,13 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         true
     }
 
-    /// Waits until nothing is in flight.
-    pub(super) async fn all_ended(&mut self) {
+    /// Finishes the batches that have begun, and waits until nothing is in flight.
+    pub(super) async fn close(&mut self) {
+        self.is_closed = true;
         while self.next_ended().await {}
     }
 
-    /// Awaits `work`, and keeps the lanes in flight going meanwhile.
+    /// Awaits `work`, and keeps what is in flight going meanwhile.
     pub(super) async fn poll_during<T>(&mut self, work: impl Future<Output = T>) -> T {
         // on the heap: a future that is pinned where it was passed to is there twice
         let mut work = Box::pin(work);
@@ -155,10 +250,10 @@ impl<S: ServiceStore> Consumer<S> {
         let (messages, behind) = run.split_at(count);
         // other sagas of the same key do not wait for it
         let of_lane = behind.iter().take_while(|message| count == 1 && message.lane == messages[0].lane).count();
-        let mut shard = Shard::new(messages, &behind[..of_lane]);
-        while !shard.is_done() {
-            (shard, _) = self.commit_next(shard).await?;
+        let (mut isolation, mut committed) = (Isolation::of(count), 0);
+        while committed < count {
+            committed += self.commit_next(messages, &behind[..of_lane], &mut isolation).await?;
         }
-        ControlFlow::Continue(shard.committed)
+        ControlFlow::Continue(committed)
     }
 }

@@ -7,23 +7,27 @@
 //!                         parked with its lane ──due──▶ retry ──▶ handled, parked again, or a dead letter
 //! ```
 //!
-//! Six calls lead from a received message to user code:
+//! `receive.rs` takes records, has them routed (`route.rs`), and queues them by key (`shards.rs`). Six calls lead from its
+//! loop to user code:
 //!
 //! | call | file | what it does |
 //! |---|---|---|
-//! | `handle_batch` | `receive.rs` | has the records routed (`route.rs`), and acknowledges what is committed |
-//! | `commit_next` | `shards.rs` | picks the next chunk of a shard, and repeats it until it commits |
+//! | `run_batches` | `in_flight.rs` | gives each free shard a batch, which runs while the loop goes on |
+//! | `commit_next` | `chunks.rs` | picks the next chunk of the batch, and repeats it until it commits |
 //! | `transaction` | `transaction.rs` | BEGIN, inbox, handlers, writes, COMMIT |
 //! | `run_sequence` | `sequence.rs` | one message after the other, with savepoints after a failure |
 //! | `invoke` | `invoke.rs` | adds deadline, trace and metrics |
 //! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's `Handler` |
 //!
+//! What is committed is marked in `progress.rs`, and the loop acknowledges it. An effect leaves its batch for a lane
+//! (`run_lane`), and joins the path at `commit_next`; `effects.rs` makes its call.
+//!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
-//! (batch handlers), `effects.rs` and `in_flight.rs` (calls to external services), `progress.rs` (which offsets may be
-//! acknowledged), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
+//! (batch handlers), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
 //! of the service handles).
 
 mod batches;
+mod chunks;
 mod crash_tracking;
 mod effects;
 mod failure;
@@ -43,9 +47,7 @@ pub(crate) use retry::Retrier;
 
 use crate::{Outbox, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
-use malote_core::{
-    Cause, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize, parallel::Parallel,
-};
+use malote_core::{Cause, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize};
 use releases::Releases;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
@@ -71,8 +73,7 @@ pub(crate) struct Consumer<S: Store> {
     /// Lets one crash suspect run at a time, so that the next crash names its cause.
     suspect_permit: Semaphore,
     transaction_size: Mutex<TransactionSize>,
-    parallel: Mutex<Parallel>,
-    /// Whether transactions of the current batch conflicted.
+    /// Whether transactions have conflicted since a batch ended last.
     had_conflict: AtomicBool,
     releases: Releases,
 }
@@ -87,7 +88,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let (lane_permits, suspect_permit) =
             (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
-        let (transaction_size, parallel, had_conflict, releases) = Default::default();
+        let (transaction_size, had_conflict, releases) = Default::default();
         Self {
             service,
             outbox,
@@ -98,7 +99,6 @@ impl<S: ServiceStore> Consumer<S> {
             lane_permits,
             suspect_permit,
             transaction_size,
-            parallel,
             had_conflict,
             releases,
         }

@@ -42,7 +42,7 @@ impl Progress {
     }
 
     /// The last offset of each partition up to which everything is done.
-    pub(super) fn acknowledgeable(&self) -> Vec<RecordOffset> {
+    fn acknowledgeable(&self) -> Vec<RecordOffset> {
         let settled = self.0.iter().filter_map(|((topic, partition), taken)| {
             let last = taken.records.iter().take_while(|record| record.done).last();
             let (topic, assignment) = (topic.clone(), taken.assignment);

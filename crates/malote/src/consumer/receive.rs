@@ -1,22 +1,18 @@
-//! The receive loop: takes records from the transport, has them handled, and acknowledges them.
+//! The receive loop: takes records from the transport, routes them, and acknowledges them, while handlers run (in_flight.rs).
 //!
 //! A record is acknowledged only after its transaction has committed, and those of all earlier records of its partition
 //! (progress.rs).
 
-use super::{Consumer, crash_tracking::OwnedPartitions, in_flight::InFlight, route::RoutedBatch};
+use super::{Consumer, crash_tracking::OwnedPartitions, in_flight::InFlight};
 use crate::telemetry::metrics::messaging;
-use futures::{StreamExt, stream::FuturesUnordered};
-use malote_core::{Class, Delivery, RecordOffset, ServiceStore, Subscription, TransportError};
+use malote_core::{Class, RecordOffset, ServiceStore, Subscription, TransportError};
 use std::{
-    future::Future,
     ops::ControlFlow,
     time::{Duration, Instant},
 };
 
 /// Acknowledgements are gathered for this long, because each costs the transport a commit.
 const ACK_INTERVAL: Duration = Duration::from_millis(100);
-/// A batch that takes longer is acknowledged in parts.
-const MAX_ACK_DELAY: Duration = Duration::from_millis(500);
 
 impl<S: ServiceStore> Consumer<S> {
     /// Receives until it is stopped or the transport fails, then finishes what is in flight.
@@ -24,7 +20,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut in_flight = InFlight::of(self);
         let receiving = async {
             let ended = self.receive_batches(subscription, &mut in_flight).await;
-            in_flight.all_ended().await;
+            in_flight.close().await;
             ended
         };
         // what outlasts the grace period stays unacknowledged, and counts as no crash
@@ -32,8 +28,10 @@ impl<S: ServiceStore> Consumer<S> {
             ended = receiving => ended,
             () = self.shutdown_deadline() => Ok(()),
         };
-        let acknowledged = self.acknowledge(subscription, &in_flight.progress.take_acknowledgeable()).await;
-        ended.and(acknowledged)
+        let done = in_flight.progress.take_acknowledgeable();
+        // rolls back what was cut off, which may hold the write lock
+        drop(in_flight);
+        ended.and(self.acknowledge(subscription, &done).await)
     }
 
     async fn receive_batches<'c>(
@@ -54,6 +52,7 @@ impl<S: ServiceStore> Consumer<S> {
             let unacknowledged = in_flight.progress.has_acknowledgeable(1);
             let at_once = room == 0 || in_flight.progress.has_acknowledgeable(ack_batch);
             let due = if at_once { Instant::now() } else { acknowledged + ACK_INTERVAL };
+            let has_room = room > 0 && in_flight.has_room();
             let next = async {
                 match idle {
                     true => self.heartbeat.idle(subscription.next(room)).await,
@@ -63,17 +62,18 @@ impl<S: ServiceStore> Consumer<S> {
             let deliveries = tokio::select! {
                 biased;
                 () = self.stop.cancelled() => return Ok(()),
-                next = next, if room > 0 => next?,
+                // first, or open transactions would stand still for as long as records come
                 true = in_flight.next_ended() => Vec::new(),
+                next = next, if has_room => next?,
                 () = tokio::time::sleep_until(due.into()), if unacknowledged => Vec::new(),
             };
             if !deliveries.is_empty() {
                 messaging::consumed(self.service.transport.system(), &self.service.name, &deliveries);
                 deliveries.iter().for_each(|delivery| in_flight.progress.received(&delivery.place));
-                match self.handle_batch(deliveries, &mut partitions, subscription, in_flight).await {
-                    ControlFlow::Continue(()) => self.heartbeat.working(),
-                    ControlFlow::Break(ended) => return ended,
-                }
+                let routed = in_flight.poll_during(self.route(deliveries, &mut partitions)).await;
+                let ControlFlow::Continue(routed) = routed else { return Ok(()) };
+                in_flight.add(routed);
+                in_flight.run_batches();
             }
             if Instant::now() >= due || in_flight.progress.has_acknowledgeable(ack_batch) {
                 let done = in_flight.progress.take_acknowledgeable();
@@ -81,64 +81,6 @@ impl<S: ServiceStore> Consumer<S> {
                 acknowledged = Instant::now();
             }
         }
-    }
-
-    /// Runs a batch's handlers to their end, and starts its effects and isolated crash suspects. Breaks when it is stopped
-    /// while the store is unavailable, or when an acknowledgement fails.
-    async fn handle_batch<'c>(
-        &'c self,
-        deliveries: Vec<Delivery>,
-        partitions: &mut OwnedPartitions,
-        subscription: &mut dyn Subscription,
-        in_flight: &mut InFlight<'c, S>,
-    ) -> ControlFlow<Result<(), TransportError>> {
-        let routed = in_flight.poll_during(self.route(deliveries, partitions)).await;
-        let RoutedBatch { messages, ignored } = routed.map_break(Ok)?;
-        ignored.iter().for_each(|place| in_flight.progress.done(place));
-        let (mut handlers, lanes) = in_flight.split(messages);
-        in_flight.poll_during(self.record_run_starts(&mut handlers)).await.map_break(Ok)?;
-        let (count, mut acknowledged) = (handlers.len(), Instant::now());
-        let commit_next = |shard| Box::pin(self.commit_next(shard));
-        let mut running: FuturesUnordered<_> = self.shards(&mut handlers).into_iter().map(commit_next).collect();
-        loop {
-            let done = in_flight.progress.acknowledgeable();
-            let next = self.acknowledge_during(subscription, &done, &mut acknowledged, running.next());
-            let (shard, chunk) = match in_flight.poll_during(next).await {
-                Ok(Some(committed)) => committed.map_break(Ok)?,
-                Ok(None) => break,
-                Err(error) => return ControlFlow::Break(Err(error)),
-            };
-            chunk.iter().filter_map(|message| message.place.as_ref()).for_each(|place| in_flight.progress.done(place));
-            if !shard.is_done() {
-                running.push(commit_next(shard));
-            }
-        }
-        drop(running);
-        self.adapt_shards(count);
-        lanes.into_iter().for_each(|lane| in_flight.start(lane));
-        ControlFlow::Continue(())
-    }
-
-    /// Awaits `work`, and acknowledges `done` meanwhile if the work is slow or the last acknowledgement is old. Deadlines
-    /// and the backlog monitor go by acknowledged offsets.
-    async fn acknowledge_during<T>(
-        &self,
-        subscription: &mut dyn Subscription,
-        done: &[RecordOffset],
-        acknowledged: &mut Instant,
-        work: impl Future<Output = T>,
-    ) -> Result<T, TransportError> {
-        let mut work = Box::pin(work);
-        if done.is_empty() {
-            return Ok(work.await);
-        }
-        let timeout = if acknowledged.elapsed() < MAX_ACK_DELAY { ACK_INTERVAL } else { Duration::ZERO };
-        if let Ok(ended) = tokio::time::timeout(timeout, &mut work).await {
-            return Ok(ended);
-        }
-        let (ended, sent) = futures::join!(work, self.acknowledge(subscription, done));
-        *acknowledged = Instant::now();
-        sent.map(|()| ended)
     }
 
     async fn acknowledge(

@@ -1,6 +1,6 @@
 //! Routes a record: finds the handler or effect of its type, and the lane in which it keeps its order.
 
-use super::{Consumer, batches, crash_tracking::OwnedPartitions, failure::HandlerError};
+use super::{Consumer, crash_tracking::OwnedPartitions, failure::HandlerError};
 use crate::{
     any_handler::{AnyHandler, Call, Handle, HandleBatch, RecordResult},
     saga::GIVEN_UP,
@@ -29,8 +29,8 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) target: Target<'s, S>,
     /// Where it lay in its topic; none for one that was parked.
     pub(super) place: Option<RecordOffset>,
-    /// Names it where it has no id: its place, in words.
-    name: String,
+    /// What a parked one is called in the store.
+    parked_as: String,
     /// Where it waits when it fails, and what comes behind it.
     pub(super) lane: Lane,
     /// Whether it may have crashed its partition's previous owner.
@@ -77,12 +77,12 @@ impl<S: ServiceStore> Consumer<S> {
         partitions: &mut OwnedPartitions,
     ) -> ControlFlow<(), RoutedBatch<'c, S>> {
         self.claim_partitions(partitions, &deliveries).await?;
-        let (mut messages, mut ignored) = (Vec::new(), Vec::new());
+        let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for delivery in deliveries {
-            let (place, suspect) = (delivery.place.clone(), partitions.is_suspect(&delivery.place));
+            let suspect = partitions.is_suspect(&delivery.place);
             match RoutedMessage::of(&self.service, delivery) {
-                Some(message) => messages.push(RoutedMessage { suspect, ..message }),
-                None => ignored.push(place),
+                Ok(message) => messages.push(RoutedMessage { suspect, ..message }),
+                Err(place) => ignored.push(place),
             }
         }
         if messages.iter().any(|message| message.unhandled().is_some()) {
@@ -92,25 +92,24 @@ impl<S: ServiceStore> Consumer<S> {
             messages = ours;
         }
         self.examine_suspects(&mut messages).await?;
-        ControlFlow::Continue(RoutedBatch { messages: batches::gather(messages), ignored })
+        ControlFlow::Continue(RoutedBatch { messages, ignored })
     }
 }
 
 impl<'s, S: Store> RoutedMessage<'s, S> {
-    /// Finds what a delivery is for; nothing if it is meant for another consumer alone.
-    pub(super) fn of(service: &'s Service<S>, delivery: Delivery) -> Option<Self> {
+    /// Finds what a delivery is for; only its place if it is meant for another consumer alone.
+    fn of(service: &'s Service<S>, delivery: Delivery) -> Result<Self, RecordOffset> {
         let Delivery { place, record } = delivery;
-        let name = format!("{} partition {} offset {}", place.topic, place.partition, place.offset);
         let target = Target::of(service, &place.topic, &record);
         let only_for = target.envelope().and_then(|e| e.headers.iter().find(|(name, _)| name == ONLY_FOR));
         if only_for.is_some_and(|(_, consumer)| **consumer != *service.name) {
-            return None;
+            return Err(place);
         }
         // an unreadable record has a lane to itself
-        let key = target.envelope().map_or_else(|| name.clone(), |envelope| service.lane_key(envelope));
+        let key = target.envelope().map_or_else(|| in_words(&place), |envelope| service.lane_key(envelope));
         let lane = Lane { topic: place.topic.clone(), key };
         let attempt = AttemptInfo { number: 1, begun: 0, age: Duration::ZERO, history: History::default() };
-        Some(Self::new(target, Some(place), name, lane, attempt, None, record))
+        Ok(Self::new(target, Some(place), String::new(), lane, attempt, None, record))
     }
 
     /// Finds what a parked message is for.
@@ -125,14 +124,14 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     fn new(
         target: Target<'s, S>,
         place: Option<RecordOffset>,
-        name: String,
+        parked_as: String,
         lane: Lane,
         attempt: AttemptInfo,
         admission: Option<Admission>,
         record: RawRecord,
     ) -> Self {
         let (suspect, isolated, locked, call_result) = Default::default();
-        Self { target, place, name, lane, suspect, isolated, locked, attempt, call_result, admission, record }
+        Self { target, place, parked_as, lane, suspect, isolated, locked, attempt, call_result, admission, record }
     }
 
     /// Its type, if there is no handler for it here.
@@ -169,9 +168,13 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
 
     /// Its topic and record key, by which shards and work in flight keep order. It is parked under `lane`, which for a saga's
     /// message is narrower.
-    pub(super) fn ordering_key(&self) -> Lane {
-        let key = self.envelope().map_or(&self.lane.key, |envelope| &envelope.key);
-        Lane { topic: self.lane.topic.clone(), key: key.clone() }
+    pub(super) fn ordering_key(&self) -> (&str, &str) {
+        (&self.lane.topic, self.envelope().map_or(&self.lane.key, |envelope| &envelope.key))
+    }
+
+    /// Bytes of its payload.
+    pub(super) fn size(&self) -> usize {
+        self.record.payload.as_ref().map_or(0, |payload| payload.len())
     }
 
     pub(super) fn envelope(&self) -> Option<&Envelope> {
@@ -182,19 +185,24 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         self.envelope().map(|envelope| &*envelope.kind)
     }
 
+    /// Names it where it has no id.
+    fn name(&self) -> String {
+        self.place.as_ref().map_or_else(|| self.parked_as.clone(), in_words)
+    }
+
     /// Names it in its consumer, before anybody has looked whether another source has its id.
     pub(super) fn message_ref(&self) -> String {
         match self.envelope() {
             Some(envelope) if is_sealed(envelope) => envelope.id.to_string(),
             Some(envelope) => Identity::of(envelope).to_string(),
-            None => self.name.clone(),
+            None => self.name(),
         }
     }
 
     /// Names it among what waits or was given up, by how it stands to the inbox.
     fn named(&self, admitted: Option<Admitted>) -> String {
         let event = self.envelope().zip(admitted);
-        event.map_or_else(|| self.name.clone(), |(envelope, admitted)| admitted.name(envelope))
+        event.map_or_else(|| self.name(), |(envelope, admitted)| admitted.name(envelope))
     }
 
     /// The dead letter that it becomes after these attempts.
@@ -267,6 +275,10 @@ impl<'s, S: Store> Target<'s, S> {
             Self::Unreadable(_) => None,
         }
     }
+}
+
+fn in_words(place: &RecordOffset) -> String {
+    format!("{} partition {} offset {}", place.topic, place.partition, place.offset)
 }
 
 /// What reacts to an answer whose type only the code of another process knows: the coordinator, which looks whether the

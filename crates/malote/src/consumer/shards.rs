@@ -1,90 +1,157 @@
-//! Splits a batch into shards that run side by side, each with keys of its own, and commits a shard chunk by chunk.
+//! Divides waiting messages among shards that run side by side, each with keys of its own.
 //!
-//! A small batch is one shard. A chunk is what shares a transaction; [`Isolation`] makes it smaller after a failure.
+//! ```text
+//!   waiting: a1 b1 c1 a2 d1 …  ──▶ shard 0: a1 c1 a2 ──COMMIT──▶ its next batch, while the others commit
+//!                              └─▶ shard 1: b1 d1
+//! ```
+//!
+//! A few messages are one shard. Another number of shards gives keys other shards, so it waits until none is running.
 
-use super::{Consumer, route::RoutedMessage};
-use malote_core::{
-    BoxFuture, ServiceStore, Store,
-    isolation::{Isolation, NextPart},
-    parallel::Parallel,
-};
+use malote_core::parallel::Parallel;
 use std::{
-    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
-    ops::ControlFlow,
-    sync::{MutexGuard, PoisonError, atomic::Ordering},
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash},
+    time::{Duration, Instant},
 };
 
-/// Messages that run in order, in as many transactions as it takes.
-pub(super) struct Shard<'m, 'c, S: Store> {
-    messages: &'m [RoutedMessage<'c, S>],
-    /// Later messages of a single message's lane. If that one is parked, they are parked with it.
-    behind: &'m [RoutedMessage<'c, S>],
-    isolation: Isolation,
-    /// How many are handled, parked or dead letters by now, those of `behind` included.
-    pub(super) committed: usize,
+/// Nothing more is received while so many bytes wait.
+const MOST_BYTES: usize = 8 << 20;
+/// No batch begins while another has been running for so long. If that one hangs, the consumer's heartbeat has to stop.
+const LEAD: Duration = Duration::from_secs(1);
+
+/// Messages that wait for a transaction, in the order in which they came.
+pub(super) struct Shards<T> {
+    waiting: Vec<Waiting<T>>,
+    bytes: usize,
+    /// How many messages each shard is running, and since when.
+    running: Vec<Option<(usize, Instant)>>,
+    parallel: Parallel,
+    /// How many transactions the store allows at once.
+    most: usize,
 }
 
-impl<'m, 'c, S: Store> Shard<'m, 'c, S> {
-    pub(super) fn new(messages: &'m [RoutedMessage<'c, S>], behind: &'m [RoutedMessage<'c, S>]) -> Self {
-        Self { messages, behind, isolation: Isolation::of(messages.len()), committed: 0 }
-    }
-
-    pub(super) fn is_done(&self) -> bool {
-        self.committed >= self.messages.len()
-    }
+struct Waiting<T> {
+    hash: usize,
+    bytes: usize,
+    /// Boxed, as those behind it move up whenever a batch is taken.
+    message: Box<T>,
 }
 
-impl<S: ServiceStore> Consumer<S> {
-    pub(super) fn shards<'m, 'c>(&self, messages: &'m mut [RoutedMessage<'c, S>]) -> Vec<Shard<'m, 'c, S>> {
-        let transactions = self.parallel().transactions(messages.len(), self.service.store.parallel());
-        if transactions == 1 {
-            return vec![Shard::new(messages, &[])];
+/// What decides the shard of a key.
+pub(super) fn hash_of(key: impl Hash) -> usize {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(key) as usize
+}
+
+impl<T> Shards<T> {
+    pub(super) fn new(most: usize) -> Self {
+        Self { waiting: Vec::new(), bytes: 0, running: vec![None], parallel: Parallel::default(), most }
+    }
+
+    pub(super) fn push(&mut self, hash: usize, bytes: usize, message: T) {
+        self.bytes += bytes;
+        self.waiting.push(Waiting { hash, bytes, message: Box::new(message) });
+    }
+
+    /// Whether more should be received: not once each shard has its next transaction of `size` messages. What waits
+    /// here is out of reach for other processes.
+    pub(super) fn has_room(&self, size: usize) -> bool {
+        self.bytes < MOST_BYTES && self.len() < size.saturating_mul(2 * self.running.len())
+    }
+
+    /// A free shard and its next batch, of `most` messages at most. It is running until it has [`ended`](Self::ended).
+    pub(super) fn take(&mut self, most: usize, now: Instant) -> Option<(usize, Vec<T>)> {
+        if self.running.iter().flatten().any(|(_, since)| now > *since + LEAD) {
+            return None;
         }
-        let part = |message: &RoutedMessage<'c, S>| {
-            let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(message.ordering_key());
-            hash % transactions as u64
-        };
-        messages.sort_by_cached_key(part);
-        messages.chunk_by(|one, next| part(one) == part(next)).map(|part| Shard::new(part, &[])).collect()
-    }
-
-    /// Runs the next chunk of a shard until a transaction commits, and returns the shard with that chunk. Breaks when it is
-    /// stopped while the store is unavailable.
-    pub(super) async fn commit_next<'m, 'c>(
-        &self,
-        mut shard: Shard<'m, 'c, S>,
-    ) -> ControlFlow<(), (Shard<'m, 'c, S>, &'m [RoutedMessage<'c, S>])> {
-        loop {
-            let most = self.transaction_size().0;
-            let (chunk, isolate) = match shard.isolation.next(most) {
-                NextPart::Done => return ControlFlow::Continue((shard, &[])),
-                NextPart::Together(range) => (&shard.messages[range], false),
-                NextPart::Apart(range) => (&shard.messages[range], true),
-            };
-            self.heartbeat.advanced();
-            let record = |error| {
-                Box::pin(self.transaction(chunk, shard.behind, true, Some(error))) as BoxFuture<'_, Result<usize, _>>
-            };
-            let committed = match self.transaction(chunk, shard.behind, isolate, None).await {
-                Ok(committed) => Some(committed),
-                Err(error) => self.recover(error, &mut shard.isolation, record).await?,
-            };
-            if let Some(committed) = committed {
-                shard.isolation.dealt_with();
-                shard.committed += committed;
-                return ControlFlow::Continue((shard, chunk));
+        let count = self.parallel.transactions(self.len(), self.most);
+        if count != self.running.len() {
+            if self.running.iter().any(Option::is_some) {
+                return None;
             }
+            self.running = vec![None; count];
         }
+        let shard = self.waiting.iter().map(|next| next.hash % count).find(|shard| self.running[*shard].is_none())?;
+        let batch: Vec<_> = self.waiting.extract_if(.., |next| next.hash % count == shard).take(most).collect();
+        self.bytes -= batch.iter().map(|next| next.bytes).sum::<usize>();
+        self.running[shard] = Some((batch.len(), now));
+        Some((shard, batch.into_iter().map(|next| *next.message).collect()))
     }
 
-    /// After a batch of this size: more shards next time, or a single one if they conflicted.
-    pub(super) fn adapt_shards(&self, messages: usize) {
-        let had_conflict = self.had_conflict.swap(false, Ordering::Relaxed);
-        let mut parallel = self.parallel();
-        *parallel = parallel.after(messages, had_conflict);
+    /// Frees a shard. There are more of them from now on, or a single one if transactions have conflicted.
+    pub(super) fn ended(&mut self, shard: usize, had_conflict: bool) {
+        self.parallel = self.parallel.after(self.len(), had_conflict);
+        self.running[shard] = None;
     }
 
-    fn parallel(&self) -> MutexGuard<'_, Parallel> {
-        self.parallel.lock().unwrap_or_else(PoisonError::into_inner)
+    /// How many messages wait or run.
+    pub(super) fn len(&self) -> usize {
+        self.waiting.len() + self.running.iter().flatten().map(|(messages, _)| messages).sum::<usize>()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeMap;
+
+    const KEYS: usize = 24;
+
+    /// Whatever comes, ends and conflicts meanwhile, and so changes the number of shards.
+    #[test]
+    fn a_key_runs_in_one_shard_at_a_time_and_in_order() {
+        let (mut random, mut widest, now) = (fastrand::Rng::with_seed(3), 0, Instant::now());
+        for _ in 0..200 {
+            let (mut shards, mut running) = (Shards::new(4), BTreeMap::<usize, Vec<(usize, u32)>>::new());
+            let (mut pushed, mut taken) = ([0; KEYS], [0; KEYS]);
+            for round in 0.. {
+                for key in (0..random.usize(0..120)).map(|n| n * 7 % KEYS).filter(|_| round < 30) {
+                    shards.push(key, 1, (key, pushed[key]));
+                    pushed[key] += 1;
+                }
+                while let Some((shard, batch)) = shards.take(100, now) {
+                    for (key, nth) in &batch {
+                        assert!(running.values().flatten().all(|(other, _)| other != key), "{key} runs twice");
+                        assert_eq!(*nth, taken[*key], "{key} is out of order");
+                        taken[*key] += 1;
+                    }
+                    running.insert(shard, batch);
+                }
+                widest = widest.max(running.len());
+                match random.choice(running.keys()).copied() {
+                    Some(shard) => shards.ended(shard, running.remove(&shard).is_some() && random.u8(0..20) == 0),
+                    None if round >= 30 => break,
+                    None => {}
+                }
+            }
+            assert_eq!((taken, shards.bytes), (pushed, 0));
+        }
+        assert_eq!(widest, 4);
+    }
+
+    #[test]
+    fn shards_wait_for_one_that_hangs() {
+        let (mut shards, now) = (Shards::new(2), Instant::now());
+        (0..1_000).for_each(|key| shards.push(key, 1, ()));
+        let mut begin = |after: Duration, ends: bool| {
+            let (shard, _) = shards.take(100, now + after)?;
+            ends.then(|| shards.ended(shard, false));
+            Some(shard)
+        };
+        assert_eq!((begin(Duration::ZERO, true), begin(Duration::ZERO, false)), (Some(0), Some(0)));
+        assert_eq!((begin(LEAD, true), begin(LEAD * 2, true)), (Some(1), None));
+    }
+
+    #[test]
+    fn no_more_is_received_than_the_next_transactions_take() {
+        let with = |messages: usize, bytes: usize| {
+            let mut shards = Shards::new(1);
+            (0..messages).for_each(|key| shards.push(key, bytes, ()));
+            shards
+        };
+        assert!(with(999, 300).has_room(500));
+        assert!(!with(1000, 300).has_room(500));
+        assert!(!with(9, 1 << 20).has_room(500), "large ones");
+        let mut slow = with(500, 300);
+        slow.take(500, Instant::now());
+        assert!(!slow.has_room(8), "slow handlers have enough with the batch that is running");
     }
 }

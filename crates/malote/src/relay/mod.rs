@@ -11,6 +11,17 @@
 //! One relay is active per outbox, whatever they are called; the others stand by and take over when its lease ends. What to
 //! read, what is settled, which gap may be forgotten and what has to wait for its sender is decided by
 //! [`malote_core::relay::SendScheduler`].
+//!
+//! The loop in `leader.rs` leads a row through these:
+//!
+//! | call | file | what it does |
+//! |---|---|---|
+//! | `read_if_due` | `reads.rs` | reads the outbox, after a commit or by the clock |
+//! | `on_read`, `dispatch_ready` | `leader.rs` | asks the scheduler, and passes the row on while the lease is certain |
+//! | `send` | `topic_senders.rs` | puts it into the channel of its topic's sender, a task of its own |
+//! | `publish_batch` | `sender.rs` | hands it to the transport; its report comes back by a channel |
+//! | `on_sender_event` | `leader.rs` | tells the scheduler that it is stored |
+//! | `save_if_due` | `cursor.rs` | saves the cursor, and renews the lease |
 
 mod adopted;
 mod counters;

@@ -26,6 +26,7 @@ mod offsets;
 mod outage;
 mod parallel;
 mod readiness;
+mod receiving;
 mod relay;
 mod relay_faults;
 mod relay_gaps;

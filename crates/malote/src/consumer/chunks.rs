@@ -1,0 +1,40 @@
+//! Commits messages chunk by chunk. A chunk is what shares a transaction; [`Isolation`] makes it smaller after a failure.
+
+use super::{Consumer, route::RoutedMessage};
+use malote_core::{
+    BoxFuture, ServiceStore,
+    isolation::{Isolation, NextPart},
+};
+use std::ops::ControlFlow;
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Runs the next chunk until a transaction commits, and returns how many messages that has handled, parked or given up.
+    /// `behind` are later messages of a single message's lane: if that one is parked, they are parked with it, and count.
+    /// Breaks when it is stopped while the store is unavailable.
+    pub(super) async fn commit_next(
+        &self,
+        messages: &[RoutedMessage<'_, S>],
+        behind: &[RoutedMessage<'_, S>],
+        isolation: &mut Isolation,
+    ) -> ControlFlow<(), usize> {
+        loop {
+            let most = self.transaction_size().0;
+            let (chunk, isolate) = match isolation.next(most) {
+                NextPart::Done => return ControlFlow::Continue(0),
+                NextPart::Together(range) => (&messages[range], false),
+                NextPart::Apart(range) => (&messages[range], true),
+            };
+            self.heartbeat.advanced();
+            let record =
+                |error| Box::pin(self.transaction(chunk, behind, true, Some(error))) as BoxFuture<'_, Result<usize, _>>;
+            let committed = match self.transaction(chunk, behind, isolate, None).await {
+                Ok(committed) => Some(committed),
+                Err(error) => self.recover(error, isolation, record).await?,
+            };
+            if let Some(committed) = committed {
+                isolation.dealt_with();
+                return ControlFlow::Continue(committed);
+            }
+        }
+    }
+}
