@@ -218,6 +218,21 @@ async fn published_rows_are_kept_for_a_time() {
     assert_eq!(count(&store, "malote.outbox").await, 5, "the young ones");
 }
 
+/// Upkeep runs every few seconds, and a bulk load may have left millions of rows in DEFAULT.
+#[tokio::test]
+async fn rows_that_are_kept_are_not_all_read() {
+    let Some(store) = small(10).await else { return };
+    let fill = "INSERT INTO malote.outbox (type, payload) SELECT 't', '' FROM generate_series(1, 20000); ANALYZE";
+    store.pool().execute(fill).await.unwrap();
+    let explain = concat!("EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF)\n", include_str!("../../sql/remove_published.sql"));
+    let plan = sqlx::query_scalar(explain).bind(20_000_i64).bind(100_i64).bind(1e12).fetch_all(store.pool());
+    let plan: Vec<String> = plan.await.unwrap();
+    let rows = |line: &String| {
+        line.split("rows=").nth(1).or(line.split("Filter: ").nth(1))?.split([' ', '.']).next()?.parse().ok()
+    };
+    assert_eq!(plan.iter().filter_map(rows).max(), Some(100_u32), "{plan:#?}");
+}
+
 /// A day of which all is done goes as a partition, under load; one of which something waits loses the rest.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_days_of_the_inbox_go() {
