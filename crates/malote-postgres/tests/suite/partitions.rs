@@ -328,7 +328,8 @@ async fn a_day_that_is_young_again_is_not_emptied() {
         async move { store.prune(Prune::Inbox(keep), 10, false).await.unwrap() }
     });
     until("the day is being looked at", async || {
-        let waits = "SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted";
+        let waits = "SELECT count(*) > 0 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted
+                     AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
         sqlx::query_scalar(waits).fetch_one(store.pool()).await.unwrap()
     })
     .await;
