@@ -18,7 +18,7 @@ up_postgres() {
   fi
   start postgres "${as_user[@]}" "$bin/postgres" -D "$data" -p "$UP_POSTGRES" \
     -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=300
-  wait_for postgres "$bin/pg_isready" -q -h 127.0.0.1 -p "$UP_POSTGRES"
+  wait_for postgres "$bin/pg_isready" -q -U postgres -h 127.0.0.1 -p "$UP_POSTGRES"
 }
 
 up_databases() {

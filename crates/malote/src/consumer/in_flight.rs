@@ -17,7 +17,7 @@ use super::{
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
 use malote_core::{BoxFuture, Lane, ServiceStore, Store, isolation::Isolation};
 use std::{
-    collections::{HashMap, hash_map::Entry},
+    collections::{HashMap, VecDeque, hash_map::Entry},
     future::Future,
     ops::ControlFlow,
     sync::atomic::Ordering,
@@ -31,8 +31,10 @@ pub(crate) const BATCHES: usize = 16;
 pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
     shards: Shards<RoutedMessage<'c, S>>,
-    /// A batch between two of its transactions.
-    unfinished: Option<Batch<'c, S>>,
+    /// Batches between two of their transactions.
+    unfinished: VecDeque<Batch<'c, S>>,
+    /// How many others are in one.
+    transactions: usize,
     /// Whether the last records that came were crash suspects.
     has_suspects: bool,
     /// Whether the consumer is ending: no batch begins any more.
@@ -63,8 +65,8 @@ enum FinishedStep<'c, S: Store> {
 impl<'c, S: ServiceStore> InFlight<'c, S> {
     pub(super) fn of(consumer: &'c Consumer<S>) -> Self {
         let shards = Shards::new(consumer.service.store.parallel());
-        let (unfinished, has_suspects, is_closed, lanes, steps, progress) = Default::default();
-        Self { consumer, shards, unfinished, has_suspects, is_closed, lanes, steps, progress }
+        let (unfinished, transactions, has_suspects, is_closed, lanes, steps, progress) = Default::default();
+        Self { consumer, shards, unfinished, transactions, has_suspects, is_closed, lanes, steps, progress }
     }
 
     /// Returns the partitions to pause (those with half a batch unacknowledged), and how many records may be fetched of the
@@ -104,7 +106,12 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     /// Begins the next transaction in each shard that has none. They run while [`next_ended`](Self::next_ended) is awaited.
     pub(super) fn run_batches(&mut self) {
         let consumer = self.consumer;
-        while let Some(mut batch) = self.unfinished.take().or_else(|| self.next_batch()) {
+        // batches that have met would meet again, and a deadlock costs PostgreSQL a second
+        let take_turns = self.shards.is_serial() || consumer.had_conflict.load(Ordering::Relaxed);
+        while !(take_turns && self.transactions > 0)
+            && let Some(mut batch) = self.unfinished.pop_front().or_else(|| self.next_batch())
+        {
+            self.transactions += 1;
             self.steps.push(Box::pin(async move {
                 let committed = match consumer.record_run_starts(&mut batch.handlers).await {
                     ControlFlow::Continue(()) => consumer.commit_next(&batch.handlers, &[], &mut batch.isolation).await,
@@ -159,6 +166,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     /// What a step has committed is done, and what waited for it goes on. At a stop the rest stays unacknowledged, and is
     /// delivered again.
     fn ended(&mut self, step: FinishedStep<'c, S>) {
+        self.transactions -= usize::from(matches!(step, FinishedStep::Transaction(..)));
         match step {
             FinishedStep::Transaction(batch, ControlFlow::Continue(count)) => self.transaction_ended(batch, count),
             FinishedStep::Lane(lane, run, ControlFlow::Continue(count)) => self.lane_step_ended(lane, run, count),
@@ -171,8 +179,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         self.done(&batch.handlers[batch.committed..][..count]);
         batch.committed += count;
         if batch.committed < batch.handlers.len() {
-            self.unfinished = Some(batch);
-            return;
+            return self.unfinished.push_back(batch);
         }
         batch.lanes.into_iter().for_each(|lane| self.run_lane(lane));
         self.shards.ended(batch.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));

@@ -82,6 +82,11 @@ impl<T> Shards<T> {
         self.running[shard] = None;
     }
 
+    /// Whether there is to be one shard, however many messages wait.
+    pub(super) fn is_serial(&self) -> bool {
+        self.parallel.transactions(usize::MAX, self.most) == 1
+    }
+
     /// How many messages wait or run.
     pub(super) fn len(&self) -> usize {
         self.waiting.len() + self.running.iter().flatten().map(|(messages, _)| messages).sum::<usize>()

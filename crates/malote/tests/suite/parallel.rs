@@ -1,13 +1,18 @@
 //! A backlog is handled by several transactions at once where the store allows it, and each key in its order.
 
 use crate::common::*;
-use malote::{Outcome, Runtime, Service, Transaction, with};
+use malote::{
+    Outcome, Runtime, Service, Transaction,
+    postgres::{Postgres, Tx},
+    with,
+};
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
     },
+    time::Duration,
 };
 
 on_each_store!(several_transactions_keep_the_order_of_each_key);
@@ -44,4 +49,33 @@ async fn several_transactions_keep_the_order_of_each_key<S: TestStore>() {
     }
     let most = seen.most.load(Ordering::SeqCst);
     assert!((1..=b.parallel()).contains(&most) && (most > 1) == (b.parallel() > 1), "{most} at once");
+}
+
+/// Notes the transactions that run beside another. The first of them is ended as if by a deadlock.
+async fn meet(_: Ping, tx: &mut Tx, (now, beside): &(Arc<AtomicUsize>, Log<i64>)) -> Outcome {
+    let id = sqlx::query_scalar("SELECT txid_current()").fetch_one(&mut **tx).await?;
+    let is_beside = now.fetch_add(1, Ordering::SeqCst) > 0;
+    tokio::time::sleep(Duration::from_millis(10)).await; // what is tested: a batch takes several transactions
+    now.fetch_sub(1, Ordering::SeqCst);
+    if is_beside {
+        beside.add(id);
+    }
+    if is_beside && beside.all().len() == 1 {
+        sqlx::query("DO $$BEGIN RAISE deadlock_detected; END$$").execute(&mut **tx).await?;
+    }
+    Ok(())
+}
+
+#[tokio::test]
+async fn batches_that_have_conflicted_take_turns() {
+    let Some(store) = Postgres::fresh("seer").await else { return };
+    let (log, beside) = (log().await, Log::default());
+    deliver(&log, (0..600).map(|n| ping(&format!("k{n}"), n))).await;
+    let seer = Service::new("seer", store.clone(), log).batch(200).on(with((Arc::default(), beside.clone()), meet));
+    let running = start(Runtime::new().with(seer)).await;
+    store.until_count("SELECT count(*) FROM malote.inbox", 600).await;
+    running.stop().await;
+    // the two that met, the one in which the loser ran again, and one that began just before
+    let transactions: HashSet<i64> = beside.all().into_iter().collect();
+    assert!((1..=4).contains(&transactions.len()), "{} transactions ran beside another", transactions.len());
 }
