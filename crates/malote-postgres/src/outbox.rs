@@ -108,9 +108,6 @@ impl Inner {
 /// A row larger than this many times its share of [`Read::BYTES`] makes the next read add up the sizes.
 const UNEVEN: i64 = 4;
 
-/// A read that has found so many rows will likely find all that it asks for.
-const BACKLOG: usize = 256;
-
 async fn ask(
     statement: &Statement,
     connection: &mut PgConnection,
@@ -122,9 +119,6 @@ async fn ask(
     let query = statement.query().bind(window.high).bind(first).bind(last).bind(limit).bind(bytes);
     let (mut shown, mut read) = (query.fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
     while let Some(row) = shown.try_next().await? {
-        if read.rows.len() == BACKLOG {
-            read.rows.reserve(window.limit.min(Read::BYTES as usize / size_of::<Row>()).saturating_sub(BACKLOG));
-        }
         read.ended_below = row.try_get::<i64, _>(0)?.cast_unsigned();
         // of the row, or of all up to it, and so of four bytes or eight
         read.cut |= row.try_get_unchecked::<Option<i64>, _>(1)?.is_some_and(|come_to| come_to >= bytes);

@@ -1,5 +1,5 @@
-//! What a message costs: SQL statements and allocations. Counts, so that a slow machine does not matter. Whoever changes a figure here has
-//! made every message dearer, or cheaper.
+//! What a message costs: SQL statements and allocations. Counts, so that a slow machine does not matter. Whoever changes a
+//! figure here has made every message dearer, or cheaper.
 #![allow(missing_docs)]
 
 mod common;
@@ -47,8 +47,10 @@ const SAGAS: f64 = 7.0;
 /// How far a count may be off: small tasks of both services look around meanwhile, and more on a slow machine.
 const TOLERANCE: RangeInclusive<f64> = 0.75..=1.5;
 
-/// Of each of the two thousand questions with its answer, and of each of the messages for PostgreSQL, from its outbox on.
-const ALLOCATED: (f64, f64) = (260.0, 140.0);
+/// Allocations for each of the two thousand questions with its answer.
+const ALLOCATED_TOGETHER: f64 = 260.0;
+/// For each of the two thousand messages that are handled on PostgreSQL, from their outbox on.
+const ALLOCATED_HANDLED: f64 = 140.0;
 /// Most of them are a message's own, so they vary less.
 const ALLOCATED_TOLERANCE: RangeInclusive<f64> = 0.85..=1.2;
 
@@ -128,7 +130,7 @@ async fn a_message_costs_as_many_statements_as_before() {
     running.stop().await;
     as_expected("for a question and its answer", alone, ALONE);
     as_expected("for each of many questions and its answer", together, TOGETHER);
-    allocated_as_expected(allocated, ALLOCATED.0);
+    allocated_as_expected(allocated, ALLOCATED_TOGETHER);
 }
 
 /// The statements that a PostgreSQL server of its own has run.
@@ -200,7 +202,7 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     as_expected("to publish an event", published, PUBLISHED);
     as_expected("to handle a message", alone, HANDLED);
     as_expected("to handle each of many messages", together, HANDLED_TOGETHER);
-    allocated_as_expected(allocated, ALLOCATED.1);
+    allocated_as_expected(allocated, ALLOCATED_HANDLED);
 }
 
 impl Command for Ping {

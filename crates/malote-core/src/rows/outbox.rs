@@ -6,7 +6,7 @@
 use super::{Columns, FromRow, Unreadable};
 use crate::{Envelope, Read, Row, TraceContext, wire};
 use bytes::Bytes;
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, SecondsFormat, Utc};
 use serde::{
     Deserialize, Deserializer, Serialize,
     de::{Error as _, MapAccess, Visitor},
@@ -128,7 +128,7 @@ impl Serialize for Attributes<'_> {
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry(SOURCE, &envelope.source)?;
         if self.timed {
-            map.serialize_entry(TIME, &wire::time_text(envelope.time))?;
+            map.serialize_entry(TIME, &envelope.time.to_rfc3339_opts(SecondsFormat::Micros, true))?;
         }
         map.serialize_entry(CONTENT_TYPE, &envelope.content_type)?;
         if let Some(id) = &envelope.correlation_id {
@@ -204,10 +204,6 @@ struct Text<'t>(#[serde(borrow)] Cow<'t, str>);
 
 /// A value as text: that of a string, or whatever else it is as it is written.
 fn read_text(value: &RawValue) -> serde_json::Result<Option<Cow<'_, str>>> {
-    let unquoted = value.get().strip_prefix('"').and_then(|text| text.strip_suffix('"'));
-    if let Some(plain) = unquoted.filter(|text| !text.contains('\\')) {
-        return Ok(Some(plain.into()));
-    }
     Ok(match serde_json::from_str::<Option<Text<'_>>>(value.get()) {
         Ok(text) => text.map(|Text(text)| text),
         Err(_) => Some(serde_json::from_str::<Value>(value.get())?.to_string().into()),

@@ -25,7 +25,6 @@ mod time;
 mod write;
 
 pub use time::read as time;
-pub(crate) use time::write as time_text;
 pub use write::{OWN, encode, headers, record_key};
 
 use crate::{Envelope, RawRecord};

@@ -2,6 +2,8 @@
 
 use crate::{Envelope, RawRecord};
 use bytes::Bytes;
+use chrono::SecondsFormat;
+use std::fmt::Write as _;
 use uuid::{Uuid, fmt::Hyphenated};
 
 /// Writes an envelope as a record, in binary mode.
@@ -35,7 +37,7 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
     own("ce_id", hyphenated(&envelope.id, &mut [0; Hyphenated::LENGTH]));
     own("ce_source", &envelope.source);
     own("ce_type", &envelope.kind);
-    own("ce_time", &super::time::write(envelope.time));
+    own("ce_time", &envelope.time.to_rfc3339_opts(SecondsFormat::Micros, true));
     if let Some(key) = record_key(envelope) {
         own("ce_partitionkey", key);
     }
@@ -46,10 +48,11 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
     if let Some(cause) = &envelope.causation_id {
         own("ce_causationid", hyphenated(cause, &mut [0; Hyphenated::LENGTH]));
     }
-    match envelope.sequence {
-        Some(sequence @ 0..) => own("ce_sequence", digits(sequence.cast_unsigned(), &mut [0; 20])),
-        Some(sequence) => own("ce_sequence", &format!("{sequence:020}")),
-        None => {}
+    if let Some(sequence) = envelope.sequence {
+        let mut text = String::with_capacity(20);
+        // a string takes whatever is written
+        let _ = write!(text, "{sequence:020}");
+        own("ce_sequence", &text);
     }
     if let Some(trace) = &envelope.trace {
         own("ce_traceparent", &trace.parent);
@@ -74,14 +77,6 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
 
 fn hyphenated<'b>(id: &Uuid, buffer: &'b mut [u8]) -> &'b str {
     id.hyphenated().encode_lower(buffer)
-}
-
-/// Fills a buffer with the last digits of a number.
-pub(super) fn digits(mut number: u64, buffer: &mut [u8]) -> &str {
-    for digit in buffer.iter_mut().rev() {
-        (*digit, number) = (b'0' + (number % 10) as u8, number / 10);
-    }
-    str::from_utf8(buffer).unwrap_or_default()
 }
 
 /// The header of a further attribute. CloudEvents has names of a-z and 0-9 only, and its libraries for Java, Go and .NET

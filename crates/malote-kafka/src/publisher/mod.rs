@@ -64,7 +64,7 @@ impl KafkaPublisher {
         let (open_batch, reports) = self.producer.state.reports.open(batch.len());
         self.check_topics(&batch).await?;
         if let Some(first) = batch.first() {
-            self.producer.hasten(&first.topic);
+            self.producer.request_id(&first.topic);
         }
         self.enqueue_batch(batch, &open_batch).await;
         Ok(reports)

@@ -33,7 +33,7 @@ pub(super) struct ProducerHandle {
     pub(super) state: Arc<ProducerState>,
     /// How many records are still to be sent one at a time; none at full speed.
     singly: usize,
-    is_hastened: bool,
+    is_id_requested: bool,
 }
 
 /// What senders, the thread and the client's callbacks share.
@@ -65,7 +65,7 @@ impl ProducerHandle {
         let producer = Arc::new(producer);
         // the only place that sets it
         let _ = state.producer.set(Arc::downgrade(&producer));
-        let handle = Self { state: state.clone(), singly, is_hastened: false };
+        let handle = Self { state: state.clone(), singly, is_id_requested: false };
         let limit = shared.config.delivery_limit;
         thread::Builder::new()
             .name("malote-kafka-out".into())
@@ -76,17 +76,17 @@ impl ProducerHandle {
 
     /// Has the client ask for its producer id now. It does so when metadata come while a broker that it has learnt of is
     /// connected, and else after 500 ms. The first answer names the brokers, so it takes a second one.
-    pub(super) fn hasten(&mut self, topic: &str) {
-        if std::mem::replace(&mut self.is_hastened, true) {
+    pub(super) fn request_id(&mut self, topic: &str) {
+        if std::mem::replace(&mut self.is_id_requested, true) {
             return;
         }
         let (state, topic) = (self.state.clone(), topic.to_owned());
-        let ask = move || {
+        let ask_twice = move || {
             let ask = || state.producer()?.client().fetch_metadata(Some(&topic), ID_TIMER).ok();
             ask().and_then(|_| ask());
         };
         // without a thread, the client's timer does it
-        let _ = thread::Builder::new().name("malote-kafka-id".into()).spawn(ask);
+        let _ = thread::Builder::new().name("malote-kafka-id".into()).spawn(ask_twice);
     }
 
     /// Whether what had to be sent singly has its reports.

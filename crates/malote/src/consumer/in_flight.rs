@@ -33,7 +33,7 @@ pub(super) struct InFlight<'c, S: Store> {
     shards: Shards<RoutedMessage<'c, S>>,
     /// Batches between two of their transactions.
     unfinished: VecDeque<Batch<'c, S>>,
-    /// How many others are in one.
+    /// How many batches are in a transaction.
     transactions: usize,
     /// Whether the last records that came were crash suspects.
     has_suspects: bool,
@@ -106,9 +106,9 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     /// Begins the next transaction in each shard that has none. They run while [`next_ended`](Self::next_ended) is awaited.
     pub(super) fn run_batches(&mut self) {
         let consumer = self.consumer;
-        // batches that have met would meet again, and a deadlock costs PostgreSQL a second
-        let take_turns = self.shards.is_serial() || consumer.had_conflict.load(Ordering::Relaxed);
-        while !(take_turns && self.transactions > 0)
+        // batches that have conflicted would do so again, and a deadlock costs PostgreSQL a second
+        let one_at_a_time = self.shards.is_serial() || consumer.had_conflict.load(Ordering::Relaxed);
+        while !(one_at_a_time && self.transactions > 0)
             && let Some(mut batch) = self.unfinished.pop_front().or_else(|| self.next_batch())
         {
             self.transactions += 1;
@@ -136,15 +136,15 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
         let (mut handlers, mut lanes) = (Vec::with_capacity(batch.len()), Vec::new());
         for message in batch {
-            let takes_turns = message.is_effect() || message.isolated || message.locked;
-            if !takes_turns && self.lanes.is_empty() {
+            let needs_lane = message.is_effect() || message.isolated || message.locked;
+            if !needs_lane && self.lanes.is_empty() {
                 handlers.push(message);
                 continue;
             }
             let (topic, key) = message.ordering_key();
             match self.lanes.entry(Lane { topic: topic.into(), key: key.into() }) {
                 Entry::Occupied(mut lane) => lane.get_mut().push(message),
-                Entry::Vacant(lane) if takes_turns => {
+                Entry::Vacant(lane) if needs_lane => {
                     lanes.push(lane.key().clone());
                     lane.insert(vec![message]);
                 }

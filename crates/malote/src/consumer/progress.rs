@@ -41,19 +41,14 @@ impl Progress {
         }
     }
 
-    /// The last offset of each partition up to which everything is done.
-    fn acknowledgeable(&self) -> Vec<RecordOffset> {
+    /// The last offset of each partition up to which everything is done. From now on these records are not open any more.
+    pub(super) fn take_acknowledgeable(&mut self) -> Vec<RecordOffset> {
         let settled = self.0.iter().filter_map(|((topic, partition), taken)| {
             let last = taken.records.iter().take_while(|record| record.done).last();
             let (topic, assignment) = (topic.clone(), taken.assignment);
             Some(RecordOffset { topic, partition: *partition, offset: last?.offset, assignment })
         });
-        settled.collect()
-    }
-
-    /// The same, and from now on these records are not open any more.
-    pub(super) fn take_acknowledgeable(&mut self) -> Vec<RecordOffset> {
-        let settled = self.acknowledgeable();
+        let settled = settled.collect();
         for taken in self.0.values_mut() {
             while taken.records.pop_front_if(|record| record.done).is_some() {}
         }

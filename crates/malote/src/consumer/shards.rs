@@ -16,7 +16,7 @@ use std::{
 /// Nothing more is received while so many bytes wait.
 const MOST_BYTES: usize = 8 << 20;
 /// No batch begins while another has been running for so long. If that one hangs, the consumer's heartbeat has to stop.
-const LEAD: Duration = Duration::from_secs(1);
+const MAX_LEAD: Duration = Duration::from_secs(1);
 
 /// Messages that wait for a transaction, in the order in which they came.
 pub(super) struct Shards<T> {
@@ -59,7 +59,7 @@ impl<T> Shards<T> {
 
     /// A free shard and its next batch, of `most` messages at most. It is running until it has [`ended`](Self::ended).
     pub(super) fn take(&mut self, most: usize, now: Instant) -> Option<(usize, Vec<T>)> {
-        if self.running.iter().flatten().any(|(_, since)| now > *since + LEAD) {
+        if self.running.iter().flatten().any(|(_, since)| now > *since + MAX_LEAD) {
             return None;
         }
         let count = self.parallel.transactions(self.len(), self.most);
@@ -142,7 +142,7 @@ mod tests {
             Some(shard)
         };
         assert_eq!((begin(Duration::ZERO, true), begin(Duration::ZERO, false)), (Some(0), Some(0)));
-        assert_eq!((begin(LEAD, true), begin(LEAD * 2, true)), (Some(1), None));
+        assert_eq!((begin(MAX_LEAD, true), begin(MAX_LEAD * 2, true)), (Some(1), None));
     }
 
     #[test]

@@ -226,14 +226,6 @@ impl<S: Store> Leader<'_, S> {
         if has_tail(window) && read.rows.is_empty() {
             self.senders.report_health();
         }
-        // mostly all of them go to one sender, and need not be moved one by one
-        if let [(_, Some(first)), ..] = senders[..]
-            && senders.iter().zip(&sorted.go).all(|((_, sender), go)| *go && *sender == Some(first))
-            && self.ready.is_empty()
-        {
-            self.ready.insert(first, read.rows);
-            return;
-        }
         for ((row, (_, sender)), _) in read.rows.into_iter().zip(senders).zip(sorted.go).filter(|row| row.1) {
             match (sender, &row.envelope) {
                 (Some(sender), _) => self.ready.entry(sender).or_default().push(row),
