@@ -11,6 +11,7 @@
 //! `listing.rs`; those that change something share `confirm.rs`.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
+#![cfg_attr(files_only, allow(dead_code, reason = "options for PostgreSQL are still read"))]
 
 mod audit;
 mod causes;

@@ -95,6 +95,7 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
             let (store, _) = url.open().await?;
             let inspect: Arc<dyn Inspect> = match &store {
                 Store::Sqlite(store) => Arc::new(store.clone()),
+                #[cfg(not(files_only))]
                 Store::Postgres(store) => Arc::new(store.clone()),
             };
             opened.0.lock().unwrap_or_else(PoisonError::into_inner).push(store);

@@ -1,10 +1,11 @@
 //! A service's database, of either kind.
 
 use crate::demo;
+#[cfg(not(files_only))]
+use malote::postgres::{Builder, Postgres, Problem};
 use malote::{
     StoreError, chain,
     inspect::Inspect,
-    postgres::{Builder, Postgres, Problem},
     sqlite::Sqlite,
     store_url::{StoreUrl, UnreadableUrl, bare},
 };
@@ -130,6 +131,9 @@ impl Url {
     pub async fn open_or_make(&self) -> Result<Store, StoreError> {
         match self {
             Self::Sqlite(path) => Ok(Store::Sqlite(Sqlite::builder().lock_wait(PATIENCE).open(path).await?)),
+            #[cfg(files_only)]
+            Self::Postgres(_) => Err(without_postgres()),
+            #[cfg(not(files_only))]
             Self::Postgres(server) => server
                 .connect(|builder| builder.connections(2).patience(PATIENCE).at_once(true))
                 .await
@@ -138,6 +142,14 @@ impl Url {
     }
 }
 
+/// What the demonstration's command says to a database on a server.
+#[cfg(files_only)]
+pub fn without_postgres() -> StoreError {
+    let why = "this malote is the demonstration's, for files only; `cargo install --path crates/malote-cli` builds the whole one";
+    StoreError { doing: "connecting to PostgreSQL".into(), class: malote::Class::Final, source: why.into() }
+}
+
+#[cfg(not(files_only))]
 impl Server {
     /// Connects with these settings.
     pub async fn connect(&self, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
@@ -160,6 +172,7 @@ impl Server {
     }
 }
 
+#[cfg(not(files_only))]
 fn is(error: &StoreError, problem: impl Fn(&Problem) -> bool) -> bool {
     error.source.downcast_ref::<Problem>().is_some_and(problem)
 }
@@ -169,6 +182,7 @@ pub enum Store {
     /// One file.
     Sqlite(Sqlite),
     /// On a server.
+    #[cfg(not(files_only))]
     Postgres(Postgres),
 }
 
@@ -177,6 +191,7 @@ impl Store {
     pub fn inspect(&self) -> &dyn Inspect {
         match self {
             Self::Sqlite(store) => store,
+            #[cfg(not(files_only))]
             Self::Postgres(store) => store,
         }
     }
@@ -185,6 +200,7 @@ impl Store {
     pub async fn prune(&self, what: Prune, most: u32, dry: bool) -> Result<Pruned, StoreError> {
         match self {
             Self::Sqlite(store) => store.prune(what, most, dry).await,
+            #[cfg(not(files_only))]
             Self::Postgres(store) => store.prune(what, most, dry).await,
         }
     }
@@ -193,14 +209,17 @@ impl Store {
     pub async fn migrate(&self) -> Result<u32, StoreError> {
         match self {
             Self::Sqlite(store) => store.migrate().await,
+            #[cfg(not(files_only))]
             Self::Postgres(store) => store.migrate().await,
         }
     }
 
     /// Ends what was opened, so that a file is left as it was found.
     pub async fn close(&self) {
-        if let Self::Sqlite(store) = self {
-            store.close().await;
+        match self {
+            Self::Sqlite(store) => store.close().await,
+            #[cfg(not(files_only))]
+            Self::Postgres(_) => {}
         }
     }
 }

@@ -10,7 +10,7 @@
 //! ```
 
 use crate::{Health, State};
-use malote_core::{Failure, retry::Backoff};
+use malote_core::{BoxFuture, Failure, retry::Backoff};
 use std::{
     error::Error,
     future::Future,
@@ -70,7 +70,8 @@ impl Supervisor {
     {
         let monitor = TaskMonitor { health: self.health.clone(), stop: self.stop.clone(), grace: self.grace, part };
         monitor.heartbeat().report(State::Starting);
-        self.tasks.spawn(monitor.run(start));
+        // boxed, or tokio's task and the monitor would be compiled once for each kind of task
+        self.tasks.spawn(monitor.run(Box::new(move |heartbeat| Box::pin(start(heartbeat)))));
     }
 
     /// Tells every task to stop and waits for them, for the grace time at most; false if some had
@@ -102,10 +103,7 @@ impl TaskMonitor {
         }))
     }
 
-    async fn run<F>(self, start: impl Fn(Heartbeat) -> F)
-    where
-        F: Future<Output = Ended> + Send + 'static,
-    {
+    async fn run(self, start: Box<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send>) {
         let mut attempt = 0u32;
         while !self.stop.is_cancelled() {
             let (started, heartbeat) = (Instant::now(), self.heartbeat());
@@ -127,7 +125,7 @@ impl TaskMonitor {
 }
 
 /// Runs a task until it exits or its heartbeat stops, and returns the reason.
-async fn watch(heartbeat: &Heartbeat, task: impl Future<Output = Ended> + Send + 'static) -> String {
+async fn watch(heartbeat: &Heartbeat, task: BoxFuture<'static, Ended>) -> String {
     // a task of its own, so that a panic ends nothing else and standing still can be ended
     let mut task = AbortOnDropHandle::new(tokio::spawn(task));
     tokio::select! {

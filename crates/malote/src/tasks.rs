@@ -25,10 +25,9 @@ pub(crate) struct TaskContext {
 }
 
 // These compile all tasks for each store in this crate, or every program would at each of its builds (decision 29).
-// The demonstration has no Kafka, and PostgreSQL only for the command.
 #[cfg(feature = "sqlite")]
 static _SQLITE: fn(&Arc<Service<crate::sqlite::Sqlite>>, &mut Supervisor, TaskContext) = start;
-#[cfg(all(feature = "postgres", feature = "kafka"))]
+#[cfg(feature = "postgres")]
 static _POSTGRES: fn(&Arc<Service<crate::postgres::Postgres>>, &mut Supervisor, TaskContext) = start;
 
 /// Starts the tasks of a service. Never inlined, so that other crates can link to the precompiled copies.

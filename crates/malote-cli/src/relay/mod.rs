@@ -5,6 +5,7 @@ mod open;
 mod ready;
 mod run;
 mod settings;
+#[cfg(not(files_only))]
 mod table;
 
 use crate::{End, Unusable};

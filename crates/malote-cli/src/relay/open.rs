@@ -1,12 +1,9 @@
 //! Opens what a relay needs: waits for what may still come, and gives up on what waiting does not mend.
 
-use super::{
-    settings::{Process, Settings},
-    table,
-};
+use super::settings::{Process, Settings};
 use crate::{Unusable, store::Url};
 use malote::{
-    Class, Health, Runtime, Service, ServiceStore, State, Store, StoreError, Transport, chain,
+    Class, Health, Runtime, Service, ServiceStore, State, StoreError, Transport, chain,
     retry::Backoff,
     sqlite::{Embedded, Sqlite},
 };
@@ -90,13 +87,16 @@ pub async fn service(
                 }
                 outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, transport, health).await
             }
+            #[cfg(files_only)]
+            (Url::Postgres(_), _) => Err(crate::store::without_postgres().into()),
+            #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
                 let patience = Duration::from_secs(5);
                 let store = server.connect(|builder| builder.keep_outbox(keep).patience(patience)).await?;
                 let Some(table) = table else { return outbox(name, store, transport, health).await };
                 // of a service a runtime asks this itself
-                store.takes_writes().await?;
-                let relay = table::relay(&store, table, settings, transport.clone()).await?;
+                malote::Store::takes_writes(&store).await?;
+                let relay = super::table::relay(&store, table, settings, transport.clone()).await?;
                 tracing::info!(service = name, "publishes the rows of {table} to {}", transport.system());
                 let name = name.to_owned();
                 Ok(Box::new(move |runtime: Runtime| runtime.with_claim_relay(&name, relay)) as Mount)
