@@ -10,7 +10,7 @@ use std::time::Duration;
 pub struct Redrive {
     /// Report what would be done, without doing it.
     pub dry: bool,
-    /// How many become due each second, at most; 0 for all at once.
+    /// The maximum number of lanes that become due per second; 0 for all at once.
     pub per_second: u32,
     /// Also redrive dead letters whose key has had a newer message handled since.
     pub although_newer: bool,

@@ -3,8 +3,8 @@
 use super::{AuditRow, audit::key_hash};
 use chrono::{DateTime, Utc};
 
-/// The fewest characters that are taken for the beginning of an id.
-const BEGINNING: usize = 4;
+/// The minimum length of an id prefix.
+const MIN_PREFIX: usize = 4;
 /// The length of an id as text.
 const ID: usize = 36;
 
@@ -24,7 +24,7 @@ pub struct AuditFilter {
 }
 
 impl AuditFilter {
-    /// What stands for the key in the audit.
+    /// The hash under which the audit log stores the key.
     pub fn key_hash(&self) -> Option<String> {
         self.key.as_deref().map(key_hash)
     }
@@ -42,7 +42,7 @@ impl AuditFilter {
 
 /// Whether a target names a key, by its hash, or an id.
 fn names(target: &str, key: &str) -> bool {
-    let (hash, begins) = (key_hash(key), key.len() >= BEGINNING);
+    let (hash, begins) = (key_hash(key), key.len() >= MIN_PREFIX);
     let mut words = target.split(|c: char| c.is_whitespace() || "()[],".contains(c));
     words.any(|word| word == hash || word == key || (begins && word.len() == ID && word.starts_with(key)))
 }
@@ -70,8 +70,8 @@ mod tests {
         let id = "01a2a7d7-7867-75ac-83b2-a7eb80022c61";
         assert!(finds("payment-1", format!("parked messages, key with the hash {}, type a", key_hash("payment-1"))));
         let letter = format!("dead letter 3 (consumer ledger, {id})");
-        let told = letter.clone() + &of_key(&["payment-1"].into());
-        assert!(finds("payment-1", told.clone()) && without_key(&told) == letter);
+        let target = letter.clone() + &of_key(&["payment-1"].into());
+        assert!(finds("payment-1", target.clone()) && without_key(&target) == letter);
         assert!(
             finds("01a2a7d7", format!("dead letter 3 (consumer ledger, {id})"))
                 && finds(id, format!("saga {id}, step a"))

@@ -53,10 +53,10 @@ pub struct RequestRow {
 impl RequestRow {
     /// The most names that are taken from an answer.
     const NAMES: usize = 20;
-    /// How long a name is.
+    /// The length of a candidate key.
     const BYTES: std::ops::RangeInclusive<usize> = 4..=255;
 
-    /// What in an answer may be a name.
+    /// Extracts the candidate keys from a response.
     pub(crate) fn names(headers: &[(String, String)], body: &[u8]) -> Vec<String> {
         let location = headers.iter().filter(|(name, _)| name.eq_ignore_ascii_case("location"));
         let mut names: Vec<String> = location.filter_map(|(_, at)| at.rsplit('/').next()).map(Into::into).collect();
@@ -103,7 +103,7 @@ pub struct PayloadRow {
 }
 
 impl PayloadRow {
-    /// Of the bytes that are stored.
+    /// Formats a stored payload.
     pub fn of(id: String, payload: Vec<u8>) -> Self {
         let record = RawRecord { payload: Some(Bytes::from(payload)), ..RawRecord::default() };
         Self { id, payload: Shown::of(&record).payload.unwrap_or_default() }

@@ -10,9 +10,9 @@ const ERASED: &str = "its record was erased: discard it";
 /// A dead letter loaded for a redrive or discard.
 #[derive(Clone, Debug)]
 pub struct Letter {
-    /// Its number.
+    /// Its id.
     pub id: i64,
-    /// What was given up.
+    /// The dead letter.
     pub dead: DeadLetter,
     /// How many messages of its key had been handled by then.
     pub passed_before: i64,
@@ -20,7 +20,7 @@ pub struct Letter {
     pub holds_key: bool,
     /// Its place among the parked messages when it is redriven.
     pub place: i64,
-    /// What time it is, by the database's clock.
+    /// The current time, by the database's clock.
     pub now: DateTime<Utc>,
 }
 
@@ -85,7 +85,7 @@ impl Redrive {
 }
 
 impl Letter {
-    /// Its name in the audit.
+    /// Its target in the audit log.
     pub fn target(&self) -> String {
         let event = self.event().ok();
         let keys = event.iter().map(|event| &*event.key).chain(self.dead.key.as_deref()).collect();
@@ -97,7 +97,7 @@ impl Letter {
         self.dead.admission.or_else(|| self.event().ok().as_ref().map(Admission::of))
     }
 
-    /// The key of its lane, which 0.1.0 did not keep. What cannot be read has a lane to itself.
+    /// The key of its lane, taken from the record if 0.1.0 stored none. An unreadable record has a lane to itself.
     pub fn key(&self) -> String {
         let own = || self.event().map_or_else(|_| self.dead.what.clone(), |event| event.key);
         self.dead.key.clone().unwrap_or_else(own)
@@ -132,7 +132,7 @@ impl Letter {
         history
     }
 
-    /// The event that a relay gave up, to be sent again under its own id and time; or why it cannot be.
+    /// Returns a relay's dead-lettered event for resending with its own id and time, or the refusal.
     pub fn to_send(&self) -> Result<Envelope, Redriven> {
         let reason = &self.dead.reason;
         if self.is_empty() {

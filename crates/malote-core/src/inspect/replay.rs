@@ -13,7 +13,7 @@ use std::collections::{BTreeSet, HashSet};
 #[derive(Debug)]
 pub struct Replaying {
     how: Replay,
-    /// Whether rows are meant that are not published yet.
+    /// Whether unpublished rows are included.
     pending: bool,
     /// The start of the period in which consumers certainly deduplicate; `None` if that is not checked.
     since: Option<DateTime<Utc>>,
@@ -31,7 +31,7 @@ impl Replaying {
         Self { how, pending, since, above: 0, last, sent, forgotten, acted }
     }
 
-    /// The position above which there may be more to send; none at the end.
+    /// The position after which the next step lists rows; `None` when the replay is complete.
     pub fn above(&self) -> Option<i64> {
         (self.above < self.last && self.done() < u64::from(self.how.most)).then_some(self.above)
     }
@@ -74,7 +74,7 @@ impl Replaying {
                     self.forgotten.insert(row.seq);
                 }
                 Ok(event) if !self.sent.insert(Identity::of(&event)) => {}
-                Ok(event) => match self.aimed(event) {
+                Ok(event) => match self.addressed(event) {
                     Ok(event) => {
                         self.acted.done += 1;
                         chosen.push(event);
@@ -91,8 +91,8 @@ impl Replaying {
         self.acted.refused.push(Refused { id, why, stale: false });
     }
 
-    /// An event as it is to be sent: to the topic and for the consumer that were asked for.
-    fn aimed(&self, mut event: Envelope) -> Result<Envelope, String> {
+    /// Addresses an event to the requested topic and consumer.
+    fn addressed(&self, mut event: Envelope) -> Result<Envelope, String> {
         event.headers.retain(|(name, _)| name != ONLY_FOR);
         event.headers.extend(self.how.consumer.clone().map(|consumer| (ONLY_FOR.to_owned(), consumer)));
         event.topic = self.how.topic.clone().unwrap_or(event.topic);

@@ -65,9 +65,9 @@ impl LeaderProcess {
 
     /// Decodes the holder of the lease with this epoch. Earlier releases do not record one.
     pub fn of(settings: &[(String, i64)], epoch: i64) -> Option<Self> {
-        let said = || settings.iter().filter(|(_, of)| *of == epoch).map(|(name, _)| name.as_str());
-        let process = said().find_map(|name| Self::read(name.strip_prefix(Self::PREFIX)?))?;
-        Some(Self { only_relay: said().any(|name| name == Self::ONLY_RELAY), ..process })
+        let names = || settings.iter().filter(|(_, of)| *of == epoch).map(|(name, _)| name.as_str());
+        let process = names().find_map(|name| Self::read(name.strip_prefix(Self::PREFIX)?))?;
+        Some(Self { only_relay: names().any(|name| name == Self::ONLY_RELAY), ..process })
     }
 
     /// Reads `PID@HOST`, as `{:#}` writes it.

@@ -1,6 +1,6 @@
-//! Rows of a store's tables as values: what their columns mean, once for every database.
+//! Decodes the rows of malote's tables, once for all databases.
 //!
-//! A store says how its driver reads a column, by [`Columns`], and selects columns under the names that are asked for here.
+//! A store implements [`Columns`] for its driver's rows, and selects columns under the names used here.
 
 mod inspect;
 mod outbox;
@@ -20,26 +20,26 @@ use uuid::Uuid;
 /// Why a row cannot be read.
 pub type Unreadable = Box<dyn Error + Send + Sync>;
 
-/// A column; none where it is NULL.
+/// A decoded column; `None` if it is NULL.
 pub type Column<T> = Result<Option<T>, Unreadable>;
 
 /// A row, as a driver has read it.
 pub trait Columns {
     /// Text.
     fn text(&self, column: &str) -> Column<String>;
-    /// A whole number, however many bytes the column has.
+    /// An integer of any width.
     fn number(&self, column: &str) -> Column<i64>;
-    /// Yes or no.
+    /// A boolean.
     fn flag(&self, column: &str) -> Column<bool>;
     /// Bytes.
     fn bytes(&self, column: &str) -> Column<Bytes>;
-    /// An id.
+    /// A UUID.
     fn uuid(&self, column: &str) -> Column<Uuid>;
-    /// A day.
+    /// A date.
     fn day(&self, column: &str) -> Column<NaiveDate>;
-    /// A moment.
+    /// A timestamp.
     fn time(&self, column: &str) -> Column<DateTime<Utc>>;
-    /// A length of time; zero for one that is below.
+    /// A duration; zero if it is negative.
     fn duration(&self, column: &str) -> Column<Duration>;
     /// The record in the columns whose names begin with `record_` or `header_`.
     fn record(&self) -> Result<RawRecord, Unreadable>;
@@ -49,7 +49,7 @@ impl dyn Columns + '_ {
     /// The value of a column.
     ///
     /// # Errors
-    /// When it is of another type, or NULL and not asked for as an `Option`.
+    /// If it has another type, or is NULL and `T` is not an `Option`.
     pub fn get<T: Field>(&self, column: &str) -> Result<T, Unreadable> {
         T::get(self, column)
     }
@@ -57,7 +57,7 @@ impl dyn Columns + '_ {
     /// A column of JSON text.
     ///
     /// # Errors
-    /// When it is something else.
+    /// If it is not valid JSON for `T`.
     pub fn json<T: DeserializeOwned>(&self, column: &str) -> Result<T, Unreadable> {
         Ok(serde_json::from_str(&self.get::<String>(column)?)?)
     }
@@ -65,10 +65,10 @@ impl dyn Columns + '_ {
 
 /// A type that is read from a row.
 pub trait FromRow: Sized {
-    /// Reads it.
+    /// Decodes a row.
     ///
     /// # Errors
-    /// When a column is missing, or is something else.
+    /// If a column is missing or has another type.
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable>;
 }
 
@@ -77,7 +77,7 @@ pub trait Value: Sized {
     /// Reads a column.
     ///
     /// # Errors
-    /// When it is something else.
+    /// If it has another type.
     fn read(row: &dyn Columns, column: &str) -> Column<Self>;
 }
 
@@ -86,7 +86,7 @@ pub trait Field: Sized {
     /// Reads a column.
     ///
     /// # Errors
-    /// When it is something else, or lacking.
+    /// If it has another type, or is NULL where a value is required.
     fn get(row: &dyn Columns, column: &str) -> Result<Self, Unreadable>;
 }
 
@@ -128,7 +128,7 @@ values! {
     LegId: |row, column| Ok(row.text(column)?.map(Self::from));
 }
 
-/// Text as every database can hold it: PostgreSQL's has no NUL.
+/// Replaces NUL, which PostgreSQL cannot store in text.
 pub fn text(text: &str) -> String {
     text.replace('\0', "\u{fffd}")
 }

@@ -43,7 +43,8 @@ impl FromRow for Row {
 }
 
 impl Row {
-    /// Anybody may write to the table, so whatever a row holds must not stop the rows behind it.
+    /// Creates a row, keeping a decoding error as its content: anybody may write to the outbox, and an invalid row must
+    /// not block those behind it.
     pub fn of(seq: i64, envelope: Result<Envelope, Unreadable>) -> Self {
         Self { seq, envelope: envelope.map_err(|error| error.to_string()) }
     }
@@ -51,25 +52,25 @@ impl Row {
 
 /// What the columns of an outbox row hold, beside its position and the further attributes.
 pub struct Written {
-    /// Names the event.
+    /// The event's id.
     pub id: Uuid,
     /// The event's type.
     pub kind: String,
-    /// Its topic; the type where there is none.
+    /// Its topic; defaults to the type.
     pub topic: Option<String>,
-    /// Its key; the id where there is none.
+    /// Its key; defaults to the id.
     pub key: Option<String>,
     /// When the row was written.
     pub created_at: DateTime<Utc>,
-    /// None where it is too large.
+    /// The payload; `None` if it is too large to be read.
     pub payload: Option<Bytes>,
 }
 
 impl Written {
-    /// The envelope that the row holds. `source` is asked for where the further attributes do not name one.
+    /// Builds the row's envelope. `source` is called if the headers name none.
     ///
     /// # Errors
-    /// When it could not be sent.
+    /// If the envelope is invalid.
     pub fn envelope(
         self,
         seq: i64,
@@ -111,12 +112,12 @@ pub struct Attributes<'e> {
 }
 
 impl<'e> Attributes<'e> {
-    /// All of them.
+    /// All attributes.
     pub fn of(envelope: &'e Envelope) -> Self {
         Self { envelope, timed: true }
     }
 
-    /// Without the time: it is that of the row, when there will be one in the outbox.
+    /// All but the time, for a scheduled envelope, which gets the time of its outbox row.
     pub fn untimed(envelope: &'e Envelope) -> Self {
         Self { envelope, timed: false }
     }

@@ -25,7 +25,7 @@ impl Parked {
     /// Reads a message whose lane `consumer` has claimed for the time `holds`.
     ///
     /// # Errors
-    /// When a column is missing, or is something else.
+    /// If a column is missing or has another type.
     pub fn from_row(row: &dyn Columns, consumer: &str, holds: Duration) -> Result<Self, Unreadable> {
         Ok(Self {
             lane: Lane::from_row(row)?,
@@ -44,7 +44,7 @@ impl Parked {
     }
 }
 
-/// Whatever stands there: it has to be found and discarded all the same.
+/// Tolerates an unknown owner or class, so that the dead letter can still be found and discarded.
 impl FromRow for DeadLetter {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let (by, class): (String, String) = (row.get("by")?, row.get("class")?);
