@@ -5,17 +5,17 @@
 
 use crate::{
     error::class_of_commit,
-    record::{Columns, text},
+    record::{Columns, texts},
     store::{Inner, micros},
 };
 use malote_core::{ClaimDue, Class, Due, Parked};
 use sqlx::{PgConnection, Row, postgres::PgRow};
 use std::time::Duration;
 
-/// Lanes that are looked at for one that needs no token, when there is none.
-const LOOKED_AT: i64 = 2_000;
+/// How many lanes are scanned for one that needs no token, when the retry budget is empty.
+const SCAN_LIMIT: i64 = 2_000;
 /// The delay before a due lane that is in use is tried again.
-pub(crate) const SOON: Duration = Duration::from_millis(100);
+pub(crate) const BUSY_LANE_DELAY: Duration = Duration::from_millis(100);
 
 impl Inner {
     pub(crate) async fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> Result<Due, sqlx::Error> {
@@ -38,12 +38,12 @@ impl Inner {
         } else {
             // the lane is in use, or the tokens are used up
             let token = Duration::try_from_secs_f64(1.0 / ask.budget.per_second).unwrap_or(Duration::from_secs(1));
-            Some(token.clamp(Duration::from_millis(1), SOON.max(token.min(Duration::from_secs(1)))))
+            Some(token.clamp(Duration::from_millis(1), BUSY_LANE_DELAY.max(token.min(Duration::from_secs(1)))))
         };
         Self::claimed(tx, heads, next).await
     }
 
-    /// Those whose head waits for a process that handles its type.
+    /// Claims lanes whose head waits for a handler of one of `types`.
     pub(crate) async fn claim_unhandled(
         &self,
         consumer: &str,
@@ -51,8 +51,7 @@ impl Inner {
         ask: &ClaimDue,
     ) -> Result<Due, sqlx::Error> {
         let mut tx = self.begin().await?;
-        let types: Vec<String> = types.iter().map(|kind| text(kind)).collect();
-        let lanes = self.sql.claim_unhandled_lanes.query().bind(consumer).bind(types).bind(i64::from(ask.most));
+        let lanes = self.sql.claim_unhandled_lanes.query().bind(consumer).bind(texts(types)).bind(i64::from(ask.most));
         let lanes = lanes.fetch_all(&mut *tx).await?;
         if lanes.is_empty() {
             tx.rollback().await?;
@@ -76,7 +75,7 @@ impl Inner {
         }
     }
 
-    /// How many second attempts may be made now.
+    /// Refills the retry budget, and returns its tokens.
     async fn tokens(&self, connection: &mut PgConnection, consumer: &str, ask: &ClaimDue) -> Result<f64, sqlx::Error> {
         let budget = self.sql.refill_retry_budget.query().bind(consumer);
         budget.bind(ask.budget.per_second).bind(ask.budget.burst).fetch_one(connection).await?.try_get("tokens")
@@ -103,7 +102,7 @@ impl Inner {
     ) -> Result<Vec<PgRow>, sqlx::Error> {
         let lanes = self.sql.claim_due_lanes.query().bind(consumer).bind(i64::from(ask.most)).bind(tokens >= 1.0);
         let lanes =
-            lanes.bind(LOOKED_AT.max(i64::from(ask.most))).bind(ask.suspect).fetch_all(&mut *connection).await?;
+            lanes.bind(SCAN_LIMIT.max(i64::from(ask.most))).bind(ask.suspect).fetch_all(&mut *connection).await?;
         let mut empty = Vec::new();
         for row in &lanes {
             if row.try_get("empty")? {

@@ -39,16 +39,16 @@ use std::{
 use tokio::sync::{Notify, Semaphore};
 
 /// The maximum lifetime of a connection, so that a failover behind a DNS name is noticed.
-pub(crate) const OLDEST: Duration = Duration::from_secs(15 * 60);
+pub(crate) const MAX_LIFETIME: Duration = Duration::from_secs(15 * 60);
 
 /// How long a connection may take to end what was left running on it, before it is thrown away.
-const CLEANING: Duration = Duration::from_secs(10);
+const CLEAN_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Connections reserved for background tasks, if the pool is larger.
-const OWN: u32 = 2;
+const RESERVED_CONNECTIONS: u32 = 2;
 
 /// The timeout of the extra connection that diagnoses a connection failure.
-pub(crate) const SINGLE: Duration = Duration::from_secs(2);
+pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Settings of a [`Postgres`].
 #[derive(Clone)]
@@ -149,12 +149,12 @@ impl Builder {
         let patience = if self.at_once { Duration::ZERO } else { self.patience };
         let options = hosts.first(patience).await.map_err(failed)?;
         let cutoff = Arc::new(ConnectionCutoff::default());
-        let own_limits = Arc::new(SessionTimeouts::default());
-        let pool = self.pool(&options, &cutoff, &own_limits);
+        let session_timeouts = Arc::new(SessionTimeouts::default());
+        let pool = self.pool(&options, &cutoff, &session_timeouts);
         let relay = self.relay_pool(&options, &cutoff);
         self.check(&pool, &options).await.map_err(failed)?;
         let lost = cutoff.lost.clone();
-        let store = Postgres::new(Inner {
+        let inner = Arc::new(Inner {
             request_permits: Arc::new(Semaphore::new(request_permits(self.connections))),
             pool,
             relay,
@@ -162,7 +162,7 @@ impl Builder {
             wake: Wake::new(&schema, (!self.behind_pooler).then_some(options)),
             schema,
             cutoff,
-            own_limits,
+            session_timeouts,
             behind_pooler: self.behind_pooler,
             partition_rows: self.partition_rows,
             keep_outbox: self.keep_outbox,
@@ -172,9 +172,9 @@ impl Builder {
             expectations: Expectations::default(),
         });
         if hosts.all().len() > 1 {
-            tokio::spawn(hosts.follow(Arc::downgrade(&store.inner), lost));
+            tokio::spawn(hosts.follow(Arc::downgrade(&inner), lost));
         }
-        Ok(store)
+        Ok(Postgres { inner })
     }
 
     fn options(&self, url: &str) -> Result<PgConnectOptions, Problem> {
@@ -192,25 +192,18 @@ impl Builder {
         &self,
         options: &PgConnectOptions,
         cutoff: &Arc<ConnectionCutoff>,
-        own_limits: &Arc<SessionTimeouts>,
+        session_timeouts: &Arc<SessionTimeouts>,
     ) -> PgPool {
-        let (before, after, own_limits) = (cutoff.clone(), cutoff.clone(), own_limits.clone());
+        let (after, session_timeouts) = (cutoff.clone(), session_timeouts.clone());
         let behind_pooler = self.behind_pooler;
-        PgPoolOptions::new()
+        self.pool_options(cutoff)
             .max_connections(self.connections)
-            .acquire_timeout(self.patience)
-            .max_lifetime(OLDEST)
-            .test_before_acquire(false)
             .after_connect(move |connection, _| {
-                let own_limits = own_limits.clone();
+                let session_timeouts = session_timeouts.clone();
                 Box::pin(async move {
                     keep_alive(connection).await?;
-                    own_limits.ask(connection).await
+                    session_timeouts.ask(connection).await
                 })
-            })
-            .before_acquire(move |_, is| {
-                let trusted = before.covers(is.age);
-                Box::pin(async move { Ok(trusted) })
             })
             .after_release(move |connection, is| {
                 let trusted = after.covers(is.age);
@@ -221,21 +214,21 @@ impl Builder {
             .connect_lazy_with(options.clone())
     }
 
-    /// The relay's own connections: it must get on while the handlers use all others. Nothing but its
-    /// few statements runs on them, so they need no check when they return.
+    /// The relay has its own connections, so that handlers cannot starve it. Only its statements run on them, so they
+    /// need no check when they return.
     fn relay_pool(&self, options: &PgConnectOptions, cutoff: &Arc<ConnectionCutoff>) -> PgPool {
-        let before = cutoff.clone();
+        let pool = self.pool_options(cutoff).max_connections(2);
+        pool.after_connect(|connection, _| Box::pin(keep_alive(connection))).connect_lazy_with(for_relay(options))
+    }
+
+    /// Neither pool tests a connection before use; both discard those older than the cutoff.
+    fn pool_options(&self, cutoff: &Arc<ConnectionCutoff>) -> PgPoolOptions {
+        let cutoff = cutoff.clone();
         PgPoolOptions::new()
-            .max_connections(2)
             .acquire_timeout(self.patience)
-            .max_lifetime(OLDEST)
+            .max_lifetime(MAX_LIFETIME)
             .test_before_acquire(false)
-            .after_connect(|connection, _| Box::pin(keep_alive(connection)))
-            .before_acquire(move |_, is| {
-                let trusted = before.covers(is.age);
-                Box::pin(async move { Ok(trusted) })
-            })
-            .connect_lazy_with(for_relay(options))
+            .before_acquire(move |_, is| Box::pin(std::future::ready(Ok(cutoff.covers(is.age)))))
     }
 
     async fn check(&self, pool: &PgPool, options: &PgConnectOptions) -> Result<(), Problem> {
@@ -264,7 +257,7 @@ impl Builder {
 
 /// How many connections external callers may hold at once; the rest are for background tasks.
 fn request_permits(connections: u32) -> usize {
-    connections.saturating_sub(OWN).max(1) as usize
+    connections.saturating_sub(RESERVED_CONNECTIONS).max(1) as usize
 }
 
 /// For the relay's connections the planner is told what it cannot know: a partition that is empty now will be large when the
@@ -280,7 +273,7 @@ pub(crate) fn for_relay(options: &PgConnectOptions) -> PgConnectOptions {
     ])
 }
 
-/// Sees to it that the server notices when this machine is gone.
+/// Enables TCP keepalives, so that the server notices a dead client.
 async fn keep_alive(connection: &mut PgConnection) -> Result<(), sqlx::Error> {
     // by the simple protocol, which prepares nothing
     connection.execute(include_str!("../sql/keep_alive.sql")).await.map(drop)
@@ -303,7 +296,7 @@ fn describe_hosts(hosts: &[PgConnectOptions]) -> String {
 
 /// The error that prevents a connection.
 async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
-    match tokio::time::timeout(SINGLE, options.connect()).await {
+    match tokio::time::timeout(PROBE_TIMEOUT, options.connect()).await {
         Ok(Err(error)) => error,
         _ => sqlx::Error::PoolTimedOut,
     }
@@ -336,7 +329,7 @@ async fn clean(connection: &mut PgConnection, behind_pooler: bool) -> Result<(),
             false => connection.prepare("SELECT".into_sql_str()).await.map(drop),
         }
     };
-    tokio::time::timeout(CLEANING, quiet).await.map_err(|late| sqlx::Error::Io(late.into()))??;
+    tokio::time::timeout(CLEAN_TIMEOUT, quiet).await.map_err(|late| sqlx::Error::Io(late.into()))??;
     // The pool tests the connection right after this, and waits for both answers together.
     connection.execute("BEGIN; ROLLBACK").now_or_never().transpose().map(drop)
 }
@@ -376,7 +369,7 @@ impl ConnectionCutoff {
         made >= Duration::from_micros(self.since.load(Ordering::Relaxed))
     }
 
-    /// Takes note of an error: if it says that the server is gone, what is older than now is replaced.
+    /// Moves the cutoff to now if the error shows that the server was lost.
     pub(crate) fn learn(&self, error: &(dyn Error + 'static)) {
         if invalidates_connection(error) {
             let now = self.start.elapsed().as_micros().try_into().unwrap_or(u64::MAX);

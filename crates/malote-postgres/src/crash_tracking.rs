@@ -1,6 +1,6 @@
 //! Records partition owners and unfinished runs, to identify messages that crash their process.
 
-use crate::{Tx, record::text, sql::Statement, store::Inner};
+use crate::{Tx, record::texts, sql::Statement, store::Inner};
 use malote_core::{ProcessId, StoreError};
 use sqlx::Row;
 use std::collections::{HashMap, HashSet};
@@ -17,10 +17,8 @@ impl Inner {
         }
         let take = async {
             let (topics, numbers): (Vec<String>, Vec<i32>) = partitions.iter().cloned().unzip();
-            let mut session = self.session().await?;
             let query = self.sql.claim_custody.query().bind(consumer).bind(who.0).bind(topics).bind(numbers);
-            let rows = query.fetch_all(&mut *session).await?;
-            session.done().await?;
+            let rows = self.fetch_all(query).await?;
             rows.iter()
                 .map(|row| Ok((row.try_get("topic")?, row.try_get("partition")?)))
                 .collect::<Result<HashSet<(String, i32)>, sqlx::Error>>()
@@ -30,28 +28,20 @@ impl Inner {
     }
 
     pub(crate) async fn give_back(&self, consumer: &str, who: ProcessId) -> Result<(), StoreError> {
-        let give = async {
-            let mut session = self.session().await?;
-            self.sql.release_custody.query().bind(consumer).bind(who.0).execute(&mut *session).await?;
-            session.done().await
-        };
-        give.await.map_err(|error| self.failed(format!("giving back the partitions of {consumer}"), error))
+        let released = self.execute(self.sql.release_custody.query().bind(consumer).bind(who.0)).await;
+        released.map(drop).map_err(|error| self.failed(format!("giving back the partitions of {consumer}"), error))
     }
 
-    pub(crate) async fn runs(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.counts(&self.sql.list_open_runs, consumer, what).await
-    }
-
-    pub(crate) async fn runs_begin(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.counts(&self.sql.begin_runs, consumer, what).await
-    }
-
-    async fn counts(&self, sql: &Statement, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
+    /// Runs a statement that returns unfinished runs, and gives their number for each of `what`.
+    pub(crate) async fn count_runs(
+        &self,
+        sql: &Statement,
+        consumer: &str,
+        what: &[String],
+    ) -> Result<Vec<u32>, StoreError> {
         let names = texts(what);
         let count = async {
-            let mut session = self.session().await?;
-            let rows = sql.query().bind(consumer).bind(&names).fetch_all(&mut *session).await?;
-            session.done().await?;
+            let rows = self.fetch_all(sql.query().bind(consumer).bind(&names)).await?;
             rows.iter()
                 .map(|row| Ok((row.try_get("what")?, row.try_get("begun")?)))
                 .collect::<Result<HashMap<String, i32>, sqlx::Error>>()
@@ -64,8 +54,4 @@ impl Inner {
         let ended = self.sql.end_runs.query().bind(consumer).bind(texts(what)).execute(&mut **tx).await;
         ended.map(drop).map_err(|error| self.failed(format!("ending runs of {consumer}"), error))
     }
-}
-
-fn texts(what: &[String]) -> Vec<String> {
-    what.iter().map(|what| text(what)).collect()
 }

@@ -15,7 +15,7 @@ use sqlx::{PgConnection, Row};
 
 impl Inner {
     /// Stores a dead letter. With `hold`, it blocks its lane until an operator acts.
-    pub(crate) async fn give_up(&self, tx: &mut Tx, dead: &DeadLetter, hold: bool) -> Result<(), StoreError> {
+    pub(crate) async fn store_dead_letter(&self, tx: &mut Tx, dead: &DeadLetter, hold: bool) -> Result<(), StoreError> {
         let written = self.write_letter(tx, dead, hold).await;
         written.map_err(|error| self.failed(format!("setting aside for {}", dead.by), error))
     }

@@ -91,7 +91,7 @@ pub enum Problem {
     /// A payload column of a type that is not known.
     #[error("the payload is of type {0}; json, jsonb, text, character varying or bytea are needed")]
     Payload(String),
-    /// What was asked for cannot be done.
+    /// The request cannot be carried out, for the reason given.
     #[error("{0}")]
     Refused(&'static str),
     /// The database's own error.
@@ -147,11 +147,15 @@ impl Problem {
     }
 }
 
+/// The error for an argument that cannot be serialised.
+pub(crate) fn unwritable(error: serde_json::Error) -> sqlx::Error {
+    sqlx::Error::Encode(error.into())
+}
+
 pub(crate) fn sqlstate(error: &sqlx::Error) -> Option<String> {
     error.as_database_error().and_then(|e| e.code()).map(Into::into)
 }
 
-/// What an error of the driver means.
 pub(crate) fn class_of(error: &sqlx::Error) -> Class {
     use sqlx::Error as E;
     match error {
@@ -207,7 +211,7 @@ pub(crate) fn classify(error: &(dyn Error + Send + Sync + 'static)) -> Class {
     causes(error).find_map(known).unwrap_or(Class::Transient)
 }
 
-/// What is left of the driver's error in the causes of an error type that shows it as its own (`transparent`).
+/// How the driver's error appears in the source chain of a `#[error(transparent)]` wrapper.
 type Refusal = Box<dyn DatabaseError>;
 
 fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn Error + 'static)> {
@@ -221,8 +225,8 @@ pub(crate) fn blames_rows(error: &StoreError) -> bool {
         && sqlstate(error).is_some_and(|state| state.starts_with("23") || state.starts_with("42"))
 }
 
-/// Whether the connection that said this should be replaced, and with it those that are as old: the
-/// server is gone or stopping, has been demoted and takes no writes, or a table has changed under prepared statements.
+/// Whether this error invalidates its connection and all older ones: the server is gone, stopping or demoted, or a
+/// table has changed under prepared statements.
 pub(crate) fn invalidates_connection(error: &(dyn Error + 'static)) -> bool {
     use sqlx::Error as E;
     let is_lost = |state: &str| state == "25006" || state.starts_with("57P") || state.starts_with("08");

@@ -48,7 +48,7 @@ impl Inner {
     }
 }
 
-/// As `begin_flows.sql` takes them. A key is that of a lane: an index takes it, however long it is.
+/// The argument of `begin_flows.sql`. Keys are shortened like those of lanes, so that they fit an index.
 pub(crate) fn begun_rows(begun: &NewFlows) -> String {
     let each = begun.iter().map(|(flow, (event, within))| {
         json!({

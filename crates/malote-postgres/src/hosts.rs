@@ -3,7 +3,7 @@
 //! The driver supports one host. This module tries each in turn and points the pools at the first suitable one, and
 //! repeats that when a connection is lost or the server becomes read-only.
 
-use crate::{Problem, connect::SINGLE, store::Inner};
+use crate::{Problem, connect::PROBE_TIMEOUT, store::Inner};
 use sqlx::{ConnectOptions, Connection, Executor, Row, postgres::PgConnectOptions};
 use std::{
     sync::{Arc, Weak},
@@ -11,18 +11,18 @@ use std::{
 };
 use tokio::sync::Notify;
 
-/// Between two rounds while none will do.
+/// The delay between attempts while no host is suitable.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// Where the server may be.
+/// The hosts of a URL.
 pub(crate) struct Hosts {
     all: Vec<PgConnectOptions>,
-    /// Whether it has to take writes.
+    /// Whether the host must accept writes.
     writes: bool,
 }
 
 impl Hosts {
-    /// Those of a URL; `options` reads one that has a single host.
+    /// Parses a URL; `options` parses one with a single host.
     pub(crate) fn of(url: &str, options: impl Fn(&str) -> Result<PgConnectOptions, Problem>) -> Result<Self, Problem> {
         let (urls, wanted) = split_hosts(url).ok_or(Problem::Url)?;
         let writes = match wanted {
@@ -39,7 +39,7 @@ impl Hosts {
         &self.all
     }
 
-    /// The one to begin with. Where there is no choice it need not be there yet.
+    /// Picks the initial host. A single host need not be reachable yet.
     pub(crate) async fn first(&self, patience: Duration) -> Result<PgConnectOptions, Problem> {
         if let ([only], false) = (&self.all[..], self.writes) {
             return Ok(only.clone());
@@ -53,11 +53,11 @@ impl Hosts {
         }
     }
 
-    /// The first that answers, and takes writes where it has to; or what is wrong with them.
+    /// Returns the first reachable and suitable host.
     async fn find(&self) -> Result<PgConnectOptions, Problem> {
         let mut why = Problem::Standby;
         for options in &self.all {
-            match tokio::time::timeout(SINGLE, self.is_suitable(options)).await {
+            match tokio::time::timeout(PROBE_TIMEOUT, self.is_suitable(options)).await {
                 Ok(Ok(true)) => return Ok(options.clone()),
                 Ok(Ok(false)) => {}
                 // a wrong password is the same everywhere, and does not pass
@@ -78,7 +78,7 @@ impl Hosts {
         Ok(!self.writes || row.try_get(0)?)
     }
 
-    /// Leads a store to another host when its own is lost, until it is dropped.
+    /// Redirects the store whenever its host is lost, until the store is dropped.
     pub(crate) async fn follow(self, store: Weak<Inner>, lost: Arc<Notify>) {
         loop {
             lost.notified().await;

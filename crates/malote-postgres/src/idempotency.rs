@@ -1,7 +1,8 @@
 //! Requests at the HTTP edge: a short committed claim, and an answer in the request's own transaction.
 
 use crate::{
-    Postgres, Problem, Tx,
+    Postgres, Tx,
+    error::unwritable,
     record::{self, text},
     store::{Inner, micros},
 };
@@ -30,8 +31,7 @@ impl IdempotencyStore for Postgres {
         answer: &StoredResponse,
     ) -> Result<bool, StoreError> {
         let doing = "recording the answer to a request";
-        let headers = serde_json::to_string(&answer.headers);
-        let headers = headers.map_err(|e| Problem::Database(sqlx::Error::Encode(e.into())).while_doing(doing))?;
+        let headers = serde_json::to_string(&answer.headers).map_err(|e| self.inner.failed(doing, unwritable(e)))?;
         let query = self.inner.sql.store_response.query().bind(name(request)).bind(owner);
         let query = query.bind(answer.status.cast_signed()).bind(headers).bind(answer.body.as_ref());
         let done = query.execute(&mut **tx).await.map_err(|error| self.inner.failed(doing, error))?;
@@ -41,12 +41,9 @@ impl IdempotencyStore for Postgres {
     async fn release(&self, request: &RequestKey, owner: Uuid) -> Result<bool, StoreError> {
         let release = async {
             let _place = self.inner.request_permit().await?;
-            let mut session = self.inner.session().await?;
-            let query = self.inner.sql.release_request.query().bind(name(request)).bind(owner);
-            let freed = query.execute(&mut *session).await?.rows_affected();
-            session.done().await.map(|()| freed == 1)
+            self.inner.execute(self.inner.sql.release_request.query().bind(name(request)).bind(owner)).await
         };
-        release.await.map_err(|error| self.inner.failed("releasing a request", error))
+        release.await.map(|released| released == 1).map_err(|error| self.inner.failed("releasing a request", error))
     }
 }
 

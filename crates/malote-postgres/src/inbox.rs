@@ -83,12 +83,12 @@ impl Inner {
         if events.is_empty() {
             return Ok(());
         }
-        let (ids, days): (Vec<_>, Vec<_>) = events.iter().map(|event| (event.event_id, event.day)).unzip();
+        let (ids, days) = columns(events.iter().copied());
         let query = self.sql.mark_inbox.query().bind(consumer).bind(ids).bind(days).bind(state);
         query.execute(connection).await.map(drop)
     }
 
-    /// Writes rows; says of each whether it was not there.
+    /// Inserts rows, and returns for each whether it is new.
     async fn write(
         &self,
         connection: &mut PgConnection,
@@ -114,7 +114,7 @@ impl Inner {
         Ok(rows.iter().map(|(row, _)| written.remove(row)).collect())
     }
 
-    /// Those of these rows that are there.
+    /// Returns the sources of those rows that exist.
     async fn sources(
         &self,
         connection: &mut PgConnection,
@@ -129,8 +129,8 @@ impl Inner {
         there.iter().map(|row| Ok((admission(row)?, row.try_get("source")?))).collect()
     }
 
-    /// Which of these events are in a transaction that is still open. That shows in nothing but the wait for it, so they
-    /// are admitted and undone: all, and where that has to wait, each half.
+    /// Finds the events that an open transaction has admitted. Only a lock wait reveals that, so they are admitted with
+    /// a short lock timeout and rolled back, bisecting on each timeout.
     pub(crate) async fn locked(&self, consumer: &str, events: &[&Envelope]) -> Result<Vec<bool>, StoreError> {
         let mut locked = vec![false; events.len()];
         let look = async {

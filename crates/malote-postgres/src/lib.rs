@@ -43,7 +43,6 @@ mod partitions;
 mod reader;
 mod record;
 mod relay;
-mod release;
 mod retention;
 mod saga;
 mod settings;

@@ -23,7 +23,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
 /// The version of the tables that this library knows.
 pub(crate) const KNOWN: i64 = MIGRATIONS[MIGRATIONS.len() - 1].0 as i64;
 
-/// Between two tries to get at a table that is in use.
+/// The delay before a migration that could not lock a table is retried.
 const AGAIN: Duration = Duration::from_millis(500);
 
 impl Postgres {
@@ -56,7 +56,7 @@ impl Postgres {
 }
 
 impl Inner {
-    /// False when it was taken before.
+    /// Returns `false` if the migration was already applied.
     async fn migrate(&self, version: i32, name: &str, sql: &str) -> Result<bool, sqlx::Error> {
         let mut tx = self.begin().await?;
         self.lock(&mut tx).await?;

@@ -1,6 +1,13 @@
 //! The outbox: transactions publish to it, and the relay reads it by position.
 
-use crate::{Problem, flow, sql::Statement, store::Inner, tx::still_open};
+use crate::{
+    error::unwritable,
+    flow,
+    record::column,
+    sql::{Query, Statement},
+    store::Inner,
+    tx::still_open,
+};
 use bytes::Bytes;
 use futures::TryStreamExt as _;
 use malote_core::{
@@ -8,11 +15,7 @@ use malote_core::{
     relay::{Ranges, Window},
     rows::{Attributes, Written},
 };
-use sqlx::{
-    PgConnection, Postgres, Row as _,
-    postgres::{PgArguments, PgRow},
-    query::Query,
-};
+use sqlx::{PgConnection, Row as _, postgres::PgRow};
 use std::sync::atomic::Ordering;
 use uuid::Uuid;
 
@@ -32,7 +35,8 @@ impl Inner {
         }
         // the outbox's own parameters are $1 to $6
         let begin = self.sql.begin_flows.with(&[("$1", "$7")]);
-        self.append_beside(&begin, flow::begun_rows(&flows.begun), connection, envelopes).await?;
+        let query = bind_all(&self.sql.append_outbox.with_cte(&begin), envelopes);
+        self.append_by(query.map(|query| query.bind(flow::begun_rows(&flows.begun))), connection, envelopes).await?;
         Ok(flows.begun.into_values().map(|(event, _)| event).collect())
     }
 
@@ -40,32 +44,20 @@ impl Inner {
     pub(crate) async fn append(&self, connection: &mut PgConnection, envelopes: &[Envelope]) -> Result<(), StoreError> {
         let query = match envelopes {
             [] => return Ok(()),
-            [envelope] => one(&self.sql.append_outbox_one, envelope),
-            _ => all(&self.sql.append_outbox, envelopes),
+            [envelope] => bind_one(&self.sql.append_outbox_one, envelope),
+            _ => bind_all(&self.sql.append_outbox, envelopes),
         };
         self.append_by(query, connection, envelopes).await
     }
 
-    /// Appends, and runs `other` with its one argument in the same round trip.
-    async fn append_beside(
-        &self,
-        other: &Statement,
-        argument: String,
-        connection: &mut PgConnection,
-        envelopes: &[Envelope],
-    ) -> Result<(), StoreError> {
-        let statement = self.sql.append_outbox.beside(other);
-        self.append_by(all(&statement, envelopes).map(|query| query.bind(argument)), connection, envelopes).await
-    }
-
     async fn append_by(
         &self,
-        query: serde_json::Result<Query<'_, Postgres, PgArguments>>,
+        query: serde_json::Result<Query>,
         connection: &mut PgConnection,
         envelopes: &[Envelope],
     ) -> Result<(), StoreError> {
         let doing = || format!("writing {} envelopes to the outbox", envelopes.len());
-        let query = query.map_err(|e| Problem::Database(sqlx::Error::Encode(e.into())).while_doing(doing()))?;
+        let query = query.map_err(|e| self.failed(doing(), unwritable(e)))?;
         let written = query.execute(&mut *connection).await.map_err(|error| self.failed(doing(), error))?;
         still_open(&written).map_err(|ended| ended.while_doing(doing()))
     }
@@ -85,20 +77,20 @@ impl Inner {
         window: &Window,
     ) -> Result<Read, sqlx::Error> {
         let limit = i64::try_from(window.limit).unwrap_or(i64::MAX).max(1);
-        let share = (UNEVEN * Read::BYTES / limit).min(Read::BYTES);
+        let share = (LARGE_ROW_FACTOR * Read::BYTES / limit).min(Read::BYTES);
         let sql = &self.sql;
         let rows = match window.gaps.is_empty() {
             true => sql.read_tail.clone(),
-            false => sql.read_gaps.around("{tail}", &sql.read_tail),
+            false => sql.read_gaps.nest("{tail}", &sql.read_tail),
         };
         if !self.has_large_rows.load(Ordering::Relaxed) {
-            let read = ask(&sql.read_outbox.around("{rows}", &rows), &mut *connection, window, share).await?;
+            let read = fetch_window(&sql.read_outbox.nest("{rows}", &rows), &mut *connection, window, share).await?;
             if !read.cut {
                 return Ok(read);
             }
         }
-        let bounded = sql.read_outbox.around("{rows}", &sql.read_bounded.around("{rows}", &rows));
-        let read = ask(&bounded, connection, window, Read::BYTES).await?;
+        let bounded = sql.read_outbox.nest("{rows}", &sql.read_bounded.nest("{rows}", &rows));
+        let read = fetch_window(&bounded, connection, window, Read::BYTES).await?;
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
         self.has_large_rows.store(read.rows.iter().any(is_large), Ordering::Relaxed);
         Ok(read)
@@ -106,9 +98,9 @@ impl Inner {
 }
 
 /// A row larger than this many times its share of [`Read::BYTES`] makes the next read add up the sizes.
-const UNEVEN: i64 = 4;
+const LARGE_ROW_FACTOR: i64 = 4;
 
-async fn ask(
+async fn fetch_window(
     statement: &Statement,
     connection: &mut PgConnection,
     window: &Window,
@@ -117,35 +109,29 @@ async fn ask(
     let (first, last) = bounds(&window.gaps);
     let limit = i64::try_from(window.limit).unwrap_or(i64::MAX);
     let query = statement.query().bind(window.high).bind(first).bind(last).bind(limit).bind(bytes);
-    let (mut shown, mut read) = (query.fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
-    while let Some(row) = shown.try_next().await? {
+    let (mut rows, mut read) = (query.fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
+    while let Some(row) = rows.try_next().await? {
         read.ended_below = row.try_get::<i64, _>(0)?.cast_unsigned();
-        // of the row, or of all up to it, and so of four bytes or eight
-        read.cut |= row.try_get_unchecked::<Option<i64>, _>(1)?.is_some_and(|come_to| come_to >= bytes);
+        // the row's size (int4), or the running total (int8)
+        read.cut |= row.try_get_unchecked::<Option<i64>, _>(1)?.is_some_and(|size| size >= bytes);
         read.rows.extend(decode(&row)?);
     }
     Ok(read)
 }
 
-/// Writes one envelope.
-fn one<'s>(statement: &'s Statement, e: &Envelope) -> serde_json::Result<Query<'s, Postgres, PgArguments>> {
+/// Binds the columns of one envelope.
+fn bind_one(statement: &Statement, e: &Envelope) -> serde_json::Result<Query> {
     let query = statement.query().bind(e.id).bind(&*e.kind).bind(&*e.topic).bind(&*e.key);
     Ok(query.bind(serde_json::to_string(&Attributes::of(e))?).bind(&*e.payload))
 }
 
-/// Writes envelopes, each column of them as an array.
-fn all<'s>(statement: &'s Statement, all: &[Envelope]) -> serde_json::Result<Query<'s, Postgres, PgArguments>> {
+/// Binds each column of the envelopes as an array.
+fn bind_all(statement: &Statement, all: &[Envelope]) -> serde_json::Result<Query> {
     let headers: Vec<String> =
         all.iter().map(|e| serde_json::to_string(&Attributes::of(e))).collect::<Result<_, _>>()?;
-    let query = statement
-        .query()
-        .bind(all.iter().map(|e| e.id).collect::<Vec<_>>())
-        .bind(all.iter().map(|e| &*e.kind).collect::<Vec<_>>())
-        .bind(all.iter().map(|e| &*e.topic).collect::<Vec<_>>())
-        .bind(all.iter().map(|e| &*e.key).collect::<Vec<_>>())
-        .bind(headers)
-        .bind(all.iter().map(|e| &*e.payload).collect::<Vec<_>>());
-    Ok(query)
+    let query = statement.query().bind(column(all, |e| e.id)).bind(column(all, |e| &*e.kind));
+    let query = query.bind(column(all, |e| &*e.topic)).bind(column(all, |e| &*e.key));
+    Ok(query.bind(headers).bind(column(all, |e| &*e.payload)))
 }
 
 /// The ends of ranges, each in an array of its own.

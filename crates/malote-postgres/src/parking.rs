@@ -3,7 +3,7 @@
 use crate::{
     Postgres, Tx,
     claim::{columns, count},
-    record::{self, text},
+    record::{self, column, text, texts},
     store::{Inner, micros},
 };
 use malote_core::{
@@ -11,18 +11,28 @@ use malote_core::{
     Release, StoreError, ToPark, cut_reason, inbox::PARKED,
 };
 use sqlx::{Row, postgres::PgRow};
-use std::{
-    borrow::Cow,
-    collections::{BTreeMap, BTreeSet, HashMap},
-};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 impl ParkingStore for Postgres {
     async fn lanes(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<Vec<LaneState>, StoreError> {
-        self.inner.lanes(tx, consumer, lanes).await
+        if lanes.is_empty() {
+            return Ok(Vec::new());
+        }
+        let states = self.inner.lane_states(tx, consumer, lanes).await;
+        let states = states
+            .map_err(|error| self.inner.failed(format!("asking for {} lanes of {consumer}", lanes.len()), error))?;
+        if states.is_empty() {
+            return Ok(vec![LaneState::Free; lanes.len()]);
+        }
+        let of = |lane: &Lane| states.get(&(text(&lane.topic), record::key(&lane.key).into_owned())).copied();
+        Ok(lanes.iter().map(|lane| of(lane).unwrap_or(LaneState::Free)).collect())
     }
 
     async fn lock_lanes(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
-        self.inner.lock_lanes(tx, consumer, lanes).await
+        let (topics, keys) = names(lanes);
+        let locked = self.inner.sql.lock_lanes.query().bind(consumer).bind(topics).bind(keys).execute(&mut **tx).await;
+        let doing = || format!("locking {} lanes of {consumer}", lanes.len());
+        locked.map(drop).map_err(|error| self.inner.failed(doing(), error))
     }
 
     async fn park(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), StoreError> {
@@ -31,11 +41,17 @@ impl ParkingStore for Postgres {
     }
 
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        self.inner.give_up(tx, dead, true).await
+        self.inner.store_dead_letter(tx, dead, true).await
     }
 
     async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
-        self.inner.pass(tx, consumer, lanes).await
+        if lanes.is_empty() {
+            return Ok(());
+        }
+        let query = self.inner.sql.count_passed.query().bind(consumer).bind(column(lanes, |lane| text(&lane.topic)));
+        let passed = query.bind(column(lanes, |lane| record::key(&lane.key))).execute(&mut **tx).await;
+        let doing = || format!("counting what {consumer} handled after a dead letter");
+        passed.map(drop).map_err(|error| self.inner.failed(doing(), error))
     }
 
     async fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> Result<Due, StoreError> {
@@ -49,12 +65,14 @@ impl ParkingStore for Postgres {
     }
 
     async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), StoreError> {
-        let noted = self.inner.note_release(consumer, types).await;
+        let query = self.inner.sql.record_release.query().bind(consumer).bind(Release::id(types));
+        let noted = self.inner.execute(query.bind(texts(types)).bind(micros(Release::REMEMBERED))).await.map(drop);
         noted.map_err(|error| self.inner.failed(format!("noting what {consumer} handles"), error))
     }
 
     async fn releases(&self, consumer: &str) -> Result<Vec<Release>, StoreError> {
-        let releases = self.inner.releases(consumer).await;
+        let query = self.inner.sql.list_releases.query().bind(consumer).bind(micros(Release::REMEMBERED));
+        let releases = self.inner.fetch_all(query).await.and_then(|rows| record::read_all(&rows));
         releases.map_err(|error| self.inner.failed(format!("asking what other processes of {consumer} handle"), error))
     }
 
@@ -85,11 +103,11 @@ impl ParkingStore for Postgres {
     }
 
     async fn runs(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.inner.runs(consumer, what).await
+        self.inner.count_runs(&self.inner.sql.list_open_runs, consumer, what).await
     }
 
     async fn runs_begin(&self, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
-        self.inner.runs_begin(consumer, what).await
+        self.inner.count_runs(&self.inner.sql.begin_runs, consumer, what).await
     }
 
     async fn runs_ended(&self, tx: &mut Tx, consumer: &str, what: &[String]) -> Result<(), StoreError> {
@@ -98,22 +116,8 @@ impl ParkingStore for Postgres {
 }
 
 impl Inner {
-    async fn lanes(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<Vec<LaneState>, StoreError> {
-        if lanes.is_empty() {
-            return Ok(Vec::new());
-        }
-        let states = self.not_free(tx, consumer, lanes).await;
-        let states =
-            states.map_err(|error| self.failed(format!("asking for {} lanes of {consumer}", lanes.len()), error))?;
-        if states.is_empty() {
-            return Ok(vec![LaneState::Free; lanes.len()]);
-        }
-        let of = |lane: &Lane| states.get(&(text(&lane.topic), record::key(&lane.key).into_owned())).copied();
-        Ok(lanes.iter().map(|lane| of(lane).unwrap_or(LaneState::Free)).collect())
-    }
-
-    /// The state of those that are there, by topic and key.
-    async fn not_free(
+    /// Returns the states of the lanes that exist, by topic and key.
+    async fn lane_states(
         &self,
         tx: &mut Tx,
         consumer: &str,
@@ -131,48 +135,26 @@ impl Inner {
         rows.iter().map(of).collect()
     }
 
-    async fn lock_lanes(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
-        let (topics, keys) = names(lanes);
-        let locked = self.sql.lock_lanes.query().bind(consumer).bind(topics).bind(keys).execute(&mut **tx).await;
-        locked.map(drop).map_err(|error| self.failed(format!("locking {} lanes of {consumer}", lanes.len()), error))
-    }
-
-    async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
-        if lanes.is_empty() {
-            return Ok(());
-        }
-        let topics: Vec<String> = lanes.iter().map(|lane| text(&lane.topic)).collect();
-        let keys: Vec<Cow<'_, str>> = lanes.iter().map(|lane| record::key(&lane.key)).collect();
-        let keys: Vec<&str> = keys.iter().map(AsRef::as_ref).collect();
-        let query = self.sql.count_passed.query().bind(consumer).bind(topics).bind(keys);
-        let passed = query.execute(&mut **tx).await;
-        passed
-            .map(drop)
-            .map_err(|error| self.failed(format!("counting what {consumer} handled after a dead letter"), error))
-    }
-
     async fn park(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), sqlx::Error> {
         if letters.is_empty() {
             return Ok(());
         }
         self.make_lanes(tx, consumer, letters).await?;
-        let topics: Vec<String> = letters.iter().map(|l| text(&l.lane.topic)).collect();
-        let keys: Vec<Cow<'_, str>> = letters.iter().map(|l| record::key(&l.lane.key)).collect();
         let failed = || letters.iter().map(|l| l.setback.as_ref());
         let (first, last) = spans(letters);
-        let query = self.sql.park_messages.query().bind(consumer).bind(topics);
-        let query = query.bind(keys.iter().map(AsRef::as_ref).collect::<Vec<&str>>());
-        let query = query.bind(letters.iter().map(|l| text(&l.what)).collect::<Vec<_>>());
-        let query = query.bind(letters.iter().map(|l| l.admission.map(|a| a.event_id)).collect::<Vec<_>>());
-        let query = query.bind(letters.iter().map(|l| l.admission.map(|a| a.day)).collect::<Vec<_>>());
-        let query = query.bind(letters.iter().map(|l| l.kind.as_deref().map(text)).collect::<Vec<_>>());
+        let query = self.sql.park_messages.query().bind(consumer).bind(column(letters, |l| text(&l.lane.topic)));
+        let query = query.bind(column(letters, |l| record::key(&l.lane.key)));
+        let query = query.bind(column(letters, |l| text(&l.what)));
+        let query = query.bind(column(letters, |l| l.admission.map(|a| a.event_id)));
+        let query = query.bind(column(letters, |l| l.admission.map(|a| a.day)));
+        let query = query.bind(column(letters, |l| l.kind.as_deref().map(text)));
         let query = query.bind(failed().map(|f| f.map_or(0, |f| count(f.attempts))).collect::<Vec<_>>());
         let query = query.bind(failed().map(|f| f.map(|f| f.class.as_str())).collect::<Vec<_>>());
         let query = query.bind(failed().map(|f| f.map(|f| cut_reason(&f.error))).collect::<Vec<_>>());
         let query =
             query.bind(failed().map(|f| f.map_or_else(|| "[]".into(), |f| f.history.to_json())).collect::<Vec<_>>());
-        let query = query.bind(letters.iter().map(|l| l.record.key.as_deref()).collect::<Vec<_>>());
-        let query = query.bind(letters.iter().map(|l| l.record.payload.as_deref()).collect::<Vec<_>>());
+        let query = query.bind(column(letters, |l| l.record.key.as_deref()));
+        let query = query.bind(column(letters, |l| l.record.payload.as_deref()));
         let query = query.bind(first).bind(last);
         let query = query.bind(letters.iter().flat_map(|l| record::names(&l.record)).collect::<Vec<_>>());
         let query = query.bind(letters.iter().flat_map(|l| record::values(&l.record)).collect::<Vec<_>>());
@@ -181,7 +163,7 @@ impl Inner {
         self.mark_inbox(tx, consumer, &events, PARKED).await
     }
 
-    /// Lanes that are new are due when their first letter is; a head makes its lane due where nothing waits.
+    /// Creates missing lanes, due with their first message. A failed message also makes an idle lane due.
     async fn make_lanes(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), sqlx::Error> {
         let mut lanes = BTreeMap::new();
         for letter in letters {
@@ -203,7 +185,7 @@ impl Inner {
     }
 }
 
-/// The columns of lanes, each lane once, in one order for all.
+/// Topics and keys of the distinct lanes, sorted so that all transactions lock them in one order.
 fn names(lanes: &[Lane]) -> (Vec<String>, Vec<String>) {
     let once: BTreeSet<(String, String)> =
         lanes.iter().map(|lane| (text(&lane.topic), record::key(&lane.key).into_owned())).collect();

@@ -13,6 +13,7 @@
 //! cannot get its lock is left for the next run. See docs/decisions/0007-partitions-of-the-outbox.md.
 
 use crate::{
+    error::sqlstate,
     sql::Statement,
     store::{Inner, micros},
 };
@@ -56,7 +57,7 @@ pub(crate) enum DdlOutcome {
 }
 
 impl Inner {
-    /// Does what is due, in bounded time; says what it did.
+    /// Runs a bounded amount of maintenance, and returns a summary.
     pub(crate) async fn upkeep(&self, cursor: &Cursor) -> Result<String, StoreError> {
         let mut did = Vec::new();
         let kept = async {
@@ -171,11 +172,9 @@ impl Inner {
         if self.keep_outbox.is_zero() {
             return Ok(false);
         }
-        let mut session = self.session().await?;
         let statement = self.sql.check_partition_age.with(&[("NAME", &partition.name)]);
-        let row = statement.query().bind(micros(self.keep_outbox)).fetch_optional(&mut *session).await?;
-        session.done().await?;
-        row.map_or(Ok(false), |row| row.try_get("young"))
+        let rows = self.fetch_all(statement.query().bind(micros(self.keep_outbox))).await?;
+        rows.first().map_or(Ok(false), |row| row.try_get("young"))
     }
 
     /// Drops partitions that were emptied before this run, all at once: it is one lock.
@@ -202,10 +201,8 @@ impl Inner {
     async fn remove_strays(&self, floor: i64, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
         let mut removed = 0;
         for _ in 0..STEPS {
-            let mut session = self.session().await?;
             let query = self.sql.remove_published.query().bind(floor).bind(BATCH).bind(micros(self.keep_outbox));
-            let gone = query.execute(&mut *session).await?.rows_affected();
-            session.done().await?;
+            let gone = self.execute(query).await?;
             removed += gone;
             if gone < BATCH.cast_unsigned() {
                 break;
@@ -259,6 +256,5 @@ impl Inner {
 
 /// A lock timeout, rows of the range in DEFAULT, or concurrent maintenance by another version.
 fn is_blocked(error: &sqlx::Error) -> bool {
-    let code = error.as_database_error().and_then(|e| e.code());
-    matches!(code.as_deref(), Some("55P03" | "57014" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))
+    matches!(sqlstate(error).as_deref(), Some("55P03" | "57014" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))
 }

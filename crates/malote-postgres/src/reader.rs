@@ -6,8 +6,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long it is kept before it goes back, so that the pool can see to its age.
-const KEPT: Duration = Duration::from_secs(60);
+/// After this the connection returns to the pool, which enforces its lifetime.
+const MAX_HOLD: Duration = Duration::from_secs(60);
 
 /// The connection while nothing is read, and since when it is kept.
 #[derive(Default)]
@@ -16,7 +16,7 @@ pub(crate) struct Reader(Mutex<Option<(Instant, Session)>>);
 impl Inner {
     pub(crate) async fn reader(&self) -> Result<(Instant, Session), sqlx::Error> {
         let kept = self.reader.lock().take();
-        let is_good = |(since, _): &(Instant, _)| since.elapsed() < KEPT && self.cutoff.covers(since.elapsed());
+        let is_good = |(since, _): &(Instant, _)| since.elapsed() < MAX_HOLD && self.cutoff.covers(since.elapsed());
         match kept.filter(is_good) {
             Some(kept) => Ok(kept),
             None => Ok((Instant::now(), self.relay_session().await?)),
@@ -38,13 +38,13 @@ impl Reader {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// There will be no reads for a while.
-    pub(crate) fn rest(&self) {
+    /// Returns the connection to the pool.
+    pub(crate) fn release(&self) {
         drop(self.lock().take());
     }
 }
 
-/// The pool takes a connection back by a task, and there may be no runtime any more.
+/// Detaches the connection, because returning it to the pool needs a runtime.
 impl Drop for Reader {
     fn drop(&mut self) {
         if let Some((_, Session::Plain(connection))) = self.lock().take() {

@@ -1,4 +1,4 @@
-//! How PostgreSQL keeps what the core reads: bytes as they came, text freed of what it cannot hold, ages in seconds.
+//! Column encodings on PostgreSQL: raw bytes, text without NUL, and ages in seconds.
 
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate, Utc};
@@ -15,7 +15,7 @@ pub(crate) use malote_core::rows::text;
 /// The longest key that an index takes beside its consumer and topic, with room to spare, in bytes.
 const LONGEST: usize = 1024;
 
-/// A key as the tables of lanes know it: of one that no index could hold, its beginning and a hash.
+/// A key as the lane tables store it. One that is too long for an index becomes a prefix and a hash.
 pub(crate) fn key(key: &str) -> Cow<'_, str> {
     if key.len() <= LONGEST && !key.contains('\0') {
         return Cow::Borrowed(key);
@@ -26,6 +26,11 @@ pub(crate) fn key(key: &str) -> Cow<'_, str> {
     }
     let hash = Uuid::new_v5(&Uuid::NAMESPACE_OID, key.as_bytes());
     Cow::Owned(format!("{}… {hash}", &key[..key.floor_char_boundary(LONGEST / 2)]))
+}
+
+/// Several texts as an array that PostgreSQL can store.
+pub(crate) fn texts(all: &[String]) -> Vec<String> {
+    column(all, |one| text(one))
 }
 
 /// One column of rows, as the array that `unnest` takes.
@@ -74,6 +79,11 @@ impl rows::Columns for Columns<'_> {
 
 pub(crate) fn read<T: FromRow>(row: &PgRow) -> Result<T, sqlx::Error> {
     T::from_row(&Columns(row)).map_err(sqlx::Error::Decode)
+}
+
+/// Decodes all rows.
+pub(crate) fn read_all<T: FromRow>(rows: &[PgRow]) -> Result<Vec<T>, sqlx::Error> {
+    rows.iter().map(read).collect()
 }
 
 /// The names of a record's headers, as columns hold them.

@@ -15,19 +15,19 @@ impl Inner {
         who: ProcessId,
         lasts: Duration,
     ) -> Result<LeaseOutcome, StoreError> {
-        let taken = self.ask_lease(name, who, lasts).await;
+        let taken = self.acquire_lease(name, who, lasts).await;
         let taken = taken.map_err(|error| self.failed(format!("taking the lease of relay {name}"), error))?;
         self.leads(name, matches!(taken, LeaseOutcome::Mine { .. }).then_some(lasts));
         Ok(taken)
     }
 
-    async fn ask_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
+    async fn acquire_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
         loop {
             let mut session = self.relay_session().await?;
             let ask = self.sql.take_lease.query().bind(name).bind(who.0).bind(micros(lasts));
             if let Some(row) = ask.fetch_optional(&mut *session).await? {
                 session.done().await?;
-                return answer(&row, name, who, lasts);
+                return lease_outcome(&row, name, who, lasts);
             }
             self.sql.create_relay.query().bind(name).execute(&mut *session).await?;
             session.done().await?;
@@ -36,12 +36,8 @@ impl Inner {
 
     pub(crate) async fn release_lease(&self, lease: &Lease) -> Result<(), StoreError> {
         self.leads(&lease.name, None);
-        let release = async {
-            let mut session = self.relay_session().await?;
-            let query = self.sql.release_lease.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
-            query.execute(&mut *session).await?;
-            session.done().await
-        };
+        let query = self.sql.release_lease.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
+        let release = async { self.relay_session().await?.finish_with(query).await.map(drop) };
         release.await.map_err(|error| self.failed(format!("releasing the lease of relay {}", lease.name), error))
     }
 
@@ -62,7 +58,7 @@ impl Inner {
         if !name.starts_with("janitor ") {
             self.wake.leads(lasts);
             if lasts.is_none() {
-                self.reader.rest();
+                self.reader.release();
             }
         }
     }
@@ -85,16 +81,14 @@ impl Inner {
 
     pub(crate) async fn gap_holders(&self) -> Result<Vec<String>, StoreError> {
         let ask = async {
-            let mut session = self.relay_session().await?;
-            let rows = self.sql.list_gap_holders.query().fetch_all(&mut *session).await?;
-            session.done().await?;
+            let rows = self.relay_session().await?.finish_with(self.sql.list_gap_holders.query()).await?;
             rows.iter().map(|row| row.try_get("holder")).collect::<Result<Vec<String>, sqlx::Error>>()
         };
         ask.await.map_err(|error| self.failed("asking who holds gaps open", error))
     }
 }
 
-fn answer(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
+fn lease_outcome(row: &PgRow, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
     let Some(epoch) = row.try_get::<Option<i64>, _>("epoch")? else {
         let held: i64 = row.try_get("held_for")?;
         // No time left means that another process has just won the race.

@@ -23,12 +23,13 @@ impl RetentionStore for Postgres {
     }
 
     async fn keep_backlog(&self, consumer: &str, messages: u64, oldest: Duration) -> Result<(), StoreError> {
-        let kept = self.inner.keep_backlog(consumer, messages, oldest).await;
+        let query = self.inner.sql.save_backlog.query().bind(text(consumer)).bind(messages.cast_signed());
+        let kept = self.inner.execute(query.bind(micros(oldest))).await.map(drop);
         kept.map_err(|error| self.inner.failed("writing down what waits to be handled", error))
     }
 
     async fn keep_replayable(&self, young: Duration) -> Result<(), StoreError> {
-        let kept = self.inner.keep_replayable(young).await;
+        let kept = self.inner.execute(self.inner.sql.save_replay_limit.query().bind(seconds(young))).await.map(drop);
         kept.map_err(|error| self.inner.failed("writing down what may be replayed", error))
     }
 }
@@ -59,35 +60,16 @@ impl Inner {
         }
     }
 
-    async fn keep_backlog(&self, consumer: &str, messages: u64, oldest: Duration) -> Result<(), sqlx::Error> {
-        let mut session = self.session().await?;
-        let query =
-            self.sql.save_backlog.query().bind(text(consumer)).bind(messages.cast_signed()).bind(micros(oldest));
-        query.execute(&mut *session).await?;
-        session.done().await
-    }
-
-    async fn keep_replayable(&self, young: Duration) -> Result<(), sqlx::Error> {
-        let mut session = self.session().await?;
-        self.sql.save_replay_limit.query().bind(seconds(young)).execute(&mut *session).await?;
-        session.done().await
-    }
-
-    /// By one statement, which takes microseconds to keep and the most rows.
+    /// Prunes with a statement whose arguments are the retention in microseconds and the row limit.
     async fn prune_by(&self, statement: &Statement, what: Prune, most: u32) -> Result<Pruned, sqlx::Error> {
-        let mut session = self.session().await?;
-        let gone = statement.query().bind(micros(what.keep())).bind(i64::from(most));
-        let rows = gone.execute(&mut *session).await?.rows_affected();
-        session.done().await?;
+        let rows = self.execute(statement.query().bind(micros(what.keep())).bind(i64::from(most))).await?;
         Ok(batch(rows, most))
     }
 
     /// Counts what is due, up to `most`.
     async fn count_old(&self, what: Prune, most: u32) -> Result<Pruned, sqlx::Error> {
-        let mut session = self.session().await?;
         let query = self.sql.prune_count.query().bind(what.name()).bind(micros(what.keep())).bind(i64::from(most));
-        let rows: i64 = query.fetch_one(&mut *session).await?.try_get("rows")?;
-        session.done().await?;
+        let rows: i64 = self.fetch_one(query).await?.try_get("rows")?;
         Ok(batch(rows.max(0).cast_unsigned(), most))
     }
 
@@ -116,7 +98,7 @@ impl Inner {
         Ok(batch(rows, most))
     }
 
-    /// Lets one day go, or what is done of it.
+    /// Empties a day's partition, or deletes its expired rows if others must stay.
     async fn prune_day(&self, name: &str, keep: Duration, most: u32, cutoff: NaiveDate) -> Result<Pruned, sqlx::Error> {
         let word = [("NAME", name)];
         let mut session = self.session().await?;

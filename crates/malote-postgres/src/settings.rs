@@ -11,10 +11,7 @@ impl Inner {
     pub(crate) async fn keep_settings(&self, prefix: &str, settings: &[(String, i64)]) -> Result<(), sqlx::Error> {
         let (names, values): (Vec<String>, Vec<i64>) =
             settings.iter().map(|(name, value)| (text(name), *value)).unzip();
-        let mut session = self.session().await?;
-        let query = self.sql.save_settings.query().bind(text(prefix)).bind(names).bind(values);
-        query.execute(&mut *session).await?;
-        session.done().await
+        self.execute(self.sql.save_settings.query().bind(text(prefix)).bind(names).bind(values)).await.map(drop)
     }
 
     pub(crate) async fn list_settings(&self, prefix: &str) -> Result<Vec<(String, i64)>, sqlx::Error> {
@@ -30,10 +27,8 @@ impl Inner {
     ) -> Result<(), sqlx::Error> {
         let of_table = format!("{PUBLISHES}{table}:");
         let name = text(&format!("{of_table}{process:#}"));
-        let mut session = self.session().await?;
         let query = self.sql.record_table_relay.query().bind(of_table).bind(name).bind(if leads { 1_i64 } else { -1 });
-        query.execute(&mut *session).await?;
-        session.done().await
+        self.execute(query).await.map(drop)
     }
 
     pub(crate) async fn table_relays(&self) -> Result<Vec<TableRelay>, sqlx::Error> {
@@ -41,9 +36,9 @@ impl Inner {
         let mut relays = Vec::new();
         for row in &rows {
             let (name, leads): (String, bool) = (row.try_get("name")?, row.try_get("leads")?);
-            let said = name.strip_prefix(PUBLISHES).and_then(|said| said.split_once(':'));
-            let said = said.and_then(|(table, process)| Some((table, LeaderProcess::read(process)?)));
-            relays.extend(said.map(|(table, process)| TableRelay { table: table.to_owned(), process, leads }));
+            let parsed = name.strip_prefix(PUBLISHES).and_then(|parsed| parsed.split_once(':'));
+            let parsed = parsed.and_then(|(table, process)| Some((table, LeaderProcess::read(process)?)));
+            relays.extend(parsed.map(|(table, process)| TableRelay { table: table.to_owned(), process, leads }));
         }
         Ok(relays)
     }

@@ -13,8 +13,8 @@
 
 use crate::{
     Tx,
-    claim::{SOON, columns, count, parked},
-    record,
+    claim::{BUSY_LANE_DELAY, columns, count, parked},
+    record::{self, column},
     store::{Inner, micros},
 };
 use malote_core::{
@@ -41,13 +41,13 @@ impl Inner {
         self.keep_failed_attempts(tx, consumer, done.iter().map(|message| message.failed_attempts()))
             .await
             .map_err(failed)?;
-        self.hand_back(tx, consumer, &not_begun).await.map_err(failed)?;
+        self.release_unattempted(tx, consumer, &not_begun).await.map_err(failed)?;
         for (lane, message, letter, hold) in dead {
             if !self.remove_settled(tx, consumer, slice::from_ref(lane), &[message], DEAD).await.map_err(failed)? {
                 return Ok(None);
             }
             let letter = message.letter(letter);
-            self.give_up(tx, &letter, hold).await?;
+            self.store_dead_letter(tx, &letter, hold).await?;
             if let Some(place) = message.redriven() {
                 self.keep_place(tx, &letter, place).await.map_err(failed)?;
             }
@@ -96,7 +96,7 @@ impl Inner {
     }
 
     /// Releases messages that were not attempted.
-    async fn hand_back(&self, tx: &mut Tx, consumer: &str, messages: &[&Parked]) -> Result<(), sqlx::Error> {
+    async fn release_unattempted(&self, tx: &mut Tx, consumer: &str, messages: &[&Parked]) -> Result<(), sqlx::Error> {
         if messages.is_empty() {
             return Ok(());
         }
@@ -104,7 +104,7 @@ impl Inner {
         back.execute(&mut **tx).await.map(drop)
     }
 
-    /// False when one has gone.
+    /// Schedules the next attempts. Returns `false` if a message no longer exists.
     async fn postpone(
         &self,
         tx: &mut Tx,
@@ -114,18 +114,17 @@ impl Inner {
         if heads.is_empty() {
             return Ok(true);
         }
-        let failed = || heads.iter().map(|(_, failed)| failed);
         let query = self.sql.postpone_retries.query().bind(consumer);
-        let query = query.bind(heads.iter().map(|(head, _)| head.n).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|failed| micros(failed.wait)).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|failed| count(failed.attempts)).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|failed| failed.class.as_str()).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|failed| cut_reason(&failed.error)).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|failed| failed.history.to_json()).collect::<Vec<_>>());
+        let query = query.bind(column(heads, |(head, _)| head.n));
+        let query = query.bind(column(heads, |(_, retry)| micros(retry.wait)));
+        let query = query.bind(column(heads, |(_, retry)| count(retry.attempts)));
+        let query = query.bind(column(heads, |(_, retry)| retry.class.as_str()));
+        let query = query.bind(column(heads, |(_, retry)| cut_reason(&retry.error)));
+        let query = query.bind(column(heads, |(_, retry)| retry.history.to_json()));
         Ok(query.execute(&mut **tx).await?.rows_affected() == heads.len() as u64)
     }
 
-    /// What follows in lanes after those that were settled; those that look empty are ended.
+    /// Claims the next messages of each lane, and removes lanes that are empty.
     async fn advance_lanes(
         &self,
         tx: &mut Tx,
@@ -166,9 +165,8 @@ impl Inner {
         let lock = self.sql.lock_empty_lanes.query().bind(consumer).bind(&topics).bind(&keys);
         let locked = columns(&lock.fetch_all(&mut *connection).await?)?;
         if locked.0.len() < topics.len() {
-            let put_off =
-                self.sql.postpone_empty_lanes.query().bind(consumer).bind(topics).bind(keys).bind(micros(SOON));
-            put_off.execute(&mut *connection).await?;
+            let postpone = self.sql.postpone_empty_lanes.query().bind(consumer).bind(topics).bind(keys);
+            postpone.bind(micros(BUSY_LANE_DELAY)).execute(&mut *connection).await?;
         }
         if !locked.0.is_empty() {
             let end = self.sql.end_empty_lanes.query().bind(consumer).bind(locked.0).bind(locked.1);

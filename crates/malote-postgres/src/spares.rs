@@ -13,21 +13,21 @@ use std::{
 };
 use tokio::{runtime::Handle, task::JoinHandle};
 
-/// One that nobody has wanted for so long goes back to the pool.
+/// A spare that is unused for this long returns to the pool.
 const UNUSED: Duration = Duration::from_millis(100);
-/// How often it is looked whether others may wait for one in the pool.
-const LOOK: Duration = Duration::from_millis(20);
+/// How often to check whether the pool has run out of connections.
+const CHECK_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a connection stays out of the pool at most; only the pool enforces a connection's lifetime.
-const AWAY: Duration = Duration::from_secs(60);
+const MAX_HOLD: Duration = Duration::from_secs(60);
 
-/// Those that wait, the last one used at the end.
+/// The spare connections, most recently used last.
 #[derive(Default)]
 pub(crate) struct Spares(Mutex<State>);
 
 #[derive(Default)]
 struct State {
     waiting: Vec<Spare>,
-    /// Gives back what nobody wants.
+    /// The task that returns unused spares.
     returning: Option<JoinHandle<()>>,
 }
 
@@ -67,7 +67,7 @@ impl Inner {
 
     /// Keeps a connection that has just committed. Gives it back if somebody may wait for it in the pool.
     pub(crate) fn keep(self: &Arc<Self>, open: Begun, runtime: Handle) {
-        let is_kept = self.has_more() && !self.behind_pooler && open.1.elapsed() < AWAY;
+        let is_kept = self.has_more() && !self.behind_pooler && open.1.elapsed() < MAX_HOLD;
         let spare = Spare { open: Some(open), since: Instant::now(), runtime };
         if !is_kept {
             return;
@@ -85,10 +85,10 @@ impl Inner {
     }
 }
 
-/// Gives back what nobody wants, and all when others may wait, until nothing is left.
+/// Returns unused spares to the pool, or all of them if it is exhausted. Ends when none is left.
 async fn give_back(inner: Weak<Inner>) {
     loop {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(CHECK_INTERVAL).await;
         let Some(inner) = inner.upgrade() else { return };
         let (has_more, mut state) = (inner.has_more(), inner.spares.lock());
         state.waiting.retain(|spare| has_more && spare.since.elapsed() < UNUSED);

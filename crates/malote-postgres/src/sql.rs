@@ -1,8 +1,11 @@
 //! The statements, each from its own file, for one schema.
 
 use crate::identifier::Identifier;
-use sqlx::{AssertSqlSafe, Postgres, postgres::PgArguments, query::Query};
+use sqlx::{AssertSqlSafe, Postgres, postgres::PgArguments};
 use std::sync::Arc;
+
+/// A statement with its arguments.
+pub(crate) type Query = sqlx::query::Query<'static, Postgres, PgArguments>;
 
 /// A statement that is ready to run.
 #[derive(Clone)]
@@ -24,19 +27,19 @@ impl Statement {
         Self(words.iter().fold(lines.join("\n"), fill).into())
     }
 
-    /// With words put in: of our own making, numbers and names of tables that were read from the catalogue.
+    /// Replaces placeholders. The values are not escaped, so they must be our own text, numbers or catalogue names.
     pub(crate) fn with(&self, words: &[(&str, &str)]) -> Self {
         let text = words.iter().fold(self.0.to_string(), |text, (word, by)| text.replace(word, by));
         Self(text.into())
     }
 
-    /// This statement, with another one in the place of a word.
-    pub(crate) fn around(&self, word: &str, other: &Self) -> Self {
+    /// Replaces a placeholder by another statement.
+    pub(crate) fn nest(&self, word: &str, other: &Self) -> Self {
         self.with(&[(word, &other.0)])
     }
 
-    /// This statement and another that changes something else, in one message.
-    pub(crate) fn beside(&self, other: &Self) -> Self {
+    /// Prepends a data-modifying statement, so that both take one round trip.
+    pub(crate) fn with_cte(&self, other: &Self) -> Self {
         Self(format!("WITH other AS ({})\n{}", other.0, self.0).into())
     }
 
@@ -45,7 +48,7 @@ impl Statement {
         AssertSqlSafe(self.0.clone())
     }
 
-    pub(crate) fn query(&self) -> Query<'_, Postgres, PgArguments> {
+    pub(crate) fn query(&self) -> Query {
         sqlx::query(AssertSqlSafe(self.0.clone()))
     }
 }

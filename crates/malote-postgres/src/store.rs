@@ -7,7 +7,7 @@ use crate::{
     identifier::Identifier,
     reader::Reader,
     spares::Spares,
-    sql::Statements,
+    sql::{Query, Statements},
     wake::Wake,
 };
 use malote_core::{
@@ -16,8 +16,9 @@ use malote_core::{
     relay::{Cursor, Window},
 };
 use sqlx::{
-    AssertSqlSafe, Executor, PgConnection, PgPool, Postgres as Db, Row, pool::PoolConnection,
-    postgres::PgConnectOptions,
+    AssertSqlSafe, Executor, PgConnection, PgPool, Postgres as Db, Row,
+    pool::PoolConnection,
+    postgres::{PgConnectOptions, PgRow},
 };
 use std::{
     collections::BTreeSet,
@@ -33,12 +34,12 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// A transaction of malote's own that is idle for this long has lost its process. Longer than a transport may take
 /// to answer, for which rows of an adopted table are kept locked.
-const ABANDONED: Duration = Duration::from_secs(120);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 /// More transactions of one consumer at once do not make it faster.
-const MOST_PARALLEL: usize = 4;
+const MAX_PARALLEL: usize = 4;
 
-/// The server ends a transaction so much later than its own process would.
-const LATE: Duration = Duration::from_secs(5);
+/// How long after the process's own deadline the server ends a transaction.
+const SERVER_GRACE: Duration = Duration::from_secs(5);
 
 /// A service's own PostgreSQL database. Cheap to clone; clones share the connections.
 #[derive(Clone)]
@@ -58,13 +59,13 @@ pub(crate) struct Inner {
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
     pub(crate) cutoff: Arc<ConnectionCutoff>,
-    pub(crate) own_limits: Arc<SessionTimeouts>,
+    pub(crate) session_timeouts: Arc<SessionTimeouts>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
     pub(crate) keep_outbox: Duration,
     pub(crate) reader: Reader,
     pub(crate) spares: Spares,
-    /// Whether the last rows that were read had some far above their share: the next ones are counted out from the start.
+    /// Whether the last read had rows far above their share of the byte limit. The next read then sums sizes at once.
     pub(crate) has_large_rows: AtomicBool,
     /// Of the flows that begin with what is published here.
     pub(crate) expectations: Expectations,
@@ -82,10 +83,6 @@ impl Postgres {
     /// Returns a builder for other settings.
     pub fn builder(url: impl Into<String>) -> Builder {
         Builder::new(url)
-    }
-
-    pub(crate) fn new(inner: Inner) -> Self {
-        Self { inner: Arc::new(inner) }
     }
 
     /// The pool, for statements that need no transaction with malote. A connection that comes back
@@ -109,14 +106,14 @@ impl Postgres {
 }
 
 impl Inner {
-    /// New connections go there from now on.
+    /// Points future connections at another host.
     pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         self.pool.set_connect_options(options.clone());
         self.relay.set_connect_options(for_relay(options));
         self.wake.redirect_to(options);
     }
 
-    /// Makes an error of the driver the store's, and takes note of what it says about the connection.
+    /// Wraps a driver error, and invalidates older connections if it shows that the server was lost.
     pub(crate) fn failed(&self, doing: impl Into<String>, error: sqlx::Error) -> StoreError {
         self.cutoff.learn(&error);
         Problem::from(error).while_doing(doing)
@@ -132,7 +129,7 @@ impl Inner {
 
     /// A transaction of malote's own, whose statements follow each other.
     pub(crate) async fn begin(&self) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
-        self.begin_within(TxTimeouts { statement: None, idle: Some(ABANDONED) }).await
+        self.begin_within(TxTimeouts { statement: None, idle: Some(IDLE_TIMEOUT) }).await
     }
 
     /// A transaction on a connection of the pool, which the server ends when it is over its limits. All in one message.
@@ -148,7 +145,7 @@ impl Inner {
             // The driver's statement names would collide with those of the server connection's previous user.
             begin.push_str("; DEALLOCATE ALL");
         }
-        limits.set_in(&mut begin, &self.own_limits);
+        limits.set_in(&mut begin, &self.session_timeouts);
         begin
     }
 
@@ -159,6 +156,23 @@ impl Inner {
             return Ok(Session::Within(self.begin().await?));
         }
         Ok(Session::Plain(boxed(self.pool.acquire()).await?))
+    }
+
+    /// Runs one statement outside of a transaction, and returns the number of rows that it changed.
+    pub(crate) async fn execute(&self, query: Query) -> Result<u64, sqlx::Error> {
+        let mut session = self.session().await?;
+        let changed = query.execute(&mut *session).await?.rows_affected();
+        session.done().await.map(|()| changed)
+    }
+
+    /// Runs one query outside of a transaction.
+    pub(crate) async fn fetch_all(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
+        self.session().await?.finish_with(query).await
+    }
+
+    /// Like [`Self::fetch_all`], for a query that always returns one row.
+    pub(crate) async fn fetch_one(&self, query: Query) -> Result<PgRow, sqlx::Error> {
+        self.fetch_all(query).await?.pop().ok_or(sqlx::Error::RowNotFound)
     }
 
     /// A connection for one operation of the relay.
@@ -197,12 +211,12 @@ pub(crate) struct TxTimeouts {
 }
 
 impl TxTimeouts {
-    /// For work that is given up by its own process after `most`.
+    /// For work that its own process abandons after `most`.
     pub(crate) fn of_work(most: Duration) -> Self {
-        Self { statement: Some(most), idle: Some(most.saturating_add(LATE)) }
+        Self { statement: Some(most), idle: Some(most.saturating_add(SERVER_GRACE)) }
     }
 
-    /// Adds what sets them to the beginning of a transaction. Those that the session has by itself stay.
+    /// Appends a `SET LOCAL` to `begin` for each timeout that the session does not have already.
     fn set_in(self, begin: &mut String, own: &SessionTimeouts) {
         let limits = [("statement_timeout", self.statement), ("idle_in_transaction_session_timeout", self.idle)];
         for ((name, limit), own) in limits.into_iter().zip([&own.statement, &own.idle]) {
@@ -227,6 +241,12 @@ pub(crate) enum Session {
 }
 
 impl Session {
+    /// Runs a last query, and ends the session.
+    pub(crate) async fn finish_with(mut self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
+        let rows = query.fetch_all(&mut *self).await?;
+        self.done().await.map(|()| rows)
+    }
+
     pub(crate) async fn done(self) -> Result<(), sqlx::Error> {
         match self {
             Self::Plain(_) => Ok(()),
@@ -266,7 +286,7 @@ impl Store for Postgres {
     }
 
     fn parallel(&self) -> usize {
-        (self.inner.pool.options().get_max_connections() as usize / 3).clamp(1, MOST_PARALLEL)
+        (self.inner.pool.options().get_max_connections() as usize / 3).clamp(1, MAX_PARALLEL)
     }
 
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class {
@@ -310,7 +330,7 @@ impl Store for Postgres {
     }
 
     async fn set_aside(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        self.inner.give_up(tx, dead, false).await
+        self.inner.store_dead_letter(tx, dead, false).await
     }
 
     fn expect(&self, expectation: Expectation) {

@@ -1,7 +1,8 @@
 //! Scheduled envelopes, timed by the database's clock.
 
 use crate::{
-    Postgres, Problem,
+    Postgres,
+    error::unwritable,
     record::column,
     store::{Inner, micros},
     tx::still_open,
@@ -36,7 +37,7 @@ impl Inner {
         let doing = || format!("scheduling {}", first.kind);
         let headers: Result<Vec<_>, _> =
             all.iter().map(|(_, e)| serde_json::to_string(&Attributes::untimed(e))).collect();
-        let headers = headers.map_err(|e| Problem::Database(sqlx::Error::Encode(e.into())).while_doing(doing()))?;
+        let headers = headers.map_err(|e| self.failed(doing(), unwritable(e)))?;
         let due = all.iter().map(|(when, _)| match *when {
             When::At(at) => (Some(at), 0.0),
             When::After(after) => (None, micros(after)),
@@ -68,9 +69,7 @@ impl Inner {
     }
 
     async fn read_schedule(&self) -> Result<Schedule, sqlx::Error> {
-        let mut session = self.session().await?;
-        let row = self.sql.count_scheduled_due.query().fetch_one(&mut *session).await?;
-        session.done().await?;
+        let row = self.fetch_one(self.sql.count_scheduled_due.query()).await?;
         let (due, next): (i64, Option<i64>) = (row.try_get("due")?, row.try_get("next")?);
         let next = next.map(|next| Duration::from_micros(next.cast_unsigned()));
         Ok(Schedule { now: row.try_get("now")?, due: due.cast_unsigned(), next })

@@ -46,7 +46,7 @@ pub struct Tx {
     attempts: u32,
     /// How many those were at the savepoint, once there is one.
     at_savepoint: Option<u32>,
-    /// What alone commits it, where that is not its user.
+    /// See [`Transaction::commit_only_by`].
     only_by: Option<&'static str>,
     /// Whether its statements have a time limit.
     bounded: bool,
@@ -57,7 +57,7 @@ pub struct Tx {
 }
 
 impl Tx {
-    /// For a task of the service's own, which gives its work up after `most`; or for somebody from outside.
+    /// `most` is the deadline of a background task; `None` for an external caller.
     pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, most: Option<Duration>) -> Result<Self, StoreError> {
         let permit = match most {
             Some(_) => None,
@@ -309,7 +309,7 @@ const ROLLED_BACK: &str = "everything was rolled back, as sqlx does when the `be
 const ENDED: &str = "the transaction was ended by a statement, a COMMIT or ROLLBACK, so nothing is published in it; end it by \
                      `tx.commit()` or `tx.rollback()`, and use `tx.attempt()` for what may fail";
 
-/// Whether an event was written: it is not where the transaction has ended.
+/// Fails if no row was written, which means that the transaction had ended.
 pub(crate) fn still_open(written: &PgQueryResult) -> Result<(), Problem> {
     if written.rows_affected() == 0 { Err(Problem::Refused(ENDED)) } else { Ok(()) }
 }

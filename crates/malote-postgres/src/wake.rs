@@ -29,8 +29,8 @@ const PAUSE: Duration = Duration::from_millis(2);
 
 /// How long the connection that listens may be silent before it is asked whether it still lives, and how long
 /// it may take to answer. A dead one says nothing, and neither does one to a server that was demoted.
-const SILENCE: Duration = Duration::from_secs(20);
-const ANSWER: Duration = Duration::from_secs(5);
+const PING_AFTER: Duration = Duration::from_secs(20);
+const PING_TIMEOUT: Duration = Duration::from_secs(5);
 
 const UNUSED: u8 = 0;
 const LISTENING: u8 = 1;
@@ -48,7 +48,7 @@ pub(crate) struct Wake {
     /// The lease of a relay in this process lasts until then, in microseconds since `start`.
     leads_until: AtomicU64,
     /// Commits that others are still to be notified of.
-    unsaid: AtomicU64,
+    unnotified: AtomicU64,
 }
 
 impl Wake {
@@ -78,18 +78,18 @@ impl Wake {
             state: Arc::new(AtomicU8::new(UNUSED)),
             start: Instant::now(),
             leads_until: AtomicU64::new(0),
-            unsaid: AtomicU64::new(0),
+            unnotified: AtomicU64::new(0),
         }
     }
 
-    /// It listens there from its next connection on.
+    /// Points the listener's next connection at another host.
     pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         if let Some(pool) = &self.listen {
             pool.set_connect_options(options.clone());
         }
     }
 
-    /// Takes note of whether a relay of this process holds the lease, and for how long.
+    /// Records how long a relay of this process holds the lease, if one does.
     pub(crate) fn leads(&self, lasts: Option<Duration>) {
         let until = lasts.map_or(0, |lasts| as_micros(self.start.elapsed() + lasts));
         self.leads_until.store(until, Ordering::Relaxed);
@@ -99,7 +99,7 @@ impl Wake {
     pub(crate) fn appended(&self, inner: &Arc<Inner>) {
         self.heard.notify_one();
         let leads_here = as_micros(self.start.elapsed()) < self.leads_until.load(Ordering::Relaxed);
-        if !leads_here && self.unsaid.fetch_add(1, Ordering::AcqRel) == 0 {
+        if !leads_here && self.unnotified.fetch_add(1, Ordering::AcqRel) == 0 {
             tokio::spawn(notify(NotifyGuard(Arc::downgrade(inner))));
         }
     }
@@ -128,22 +128,22 @@ impl Drop for Wake {
     }
 }
 
-/// Says nothing more if its task is dropped, so that the next commit starts another.
+/// Resets the count when its task is dropped, so that the next commit starts another task.
 struct NotifyGuard(Weak<Inner>);
 
 impl Drop for NotifyGuard {
     fn drop(&mut self) {
         if let Some(inner) = self.0.upgrade() {
-            inner.wake.unsaid.store(0, Ordering::Release);
+            inner.wake.unnotified.store(0, Ordering::Release);
         }
     }
 }
 
-/// Notifies until nothing is unsaid.
-async fn notify(unsaid: NotifyGuard) {
-    while let Some(inner) = unsaid.0.upgrade() {
+/// Notifies until no commit is left unnotified.
+async fn notify(unnotified: NotifyGuard) {
+    while let Some(inner) = unnotified.0.upgrade() {
         let wake = &inner.wake;
-        let saying = wake.unsaid.load(Ordering::Acquire);
+        let commits = wake.unnotified.load(Ordering::Acquire);
         let statement = sqlx::AssertSqlSafe(format!("NOTIFY \"{}\"", wake.channel));
         // the relay's connections are used less, and need no check when they return
         let pool = if inner.behind_pooler { &inner.pool } else { &inner.relay };
@@ -151,7 +151,7 @@ async fn notify(unsaid: NotifyGuard) {
             // polling will find the rows
             tracing::debug!(%error, "other processes could not be notified of new rows");
         }
-        if wake.unsaid.compare_exchange(saying, 0, Ordering::AcqRel, Ordering::Acquire).is_ok() {
+        if wake.unnotified.compare_exchange(commits, 0, Ordering::AcqRel, Ordering::Acquire).is_ok() {
             return;
         }
         drop(inner);
@@ -203,11 +203,11 @@ async fn receive_notifications(pool: &PgPool, channel: &str, heard: &Notify, sta
 async fn next(listener: &mut PgListener) -> Result<(), sqlx::Error> {
     let lost = |kind: std::io::ErrorKind| sqlx::Error::Io(kind.into());
     loop {
-        if let Ok(told) = tokio::time::timeout(SILENCE, listener.try_recv()).await {
-            return told?.map(drop).ok_or_else(|| lost(std::io::ErrorKind::ConnectionReset));
+        if let Ok(received) = tokio::time::timeout(PING_AFTER, listener.try_recv()).await {
+            return received?.map(drop).ok_or_else(|| lost(std::io::ErrorKind::ConnectionReset));
         }
         let ask = sqlx::query_scalar("SELECT pg_is_in_recovery()").persistent(false).fetch_one(&mut *listener);
-        let answer = tokio::time::timeout(ANSWER, ask).await;
+        let answer = tokio::time::timeout(PING_TIMEOUT, ask).await;
         if answer.map_err(|_| lost(std::io::ErrorKind::TimedOut))?? {
             return Err(lost(std::io::ErrorKind::ConnectionAborted));
         }

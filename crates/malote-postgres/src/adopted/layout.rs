@@ -17,14 +17,14 @@ pub struct Layout {
     pub kind: String,
     /// Where events are published.
     pub topic: Topic,
-    /// Column with the ordering key. A row without one has a key to itself.
+    /// Column with the ordering key. A row without one uses its id as the key.
     pub key: String,
     /// Column with the payload: `json`, `jsonb`, text or `bytea`. `jsonb` is published in PostgreSQL's normalised form.
     pub payload: String,
     /// Column by which rows are ordered: a time, or a number that grows. Without one no order is promised, not
     /// even that of one key: PostgreSQL puts new rows where it finds room.
     pub order: Option<String>,
-    /// What is done to a published row.
+    /// How a row is marked as published.
     pub mark: Mark,
 }
 
@@ -33,11 +33,11 @@ pub struct Layout {
 pub enum Topic {
     /// The column holds the topic.
     Column(String),
-    /// A text before what the column holds.
+    /// The topic is a prefix (first field) followed by the value of a column (second field).
     Prefixed(String, String),
 }
 
-/// What is done to a published row of an adopted table.
+/// How a row of an adopted table is marked as published.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
     /// The column holds the time at which it was published, and NULL before; a `boolean` is true once it is published.
@@ -110,9 +110,9 @@ impl Adoption {
         self
     }
 
-    /// The media type of all payloads. Unless set it follows from the column: `json` and `jsonb` are
-    /// `application/json`, and so is an object or array that stands in a text or `bytea`; any other text is
-    /// `text/plain`, other bytes are `application/octet-stream`.
+    /// Sets the media type of all payloads. By default it follows from the column: `json`, `jsonb`, and a JSON object
+    /// or array in text or `bytea` are `application/json`; other text is `text/plain`, other bytes are
+    /// `application/octet-stream`.
     #[must_use]
     pub fn media_type(mut self, media_type: impl Into<String>) -> Self {
         self.media_type = Some(media_type.into());

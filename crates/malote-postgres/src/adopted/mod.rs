@@ -45,15 +45,15 @@ pub struct Adopted {
     inner: Arc<Inner>,
     /// `SCHEMA.TABLE`.
     name: Arc<str>,
-    /// For a statement that looks for the table.
+    /// The quoted name, for SQL.
     quoted: Arc<str>,
     sql: TableStatements,
     common: RowDefaults,
     one_at_a_time: bool,
     deletes: bool,
-    /// Whether there is a place for the process's name.
+    /// Whether malote's tables can record the publishing process.
     names_process: bool,
-    /// Rows inserted and deleted before this relay came.
+    /// The table's insert and delete counts when it was adopted.
     before: (i64, i64),
     /// Whether it has ever found a row.
     found: Arc<AtomicBool>,
@@ -80,16 +80,10 @@ impl Adopted {
         let failed = |error| inner.failed(doing.clone(), error);
         let table = Table::of(&layout).map_err(|error| error.while_doing(doing.clone()))?;
         let mut session = inner.session().await.map_err(failed)?;
-        let types =
-            table.look(&mut session).await.map_err(failed)?.map_err(|error| error.while_doing(doing.clone()))?;
-        let about = inner
-            .sql
-            .check_adoption
-            .query()
-            .bind(inner.schema.as_str())
-            .fetch_one(&mut *session)
-            .await
-            .map_err(failed)?;
+        let types = table.column_types(&mut session).await.map_err(failed)?;
+        let types = types.map_err(|error| error.while_doing(doing.clone()))?;
+        let about = inner.sql.check_adoption.query().bind(inner.schema.as_str());
+        let about = about.fetch_one(&mut *session).await.map_err(failed)?;
         session.done().await.map_err(failed)?;
         let keeps_dead: bool = about.try_get("keeps_dead").map_err(failed)?;
         let names_process: bool = about.try_get("names_process").map_err(failed)?;
@@ -121,7 +115,7 @@ impl Adopted {
             found: Arc::default(),
             inner: inner.clone(),
         };
-        (_, adopted.before) = adopted.look().await.map_err(failed)?;
+        (_, adopted.before) = adopted.status().await.map_err(failed)?;
         Ok(adopted)
     }
 
@@ -170,7 +164,7 @@ impl Adopted {
     }
 
     /// Returns the table's status, and its total inserts and deletes.
-    async fn look(&self) -> Result<(TableStatus, (i64, i64)), sqlx::Error> {
+    async fn status(&self) -> Result<(TableStatus, (i64, i64)), sqlx::Error> {
         let mut session = self.inner.inspection_session().await?;
         let counted = i64::try_from(Status::COUNTED).unwrap_or(i64::MAX);
         let row =
@@ -186,11 +180,9 @@ impl Adopted {
     }
 
     /// Stops skipping rows that were resolved directly in the table.
-    async fn forget(&self) -> Result<(), sqlx::Error> {
+    async fn prune_skipped(&self) -> Result<(), sqlx::Error> {
         let Some(statement) = &self.sql.prune_skipped else { return Ok(()) };
-        let mut session = self.inner.session().await?;
-        statement.query().execute(&mut *session).await?;
-        session.done().await
+        self.inner.execute(statement.query()).await.map(drop)
     }
 
     /// Warns if rows are inserted and deleted without ever being visible.
@@ -259,14 +251,14 @@ impl ClaimSource for Adopted {
         if !self.names_process {
             return Ok(());
         }
-        let said = self.inner.say_who_publishes(&self.name, process, leads).await;
-        said.map_err(|error| self.inner.failed("writing down who publishes an adopted table", error))
+        let recorded = self.inner.say_who_publishes(&self.name, process, leads).await;
+        recorded.map_err(|error| self.inner.failed("writing down who publishes an adopted table", error))
     }
 
     async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {
         let looked = async {
-            self.forget().await?;
-            self.look().await
+            self.prune_skipped().await?;
+            self.status().await
         };
         let looked = looked.await.map_err(|error| self.inner.failed("looking at an adopted table", error));
         let (standing, counts) = looked?;
@@ -275,7 +267,7 @@ impl ClaimSource for Adopted {
     }
 }
 
-/// A part of a URI, as a source is one; databases may be called anything.
+/// Percent-encodes a database name for use in a source URI.
 fn escaped(name: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~');
     name.bytes().map(|byte| if plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") }).collect()

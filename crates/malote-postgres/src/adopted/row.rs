@@ -52,7 +52,7 @@ impl Payload {
 #[derive(Clone)]
 pub(super) struct RowDefaults {
     pub(super) source: String,
-    /// The columns that no row can do without.
+    /// The names of the required columns, for error messages.
     pub(super) kind: String,
     pub(super) topic: String,
     /// The prefix for the value of the topic's column.
@@ -62,7 +62,7 @@ pub(super) struct RowDefaults {
 }
 
 impl RowDefaults {
-    /// Whatever a row holds must not stop the others of its batch.
+    /// An invalid row yields its own error, so that it does not fail the batch.
     pub(super) fn read(&self, row: &PgRow) -> Result<ReadRow, sqlx::Error> {
         let id: String = row.try_get("id")?;
         let envelope = self.envelope(&id, row);

@@ -5,13 +5,13 @@ use crate::{Problem, identifier::Identifier, sql::Statement, store::Inner};
 use malote_core::Read;
 use sqlx::{PgConnection, Row};
 
-/// What is done with the table.
+/// The statements for one adopted table.
 #[derive(Clone)]
 pub(super) struct TableStatements {
     pub(super) claim_rows: Statement,
     pub(super) mark_rows: Statement,
     pub(super) status_adopted: Statement,
-    /// Forgets dead letters' rows that are gone, where there is a place for them.
+    /// Removes the skip entries of deleted rows; `None` without malote's tables.
     pub(super) prune_skipped: Option<Statement>,
 }
 
@@ -34,7 +34,7 @@ pub(super) struct ColumnTypes {
     pub(super) payload: Payload,
     order: Option<String>,
     mark: Option<String>,
-    /// A view has no places for its rows.
+    /// A view has no `ctid`.
     view: bool,
 }
 
@@ -65,8 +65,7 @@ impl Table {
         format!("{}.{}", self.schema.quoted(), self.table.quoted())
     }
 
-    /// Looks for the columns.
-    pub(super) async fn look(
+    pub(super) async fn column_types(
         &self,
         connection: &mut PgConnection,
     ) -> Result<Result<ColumnTypes, Problem>, sqlx::Error> {
@@ -96,9 +95,9 @@ impl Table {
         };
         let payload = Payload::of(&payload).ok_or(Problem::Payload(payload))?;
         let mark = self.mark.as_ref().and_then(kind);
-        let tells =
+        let is_mark_type =
             |kind: &String| ["boolean", "date", "timestamp", "text", "character"].iter().any(|of| kind.starts_with(of));
-        if !mark.as_ref().is_none_or(tells) {
+        if !mark.as_ref().is_none_or(is_mark_type) {
             return Err(Problem::Refused(
                 "the column that says which rows are published has to be a time or a boolean",
             ));
@@ -106,7 +105,7 @@ impl Table {
         Ok(ColumnTypes { id, payload, order: self.order.as_ref().and_then(kind), mark, view })
     }
 
-    /// The statements; `by` is whose dead letters are kept, where they can be.
+    /// Builds the statements. `by` owns the table's dead letters, if they can be stored.
     pub(super) fn statements(&self, inner: &Inner, types: &ColumnTypes, by: Option<&str>) -> TableStatements {
         // made of names that were checked, so there is nothing in it that ends a literal
         let by = by.map(|by| format!("'{by}'"));
@@ -154,13 +153,13 @@ impl Table {
         }
     }
 
-    /// What is so of a row that is not published.
+    /// The condition that selects unpublished rows.
     fn waiting(&self, types: &ColumnTypes) -> String {
         let Some(mark) = &self.mark else { return String::new() };
         format!("AND t.{} IS {}", mark.quoted(), if types.is_flag() { "NOT TRUE" } else { "NULL" })
     }
 
-    /// When a row was written, where it says so.
+    /// An expression for a row's creation time, NULL if the table has none.
     fn time(&self, types: &ColumnTypes) -> String {
         let is_time = |kind: &String| kind.starts_with("timestamp") || kind == "date";
         let column = self.order.as_ref().filter(|_| types.order.as_ref().is_some_and(is_time));
@@ -171,7 +170,7 @@ impl Table {
         })
     }
 
-    /// Rows of one transaction have the same `now()`; then the places that they were put in tell, as a rule.
+    /// Rows of one transaction have the same `now()`; their physical order usually breaks the tie.
     fn order(&self, types: &ColumnTypes) -> String {
         let place = if types.view { "" } else { ", t.ctid" };
         self.order.as_ref().map_or(String::new(), |column| format!("ORDER BY t.{}{place}", column.quoted()))

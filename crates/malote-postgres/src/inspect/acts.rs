@@ -9,8 +9,8 @@ use malote_core::inspect::{Act, Acted, Filter, hidden_key};
 use sqlx::{PgConnection, Postgres as Db, Row, Transaction};
 use std::iter;
 
-/// Most letters or messages of one act.
-pub(super) const MOST: u32 = 1_000_000;
+/// The maximum number of dead letters or messages of one action.
+pub(super) const MAX_ROWS: u32 = 1_000_000;
 
 impl Inner {
     /// Writes an audit entry in the action's transaction.
@@ -41,7 +41,7 @@ impl Inner {
 
     pub(super) async fn discard(&self, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
         let mut done = 0;
-        for row in self.list_dead(filter, 0, MOST).await? {
+        for row in self.list_dead(filter, 0, MAX_ROWS).await? {
             let mut tx = self.begin().await?;
             if let Some(letter) = self.letter(&mut tx, row.id).await? {
                 self.discard_dead(&mut tx, &letter).await?;
@@ -58,7 +58,7 @@ impl Inner {
 
     pub(super) async fn retry_now(&self, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
         let mut tx = self.begin().await?;
-        let rows = filtered(self.sql.list_parked.query(), filter, MOST).fetch_all(&mut *tx).await?;
+        let rows = filtered(&self.sql.list_parked, filter, MAX_ROWS).fetch_all(&mut *tx).await?;
         let numbers = rows.iter().map(|row| row.try_get("n")).collect::<Result<Vec<i64>, _>>()?;
         let done = self.sql.retry_now.query().bind(numbers).execute(&mut *tx).await?.rows_affected();
         self.note(&mut tx, act, "retry", &filter.target("parked messages"), &Acted::due_now(done)).await?;

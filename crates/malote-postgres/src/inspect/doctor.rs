@@ -9,7 +9,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 /// A clock that is off by more than this makes what people read misleading; nothing is decided by it.
 const CLOCK_SECONDS: f64 = 5.0;
 /// Connections of one process beside its pool: the relay's two, and the one that listens.
-const BESIDE: u32 = 3;
+const EXTRA_CONNECTIONS: u32 = 3;
 
 pub(super) fn fine(what: &str, says: impl Into<String>) -> Finding {
     Finding { grade: Grade::Fine, what: what.into(), says: says.into() }
@@ -26,16 +26,14 @@ pub(super) fn fault(what: &str, says: impl Into<String>) -> Finding {
 impl Inner {
     /// Never fails: what cannot be looked at is a finding.
     pub(super) async fn doctor(&self) -> Vec<Finding> {
-        let mut found = Vec::new();
-        match self.check_server().await {
-            Ok(server) => found.extend(server),
+        let mut found = match self.check_server().await {
+            Ok(found) => found,
             Err(error) => {
-                found
-                    .push(fault("connection", format!("the server cannot be asked: {}", self.failed("asking", error))));
-                return found;
+                let error = self.failed("asking", error);
+                return vec![fault("connection", format!("the server cannot be asked: {error}"))];
             }
-        }
-        let looks: [(&str, CheckResult<'_>); 6] = [
+        };
+        let checks: [(&str, CheckResult<'_>); 6] = [
             ("pooler", Box::pin(self.check_pooler())),
             ("tables", Box::pin(self.check_tables())),
             ("partitions", Box::pin(self.check_partitions())),
@@ -43,11 +41,11 @@ impl Inner {
             ("slots", Box::pin(self.check_slots())),
             ("gaps", Box::pin(self.check_gaps())),
         ];
-        for (what, look) in looks {
-            let looked = look.await.unwrap_or_else(|error| {
+        for (what, check) in checks {
+            let findings = check.await.unwrap_or_else(|error| {
                 vec![warning(what, format!("could not be looked at: {}", self.failed("looking", error)))]
             });
-            found.extend(looked);
+            found.extend(findings);
         }
         found.push(self.wake.finding());
         found
@@ -79,7 +77,7 @@ impl Inner {
     fn connections(&self, row: &PgRow) -> Result<Finding, sqlx::Error> {
         let (most, reserved, used): (i64, i64, i64) =
             (row.try_get("most")?, row.try_get("reserved")?, row.try_get("used")?);
-        let ours = i64::from(self.pool.options().get_max_connections() + BESIDE);
+        let ours = i64::from(self.pool.options().get_max_connections() + EXTRA_CONNECTIONS);
         let says = format!("{used} of {} connections are in use; this process may take {ours}", most - reserved);
         Ok(if self.behind_pooler {
             fine("connections", format!("{says} of the pooler's"))
@@ -139,21 +137,22 @@ fn clock(theirs: f64, before: f64, after: f64) -> Finding {
 }
 
 fn durability(row: &PgRow) -> Result<Vec<Finding>, sqlx::Error> {
-    let mut found = Vec::new();
     let commit: String = row.try_get("synchronous_commit")?;
     let standbys: String = row.try_get("standbys")?;
-    if !row.try_get::<bool, _>("fsync")? || !row.try_get::<bool, _>("full_page_writes")? {
-        found.push(fault("durability", "fsync or full_page_writes is off: a power cut can destroy the database"));
+    let durability = if !row.try_get::<bool, _>("fsync")? || !row.try_get::<bool, _>("full_page_writes")? {
+        fault("durability", "fsync or full_page_writes is off: a power cut can destroy the database")
     } else if commit == "off" {
-        found.push(fault(
+        fault(
             "durability",
             "synchronous_commit is off: commits that were answered can be lost at a crash, and events with them",
-        ));
+        )
     } else if standbys.is_empty() {
-        found.push(fine("durability", format!("synchronous_commit is {commit}; a failover to a copy may lack the last commits (synchronous_standby_names is empty)")));
+        let risk = "a failover to a copy may lack the last commits (synchronous_standby_names is empty)";
+        fine("durability", format!("synchronous_commit is {commit}; {risk}"))
     } else {
-        found.push(fine("durability", format!("synchronous_commit is {commit}, to {standbys}")));
-    }
+        fine("durability", format!("synchronous_commit is {commit}, to {standbys}"))
+    };
+    let mut found = vec![durability];
     let isolation: String = row.try_get("isolation")?;
     if isolation != "read committed" {
         found.push(fine(

@@ -6,7 +6,6 @@
 mod acts;
 mod doctor;
 mod doctor_tables;
-mod flow;
 mod list;
 mod redrive;
 mod replay;
@@ -14,12 +13,16 @@ mod saga;
 mod status;
 
 use crate::{
-    Postgres, migrate,
-    record::{self, text},
+    Postgres,
+    error::sqlstate,
+    migrate,
+    record::{self, text, texts},
+    sql::{Query, Statement},
     store::{Inner, Session},
 };
+use futures::TryFutureExt;
 use malote_core::{
-    DeadLetter, StoreError,
+    DeadLetter,
     inspect::{
         Act, Acted, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow, FlowStatus,
         HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
@@ -28,68 +31,60 @@ use malote_core::{
     rows::FromRow,
     saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
-use sqlx::{Executor, Postgres as Db, Row, postgres::PgArguments, query::Query};
+use sqlx::{Decode, Executor, Postgres as Db, Row, Type, postgres::PgRow};
+use status::COUNTED;
 use uuid::Uuid;
 
 impl Inspect for Postgres {
     fn tables(&self) -> InspectFuture<'_, (i64, i64)> {
-        Box::pin(async move {
-            let version = self.with_context("looking for malote's tables", self.inner.version().await)?;
-            Ok((version, migrate::KNOWN))
-        })
+        let versions = self.inner.version().map_ok(|version| (version, migrate::KNOWN));
+        self.with_context("looking for malote's tables", versions)
     }
     fn status(&self) -> InspectFuture<'_, Status> {
-        Box::pin(async move { self.with_context("asking how everything stands", self.inner.status().await) })
+        self.with_context("asking how everything stands", self.inner.status())
     }
     fn relays(&self) -> InspectFuture<'_, Vec<RelayStatus>> {
-        Box::pin(async move { self.with_context("asking who publishes", self.inner.relays().await) })
+        self.with_context("asking who publishes", self.inner.relays())
     }
     fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
-        Box::pin(async move { self.with_context("asking what waits to be handled", self.inner.backlogs().await) })
+        self.list_if_allowed("asking what waits to be handled", self.inner.sql.status_backlogs.query())
     }
     fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
-        Box::pin(async move { self.with_context("asking how flows stand", self.inner.flows().await) })
+        self.list_if_allowed("asking how flows stand", self.inner.sql.status_flows.query().bind(COUNTED + 1))
     }
     fn stuck_flows(&self, most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
-        Box::pin(async move { self.with_context("listing flows that stand still", self.inner.stuck_flows(most).await) })
+        let query = self.inner.sql.list_stuck_flows.query().bind(i64::from(most));
+        self.list_if_allowed("listing flows that stand still", query)
     }
     fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
-        Box::pin(async move { self.with_context("listing the outbox", self.inner.list_outbox(filter, 0, most).await) })
+        self.with_context("listing the outbox", self.inner.list_outbox(filter, 0, most))
     }
     fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
-        Box::pin(async move { self.with_context("listing the outbox", self.inner.list_newest(filter, most).await) })
+        let backwards = self.inner.sql.list_outbox.with(&[("ORDER BY o.seq", "ORDER BY o.seq DESC")]);
+        self.list("listing the outbox", filtered(&backwards, filter, most).bind(filter.pending).bind(0_i64))
     }
     fn refused<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
-        Box::pin(async move {
-            self.with_context("looking for rows that were refused", self.inner.list_refused(positions).await)
-        })
+        self.with_context("looking for rows that were refused", self.inner.list_refused(positions))
     }
     fn payloads<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
-        Box::pin(async move { self.with_context("reading what events say", self.inner.payloads(positions).await) })
+        self.list("reading what events say", self.inner.sql.list_payloads.query().bind(positions))
     }
     fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>> {
-        Box::pin(
-            async move { self.with_context("listing parked messages", self.inner.list_parked(filter, most).await) },
-        )
+        self.list("listing parked messages", filtered(&self.inner.sql.list_parked, filter, most))
     }
     fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
-        let most = Status::COUNTED.cast_signed() + 1;
-        Box::pin(
-            async move { self.with_context("looking for what waits for a handler", self.inner.unhandled(most).await) },
-        )
+        let rows = self.inner.fetch_all(self.inner.sql.list_unhandled.query().bind(COUNTED + 1));
+        self.with_context("looking for what waits for a handler", async { record::read_all(&rows.await?) })
     }
     fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         self.dead_above(filter, 0, most)
     }
     fn dead_above<'a>(&'a self, filter: &'a Filter, above: i64, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
-        Box::pin(
-            async move { self.with_context("listing dead letters", self.inner.list_dead(filter, above, most).await) },
-        )
+        self.with_context("listing dead letters", self.inner.list_dead(filter, above, most))
     }
     fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
-        Box::pin(
-            async move { self.with_context("listing dead letters", self.inner.list_latest_dead(filter, most).await) },
-        )
+        let backwards = self.inner.sql.list_dead.with(&[("ORDER BY d.id", "ORDER BY d.id DESC")]);
+        self.list("listing dead letters", filtered(&backwards, filter, most).bind(0_i64))
     }
     fn complete<'a>(
         &'a self,
@@ -98,74 +93,77 @@ impl Inspect for Postgres {
         beginning: &'a str,
         most: u32,
     ) -> InspectFuture<'a, Vec<String>> {
-        let names = self.inner.complete(rows.by(named), beginning, most);
-        Box::pin(async move { self.with_context("looking for what begins so", names.await) })
+        let query = self.inner.sql.complete_names.query().bind(rows.by(named)).bind(text(beginning));
+        self.with_context("looking for what begins so", self.inner.find_column("name", query.bind(i64::from(most))))
     }
     fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>> {
-        Box::pin(async move { self.with_context("looking at a dead letter", self.inner.dead_letter(id).await) })
+        self.with_context("looking at a dead letter", self.inner.dead_letter(id))
     }
     fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>> {
-        Box::pin(async move { self.with_context("listing what is scheduled", self.inner.scheduled(most).await) })
+        self.list("listing what is scheduled", self.inner.sql.list_scheduled.query().bind(i64::from(most)))
     }
     fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>> {
-        Box::pin(async move { self.with_context("looking for timers", self.inner.scheduled_of(ids).await) })
+        self.list("looking for timers", self.inner.sql.list_scheduled_by_id.query().bind(ids))
     }
     fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
-        Box::pin(async move { self.with_context("looking for deadlines", self.inner.scheduled_for(keys, most).await) })
+        let query = self.inner.sql.list_scheduled_by_key.query().bind(texts(keys)).bind(i64::from(most));
+        self.list("looking for deadlines", query)
     }
     fn handled<'a>(&'a self, events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
-        Box::pin(async move { self.with_context("asking what was handled", self.inner.handled(events).await) })
+        self.list("asking what was handled", self.inner.sql.list_handled.query().bind(events))
     }
     fn requests<'a>(&'a self, key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
-        Box::pin(async move { self.with_context("looking for a request", self.inner.requests(key).await) })
+        self.list("looking for a request", self.inner.sql.list_requests.query().bind(text(key)))
     }
     fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(async move { self.with_context("asking how attempts went", self.inner.failed_attempts(parked).await) })
+        self.list("asking how attempts went", self.inner.sql.list_failed_attempts.query().bind(texts(parked)))
     }
     fn recovered<'a>(&'a self, what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(async move { self.with_context("asking how attempts went", self.inner.recovered(what).await) })
+        self.list("asking how attempts went", self.inner.sql.list_recovered.query().bind(texts(what)))
     }
     fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>> {
         Box::pin(async move { self.audit_of(&AuditFilter::default(), most).await })
     }
     fn audit_of<'a>(&'a self, filter: &'a AuditFilter, most: u32) -> InspectFuture<'a, Vec<AuditRow>> {
-        Box::pin(async move { self.with_context("listing acts", self.inner.list_audit(filter, most).await) })
+        let words = |word: &Option<String>| word.as_deref().map(text);
+        let query = self.inner.sql.list_audit.query().bind(i64::from(most));
+        let query = query.bind(words(&filter.actor)).bind(words(&filter.act)).bind(filter.since).bind(filter.until);
+        self.list("listing acts", query.bind(words(&filter.key)).bind(filter.key_hash()))
     }
     fn sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
-        Box::pin(async move { self.with_context("listing sagas", self.inner.list_sagas(filter, most).await) })
+        self.list("listing sagas", saga::filtered(&self.inner.sql.list_sagas, filter, most))
     }
     fn latest_sagas<'a>(&'a self, filter: &'a SagaFilter, most: u32) -> InspectFuture<'a, Vec<SagaRow>> {
-        Box::pin(async move { self.with_context("listing sagas", self.inner.list_latest_sagas(filter, most).await) })
+        let backwards = [("BY f.changed_at", "BY f.changed_at DESC"), ("BY s.changed_at", "BY s.changed_at DESC")];
+        self.list("listing sagas", saga::filtered(&self.inner.sql.list_sagas.with(&backwards), filter, most))
     }
     fn saga_ids(&self, first: Uuid, last: Uuid, most: u32) -> InspectFuture<'_, Vec<Uuid>> {
-        Box::pin(async move { self.with_context("finding sagas", self.inner.find_sagas(first, last, most).await) })
+        let query = self.inner.sql.find_sagas.query().bind(first).bind(last).bind(i64::from(most));
+        self.with_context("finding sagas", self.inner.find_column("id", query))
     }
     fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>> {
-        Box::pin(async move { self.with_context("reading a saga", self.inner.show_saga(id).await) })
+        self.with_context("reading a saga", self.inner.show_saga(id))
     }
     fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>> {
-        Box::pin(async move { self.with_context("reading the history of a saga", self.inner.list_saga_log(id).await) })
+        self.list("reading the history of a saga", self.inner.sql.list_saga_log.query().bind(id))
     }
     fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>> {
-        Box::pin(
-            async move { self.with_context("listing definitions of sagas", self.inner.list_saga_definitions().await) },
-        )
+        self.list("listing definitions of sagas", self.inner.sql.list_saga_definitions.query())
     }
     fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
-        Box::pin(async move { self.inner.ask_deed(act, saga, deed).await })
+        Box::pin(self.inner.ask_deed(act, saga, deed))
     }
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
-        Box::pin(async move { self.with_context("listing acts on a saga", self.inner.list_open_acts(saga).await) })
+        self.list("listing acts on a saga", self.inner.sql.list_open_acts.query().bind(saga))
     }
     fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>> {
-        Box::pin(async move { self.with_context("asking what came of an act", self.inner.deed_outcome(id).await) })
+        self.with_context("asking what came of an act", self.inner.deed_outcome(id))
     }
     fn settings<'a>(&'a self, prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
-        let settings = self.inner.list_settings(prefix);
-        Box::pin(async move { self.with_context("reading what processes say of themselves", settings.await) })
+        self.with_context("reading what processes say of themselves", self.inner.list_settings(prefix))
     }
     fn table_relays(&self) -> InspectFuture<'_, Vec<TableRelay>> {
-        Box::pin(async move { self.with_context("asking who publishes other tables", self.inner.table_relays().await) })
+        self.with_context("asking who publishes other tables", self.inner.table_relays())
     }
     fn doctor(&self) -> InspectFuture<'_, Vec<Finding>> {
         Box::pin(async move { Ok(self.inner.doctor().await) })
@@ -177,18 +175,10 @@ impl Inspect for Postgres {
         })
     }
     fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
-        Box::pin(async move {
-            let doing = "discarding dead letters";
-            act.check(doing)?;
-            self.with_context(doing, self.inner.discard(act, filter, dry).await)
-        })
+        self.action(act, "discarding dead letters", self.inner.discard(act, filter, dry))
     }
     fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
-        Box::pin(async move {
-            let doing = "making parked messages due";
-            act.check(doing)?;
-            self.with_context(doing, self.inner.retry_now(act, filter, dry).await)
-        })
+        self.action(act, "making parked messages due", self.inner.retry_now(act, filter, dry))
     }
     fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
@@ -197,40 +187,53 @@ impl Inspect for Postgres {
         })
     }
     fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
-        Box::pin(async move {
-            let doing = "erasing a key";
-            act.check(doing)?;
-            self.with_context(doing, self.inner.erase(act, key, dry).await)
-        })
+        self.action(act, "erasing a key", self.inner.erase(act, key, dry))
     }
     fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()> {
-        Box::pin(async move {
-            let doing = "writing an act down";
-            act.check(doing)?;
-            self.with_context(doing, self.inner.note_alone(act, name, target, outcome).await)
-        })
+        self.action(act, "writing an act down", self.inner.note_alone(act, name, target, outcome))
     }
 }
 
 impl Postgres {
-    fn with_context<T>(&self, doing: &str, asked: Result<T, sqlx::Error>) -> Result<T, StoreError> {
-        asked.map_err(|error| self.inner.failed(doing, error))
+    /// Adds `doing` to the error of `work`.
+    fn with_context<'a, T>(
+        &'a self,
+        doing: &'a str,
+        work: impl Future<Output = Result<T, sqlx::Error>> + Send + 'a,
+    ) -> InspectFuture<'a, T> {
+        Box::pin(work.map_err(move |error| self.inner.failed(doing, error)))
+    }
+
+    fn list<'a, T: FromRow + 'a>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
+        self.with_context(doing, self.inner.find(query))
+    }
+
+    /// See [`Inner::rows_if_allowed`].
+    fn list_if_allowed<'a, T: FromRow>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
+        self.with_context(doing, async { record::read_all(&self.inner.rows_if_allowed(query).await?) })
+    }
+
+    /// Runs `work` only if the act can be audited.
+    fn action<'a, T: 'a>(
+        &'a self,
+        act: &'a Act,
+        doing: &'a str,
+        work: impl Future<Output = Result<T, sqlx::Error>> + Send + 'a,
+    ) -> InspectFuture<'a, T> {
+        let work = self.with_context(doing, work);
+        Box::pin(async move {
+            act.check(doing)?;
+            work.await
+        })
     }
 }
 
 impl Inner {
     /// The version of the tables; 0 where there are none.
     async fn version(&self) -> Result<i64, sqlx::Error> {
-        let mut session = self.session().await?;
-        let asked = self.sql.doctor_version.query().fetch_one(&mut *session).await;
-        let code = |error: &sqlx::Error| error.as_database_error().and_then(|e| e.code()).map(Into::<String>::into);
-        match asked {
-            Err(error) if matches!(code(&error).as_deref(), Some("42P01" | "3F000")) => Ok(0),
-            Err(error) => Err(error),
-            Ok(row) => {
-                session.done().await?;
-                row.try_get("version")
-            }
+        match self.fetch_one(self.sql.doctor_version.query()).await {
+            Err(error) if matches!(sqlstate(&error).as_deref(), Some("42P01" | "3F000")) => Ok(0),
+            row => row?.try_get("version"),
         }
     }
 
@@ -241,21 +244,29 @@ impl Inner {
         Ok(Session::Within(tx))
     }
 
-    /// Runs a read-only query and decodes its rows.
-    pub(crate) async fn find<T: FromRow>(&self, query: PgQuery<'_>) -> Result<Vec<T>, sqlx::Error> {
-        let mut session = self.inspection_session().await?;
-        let rows = query.fetch_all(&mut *session).await?;
-        session.done().await?;
-        rows.iter().map(record::read).collect()
+    async fn inspection_rows(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
+        self.inspection_session().await?.finish_with(query).await
+    }
+
+    /// Runs an operator query and decodes its rows.
+    async fn find<T: FromRow>(&self, query: Query) -> Result<Vec<T>, sqlx::Error> {
+        record::read_all(&self.inspection_rows(query).await?)
+    }
+
+    /// Runs an operator query and returns one of its columns.
+    async fn find_column<T>(&self, column: &str, query: Query) -> Result<Vec<T>, sqlx::Error>
+    where
+        T: for<'r> Decode<'r, Db> + Type<Db>,
+    {
+        self.inspection_rows(query).await?.iter().map(|row| row.try_get(column)).collect()
     }
 }
 
-type PgQuery<'q> = Query<'q, Db, PgArguments>;
-
 /// Binds a filter as $1 to $9, and the most rows as $10.
-fn filtered<'q>(query: PgQuery<'q>, filter: &'q Filter, most: u32) -> PgQuery<'q> {
-    let words = |word: &'q Option<String>| word.as_deref().map(text);
-    query
+fn filtered(statement: &Statement, filter: &Filter, most: u32) -> Query {
+    let words = |word: &Option<String>| word.as_deref().map(text);
+    statement
+        .query()
         .bind(filter.ids.as_deref())
         .bind(words(&filter.by))
         .bind(words(&filter.kind))

@@ -3,7 +3,7 @@
 //! A consumer's dead letter returns to the front of its lane, ahead of newer messages; a relay's returns to the outbox.
 //! It keeps its history, so a second failure shows both.
 
-use super::acts::{MOST, end};
+use super::acts::{MAX_ROWS, end};
 use crate::{
     record,
     store::{Inner, micros},
@@ -47,7 +47,7 @@ impl Inner {
     /// The letters' numbers in the order in which they were given up, those of one lane together.
     async fn by_lane(&self, filter: &Filter) -> Result<Vec<Vec<i64>>, sqlx::Error> {
         let (mut groups, mut known) = (Vec::<Vec<i64>>::new(), HashMap::new());
-        for row in self.list_dead(filter, 0, MOST).await? {
+        for row in self.list_dead(filter, 0, MAX_ROWS).await? {
             let new = groups.len();
             let at = row.key.map_or(new, |key| *known.entry((row.by, row.topic, key)).or_insert(new));
             if at == new {

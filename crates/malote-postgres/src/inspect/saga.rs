@@ -2,68 +2,34 @@
 
 use crate::{
     Problem,
+    error::unwritable,
     record::{self, text},
-    saga::unwritable,
-    sql::Statement,
+    sql::{Query, Statement},
     store::{Inner, micros},
 };
 use malote_core::{
     StoreError, cut_reason,
     inspect::Act,
-    saga::{
-        ActionOutcome, Loaded, LogRow, OpenAction, Outline, SagaAction, SagaCount, SagaFilter, SagaRow, SagaVersion,
-        Status, Stored,
-    },
+    saga::{ActionOutcome, Loaded, SagaAction, SagaCount, SagaFilter, SagaVersion, Status, Stored},
 };
 use sqlx::{PgConnection, Row};
-use std::time::Duration;
 use uuid::Uuid;
 
+/// Binds a filter and a row limit to `list_sagas.sql`.
+pub(super) fn filtered(statement: &Statement, filter: &SagaFilter, most: u32) -> Query {
+    let statuses: Vec<&str> = filter.wanted().into_iter().map(Status::as_str).collect();
+    let query = statement.query().bind(filter.definition.as_deref().map(text));
+    let query = query.bind(filter.version.map(i64::from)).bind(statuses);
+    let query = query.bind(micros(filter.older_than.unwrap_or_default()));
+    query.bind(filter.step.as_deref().map(text)).bind(i64::from(most))
+}
+
 impl Inner {
-    pub(super) async fn list_sagas(&self, filter: &SagaFilter, most: u32) -> Result<Vec<SagaRow>, sqlx::Error> {
-        self.list_sagas_by(&self.sql.list_sagas, filter, most).await
-    }
-
-    /// Those that changed last, the latest first.
-    pub(super) async fn list_latest_sagas(&self, filter: &SagaFilter, most: u32) -> Result<Vec<SagaRow>, sqlx::Error> {
-        let backwards = [("BY f.changed_at", "BY f.changed_at DESC"), ("BY s.changed_at", "BY s.changed_at DESC")];
-        self.list_sagas_by(&self.sql.list_sagas.with(&backwards), filter, most).await
-    }
-
-    async fn list_sagas_by(
-        &self,
-        statement: &Statement,
-        filter: &SagaFilter,
-        most: u32,
-    ) -> Result<Vec<SagaRow>, sqlx::Error> {
-        let statuses: Vec<&str> = filter.wanted().into_iter().map(Status::as_str).collect();
-        let query = statement.query().bind(filter.definition.as_deref().map(text));
-        let query = query.bind(filter.version.map(i64::from)).bind(statuses);
-        let query = query.bind(micros(filter.older_than.unwrap_or(Duration::ZERO)));
-        self.find(query.bind(filter.step.as_deref().map(text)).bind(i64::from(most))).await
-    }
-
-    pub(super) async fn find_sagas(&self, first: Uuid, last: Uuid, most: u32) -> Result<Vec<Uuid>, sqlx::Error> {
-        let mut session = self.inspection_session().await?;
-        let query = self.sql.find_sagas.query().bind(first).bind(last).bind(i64::from(most));
-        let rows = query.fetch_all(&mut *session).await?;
-        session.done().await?;
-        rows.iter().map(|row| row.try_get("id")).collect()
-    }
-
     pub(super) async fn show_saga(&self, id: Uuid) -> Result<Option<Stored>, sqlx::Error> {
         match self.find(self.sql.show_saga.query().bind(id)).await?.pop() {
             Some(Loaded::Present(instance)) => Ok(Some(*instance)),
             _ => Ok(None),
         }
-    }
-
-    pub(super) async fn list_saga_log(&self, id: Uuid) -> Result<Vec<LogRow>, sqlx::Error> {
-        self.find(self.sql.list_saga_log.query().bind(id)).await
-    }
-
-    pub(super) async fn list_saga_definitions(&self) -> Result<Vec<Outline>, sqlx::Error> {
-        self.find(self.sql.list_saga_definitions.query()).await
     }
 
     pub(super) async fn ask_deed(&self, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
@@ -72,19 +38,12 @@ impl Inner {
         act.check(&doing())?;
         let ask = async {
             let deed = serde_json::to_string(deed).map_err(unwritable)?;
-            let mut session = self.session().await?;
             let query = self.sql.request_action.query().bind(saga).bind(deed);
             let query = query.bind(text(&act.actor)).bind(cut_reason(&act.reason));
-            let row = query.fetch_optional(&mut *session).await?;
-            session.done().await?;
-            row.map(|row| row.try_get("id")).transpose()
+            self.fetch_all(query).await?.first().map(|row| row.try_get("id")).transpose()
         };
         let number = ask.await.map_err(|error| self.failed(doing(), error))?;
         number.ok_or_else(|| refused("there is no such saga; one that ended long ago is removed"))
-    }
-
-    pub(super) async fn list_open_acts(&self, saga: Uuid) -> Result<Vec<OpenAction>, sqlx::Error> {
-        self.find(self.sql.list_open_acts.query().bind(saga)).await
     }
 
     pub(super) async fn deed_outcome(&self, id: i64) -> Result<Option<ActionOutcome>, sqlx::Error> {

@@ -1,15 +1,11 @@
 //! The status queries.
 
-use crate::{error::sqlstate, migrate, record, store::Inner};
-use malote_core::inspect::{Backlog, FlowRow, FlowStatus, Holder, OutboxStatus, RelayStatus, Status};
-use sqlx::{
-    PgConnection, Postgres as Db, Row,
-    postgres::{PgArguments, PgRow},
-    query::Query,
-};
+use crate::{error::sqlstate, migrate, record, sql::Query, store::Inner};
+use malote_core::inspect::{Holder, OutboxStatus, RelayStatus, Status};
+use sqlx::{PgConnection, Row, postgres::PgRow};
 
 /// Pending rows of the outbox are estimated by positions above this.
-const COUNTED: i64 = Status::COUNTED.cast_signed();
+pub(super) const COUNTED: i64 = Status::COUNTED.cast_signed();
 
 impl Inner {
     pub(super) async fn status(&self) -> Result<Status, sqlx::Error> {
@@ -25,7 +21,7 @@ impl Inner {
         Ok(Status {
             outbox: outbox_status(&outbox)?,
             relays: relays.iter().map(relay).collect::<Result<_, _>>()?,
-            consumers: consumers.iter().map(record::read).collect::<Result<_, _>>()?,
+            consumers: record::read_all(&consumers)?,
             relay_dead: number(&rest, "relay_dead")?,
             sagas,
             saga_versions,
@@ -39,37 +35,14 @@ impl Inner {
     }
 
     pub(super) async fn relays(&self) -> Result<Vec<RelayStatus>, sqlx::Error> {
-        let mut session = self.inspection_session().await?;
-        let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
-        session.done().await?;
-        relays.iter().map(relay).collect()
-    }
-
-    pub(super) async fn backlogs(&self) -> Result<Vec<Backlog>, sqlx::Error> {
-        let rows = self.rows_if_allowed(self.sql.status_backlogs.query()).await?;
-        rows.iter().map(record::read).collect()
-    }
-
-    pub(super) async fn flows(&self) -> Result<Vec<FlowStatus>, sqlx::Error> {
-        let rows = self.rows_if_allowed(self.sql.status_flows.query().bind(COUNTED + 1)).await?;
-        rows.iter().map(record::read).collect()
-    }
-
-    pub(super) async fn stuck_flows(&self, most: u32) -> Result<Vec<FlowRow>, sqlx::Error> {
-        let rows = self.rows_if_allowed(self.sql.list_stuck_flows.query().bind(i64::from(most))).await?;
-        rows.iter().map(record::read).collect()
+        self.inspection_rows(self.sql.status_relays.query()).await?.iter().map(relay).collect()
     }
 
     /// Returns no rows if a read-only role lacks access to a table that was created after it.
-    pub(crate) async fn rows_if_allowed(&self, query: Query<'_, Db, PgArguments>) -> Result<Vec<PgRow>, sqlx::Error> {
-        let mut session = self.session().await?;
-        match query.fetch_all(&mut *session).await {
+    pub(crate) async fn rows_if_allowed(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
+        match self.session().await?.finish_with(query).await {
             Err(error) if sqlstate(&error).as_deref() == Some("42501") => Ok(Vec::new()),
-            rows => {
-                let rows = rows?;
-                session.done().await?;
-                Ok(rows)
-            }
+            rows => rows,
         }
     }
 
@@ -82,7 +55,7 @@ impl Inner {
     }
 }
 
-pub(super) fn number(row: &PgRow, name: &str) -> Result<u64, sqlx::Error> {
+fn number(row: &PgRow, name: &str) -> Result<u64, sqlx::Error> {
     Ok(row.try_get::<i64, _>(name)?.max(0).cast_unsigned())
 }
 

@@ -9,10 +9,7 @@ use sqlx::Row;
 
 impl Inner {
     pub(super) async fn open_acts(&self, after: i64, most: u32) -> Result<Vec<i64>, sqlx::Error> {
-        let mut session = self.session().await?;
-        let rows =
-            self.sql.poll_open_actions.query().bind(after).bind(i64::from(most)).fetch_all(&mut *session).await?;
-        session.done().await?;
+        let rows = self.fetch_all(self.sql.poll_open_actions.query().bind(after).bind(i64::from(most))).await?;
         rows.iter().map(|row| row.try_get("id")).collect()
     }
 

@@ -2,8 +2,9 @@
 
 use crate::{
     Tx,
+    error::unwritable,
     record::{self, column, text},
-    sql::Statement,
+    sql::{Query, Statement},
     store::Inner,
 };
 use malote_core::{
@@ -50,35 +51,31 @@ impl Inner {
         let versions: Vec<i64> = outlines.iter().map(|outline| i64::from(outline.version)).collect();
         let texts: Vec<String> =
             outlines.iter().map(serde_json::to_string).collect::<Result<_, _>>().map_err(unwritable)?;
-        let mut session = self.session().await?;
-        self.sql.define_sagas.query().bind(names).bind(versions).bind(texts).execute(&mut *session).await?;
-        session.done().await
+        self.execute(self.sql.define_sagas.query().bind(names).bind(versions).bind(texts)).await.map(drop)
     }
 }
 
-type Query<'q> = sqlx::query::Query<'q, sqlx::Postgres, sqlx::postgres::PgArguments>;
-
 /// Binds the columns of instances, new or changed.
-fn with_instances<'q>(statement: &'q Statement, all: &[Write<'_>]) -> Result<Query<'q>, sqlx::Error> {
+fn with_instances(statement: &Statement, all: &[Write<'_>]) -> Result<Query, sqlx::Error> {
     let all = &column(all, |(instance, ..)| *instance);
-    let legs: Result<Vec<_>, _> = all.iter().map(|it| serde_json::to_string(&it.legs)).collect();
+    let legs: Result<Vec<_>, _> = all.iter().map(|saga| serde_json::to_string(&saga.legs)).collect();
     Ok(statement
         .query()
-        .bind(column(all, |it| it.id))
-        .bind(column(all, |it| it.revision.cast_signed()))
-        .bind(column(all, |it| it.status.as_str()))
-        .bind(column(all, |it| it.heading.as_str()))
-        .bind(column(all, |it| it.on_request))
-        .bind(column(all, |it| it.reason.as_deref().map(cut_reason)))
-        .bind(column(all, |it| &*it.state))
+        .bind(column(all, |saga| saga.id))
+        .bind(column(all, |saga| saga.revision.cast_signed()))
+        .bind(column(all, |saga| saga.status.as_str()))
+        .bind(column(all, |saga| saga.heading.as_str()))
+        .bind(column(all, |saga| saga.on_request))
+        .bind(column(all, |saga| saga.reason.as_deref().map(cut_reason)))
+        .bind(column(all, |saga| &*saga.state))
         .bind(legs.map_err(unwritable)?)
-        .bind(column(all, |it| it.entries.cast_signed()))
-        .bind(column(all, |it| saga_steps(it)))
-        .bind(column(all, |it| it.status.is_final())))
+        .bind(column(all, |saga| saga.entries.cast_signed()))
+        .bind(column(all, |saga| saga_steps(saga)))
+        .bind(column(all, |saga| saga.status.is_final())))
 }
 
 /// Binds the columns of their new history entries.
-fn with_entries<'q>(query: Query<'q>, all: &[Write<'_>]) -> Result<Query<'q>, sqlx::Error> {
+fn with_entries(query: Query, all: &[Write<'_>]) -> Result<Query, sqlx::Error> {
     let entries = all.iter().flat_map(|(instance, log, trace)| {
         log.iter().map(move |entry| (instance.id, trace, SagaLogColumns::from(entry)))
     });
@@ -94,8 +91,4 @@ fn with_entries<'q>(query: Query<'q>, all: &[Write<'_>]) -> Result<Query<'q>, sq
         .bind(column(&log, |entry| entry.envelope))
         .bind(column(&log, |entry| entry.reason.as_deref()))
         .bind(column(&log, |entry| entry.actor.as_deref())))
-}
-
-pub(crate) fn unwritable(error: serde_json::Error) -> sqlx::Error {
-    sqlx::Error::Encode(error.into())
 }

@@ -1,10 +1,8 @@
-//! Sagas, acts on them, and what participants were asked.
+//! Saga instances, operator actions, and participants' operations.
 
 mod act;
 mod instance;
 mod operation;
-
-pub(crate) use instance::unwritable;
 
 use crate::{Postgres, Tx, record::column};
 use malote_core::{
@@ -37,7 +35,7 @@ impl SagaStore for Postgres {
     async fn save_sagas(&self, tx: &mut Tx, changes: &[SagaChange]) -> Result<bool, StoreError> {
         tx.check()?;
         let writes = column(changes, |change| (&*change.instance, &*change.log, change.trace.as_ref()));
-        let failed = |error| self.inner.failed(named("writing saga", &column(changes, |it| it.instance.id)), error);
+        let failed = |error| self.inner.failed(named("writing saga", &column(changes, |one| one.instance.id)), error);
         if !self.inner.save_sagas(tx, &writes).await.map_err(failed)? {
             return Ok(false);
         }
@@ -110,7 +108,7 @@ impl SagaStore for Postgres {
     }
 }
 
-/// What was being done to these, for an error: the first is named, the others are counted.
+/// The context of an error: names the first item and counts the others.
 fn named(doing: &str, all: &[impl Display]) -> String {
     match all {
         [] => doing.to_owned(),

@@ -12,7 +12,7 @@ use malote_core::{
 use sqlx::Row as _;
 use std::collections::HashMap;
 
-/// An operation as the index takes it, whatever its part is called.
+/// The operation's id, shortened to fit an index.
 fn id(operation: &OperationId) -> String {
     record::key(&operation.to_string()).into_owned()
 }
@@ -32,8 +32,7 @@ impl Inner {
         Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(Recalled::Unknown)))
     }
 
-    /// Waits for whoever is about the same operation. Not for the answer only: who calls off what somebody is
-    /// just doing has to find the answer.
+    /// Serialises transactions on the same operation, so that a cancellation sees the answer of a concurrent execution.
     async fn lock_operations(&self, tx: &mut Tx, consumer: &str, ids: &[String]) -> Result<(), sqlx::Error> {
         let query = self.sql.lock_operations.query().bind(consumer).bind(ids);
         query.execute(&mut **tx).await.map(drop)
@@ -48,8 +47,12 @@ impl Inner {
         let texts = |of: fn(&Message) -> &str| column(answers, |(_, answer)| text(of(answer)));
         let query =
             self.sql.store_operations.query().bind(consumer).bind(column(answers, |(operation, _)| id(operation)));
-        let query = query.bind(texts(|it| &it.kind)).bind(texts(|it| &it.topic)).bind(texts(|it| &it.key));
-        let query = query.bind(texts(|it| &it.content_type)).bind(column(answers, |(_, answer)| &*answer.payload));
+        let query = query
+            .bind(texts(|answer| &answer.kind))
+            .bind(texts(|answer| &answer.topic))
+            .bind(texts(|answer| &answer.key));
+        let query =
+            query.bind(texts(|answer| &answer.content_type)).bind(column(answers, |(_, answer)| &*answer.payload));
         query.execute(&mut **tx).await.map(drop)
     }
 
