@@ -1,12 +1,10 @@
 //! The promises that every store makes.
 
+use crate::common::open_with;
 use malote_postgres::Postgres;
 
 async fn open() -> Option<Postgres> {
-    let url = malote_testkit::servers::fresh_database("store")?;
-    let store = Postgres::builder(url).connections(20).connect().await.unwrap();
-    store.migrate().await.unwrap();
-    Some(store)
+    open_with(|builder| builder.connections(20)).await
 }
 
 malote_testkit::store_conformance!(open);

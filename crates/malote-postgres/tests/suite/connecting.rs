@@ -1,7 +1,10 @@
 //! Connecting, migrating, and being behind a pooler.
 
-use crate::common::{Relay, changed, migrated, open, sealer, until};
-use malote_core::{Admission, IdempotencyStore, ProcessId, RequestKey, Store};
+use crate::common::{
+    ADVISORY_LOCKS, LEASE, PATIENCE, Relay, admission, changed, migrated, open, publish, scalar, sealer, spawn,
+    until_blocked,
+};
+use malote_core::{IdempotencyStore, ProcessId, RequestKey, Store};
 use malote_postgres::Postgres;
 use malote_testkit::servers::{self, PgBouncer};
 use sqlx::Executor;
@@ -32,7 +35,7 @@ async fn ac_024_behind_a_pooler_in_transaction_mode() {
 async fn use_all(store: Postgres, user: u64) {
     for n in 0..20u32 {
         let mut tx = store.begin(sealer()).await.unwrap();
-        let event = Admission { event_id: Uuid::now_v7(), day: Default::default() };
+        let event = admission(Default::default());
         assert_eq!(store.admit(&mut tx, "ledger", &[event]).await.unwrap(), [true]);
         tx.publish(changed(user.to_string(), n.into())).await.unwrap();
         tx.commit().await.unwrap();
@@ -55,11 +58,11 @@ async fn a_connection_that_is_refused_is_not_one_that_was_late() {
     let port = free_port();
     let url = format!("postgres://u:canary@127.0.0.1:{port}/shop?sslmode=disable");
     let refused = Postgres::builder(url).patience(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
-    let said = refused.to_string();
+    let message = refused.to_string();
     for word in [format!("127.0.0.1:{port}"), "\"shop\"".into(), "Connection refused".into()] {
-        assert!(said.contains(&word), "{said}");
+        assert!(message.contains(&word), "{message}");
     }
-    assert!(!said.contains("canary") && !format!("{refused:?}").contains("canary"), "{refused:?}");
+    assert!(!message.contains("canary") && !format!("{refused:?}").contains("canary"), "{refused:?}");
     assert_eq!(refused.class, malote_core::Class::Transient);
     // a password that was not written as it has to be: the user is taken for the host
     let url = format!("postgres://localhost:{port}/canary@127.0.0.1/shop");
@@ -88,24 +91,15 @@ async fn ac_032_migrations_run_by_many_and_killed() {
             }
         });
     }
-    let waiting = "SELECT count(*) = 8 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted \
-                   AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
-    until("all wait for the first", || async { sqlx::query_scalar(waiting).fetch_one(admin.pool()).await.unwrap() })
-        .await;
+    until_blocked(&admin, 8).await;
     sqlx::query("SELECT pg_terminate_backend($1)").bind(killed).execute(admin.pool()).await.unwrap();
     migrators.join_all().await;
 
     let run = "SELECT count(*), max(version)::bigint FROM malote.migration";
     let (run, last): (i64, i64) = sqlx::query_as(run).fetch_one(admin.pool()).await.unwrap();
     assert!(run == last && last > 0, "{run} steps up to {last}");
-    let mut tx = admin.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 1)).await.unwrap();
-    tx.commit().await.unwrap();
-    let locks: i64 = sqlx::query_scalar("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())")
-        .fetch_one(admin.pool())
-        .await
-        .unwrap();
-    assert_eq!(locks, 0, "a lock was left behind");
+    publish(&admin, "a", 1).await;
+    assert_eq!(scalar::<i64>(&admin, ADVISORY_LOCKS).await, 0, "a lock was left behind");
 }
 
 /// A service's own tasks limit their statements, unless the database does that already.
@@ -142,9 +136,7 @@ async fn ac_009_two_schemas_do_not_cross() {
     let mut stores = Vec::new();
     for schema in ["ledger", "Select"] {
         let store = migrated(Postgres::builder(&url).schema(schema)).await;
-        let mut tx = store.begin(sealer()).await.unwrap();
-        tx.publish(changed(schema, 1)).await.unwrap();
-        tx.commit().await.unwrap();
+        publish(&store, schema, 1).await;
         stores.push(store);
     }
     for store in stores {
@@ -194,18 +186,13 @@ async fn other_processes_are_woken() {
     let Some(url) = servers::fresh_database("store") else { return };
     let writer = migrated(Postgres::builder(&url)).await;
     let reader = Postgres::connect(&url).await.unwrap();
-    writer.take_lease("janitor store", ProcessId(Uuid::now_v7()), crate::common::LEASE).await.unwrap();
+    writer.take_lease("janitor store", ProcessId(Uuid::now_v7()), LEASE).await.unwrap();
     for round in 0..2 {
         // the first time it begins to listen, and says so by one wake-up for nothing
-        tokio::time::timeout(crate::common::PATIENCE, reader.woken()).await.expect("listening");
-        let waiting = tokio::spawn({
-            let reader = reader.clone();
-            async move { reader.woken().await }
-        });
-        let mut tx = writer.begin(sealer()).await.unwrap();
-        tx.publish(changed("a", round)).await.unwrap();
-        tx.commit().await.unwrap();
-        tokio::time::timeout(crate::common::PATIENCE, waiting).await.expect("woken").unwrap();
+        tokio::time::timeout(PATIENCE, reader.woken()).await.expect("listening");
+        let waiting = spawn(&reader, async |reader| reader.woken().await);
+        publish(&writer, "a", round).await;
+        tokio::time::timeout(PATIENCE, waiting).await.expect("woken").unwrap();
         let cut = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE query LIKE 'LISTEN%' AND datname = current_database()";
         let cut: i64 = sqlx::query_scalar(cut).fetch_one(writer.pool()).await.unwrap();
         assert_eq!(cut, 1);
@@ -219,14 +206,10 @@ async fn nobody_is_notified_while_the_relay_is_here() {
     let mut listener = sqlx::postgres::PgListener::connect_with(store.pool()).await.unwrap();
     listener.listen("malote.outbox").await.unwrap();
     let mut relay = Relay::start(&store).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 1)).await.unwrap();
-    tx.commit().await.unwrap();
+    publish(&store, "a", 1).await;
     relay.drain().await;
     store.release_lease(&relay.lease).await.unwrap();
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 2)).await.unwrap();
-    tx.commit().await.unwrap();
+    publish(&store, "a", 2).await;
     listener.recv().await.unwrap();
     assert!(listener.next_buffered().is_none(), "the first commit was told, too");
 }

@@ -1,6 +1,6 @@
 //! A server that was demoted or is gone, and calls that were given up: malote goes on by itself.
 
-use crate::common::{changed, migrated, sealer, until};
+use crate::common::{PATIENCE, changed, execute, migrated, sealer, spawn, until};
 use malote_core::{
     Class, LeaseOutcome, ProcessId, Store, StoreError, TimerStore,
     inspect::{Grade, Inspect},
@@ -8,7 +8,6 @@ use malote_core::{
 };
 use malote_postgres::Postgres;
 use malote_testkit::{proxy::Proxy, servers};
-use sqlx::Executor;
 use std::{
     net::{Ipv4Addr, SocketAddr},
     time::{Duration, Instant},
@@ -33,10 +32,27 @@ async fn write_again(store: &Postgres, n: i64) -> Duration {
     let start = Instant::now();
     while let Err(error) = write(store, n).await {
         assert_ne!(error.class, Class::Final, "{error:?}");
-        assert!(start.elapsed() < crate::common::PATIENCE, "writes never resume: {error:?}");
+        assert!(start.elapsed() < PATIENCE, "writes never resume: {error:?}");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     start.elapsed()
+}
+
+/// A proxy in front of the server, and the URL of the database `store` through it.
+async fn proxied(server: &servers::Postgres) -> (Proxy, String) {
+    let proxy = Proxy::before(at(server), Duration::ZERO).await.unwrap();
+    let url = format!("postgres://postgres@127.0.0.1:{}/store", proxy.port());
+    (proxy, url)
+}
+
+fn set_read_only(server: &servers::Postgres, to: &str) {
+    server.psql("postgres", &format!("ALTER SYSTEM SET default_transaction_read_only = {to}")).unwrap();
+    server.psql("postgres", "SELECT pg_reload_conf()").unwrap();
+}
+
+async fn until_replicated(primary: &servers::Postgres) {
+    let caught_up = "SELECT count(*) = 1 FROM pg_stat_replication WHERE replay_lsn >= pg_current_wal_lsn()";
+    until("the standby has caught up", async || primary.psql("postgres", caught_up).unwrap() == "t").await;
 }
 
 /// Read-only for a while: each write says that it may be tried again, reads go on, and so do the writes afterwards.
@@ -46,11 +62,7 @@ async fn ac_028_read_only_for_a_while() {
     let url = server.create_database("store").unwrap();
     let store = migrated(Postgres::builder(url).connections(4)).await;
     write(&store, 0).await.unwrap();
-    let turn = |to: &str| {
-        server.psql("postgres", &format!("ALTER SYSTEM SET default_transaction_read_only = {to}")).unwrap();
-        server.psql("postgres", "SELECT pg_reload_conf()").unwrap();
-    };
-    turn("on");
+    set_read_only(&server, "on");
     until("writes are refused", async || match write(&store, 1).await {
         Ok(()) => false,
         Err(error) => {
@@ -62,7 +74,7 @@ async fn ac_028_read_only_for_a_while() {
     store.status().await.unwrap();
     let findings = store.doctor().await.unwrap();
     assert!(findings.iter().any(|f| f.grade == Grade::Fault && f.says.contains("read-only")), "{findings:?}");
-    turn("off");
+    set_read_only(&server, "off");
     assert!(write_again(&store, 2).await < SOON);
 }
 
@@ -73,23 +85,14 @@ async fn ac_028_a_copy_is_promoted() {
     let Some(old) = servers::Postgres::start_or_skip() else { return };
     old.create_database("store").unwrap();
     let new = servers::Postgres::builder().standby_of(&old).unwrap();
-    let proxy = Proxy::before(at(&old), Duration::ZERO).await.unwrap();
-    let url = format!("postgres://postgres@127.0.0.1:{}/store", proxy.port());
+    let (proxy, url) = proxied(&old).await;
     let store = migrated(Postgres::builder(url).connections(6)).await;
-    let idle: Vec<_> = {
-        let mut all = Vec::new();
-        for _ in 0..4 {
-            all.push(store.begin(sealer()).await.unwrap());
-        }
-        all
-    };
+    let idle = futures::future::try_join_all((0..4).map(|_| store.begin(sealer()))).await.unwrap();
     drop(idle);
     write(&store, 0).await.unwrap();
-    let caught_up = "SELECT count(*) = 1 FROM pg_stat_replication WHERE replay_lsn >= pg_current_wal_lsn()";
-    until("the copy has it all", async || old.psql("postgres", caught_up).unwrap() == "t").await;
+    until_replicated(&old).await;
 
-    old.psql("postgres", "ALTER SYSTEM SET default_transaction_read_only = on").unwrap();
-    old.psql("postgres", "SELECT pg_reload_conf()").unwrap();
+    set_read_only(&old, "on");
     new.psql("postgres", "SELECT pg_promote()").unwrap();
     proxy.switch(at(&new));
     until("the old one takes no writes", async || {
@@ -116,12 +119,11 @@ async fn of_several_hosts_the_primary_is_found() {
     };
     let store = migrated(Postgres::builder(url([&new, &old], "read-write")).connections(4)).await;
     write(&store, 0).await.unwrap();
-    let caught_up = "SELECT count(*) = 1 FROM pg_stat_replication WHERE replay_lsn >= pg_current_wal_lsn()";
-    until("the copy has it all", async || old.psql("postgres", caught_up).unwrap() == "t").await;
+    until_replicated(&old).await;
     let first = url([&new, &old], "any");
     old.kill9().unwrap();
     new.psql("postgres", "SELECT pg_promote()").unwrap();
-    assert!(write_again(&store, 1).await < crate::common::PATIENCE);
+    assert!(write_again(&store, 1).await < PATIENCE);
     assert_eq!(new.psql("store", "SELECT count(*) FROM malote.outbox").unwrap(), "2");
     // one of them is enough
     let other = Postgres::connect(&first).await.unwrap();
@@ -129,8 +131,8 @@ async fn of_several_hosts_the_primary_is_found() {
     // none of them
     drop(new);
     let none = Postgres::builder(first).patience(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
-    let said = none.to_string();
-    assert!(said.contains(" and 127.0.0.1:") && said.contains("refused"), "{said}");
+    let message = none.to_string();
+    assert!(message.contains(" and 127.0.0.1:") && message.contains("refused"), "{message}");
 }
 
 /// The connection that listens dies: that is told, polling does, and it comes back.
@@ -138,11 +140,10 @@ async fn of_several_hosts_the_primary_is_found() {
 async fn a_dead_listener_is_noticed_and_comes_back() {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
     server.create_database("store").unwrap();
-    let proxy = Proxy::before(at(&server), Duration::ZERO).await.unwrap();
-    let url = format!("postgres://postgres@127.0.0.1:{}/store", proxy.port());
+    let (proxy, url) = proxied(&server).await;
     let store = migrated(Postgres::builder(&url)).await;
     let direct = Postgres::connect(&server.url("store")).await.unwrap();
-    tokio::time::timeout(crate::common::PATIENCE, store.woken()).await.expect("listening");
+    tokio::time::timeout(PATIENCE, store.woken()).await.expect("listening");
     let wake_up = async |grade: Grade| {
         let findings = store.doctor().await.unwrap_or_default();
         findings.iter().any(|f| f.what == "wake-up" && f.grade == grade)
@@ -159,12 +160,9 @@ async fn a_dead_listener_is_noticed_and_comes_back() {
     .await;
     proxy.switch(at(&server));
     until("it listens again", async || wake_up(Grade::Fine).await).await;
-    let waiting = tokio::spawn({
-        let store = store.clone();
-        async move {
-            store.woken().await;
-            store.woken().await;
-        }
+    let waiting = spawn(&store, async |store| {
+        store.woken().await;
+        store.woken().await;
     });
     until("commits elsewhere are heard again", async || {
         write(&direct, 1).await.unwrap();
@@ -179,8 +177,7 @@ async fn a_dead_listener_is_noticed_and_comes_back() {
 async fn ac_022_a_call_that_was_given_up_holds_nothing() {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
     let url = server.create_database("store").unwrap();
-    let proxy = Proxy::before(at(&server), Duration::ZERO).await.unwrap();
-    let through = format!("postgres://postgres@127.0.0.1:{}/store", proxy.port());
+    let (proxy, through) = proxied(&server).await;
     let slow = migrated(Postgres::builder(through).connections(2)).await;
     let other = Postgres::connect(&url).await.unwrap();
     let lease = Duration::from_millis(300);
@@ -201,7 +198,7 @@ async fn ac_022_a_call_that_was_given_up_holds_nothing() {
                 LeaseOutcome::Mine { lease, .. } => break lease,
                 LeaseOutcome::Theirs(left) => assert!(left <= lease, "held for {left:?}"),
             }
-            assert!(start.elapsed() < crate::common::PATIENCE, "nobody leads");
+            assert!(start.elapsed() < PATIENCE, "nobody leads");
             tokio::time::sleep(Duration::from_millis(5)).await;
         };
         other.release_lease(&leader).await.unwrap();
@@ -218,5 +215,5 @@ async fn ac_022_a_call_that_was_given_up_holds_nothing() {
     drop(slow);
     let held = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'";
     until("no lock is left", async || server.psql("store", held).unwrap() == "0").await;
-    other.pool().execute("SELECT 1").await.unwrap();
+    execute(&other, "SELECT 1").await;
 }

@@ -1,6 +1,6 @@
 //! Whoever ends a lane and whoever puts something into it never wait for each other in a circle.
 
-use crate::common::{open, sealer};
+use crate::common::{execute, lock_waiters, migrated, open, scalar, sealer, spawn, until};
 use malote_core::{
     AttemptOutcome, Attempted, DeadLetter, GivenUpBy, History, Lane, LaneState, Parked, ParkingStore, RetryState,
     Store, StoreError, ToPark, Transaction,
@@ -19,20 +19,26 @@ fn failed(wait: Duration) -> RetryState {
     RetryState { wait, ..messages::failed(&History::default(), 1, "away") }
 }
 
-fn letter(key: &str, setback: Option<RetryState>) -> ToPark {
-    to_park(&envelope(key), setback)
+fn message(key: &str, retry: Option<RetryState>) -> ToPark {
+    to_park(&envelope(key), retry)
 }
 
 fn dead(key: &str) -> DeadLetter {
     messages::letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope(key), History::default(), 1, "no such account")
 }
 
-/// Parks a message that failed in each of these lanes.
-async fn park(store: &Postgres, keys: &[&str]) {
+/// Parks a message of each key: one that failed and is due after `wait`, or without that one that only queues.
+async fn park(store: &Postgres, keys: &[&str], wait: Option<Duration>) {
     let mut tx = store.begin(sealer()).await.unwrap();
-    let letters: Vec<ToPark> = keys.iter().map(|key| letter(key, Some(failed(Duration::ZERO)))).collect();
-    store.park(&mut tx, CONSUMER, &letters).await.unwrap();
+    let messages: Vec<ToPark> = keys.iter().map(|key| message(key, wait.map(failed))).collect();
+    store.park(&mut tx, CONSUMER, &messages).await.unwrap();
     tx.commit().await.unwrap();
+}
+
+/// Parks a failed message of each key, and claims them.
+async fn park_and_claim(store: &Postgres, keys: &[&str]) -> Vec<Parked> {
+    park(store, keys, Some(Duration::ZERO)).await;
+    claim(store, keys.len()).await
 }
 
 /// Claims until so many heads were due.
@@ -45,7 +51,7 @@ async fn claim(store: &Postgres, most: usize) -> Vec<Parked> {
     heads
 }
 
-/// What follows.
+/// Settles one attempt, and returns the next messages of its lane.
 async fn settle(
     store: &Postgres,
     attempt: &mut Tx,
@@ -55,14 +61,6 @@ async fn settle(
     let lane = Attempted { claimed: slice::from_ref(head), endings: slice::from_ref(ending), most: 1 };
     let next = store.settle(attempt, CONSUMER, &[lane]).await?;
     Ok(next.expect("the claim is not over").remove(0))
-}
-
-/// Whether so many wait for a lock.
-async fn wait(store: &Postgres, how_many: i64) -> bool {
-    let waiting =
-        "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
-    let waiting: i64 = sqlx::query_scalar(waiting).fetch_one(store.pool()).await.unwrap();
-    waiting >= how_many
 }
 
 async fn in_time(test: impl Future<Output = ()>) {
@@ -75,8 +73,7 @@ async fn in_time(test: impl Future<Output = ()>) {
 async fn ending_a_lane_waits_for_nobody() {
     let Some(store) = open().await else { return };
     in_time(async {
-        park(&store, &["a", "b"]).await;
-        let heads = claim(&store, 2).await;
+        let heads = park_and_claim(&store, &["a", "b"]).await;
         let mut consumer = store.begin(sealer()).await.unwrap();
         let lanes = [lane("a"), lane("b")];
         let seen = store.lanes(&mut consumer, CONSUMER, &lanes).await.unwrap();
@@ -86,7 +83,7 @@ async fn ending_a_lane_waits_for_nobody() {
         let again = AttemptOutcome::Again(failed(Duration::ZERO));
         assert!(settle(&store, &mut attempt, &heads[0], &again).await.unwrap().is_empty());
         assert!(settle(&store, &mut attempt, &heads[1], &AttemptOutcome::Done).await.unwrap().is_empty());
-        let behind = [letter("a", None), letter("b", None)];
+        let behind = [message("a", None), message("b", None)];
         store.park(&mut consumer, CONSUMER, &behind).await.unwrap();
         consumer.commit().await.unwrap();
         attempt.commit().await.unwrap();
@@ -103,8 +100,7 @@ async fn ending_a_lane_waits_for_nobody() {
 async fn a_lane_that_was_left_empty_is_ended_by_a_claim() {
     let Some(store) = open().await else { return };
     in_time(async {
-        park(&store, &["a", "b"]).await;
-        let heads = claim(&store, 2).await;
+        let heads = park_and_claim(&store, &["a", "b"]).await;
         let mut consumer = store.begin(sealer()).await.unwrap();
         store.lanes(&mut consumer, CONSUMER, &[lane("b")]).await.unwrap();
         let mut attempt = store.begin(sealer()).await.unwrap();
@@ -130,16 +126,13 @@ async fn a_lane_that_was_left_empty_is_ended_by_a_claim() {
 
 /// What a consumer that has to wait for a lane sees: the lane as it was left, not as it was before.
 async fn seen_after(store: &Postgres, other: Tx) -> LaneState {
-    let seeing = tokio::spawn({
-        let store = store.clone();
-        async move {
-            let mut consumer = store.begin(sealer()).await.unwrap();
-            store.lanes(&mut consumer, CONSUMER, &[lane("k")]).await.unwrap()[0]
-        }
+    let seeing = spawn(store, async |store| {
+        let mut consumer = store.begin(sealer()).await.unwrap();
+        store.lanes(&mut consumer, CONSUMER, &[lane("k")]).await.unwrap()[0]
     });
-    crate::common::until("the consumer waits", async || {
+    until("the consumer waits", async || {
         assert!(!seeing.is_finished(), "it did not wait");
-        wait(store, 1).await
+        lock_waiters(store).await >= 1
     })
     .await;
     other.commit().await.unwrap();
@@ -152,10 +145,8 @@ async fn seen_after(store: &Postgres, other: Tx) -> LaneState {
 async fn nothing_goes_behind_what_ends_just_now() {
     let Some(store) = open().await else { return };
     in_time(async {
-        park(&store, &["k"]).await;
-        let mut tx = store.begin(sealer()).await.unwrap();
-        store.park(&mut tx, CONSUMER, &[letter("k", None)]).await.unwrap();
-        tx.commit().await.unwrap();
+        park(&store, &["k"], Some(Duration::ZERO)).await;
+        park(&store, &["k"], None).await;
         let head = claim(&store, 1).await.remove(0);
         let mut attempt = store.begin(sealer()).await.unwrap();
         attempt.set_savepoint().await.unwrap();
@@ -179,9 +170,7 @@ async fn passing(store: &Postgres, keys: &[&str]) -> (Tx, Vec<Parked>) {
     let seen = store.lanes(&mut consumer, CONSUMER, &lanes).await.unwrap();
     assert!(seen.iter().all(|state| *state == LaneState::Passing), "{seen:?}");
     // somebody redrives what is dead
-    park(store, keys).await;
-    let heads = claim(store, keys.len()).await;
-    (consumer, heads)
+    (consumer, park_and_claim(store, keys).await)
 }
 
 /// What is redriven ends while a consumer counts what it handled in the same lanes.
@@ -210,7 +199,7 @@ async fn lanes_are_locked_in_one_order_in_any_collation() {
     Postgres::connect(&url).await.unwrap().pool().execute(sqlx::AssertSqlSafe(make)).await.unwrap();
     let sorted = format!("{}/{name}", url.rsplit_once('/').unwrap().0);
     for url in [url, sorted] {
-        let store = crate::common::migrated(Postgres::builder(url).connections(24)).await;
+        let store = migrated(Postgres::builder(url).connections(24)).await;
         in_time(counting(store)).await;
     }
 }
@@ -228,14 +217,9 @@ async fn ac_047_a_redrive_sees_what_is_being_handled() {
         let seen = store.lanes(&mut consumer, CONSUMER, std::slice::from_ref(&newer)).await.unwrap();
         assert_eq!(seen, [LaneState::Passing]);
 
-        let redriving = tokio::spawn({
-            let store = store.clone();
-            async move { store.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap() }
-        });
-        crate::common::until("the redrive waits, or is done", async || {
-            redriving.is_finished() || wait(&store, 1).await
-        })
-        .await;
+        let redriving = spawn(&store, async |store| store.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap());
+        until("the redrive waits, or is done", async || redriving.is_finished() || lock_waiters(&store).await >= 1)
+            .await;
         store.pass(&mut consumer, CONSUMER, &[newer]).await.unwrap();
         consumer.commit().await.unwrap();
         let acted = redriving.await.unwrap();
@@ -253,17 +237,12 @@ async fn retrying_now_takes_nothing_from_who_is_at_it() {
         let clock = "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE plpgsql AS $$ \
                      DECLARE now timestamptz := clock_timestamp(); \
                      BEGIN IF current_query() LIKE '%AS seen%' THEN PERFORM pg_advisory_xact_lock(7); END IF; RETURN now; END $$";
-        store.pool().execute(clock).await.unwrap();
+        execute(&store, clock).await;
         let mut gate = store.pool().acquire().await.unwrap();
         gate.execute("SELECT pg_advisory_lock(7)").await.unwrap();
-        let mut tx = store.begin(sealer()).await.unwrap();
-        store.park(&mut tx, CONSUMER, &[letter("k", Some(failed(Duration::from_secs(1))))]).await.unwrap();
-        tx.commit().await.unwrap();
-        let asking = tokio::spawn({
-            let store = store.clone();
-            async move { store.retry_now(&act(), &Filter::default(), false).await.unwrap() }
-        });
-        crate::common::until("it waits", async || wait(&store, 1).await).await;
+        park(&store, &["k"], Some(Duration::from_secs(1))).await;
+        let asking = spawn(&store, async |store| store.retry_now(&act(), &Filter::default(), false).await.unwrap());
+        until("it waits", async || lock_waiters(&store).await >= 1).await;
         claim(&store, 1).await;
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!(asking.await.unwrap().done, 0);
@@ -292,17 +271,13 @@ async fn people_do_not_wait_for_each_other_in_a_circle() {
         )
         .await
         .unwrap();
-        let redriving = tokio::spawn({
-            let store = store.clone();
-            async move { store.redrive(&act(), &Filter::default(), AT_ONCE).await }
+        let redriving = spawn(&store, async |store| store.redrive(&act(), &Filter::default(), AT_ONCE).await);
+        until("it waits", async || lock_waiters(&store).await >= 1).await;
+        let last = scalar(&store, "SELECT max(id) FROM malote.dead").await;
+        let discarding = spawn(&store, async move |store| {
+            store.discard(&act(), &Filter { ids: Some(vec![last]), ..Filter::default() }, false).await
         });
-        crate::common::until("it waits", async || wait(&store, 1).await).await;
-        let last = sqlx::query_scalar("SELECT max(id) FROM malote.dead").fetch_one(store.pool()).await.unwrap();
-        let discarding = tokio::spawn({
-            let store = store.clone();
-            async move { store.discard(&act(), &Filter { ids: Some(vec![last]), ..Filter::default() }, false).await }
-        });
-        crate::common::until("both wait", async || wait(&store, 2).await).await;
+        until("both wait", async || lock_waiters(&store).await >= 2).await;
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!((redriving.await.unwrap().unwrap().done, discarding.await.unwrap().unwrap().done), (2, 0));
     })
@@ -313,8 +288,7 @@ async fn people_do_not_wait_for_each_other_in_a_circle() {
 #[tokio::test]
 async fn a_wait_lasts_of_which_nobody_heard() {
     let Some(store) = open().await else { return };
-    park(&store, &["k"]).await;
-    let head = claim(&store, 1).await.remove(0);
+    let head = park_and_claim(&store, &["k"]).await.remove(0);
     let mut attempt = store.begin(sealer()).await.unwrap();
     settle(&store, &mut attempt, &head, &AttemptOutcome::Again(failed(LONG))).await.unwrap();
     attempt.commit().await.unwrap();

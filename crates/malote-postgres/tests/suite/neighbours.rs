@@ -1,13 +1,15 @@
 //! What others do to the same database: long transactions, old snapshots, replication slots.
 
-use crate::common::{Relay, changed, migrated, open, sealer, until};
+use crate::common::{
+    Relay, changed, execute, migrated, open, pass, publish, publishing, scalar, sealer, spawn, stop_clock, until,
+};
 use malote_core::{
     Envelope, LeaseOutcome, Message, ParkingStore, ProcessId, SaveOutcome, Store,
-    inspect::{Act, Filter, Grade, Inspect, Replay},
+    inspect::{Filter, Grade, Inspect, Replay},
     relay::CursorTracker,
 };
 use malote_postgres::Postgres;
-use malote_testkit::servers;
+use malote_testkit::{conformance::messages::act, servers};
 use sqlx::{Executor, Row};
 use std::time::Duration;
 use uuid::Uuid;
@@ -17,18 +19,15 @@ use uuid::Uuid;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ac_008_a_long_transaction_is_sent_once() {
     let Some(store) = open().await else { return };
-    crate::common::stop_clock(&store).await;
+    stop_clock(&store).await;
     let lease = Duration::from_secs(30);
-    let mut long = store.begin(sealer()).await.unwrap();
-    long.publish(changed("long", 1)).await.unwrap();
+    let long = publishing(&store, "long", 1).await;
     let mut relay = Relay::take_up(&store, lease, Vec::new()).await;
     let standby = ProcessId(Uuid::now_v7());
     let mut second = Vec::new();
     let mut go_round = async |relay: &mut Relay, n: i64| {
-        crate::common::pass(&store, lease / 2).await;
-        let mut tx = store.begin(sealer()).await.unwrap();
-        tx.publish(changed("short", n)).await.unwrap();
-        tx.commit().await.unwrap();
+        pass(&store, lease / 2).await;
+        publish(&store, "short", n).await;
         if let LeaseOutcome::Mine { lease: taken, cursor, .. } =
             store.take_lease("relay", standby, lease).await.unwrap()
         {
@@ -77,7 +76,7 @@ async fn the_doctor_looks_at_all_tables() {
     let all = "SELECT relname::text FROM pg_class
                 WHERE relnamespace = 'malote'::regnamespace AND relkind IN ('r', 'p') AND NOT relispartition";
     let all: Vec<String> = sqlx::query_scalar(all).fetch_all(store.pool()).await.unwrap();
-    store.pool().execute("DROP SCHEMA malote CASCADE").await.unwrap();
+    execute(&store, "DROP SCHEMA malote CASCADE").await;
     let findings = store.doctor().await.unwrap();
     let missing = &findings.iter().find(|finding| finding.what == "tables").unwrap().says;
     let named: Vec<_> = missing.split([' ', ',', ';']).collect();
@@ -97,22 +96,13 @@ async fn a_long_replay_is_no_long_transaction() {
                 CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql AS
                     $$BEGIN IF new.key = '999' THEN PERFORM pg_advisory_xact_lock(999); END IF; RETURN new; END$$;
                 CREATE TRIGGER wait BEFORE INSERT ON malote.outbox FOR EACH ROW EXECUTE FUNCTION wait()";
-    store.pool().execute(fill).await.unwrap();
+    execute(&store, fill).await;
     Relay::start(&store).await.drain().await;
     let mut holder = store.pool().begin().await.unwrap();
     holder.execute("SELECT pg_advisory_xact_lock(999)").await.unwrap();
-    let replaying = tokio::spawn({
-        let store = store.clone();
-        async move {
-            let act = Act { actor: "ana".into(), reason: "a new consumer".into() };
-            let how = Replay { dry: false, topic: None, consumer: None, most: 10_000, although_forgotten: false };
-            store.replay(&act, &Filter::default(), how).await
-        }
-    });
-    let copies = async || {
-        let count = "SELECT count(*) FROM malote.outbox WHERE seq > 1000";
-        sqlx::query_scalar::<_, i64>(count).fetch_one(store.pool()).await.unwrap()
-    };
+    let how = Replay { dry: false, topic: None, consumer: None, most: 10_000, although_forgotten: false };
+    let replaying = spawn(&store, async |store| store.replay(&act(), &Filter::default(), how).await);
+    let copies = async || scalar::<i64>(&store, "SELECT count(*) FROM malote.outbox WHERE seq > 1000").await;
     until("all steps but the last are there", async || copies().await == 800).await;
     holder.rollback().await.unwrap();
     assert_eq!(replaying.await.unwrap().unwrap().done.cast_signed(), ROWS);
@@ -126,9 +116,7 @@ async fn ac_031_a_foreign_slot_is_told() {
     let url = server.create_database("store").unwrap();
     let store = migrated(Postgres::builder(url)).await;
     let mut relay = Relay::start(&store).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 1)).await.unwrap();
-    tx.commit().await.unwrap();
+    publish(&store, "a", 1).await;
     relay.drain().await;
     store.upkeep(&relay.save().await).await.unwrap();
     assert_eq!(server.psql("store", "SELECT count(*) FROM pg_replication_slots").unwrap(), "0");
@@ -140,15 +128,13 @@ async fn ac_031_a_foreign_slot_is_told() {
 
     server.psql("store", "SELECT pg_create_physical_replication_slot('warehouse', true)").unwrap();
     server.psql("store", "CREATE TABLE busy AS SELECT repeat('x', 1000) AS x FROM generate_series(1, 20000)").unwrap();
-    let told = slots().await;
-    assert_eq!((told.len(), told[0].0), (1, Grade::Warning), "{told:?}");
-    assert!(told[0].1.contains("warehouse") && told[0].1.contains("read by nobody"), "{told:?}");
-    let kept: i64 = told[0].1.split("keeps ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
-    assert!(kept >= 10, "{told:?}");
+    let found = slots().await;
+    assert_eq!((found.len(), found[0].0), (1, Grade::Warning), "{found:?}");
+    assert!(found[0].1.contains("warehouse") && found[0].1.contains("read by nobody"), "{found:?}");
+    let kept: i64 = found[0].1.split("keeps ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
+    assert!(kept >= 10, "{found:?}");
     // malote's own rows come and go all the same
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 2)).await.unwrap();
-    tx.commit().await.unwrap();
+    publish(&store, "a", 2).await;
     relay.drain().await;
     assert_eq!(relay.sent.len(), 2);
 }
@@ -181,7 +167,7 @@ async fn ac_034_an_old_snapshot_slows_nothing() {
     let store = migrated(Postgres::builder(&url)).await;
     let fill =
         "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', n::text, '{}' FROM generate_series(1, 30000) n";
-    store.pool().execute(fill).await.unwrap();
+    execute(&store, fill).await;
     let mut report = store.pool().begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ").await.unwrap();
     let holder: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut *report).await.unwrap();
 
@@ -192,8 +178,7 @@ async fn ac_034_an_old_snapshot_slows_nothing() {
     let before = pages(&store, &statement, 0, 500).await;
     let mut read = 0;
     while read < 29_000 {
-        let mut positions = relay.read(500).await;
-        positions.sort_unstable();
+        let positions = relay.read(500).await;
         relay.plan.settle(&positions);
         relay.save().await;
         read += positions.len();
@@ -201,8 +186,8 @@ async fn ac_034_an_old_snapshot_slows_nothing() {
     let after = pages(&store, &statement, relay.plan.cursor().high - 500, 500).await;
     println!("pages for 500 rows: {before} at the start, {after} after {read} rows, the snapshot held");
     assert!(after as f64 <= before as f64 * 1.2 + 4.0, "{before} pages at the start, {after} in the end");
-    let told = store.status().await.unwrap().oldest_transaction.unwrap();
-    assert!(told.who.contains(&format!("process {holder} ")), "{told:?}");
+    let found = store.status().await.unwrap().oldest_transaction.unwrap();
+    assert!(found.who.contains(&format!("process {holder} ")), "{found:?}");
     report.rollback().await.unwrap();
     until("nobody holds it any more", async || {
         store.status().await.unwrap().oldest_transaction.is_none_or(|left| !left.who.contains(&holder.to_string()))

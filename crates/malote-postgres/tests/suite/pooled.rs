@@ -1,6 +1,6 @@
 //! Behind a pooler in transaction mode: every promise is kept there, too.
 
-use crate::common::{changed, migrated, sealer};
+use crate::common::{ADVISORY_LOCKS, LEASE, PATIENCE, changed, migrated, sealer};
 use malote_core::{LeaseOutcome, ProcessId, Store, TimerStore, inspect::Inspect, relay::Cursor};
 use malote_postgres::Postgres;
 use malote_testkit::servers::{self, PgBouncer};
@@ -52,20 +52,15 @@ async fn ac_033_no_lock_stays_on_a_server_connection() {
                 tx.commit().await.unwrap();
                 store.fire(5).await.unwrap();
                 store.upkeep(&Cursor::default()).await.unwrap();
-                led |= matches!(
-                    store.take_lease("relay", who, crate::common::LEASE).await.unwrap(),
-                    LeaseOutcome::Mine { .. }
-                );
+                led |= matches!(store.take_lease("relay", who, LEASE).await.unwrap(), LeaseOutcome::Mine { .. });
             }
             led
         });
     }
-    let led = tokio::time::timeout(crate::common::PATIENCE, nodes.join_all()).await.expect("nobody hangs");
+    let led = tokio::time::timeout(PATIENCE, nodes.join_all()).await.expect("nobody hangs");
     assert_eq!(led.into_iter().filter(|led| *led).count(), 1);
     let (server, _) = pooled().unwrap();
-    let held = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' \
-                AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
-    assert_eq!(server.psql(&name, held).unwrap(), "0", "a lock was left on a server connection");
+    assert_eq!(server.psql(&name, ADVISORY_LOCKS).unwrap(), "0", "a lock was left on a server connection");
     let store = Postgres::builder(url).behind_pooler(true).connect().await.unwrap();
     while store.fire(100).await.unwrap().moved > 0 {}
     assert_eq!(store.status().await.unwrap().outbox.pending, 60);

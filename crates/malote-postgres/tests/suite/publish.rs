@@ -1,10 +1,6 @@
 //! `malote.publish()`, for programs in any language.
 
-use crate::common::open;
-use malote_core::{
-    Store,
-    relay::{Ranges, Window},
-};
+use crate::common::{execute, open, outbox};
 use sqlx::Executor;
 
 /// The first two as a driver sends them that writes its parameters into the statement.
@@ -12,16 +8,16 @@ use sqlx::Executor;
 async fn a_payload_is_kept_as_it_is_given() {
     let Some(store) = open().await else { return };
     let json = r#"{"path": "C:\\temp\\new", "n": 9007199254740993,  "s": "é\u0000"}"#;
-    let said = format!(
-        r"SELECT malote.publish('a.v1', '{json}', key => 'k');
-          SELECT malote.publish('a.v1', '{json}'::json, 'k', 'as', '{{\x22tenant\x22: \x22x\x22}}')",
+    let calls = format!(
+        r#"SELECT malote.publish('a.v1', '{json}', key => 'k');
+          SELECT malote.publish('a.v1', '{json}'::json, 'k', 'as', '{{"tenant": "x"}}')"#,
     );
-    store.pool().execute(sqlx::AssertSqlSafe(said.replace(r"\x22", "\""))).await.unwrap();
+    execute(&store, &calls).await;
     sqlx::query("SELECT malote.publish($1, $2)").bind("a.v1").bind(json).execute(store.pool()).await.unwrap();
     let plain = r#"SELECT malote.publish('note.v1', 'C:\temp', headers => '{"datacontenttype": "text/plain"}')"#;
-    store.pool().execute(plain).await.unwrap();
+    execute(&store, plain).await;
 
-    let rows = store.read(&Window { high: 0, gaps: Ranges::new(), limit: 10 }).await.unwrap().rows;
+    let rows = outbox(&store).await;
     let read: Vec<_> = rows.iter().map(|row| row.envelope.as_ref().unwrap()).collect();
     assert!(read[..3].iter().all(|event| event.payload == json), "{rows:?}");
     assert_eq!((&*read[0].key, &*read[1].topic, &*read[1].headers[0].0), ("k", "as", "tenant"));

@@ -1,6 +1,6 @@
 //! A database that is dumped and restored elsewhere goes on where it was.
 
-use crate::common::{Relay, changed, migrated, sealer};
+use crate::common::{LEASE, Relay, migrated, open, publish, publishing};
 use malote_core::{LeaseOutcome, ProcessId, Store};
 use malote_postgres::Postgres;
 use malote_testkit::servers;
@@ -17,13 +17,9 @@ async fn ac_002_a_restored_dump_goes_on() {
     // ids that a new cluster will not have for long
     let burn = "DO $$BEGIN FOR i IN 1..5000 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END$$";
     old.psql("store", burn).unwrap();
-    let hidden = {
-        let mut tx = store.begin(sealer()).await.unwrap();
-        tx.publish(changed("never committed", 1)).await.unwrap();
-        tx
-    };
+    let hidden = publishing(&store, "never committed", 1).await;
     for n in 0..1_000 {
-        publish(&store, n).await;
+        publish(&store, &n.to_string(), n).await;
         if n == 500 {
             relay.step().await;
         }
@@ -48,8 +44,8 @@ async fn ac_002_a_restored_dump_goes_on() {
     let store = migrated(Postgres::builder(&url).partition_rows(300).keep_outbox(std::time::Duration::ZERO)).await;
     // the lease of the old relay is in the dump, too; this one is its heir
     new.psql("store", "UPDATE malote.relay SET expires_at = 'epoch'").unwrap();
-    publish(&store, 1_000).await;
-    let mut relay = Relay::take_up(&store, crate::common::LEASE, relay.sent).await;
+    publish(&store, "1000", 1_000).await;
+    let mut relay = Relay::take_up(&store, LEASE, relay.sent).await;
     relay.drain().await;
     let expected: Vec<String> = (0..=1_000).map(|n| n.to_string()).collect();
     assert_eq!(relay.keys(), expected, "each once, and in order");
@@ -58,23 +54,17 @@ async fn ac_002_a_restored_dump_goes_on() {
 /// Positions that have gone back are told, so that the relay can stop and say so.
 #[tokio::test]
 async fn a_sequence_that_was_set_back_is_told() {
-    let Some(store) = crate::common::open().await else { return };
+    let Some(store) = open().await else { return };
     let mut relay = Relay::start(&store).await;
     for n in 0..3 {
-        publish(&store, n).await;
+        publish(&store, &n.to_string(), n).await;
     }
     relay.drain().await;
     relay.save().await;
     sqlx::query("SELECT setval('malote.outbox_seq_seq', 1)").execute(store.pool()).await.unwrap();
     store.release_lease(&relay.lease).await.unwrap();
-    let taken = store.take_lease("relay", ProcessId(Uuid::now_v7()), crate::common::LEASE).await.unwrap();
+    let taken = store.take_lease("relay", ProcessId(Uuid::now_v7()), LEASE).await.unwrap();
     assert!(matches!(taken, LeaseOutcome::Mine { cursor, last: 1, .. } if cursor.high == 3));
-}
-
-async fn publish(store: &Postgres, n: i64) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed(n.to_string(), n)).await.unwrap();
-    tx.commit().await.unwrap();
 }
 
 fn run(program: &str, args: &[&str]) {

@@ -1,6 +1,6 @@
 //! Sagas in a database that holds many of them, and in one that others use, too.
 
-use crate::common::{PATIENCE, open, sealer};
+use crate::common::{PATIENCE, execute, open, sealer};
 use malote_core::{
     inspect::Inspect,
     saga::{Direction, LegId, OperationId, Recalled, SagaFilter, SagaStore, Status},
@@ -12,16 +12,12 @@ use uuid::Uuid;
 #[tokio::test]
 async fn what_has_ended_is_counted_no_further_than_said() {
     let Some(store) = open().await else { return };
-    sqlx::query(
-        "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, \
+    let fill = "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, \
                                   steps, changed_at, ended_at) \
          SELECT gen_random_uuid(), 'buy', 1, CASE WHEN n <= 10020 THEN 'completed' ELSE 'running' END, 'do', false, \
                 '{}', '[]', 1, 1, '[]', 'epoch'::timestamptz + n * interval '1 s', \
-                CASE WHEN n <= 10020 THEN malote.clock() END FROM generate_series(1, 10050) AS n",
-    )
-    .execute(store.pool())
-    .await
-    .unwrap();
+                CASE WHEN n <= 10020 THEN malote.clock() END FROM generate_series(1, 10050) AS n";
+    execute(&store, fill).await;
     let counts = store.status().await.unwrap().sagas;
     assert_eq!(
         counts.iter().map(|of| (of.status, of.count)).collect::<Vec<_>>(),
@@ -61,13 +57,9 @@ async fn who_is_about_something_else_waits_for_nobody() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn looking_at_a_saga_waits_for_nobody() {
     let Some(store) = open().await else { return };
-    sqlx::query(
-        "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps) \
-         VALUES ('00000000-0000-0000-0000-000000000001', 'buy', 1, 'running', 'do', false, '{}', '[]', 1, 1, '[]')",
-    )
-    .execute(store.pool())
-    .await
-    .unwrap();
+    let fill = "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps) \
+         VALUES ('00000000-0000-0000-0000-000000000001', 'buy', 1, 'running', 'do', false, '{}', '[]', 1, 1, '[]')";
+    execute(&store, fill).await;
     let id = Uuid::from_u128(1);
     let mut changing = store.begin(sealer()).await.unwrap();
     store.load_saga(&mut changing, id).await.unwrap();

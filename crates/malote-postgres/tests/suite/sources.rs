@@ -1,6 +1,6 @@
 //! From tables that know no sources to those that do, with a process of the release before that goes on.
 
-use crate::common::sealer;
+use crate::common::{open, sealer};
 use malote_core::{Admission, Envelope, Store};
 use malote_postgres::Postgres;
 use malote_testkit::{conformance::store::message, servers};
@@ -51,11 +51,8 @@ async fn two_releases_know_what_the_other_has_handled() {
     old.execute(migration).await.unwrap();
     for (n, step) in BEFORE.into_iter().enumerate() {
         old.execute(step).await.unwrap();
-        sqlx::query("INSERT INTO malote.migration VALUES ($1, 'before')")
-            .bind(n as i32 + 1)
-            .execute(&mut old)
-            .await
-            .unwrap();
+        let record = format!("INSERT INTO malote.migration VALUES ({}, 'before')", n + 1);
+        old.execute(sqlx::AssertSqlSafe(record)).await.unwrap();
     }
     let before = events();
     for event in &before {
@@ -79,7 +76,7 @@ async fn two_releases_know_what_the_other_has_handled() {
 /// Where they lay with all that has no partition, days could soon not be attached any more.
 #[tokio::test]
 async fn ids_without_a_time_have_a_partition_of_their_own() {
-    let Some(store) = crate::common::open().await else { return };
+    let Some(store) = open().await else { return };
     assert!(admit(&store, &events()[0]).await);
     let count = "SELECT (SELECT count(*) FROM malote.inbox_undated), \
                         (SELECT count(*) FROM malote.inbox_rest WHERE day < '1970-01-02')";

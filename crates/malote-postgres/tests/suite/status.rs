@@ -1,8 +1,7 @@
 //! A look takes no longer the worse things stand.
 
-use crate::common::Relay;
+use crate::common::{Relay, execute, open};
 use malote_core::inspect::{Inspect, Status};
-use sqlx::Executor;
 
 const FILL: &str = "INSERT INTO malote.lane (consumer, topic, key, held) SELECT 'ledger', 't', n::text, true FROM generate_series(1, 3) n;
     INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values, parked_at)
@@ -15,8 +14,8 @@ const FILL: &str = "INSERT INTO malote.lane (consumer, topic, key, held) SELECT 
 
 #[tokio::test]
 async fn what_there_may_be_any_number_of_is_counted_up_to_a_limit() {
-    let Some(store) = crate::common::open().await else { return };
-    store.pool().execute(FILL).await.unwrap();
+    let Some(store) = open().await else { return };
+    execute(&store, FILL).await;
     let status = store.status().await.unwrap();
     let more = Status::COUNTED + 1;
     let [ledger] = &*status.consumers else { panic!("{:?}", status.consumers) };
@@ -28,20 +27,20 @@ async fn what_there_may_be_any_number_of_is_counted_up_to_a_limit() {
 /// For whoever looks with `psql`: what was refused is not published, and waits for nobody.
 #[tokio::test]
 async fn the_view_of_the_outbox_tells_what_was_refused() {
-    let Some(store) = crate::common::open().await else { return };
+    let Some(store) = open().await else { return };
     let rows = "SELECT malote.publish('x.v1', '{}') FROM generate_series(1, 3); UPDATE malote.outbox SET refused = true WHERE seq = 1;
                 INSERT INTO malote.relay (name, high) VALUES ('ledger', 2)";
-    store.pool().execute(rows).await.unwrap();
-    let told = "SELECT published, refused FROM malote.outbox_status ORDER BY seq";
-    let told: Vec<(bool, bool)> = sqlx::query_as(told).fetch_all(store.pool()).await.unwrap();
-    assert_eq!(told, [(false, true), (true, false), (false, false)]);
+    execute(&store, rows).await;
+    let statuses = "SELECT published, refused FROM malote.outbox_status ORDER BY seq";
+    let statuses: Vec<(bool, bool)> = sqlx::query_as(statuses).fetch_all(store.pool()).await.unwrap();
+    assert_eq!(statuses, [(false, true), (true, false), (false, false)]);
 }
 
 /// A statement that is compiled each time costs a second of a processor, and there are several a second. A server process
 /// that has compiled anything has the compiler loaded.
 #[tokio::test]
 async fn neither_a_look_nor_the_relay_has_its_statements_compiled() {
-    let Some(store) = crate::common::open().await else { return };
+    let Some(store) = open().await else { return };
     let mut relay = Relay::start(&store).await;
     relay.drain().await;
     store.status().await.unwrap();

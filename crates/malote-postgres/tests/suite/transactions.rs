@@ -1,12 +1,9 @@
 //! Transactions: no connection is handed out inside one, and no swallowed error is taken for success.
 
-use crate::common::{changed, migrated, open, sealer, until};
+use crate::common::{changed, execute, migrated, open, open_with, outbox, publish, publishing, scalar, sealer, until};
 use chrono::{DateTime, Utc};
 use futures::FutureExt;
-use malote_core::{
-    Class, Envelope, Expectation, Message, Store, Transaction,
-    relay::{Ranges, Window},
-};
+use malote_core::{Class, Envelope, Expectation, Message, Store, Transaction};
 use malote_postgres::Postgres;
 use malote_testkit::{proxy::Proxy, servers};
 use sqlx::{Connection, Executor, PgConnection};
@@ -24,9 +21,14 @@ async fn behind_proxy_with(connections: u32, delay: Duration) -> Option<(Proxy, 
     let proxy = Proxy::before(server, Duration::ZERO).await.unwrap();
     let through = url.replace(&authority, &format!("127.0.0.1:{}", proxy.port()));
     let store = migrated(Postgres::builder(through).connections(connections)).await;
-    store.pool().execute("CREATE TABLE n (n int)").await.unwrap();
+    execute(&store, "CREATE TABLE n (n int)").await;
     proxy.set_delay(delay);
     Some((proxy, store, PgConnection::connect(&url).await.unwrap()))
+}
+
+/// How many rows of the table `n` another connection sees.
+async fn committed_rows(watcher: &mut PgConnection) -> i64 {
+    sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(watcher).await.unwrap()
 }
 
 /// The begin is given up at a thousand instants of its way there and back; each time the next borrower
@@ -45,7 +47,7 @@ async fn ac_030_a_begin_that_was_given_up_is_no_ones_transaction() {
             drop(tokio::time::timeout(instant, store.pool().begin()).await);
         }
         sqlx::query("INSERT INTO n VALUES ($1)").bind(n).execute(store.pool()).await.unwrap();
-        let seen: i64 = sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(&mut watcher).await.unwrap();
+        let seen = committed_rows(&mut watcher).await;
         assert_eq!(seen, i64::from(n) + 1, "the write went into a transaction that nobody commits");
     }
 }
@@ -60,9 +62,8 @@ async fn ac_030_what_was_begun_is_ended_when_its_answer_has_come() {
             if n % 2 == 0 { store.pool().begin().map(drop).boxed() } else { store.begin(sealer()).map(drop).boxed() };
         assert!(futures::poll!(&mut begin).is_pending());
         drop(begin);
-        store.pool().execute("INSERT INTO n VALUES (1)").await.unwrap();
-        let seen: i64 = sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(&mut watcher).await.unwrap();
-        assert_eq!(seen, n, "the write went into a transaction that nobody commits");
+        execute(&store, "INSERT INTO n VALUES (1)").await;
+        assert_eq!(committed_rows(&mut watcher).await, n, "the write went into a transaction that nobody commits");
     }
 }
 
@@ -85,12 +86,10 @@ async fn a_dropped_transaction_leaves_a_clean_connection() {
             }
             _ => std::thread::spawn(move || drop(tx)).join().unwrap(),
         }
-        let seen: i64 = sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(store.pool()).await.unwrap();
-        assert_eq!(seen, 0);
-        store.pool().execute("INSERT INTO n VALUES (1)").await.unwrap();
-        let seen: i64 = sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(&mut watcher).await.unwrap();
-        assert_eq!(seen, 1, "the next borrower's write was not committed");
-        store.pool().execute("TRUNCATE n").await.unwrap();
+        assert_eq!(scalar::<i64>(&store, "SELECT count(*) FROM n").await, 0);
+        execute(&store, "INSERT INTO n VALUES (1)").await;
+        assert_eq!(committed_rows(&mut watcher).await, 1, "the next borrower's write was not committed");
+        execute(&store, "TRUNCATE n").await;
     }
 }
 
@@ -104,10 +103,9 @@ async fn an_end_that_was_given_up_leaves_a_clean_connection() {
         let mut end = if commits { tx.commit().boxed() } else { tx.rollback().boxed() };
         assert!(futures::poll!(&mut end).is_pending());
         std::thread::spawn(move || drop(end)).join().unwrap();
-        store.pool().execute("INSERT INTO n VALUES (1)").await.unwrap();
+        execute(&store, "INSERT INTO n VALUES (1)").await;
     }
-    let seen: i64 = sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(&mut watcher).await.unwrap();
-    assert_eq!(seen, 2);
+    assert_eq!(committed_rows(&mut watcher).await, 2);
 }
 
 /// sqlx rolls back everything when the begin of a nested transaction is given up, and each statement is a transaction
@@ -129,7 +127,7 @@ async fn nothing_is_published_after_a_rollback_that_nobody_asked_for() {
 #[tokio::test]
 async fn nothing_is_published_in_a_transaction_that_a_statement_has_ended() {
     let Some(store) = open().await else { return };
-    store.pool().execute("CREATE TABLE n (n int)").await.unwrap();
+    execute(&store, "CREATE TABLE n (n int)").await;
     let counts = "SELECT (SELECT count(*) FROM malote.outbox) + (SELECT count(*) FROM malote.scheduled)
                        + (SELECT count(*) FROM malote.flow)";
     // each event ends a flow of its key, and begins the next one
@@ -138,11 +136,10 @@ async fn nothing_is_published_in_a_transaction_that_a_statement_has_ended() {
     store.expect(Expectation { consumer: "shop".into(), begins: kind, ends, within: Duration::from_secs(60) });
     for end in ["ROLLBACK", "COMMIT", "ROLLBACK; BEGIN", "COMMIT; BEGIN"] {
         for last in 0..3 {
-            let mut tx = store.begin(sealer()).await.unwrap();
-            tx.publish(changed("a", 1)).await.unwrap();
+            let mut tx = publishing(&store, "a", 1).await;
             tx.execute("INSERT INTO n VALUES (1)").await.unwrap();
             tx.execute(end).await.unwrap();
-            let before: i64 = sqlx::query_scalar(counts).fetch_one(store.pool()).await.unwrap();
+            let before: i64 = scalar(&store, counts).await;
             let error = match last {
                 0 => tx.publish(changed("a", 2)).await.map(drop),
                 1 => tx.append(["b", "c"].map(sealed).into()).await,
@@ -152,7 +149,7 @@ async fn nothing_is_published_in_a_transaction_that_a_statement_has_ended() {
             assert!(error.class == Class::Final && error.to_string().contains("tx.commit()"), "{end}: {error}");
             let is_open = end.ends_with("BEGIN");
             assert_eq!(tx.commit().await.is_ok(), is_open, "{end}, then {last}");
-            let after: i64 = sqlx::query_scalar(counts).fetch_one(store.pool()).await.unwrap();
+            let after: i64 = scalar(&store, counts).await;
             assert_eq!(after, before, "{end}, then {last}");
         }
     }
@@ -162,9 +159,8 @@ async fn nothing_is_published_in_a_transaction_that_a_statement_has_ended() {
 #[tokio::test]
 async fn a_swallowed_error_is_not_committed() {
     let Some(store) = open().await else { return };
-    store.pool().execute("CREATE TABLE n (n int PRIMARY KEY); INSERT INTO n VALUES (1)").await.unwrap();
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 1)).await.unwrap();
+    execute(&store, "CREATE TABLE n (n int PRIMARY KEY); INSERT INTO n VALUES (1)").await;
+    let mut tx = publishing(&store, "a", 1).await;
     let _swallowed = tx.execute("INSERT INTO n VALUES (1)").await;
     let error = tx.commit().await.unwrap_err();
     assert_eq!(error.class, Class::Final);
@@ -184,7 +180,7 @@ async fn a_swallowed_error_is_not_committed() {
     tx.commit().await.unwrap();
     let kept: Vec<i32> = sqlx::query_scalar("SELECT n FROM n ORDER BY n").fetch_all(store.pool()).await.unwrap();
     assert_eq!(kept, [1, 2]);
-    assert_eq!(store.read(&window()).await.unwrap().rows.len(), 1);
+    assert_eq!(outbox(&store).await.len(), 1);
 }
 
 #[tokio::test]
@@ -192,7 +188,7 @@ async fn a_constraint_that_is_checked_at_commit_blames_the_rows() {
     let Some(store) = open().await else { return };
     let make = "CREATE TABLE parent (n int PRIMARY KEY); \
                 CREATE TABLE child (n int REFERENCES parent (n) DEFERRABLE INITIALLY DEFERRED)";
-    store.pool().execute(make).await.unwrap();
+    execute(&store, make).await;
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.execute("INSERT INTO child VALUES (1)").await.unwrap();
     let error = tx.commit().await.unwrap_err();
@@ -214,8 +210,7 @@ async fn an_attempt_that_was_given_up_cannot_be_committed() {
 async fn a_transaction_begins_anew() {
     let Some(store) = open().await else { return };
     for _ in 0..10 {
-        let before: DateTime<Utc> =
-            sqlx::query_scalar("SELECT clock_timestamp()").fetch_one(store.pool()).await.unwrap();
+        let before: DateTime<Utc> = scalar(&store, "SELECT clock_timestamp()").await;
         let mut tx = store.begin(sealer()).await.unwrap();
         let set = "SELECT now(), current_setting('transaction_isolation'), current_setting('statement_timeout')";
         let (since, isolation, limit): (DateTime<Utc>, String, String) =
@@ -232,8 +227,7 @@ async fn a_transaction_begins_anew() {
 /// Whoever asks the pool gets all of its connections, also the one that a transaction had last.
 #[tokio::test]
 async fn a_connection_that_nobody_wants_is_the_pools() {
-    let Some(url) = servers::fresh_database("store") else { return };
-    let store = migrated(Postgres::builder(url).connections(2)).await;
+    let Some(store) = open_with(|builder| builder.connections(2)).await else { return };
     // none is kept while the pool has no other
     until("the migration's are back", async || store.pool().num_idle() == store.pool().size() as usize).await;
     store.begin(sealer()).await.unwrap().commit().await.unwrap();
@@ -256,7 +250,7 @@ async fn connections_that_died_in_the_pool_are_replaced() {
                 tx.commit().await.unwrap();
             }
         }
-        assert_eq!(store.read(&window()).await.unwrap().rows.len() as u32, 5 * connections.div_ceil(2));
+        assert_eq!(outbox(&store).await.len() as u32, 5 * connections.div_ceil(2));
     }
 }
 
@@ -305,8 +299,7 @@ async fn a_cancellation_that_comes_too_late_is_no_refusal() {
     })
     .await;
     let committed = commit.await.unwrap();
-    let kept: bool =
-        sqlx::query_scalar("SELECT to_regclass('kept') IS NOT NULL").fetch_one(store.pool()).await.unwrap();
+    let kept: bool = scalar(&store, "SELECT to_regclass('kept') IS NOT NULL").await;
     assert_eq!(committed.is_ok(), kept, "{committed:?}");
 }
 
@@ -318,10 +311,7 @@ async fn a_commit_whose_answer_is_lost_is_unknown() {
     tx.execute("INSERT INTO n VALUES (1)").await.unwrap();
     proxy.set_delay(Duration::from_millis(300));
     let commit = tokio::spawn(tx.commit());
-    until("the commit took effect", async || {
-        sqlx::query_scalar("SELECT count(*) = 1 FROM n").fetch_one(&mut watcher).await.unwrap()
-    })
-    .await;
+    until("the commit took effect", async || committed_rows(&mut watcher).await == 1).await;
     proxy.cut();
     assert_eq!(commit.await.unwrap().unwrap_err().class, Class::Unknown);
 }
@@ -329,26 +319,22 @@ async fn a_commit_whose_answer_is_lost_is_unknown() {
 /// A server that turned read-only (a demoted one) is left as soon as it says so.
 #[tokio::test]
 async fn ac_028_a_read_only_connection_is_replaced() {
-    let Some(url) = servers::fresh_database("store") else { return };
-    let store = migrated(Postgres::builder(url).connections(1)).await;
+    let Some(store) = open_with(|builder| builder.connections(1)).await else { return };
     // this session only, as if the others went to the new primary
-    store.pool().execute("SET default_transaction_read_only = on").await.unwrap();
+    execute(&store, "SET default_transaction_read_only = on").await;
     let mut tx = store.begin(sealer()).await.unwrap();
     let error = tx.publish(changed("a", 1)).await.unwrap_err();
     assert_eq!(error.class, Class::Transient);
     drop(tx);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("a", 1)).await.unwrap();
-    tx.commit().await.unwrap();
+    publish(&store, "a", 1).await;
 }
 
 /// An error is printed in many places; the row that it is about is in none of them.
 #[tokio::test]
 async fn an_error_does_not_show_the_payload() {
     let Some(store) = open().await else { return };
-    store.pool().execute("ALTER TABLE malote.outbox ADD CHECK (key <> 'refused')").await.unwrap();
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.publish(changed("secret", 1)).await.unwrap();
+    execute(&store, "ALTER TABLE malote.outbox ADD CHECK (key <> 'refused')").await;
+    let mut tx = publishing(&store, "secret", 1).await;
     let error = tx.publish(changed("refused", 1)).await.unwrap_err();
     let printed = format!("{error} {error:?}");
     assert!(printed.contains("violates check constraint") && !printed.contains("Failing row"), "{printed}");
@@ -356,8 +342,4 @@ async fn an_error_does_not_show_the_payload() {
 
 fn sealed(key: &str) -> Envelope {
     sealer().seal(Message::of(&changed(key, 1)).unwrap()).unwrap()
-}
-
-fn window() -> Window {
-    Window { high: 0, gaps: Ranges::new(), limit: 100 }
 }

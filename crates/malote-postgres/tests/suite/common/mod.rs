@@ -1,14 +1,15 @@
 //! What the tests share.
-#![allow(dead_code, unused_imports, missing_docs)]
 
+use chrono::NaiveDate;
 use malote_core::{
-    Lease, LeaseOutcome, ProcessId, Read, SaveOutcome, Store,
-    relay::{Cursor, CursorTracker, Observation},
+    Admission, Lease, LeaseOutcome, ProcessId, Read, Row, SaveOutcome, Store,
+    relay::{Cursor, CursorTracker, Observation, Ranges, Window},
 };
-use malote_postgres::Postgres;
+use malote_postgres::{Builder, Postgres, Tx};
 use serde::{Deserialize, Serialize};
-use sqlx::Executor;
+use sqlx::{AssertSqlSafe, Executor, FromRow, postgres::PgRow};
 use std::time::{Duration, Instant};
+use tokio::task::JoinHandle;
 use uuid::Uuid;
 
 pub use malote_testkit::conformance::store::sealer;
@@ -19,17 +20,78 @@ pub const LEASE: Duration = Duration::from_secs(600);
 
 /// A migrated store on a database of its own.
 pub async fn open() -> Option<Postgres> {
-    let url = malote_testkit::servers::fresh_database("store")?;
-    Some(migrated(Postgres::builder(url).connections(24)).await)
+    open_with(|builder| builder.connections(24)).await
 }
 
-pub async fn migrated(builder: malote_postgres::Builder) -> Postgres {
+pub async fn open_with(configure: impl FnOnce(Builder) -> Builder) -> Option<Postgres> {
+    let url = malote_testkit::servers::fresh_database("store")?;
+    Some(migrated(configure(Postgres::builder(url))).await)
+}
+
+pub async fn migrated(builder: Builder) -> Postgres {
     let store = builder.connect().await.unwrap();
     store.migrate().await.unwrap();
     store
 }
 
-/// Asks until the answer is yes: what a server holds or does for others gives no sign.
+pub async fn execute(store: &Postgres, sql: &str) {
+    store.pool().execute(AssertSqlSafe(sql.to_owned())).await.unwrap();
+}
+
+/// The value of a query that returns one.
+pub async fn scalar<T: Send + Unpin>(store: &Postgres, sql: &str) -> T
+where
+    (T,): for<'r> FromRow<'r, PgRow>,
+{
+    sqlx::query_scalar(AssertSqlSafe(sql.to_owned())).fetch_one(store.pool()).await.unwrap()
+}
+
+/// An open transaction that has published one event.
+pub async fn publishing(store: &Postgres, key: &str, version: i64) -> Tx {
+    let mut tx = store.begin(sealer()).await.unwrap();
+    tx.publish(changed(key, version)).await.unwrap();
+    tx
+}
+
+pub async fn publish(store: &Postgres, key: &str, version: i64) {
+    publishing(store, key, version).await.commit().await.unwrap();
+}
+
+/// The first thousand rows of the outbox.
+pub async fn outbox(store: &Postgres) -> Vec<Row> {
+    store.read(&Window { high: 0, gaps: Ranges::new(), limit: 1_000 }).await.unwrap().rows
+}
+
+/// The inbox row of a new event.
+pub fn admission(day: NaiveDate) -> Admission {
+    Admission { event_id: Uuid::now_v7(), day }
+}
+
+/// Runs `work` in a task of its own.
+pub fn spawn<F>(store: &Postgres, work: impl FnOnce(Postgres) -> F) -> JoinHandle<F::Output>
+where
+    F: Future<Output: Send> + Send + 'static,
+{
+    tokio::spawn(work(store.clone()))
+}
+
+/// How many sessions of this database wait for a lock.
+pub async fn lock_waiters(store: &Postgres) -> i64 {
+    let count = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
+    scalar(store, count).await
+}
+
+/// Counts the advisory locks of this database.
+pub const ADVISORY_LOCKS: &str = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' \
+    AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+
+/// Waits until so many sessions of this database wait for an advisory lock.
+pub async fn until_blocked(store: &Postgres, sessions: i64) {
+    let waiting = format!("{ADVISORY_LOCKS} AND NOT granted");
+    until("they wait for the advisory lock", async || scalar::<i64>(store, &waiting).await >= sessions).await;
+}
+
+/// Polls a condition for which the server gives no notification.
 pub async fn until(what: &str, mut ask: impl AsyncFnMut() -> bool) {
     let deadline = Instant::now() + PATIENCE;
     while !ask().await {
@@ -44,7 +106,7 @@ pub async fn stop_clock(store: &Postgres) {
                  INSERT INTO standing VALUES (clock_timestamp() - interval '1 hour'); \
                  CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE \
                  AS 'SELECT at FROM public.standing'";
-    store.pool().execute(stand).await.unwrap();
+    execute(store, stand).await;
 }
 
 pub async fn pass(store: &Postgres, time: Duration) {
@@ -74,7 +136,7 @@ pub struct Sent {
     pub version: i64,
 }
 
-/// A relay with nothing in it but the plan: what it reads is sent at once.
+/// A minimal relay: a cursor tracker and a lease. What it reads counts as sent at once.
 pub struct Relay {
     pub store: Postgres,
     pub plan: CursorTracker,
@@ -103,24 +165,24 @@ impl Relay {
         }
     }
 
-    /// One read, of which `settle` says how much has its report at once; returns the positions it showed.
+    /// Reads once, and returns the positions found, sorted. They are still to be settled.
     pub async fn read(&mut self, limit: usize) -> Vec<i64> {
         let window = self.plan.window(limit);
         let Read { ended_below, rows, .. } = self.store.read(&window).await.unwrap();
-        let positions: Vec<i64> = rows.iter().map(|row| row.seq).collect();
+        let mut positions: Vec<i64> = rows.iter().map(|row| row.seq).collect();
         self.plan.observe(&Observation { ended_below, positions: &positions, window: &window });
         for row in rows {
             let envelope = row.envelope.unwrap();
             let version = envelope.open::<Changed>().map_or(0, |changed| changed.version);
             self.sent.push(Sent { seq: row.seq, id: envelope.id, key: envelope.key, version });
         }
+        positions.sort_unstable();
         positions
     }
 
     /// Reads and settles all that it shows.
     pub async fn step(&mut self) -> usize {
-        let mut positions = self.read(1_000).await;
-        positions.sort_unstable();
+        let positions = self.read(1_000).await;
         self.plan.settle(&positions);
         positions.len()
     }
@@ -134,6 +196,14 @@ impl Relay {
             SaveOutcome::Fenced => panic!("fenced"),
         }
         cursor
+    }
+
+    /// Asks for bounds and reads several times. Gaps of running transactions have to stay open.
+    pub async fn try_to_close_gaps(&mut self) {
+        for _ in 0..5 {
+            self.save().await;
+            self.step().await;
+        }
     }
 
     /// Sends what there is and closes what can be closed, until no gap is left.
