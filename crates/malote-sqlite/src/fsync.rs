@@ -97,7 +97,7 @@ struct SyncState {
 struct SyncWaiters {
     calls: Vec<oneshot::Sender<Result<(), String>>>,
     /// Whether a sync is running, which will also serve new waiters afterwards.
-    at_work: bool,
+    is_syncing: bool,
 }
 
 impl GroupSync {
@@ -107,17 +107,17 @@ impl GroupSync {
 
     /// Waits until all that was committed before this call is on the disk.
     pub(crate) async fn catch_up(&self) -> io::Result<()> {
-        let (tell, told) = oneshot::channel();
-        let at_work = {
+        let (reply, result) = oneshot::channel();
+        let is_syncing = {
             let mut waiting = self.0.waiting();
-            waiting.calls.push(tell);
-            std::mem::replace(&mut waiting.at_work, true)
+            waiting.calls.push(reply);
+            std::mem::replace(&mut waiting.is_syncing, true)
         };
-        if !at_work {
+        if !is_syncing {
             let shared = self.0.clone();
             tokio::task::spawn_blocking(move || shared.work());
         }
-        let synced = told.await.map_err(|_| io::Error::other("the process is stopping"))?;
+        let synced = result.await.map_err(|_| io::Error::other("the process is stopping"))?;
         synced.map_err(io::Error::other)
     }
 }
@@ -131,7 +131,7 @@ impl SyncState {
         loop {
             let calls = {
                 let mut waiting = self.waiting();
-                waiting.at_work = !waiting.calls.is_empty();
+                waiting.is_syncing = !waiting.calls.is_empty();
                 std::mem::take(&mut waiting.calls)
             };
             if calls.is_empty() {

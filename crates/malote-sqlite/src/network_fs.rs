@@ -51,7 +51,7 @@ fn kind(file: &Path) -> Option<u32> {
 #[cfg(target_os = "linux")]
 fn statfs(file: &Path) -> Option<u32> {
     // some platforms have it as a signed number, or a wider one
-    rustix::fs::statfs(file).ok().map(|of| (of.f_type as u64 & u64::from(u32::MAX)) as u32)
+    rustix::fs::statfs(file).ok().map(|stats| (stats.f_type as u64 & u64::from(u32::MAX)) as u32)
 }
 
 /// It is known on Linux only.
@@ -65,37 +65,17 @@ mod tests {
     use super::*;
     use crate::Sqlite;
     use malote_core::inspect::Inspect;
-    use std::{
-        cell::Cell,
-        io,
-        sync::{Arc, Mutex},
-    };
+    use std::{cell::Cell, fs};
 
     thread_local! {
         /// On which file system the files of this test seem to lie.
         pub(super) static PRETENDED: Cell<Option<u32>> = const { Cell::new(None) };
     }
 
-    /// What was logged.
-    #[derive(Clone, Default)]
-    struct Said(Arc<Mutex<Vec<u8>>>);
-
-    impl io::Write for Said {
-        fn write(&mut self, text: &[u8]) -> io::Result<usize> {
-            self.0.lock().unwrap().write(text)
-        }
-        fn flush(&mut self) -> io::Result<()> {
-            Ok(())
-        }
-    }
-
     #[tokio::test]
     async fn a_file_on_another_machine_is_told_when_it_is_opened_and_by_the_doctor() {
-        let (folder, said) = (tempfile::tempdir().unwrap(), Said::default());
-        let writer = said.clone();
-        let log = tracing_subscriber::fmt().with_writer(move || writer.clone()).finish();
-        let _log = tracing::subscriber::set_default(log);
-        let path = folder.path().join("a.db");
+        let folder = tempfile::tempdir().unwrap();
+        let (path, log_file) = (folder.path().join("a.db"), folder.path().join("log"));
         for (kind, grade, name) in [
             (None, Grade::Fine, ""),
             (Some(0xef53), Grade::Fine, ""),
@@ -103,10 +83,12 @@ mod tests {
             (Some(0x6573_5546), Grade::Warning, "lies on FUSE"),
         ] {
             PRETENDED.set(kind);
+            let log = tracing_subscriber::fmt().with_writer(fs::File::create(&log_file).unwrap()).finish();
+            let _log = tracing::subscriber::set_default(log);
             let store = Sqlite::open(path.to_str().unwrap()).await.unwrap();
-            let told = String::from_utf8(std::mem::take(&mut *said.0.lock().unwrap())).unwrap();
-            assert_eq!(told.contains("the file lies on"), grade != Grade::Fine, "{told}");
-            assert!(told.contains(name), "{told}");
+            let logged = fs::read_to_string(&log_file).unwrap();
+            assert_eq!(logged.contains("the file lies on"), grade != Grade::Fine, "{logged}");
+            assert!(logged.contains(name), "{logged}");
             let findings = store.doctor().await.unwrap();
             let file = findings.iter().find(|finding| finding.what == "file").unwrap();
             assert!(file.grade == grade && file.says.contains(name), "{file:?}");

@@ -78,7 +78,7 @@ impl Job for Append {
         Ok(())
     }
 
-    fn over(self: Box<Self>, committed: Result<(), &str>) {
+    fn complete(self: Box<Self>, committed: Result<(), &str>) {
         let reports = match committed {
             Ok(()) => self.reports,
             Err(reason) => vec![Report::Unknown(reason.into()); self.records.len()],

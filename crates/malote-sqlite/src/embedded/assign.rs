@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-/// A partition of a topic, and who should have it so far.
+/// A partition of a topic, and its current target member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct PartitionOwner {
     pub(super) partition: i64,
@@ -13,7 +13,7 @@ pub(super) struct PartitionOwner {
     pub(super) target: Option<i64>,
 }
 
-/// Decides anew. `readers` says who is alive and reads a topic, as (member, topic).
+/// Computes the target of each partition. `readers` are the live subscriptions, as (member, topic).
 pub(super) fn assign(readers: &[(i64, i64)], shares: &[PartitionOwner]) -> Vec<PartitionOwner> {
     let mut topics: BTreeMap<i64, Vec<PartitionOwner>> = BTreeMap::new();
     for share in shares {

@@ -86,7 +86,7 @@ pub(super) fn renew(
     Ok((alive, groups))
 }
 
-/// Takes out members of these groups whose lease is over.
+/// Removes the expired members of these groups.
 pub(super) fn expire_members(log: &mut LogTx<'_>, groups: &HashSet<i64>) -> rusqlite::Result<()> {
     let groups = Value::from_iter(groups.iter().copied()).to_string();
     let groups = numbers(log, include_str!("../../sql/embedded/remove_expired_members.sql"), [groups])?;
@@ -98,7 +98,7 @@ fn numbers(log: &LogTx<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlit
     log.connection.prepare_cached(sql)?.query_map(values, |row| row.get(0))?.collect()
 }
 
-/// Takes a member out; what it had goes to the others at once.
+/// Removes a member, and reassigns its partitions at once.
 pub(super) fn leave(log: &mut LogTx<'_>, who: Membership) -> rusqlite::Result<()> {
     log.run(include_str!("../../sql/embedded/leave_group.sql"), [who.member])?;
     rebalance(log, who.group)
@@ -121,7 +121,7 @@ fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
     changed(log, group)
 }
 
-/// Gives partitions to those who should have them. Ones that are lost already are passed over.
+/// Transfers partitions to their target members. Partitions that the member has already lost are ignored.
 pub(super) fn hand_over(log: &mut LogTx<'_>, who: Membership, held: &[Assignment]) -> rusqlite::Result<()> {
     for Assignment { partition, epoch } in held {
         log.run(include_str!("../../sql/embedded/transfer_partition.sql"), (who.group, partition, who.member, epoch))?;
@@ -219,10 +219,10 @@ mod tests {
         let queue =
             writer::start(&folder.path().join("log.db"), &Builder::default(), &LocalMembers::default()).unwrap();
         let who = within(&queue, |log| join(log, "g", &["t".to_owned()], 1, LONG)).await;
-        for (said, stands) in [(7, 7), (3, 7), (9, 9)] {
+        for (acknowledged, stands) in [(7, 7), (3, 7), (9, 9)] {
             within(&queue, move |log| {
                 let (partition, _, epoch, _) = positions(log)[0];
-                acknowledge(log, who, &[(Assignment { partition, epoch }, said)])
+                acknowledge(log, who, &[(Assignment { partition, epoch }, acknowledged)])
             })
             .await;
             assert_eq!(within(&queue, |log| Ok(positions(log)[0].3)).await, stands);

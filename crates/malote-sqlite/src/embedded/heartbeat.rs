@@ -24,7 +24,7 @@ use std::{
 const SHORTEST_POLL: Duration = Duration::from_millis(2);
 const LONGEST_POLL: Duration = Duration::from_millis(100);
 /// The same while no other process has been seen.
-const ALONE: Duration = Duration::from_millis(250);
+const POLL_WHEN_ALONE: Duration = Duration::from_millis(250);
 /// The poll interval without members.
 const IDLE_POLL: Duration = Duration::from_secs(60);
 
@@ -36,9 +36,9 @@ pub(super) struct Heartbeats {
     lease: Duration,
     handover: Duration,
     /// When the next heartbeat and poll are due.
-    beats: Instant,
-    looks: Instant,
-    pace: Duration,
+    next_heartbeat: Instant,
+    next_poll: Instant,
+    poll_interval: Duration,
     /// The file's change counter and the groups' generations, as they were last seen.
     version: Option<(u32, i64)>,
     /// Before that counter was asked for.
@@ -56,9 +56,9 @@ impl Heartbeats {
             partitions: settings.partitions,
             lease: settings.lease,
             handover: settings.handover,
-            beats: now,
-            looks: now,
-            pace: LONGEST_POLL,
+            next_heartbeat: now,
+            next_poll: now,
+            poll_interval: LONGEST_POLL,
             version: None,
             written: None,
             generations: HashMap::new(),
@@ -71,7 +71,7 @@ impl Heartbeats {
         if self.members.list().is_empty() {
             return IDLE_POLL;
         }
-        self.looks.min(self.beats).saturating_duration_since(Instant::now())
+        self.next_poll.min(self.next_heartbeat).saturating_duration_since(Instant::now())
     }
 
     /// After a commit, or a pause.
@@ -84,9 +84,9 @@ impl Heartbeats {
         let done = self.tick_members(&members, writer);
         if let Err(error) = done {
             members.iter().for_each(|member| member.fail(&*error));
-            (self.version, self.written, self.looks) = (None, None, Instant::now() + LONGEST_POLL);
+            (self.version, self.written, self.next_poll) = (None, None, Instant::now() + LONGEST_POLL);
         }
-        self.members.read_on(&members);
+        self.members.wake_reader(&members);
     }
 
     fn tick_members(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
@@ -94,12 +94,12 @@ impl Heartbeats {
             return Err("the log's reader has stopped".into());
         }
         self.notify_members(members, writer)?;
-        if Instant::now() >= self.beats {
-            self.beats = Instant::now() + self.lease / 3;
+        if Instant::now() >= self.next_heartbeat {
+            self.next_heartbeat = Instant::now() + self.lease / 3;
             self.renew(members, writer)?;
         }
-        if Instant::now() >= self.looks {
-            self.look(members, writer)?;
+        if Instant::now() >= self.next_poll {
+            self.poll(members, writer)?;
         }
         self.hand_over(members, writer)?;
         self.notify_members(members, writer)
@@ -117,8 +117,8 @@ impl Heartbeats {
             members.iter().for_each(|member| member.offer(&changed.appended));
             // an answer may come from elsewhere
             if self.has_other_processes() {
-                self.pace = SHORTEST_POLL;
-                self.looks = self.looks.min(Instant::now() + self.pace);
+                self.poll_interval = SHORTEST_POLL;
+                self.next_poll = self.next_poll.min(Instant::now() + self.poll_interval);
             }
         }
         if changed.groups.is_empty() { Ok(()) } else { assign(members, &changed.groups, writer.connection()?) }
@@ -152,8 +152,8 @@ impl Heartbeats {
         Ok(())
     }
 
-    /// Looks what other processes have done.
-    fn look(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
+    /// Polls for other processes' commits.
+    fn poll(&mut self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let written = writer.wal.last_write();
         let version = if written.is_some_and(|write| write.is_still(self.written)) {
             self.version
@@ -162,7 +162,7 @@ impl Heartbeats {
             Some(writer.version()?)
         };
         let connection = writer.connection()?;
-        let mut concerns = false;
+        let mut has_news = false;
         if std::mem::replace(&mut self.version, version) != version {
             self.others = Some(Instant::now());
             let generations = pairs(connection, include_str!("../../sql/embedded/list_generations.sql"))?;
@@ -172,12 +172,12 @@ impl Heartbeats {
             self.generations = generations;
             let ends = pairs(connection, include_str!("../../sql/embedded/list_end_offsets.sql"))?;
             for member in members {
-                concerns |= member.state().reaches(&ends);
+                has_news |= member.state().update_end_offsets(&ends);
             }
         }
-        let longest = if self.has_other_processes() { LONGEST_POLL } else { ALONE };
-        self.pace = if concerns { SHORTEST_POLL } else { self.pace.mul_f64(1.5).min(longest) };
-        self.looks = Instant::now() + self.pace;
+        let longest = if self.has_other_processes() { LONGEST_POLL } else { POLL_WHEN_ALONE };
+        self.poll_interval = if has_news { SHORTEST_POLL } else { self.poll_interval.mul_f64(1.5).min(longest) };
+        self.next_poll = Instant::now() + self.poll_interval;
         Ok(())
     }
 
@@ -186,7 +186,7 @@ impl Heartbeats {
         for member in members {
             let (who, free) = {
                 let state = member.state();
-                (state.who, state.given_up(self.handover))
+                (state.who, state.ready_to_transfer(self.handover))
             };
             if let Some(who) = who.filter(|_| !free.is_empty()) {
                 writer.now(move |log| groups::hand_over(log, who, &free))?;

@@ -22,10 +22,10 @@ use std::{
 use tokio::sync::Notify;
 
 /// What is read ahead at most, over all partitions.
-const MOST_RECORDS: usize = 1024;
-const MOST_BYTES: usize = 8 << 20;
+const MAX_RECORDS: usize = 1024;
+const MAX_BYTES: usize = 8 << 20;
 /// What is read of one partition before the next one has its turn.
-pub(super) const AT_ONCE: usize = 256;
+pub(super) const READ_BATCH: usize = 256;
 
 /// What a subscription, the writer and the reader share.
 pub(super) struct Member {
@@ -115,7 +115,7 @@ impl Member {
         self.ready.notify_one();
     }
 
-    /// Takes what was just appended, where nothing lies before it that has not been read.
+    /// Buffers newly appended records that directly follow what was read.
     pub(super) fn offer(&self, records: &[Appended]) {
         let any = self.state().offer(records);
         if any {
@@ -172,7 +172,7 @@ impl MemberState {
 
     /// Whether another read fits. Appends leave this much room for lagging partitions.
     fn has_room(records: usize, bytes: usize) -> bool {
-        records + AT_ONCE <= MOST_RECORDS && bytes < MOST_BYTES
+        records + READ_BATCH <= MAX_RECORDS && bytes < MAX_BYTES
     }
 
     /// The partition of which something is to be read next, if there is room: each that is behind in turn.
@@ -198,7 +198,7 @@ impl MemberState {
         Some(ReadRange { partition, epoch: owned.epoch, from: owned.fetch })
     }
 
-    /// What was to be read could not be.
+    /// Marks a range as unread again, after a failed read.
     pub(super) fn put_back(&mut self, range: ReadRange) {
         self.owned.get_mut(&range.partition).into_iter().for_each(|owned| owned.behind = true);
     }
@@ -258,8 +258,8 @@ impl MemberState {
         any
     }
 
-    /// Others have appended: the partitions end before these offsets. Says whether that is news.
-    pub(super) fn reaches(&mut self, ends: &HashMap<i64, i64>) -> bool {
+    /// Marks partitions as behind that end beyond what was read. Returns whether any was newly marked.
+    pub(super) fn update_end_offsets(&mut self, ends: &HashMap<i64, i64>) -> bool {
         let mut news = false;
         for (partition, owned) in &mut self.owned {
             if ends.get(partition).is_some_and(|end| *end > owned.fetch) && !owned.behind {
@@ -269,7 +269,7 @@ impl MemberState {
         news
     }
 
-    /// Takes in its assignments as they are now.
+    /// Replaces the member's assignments.
     pub(super) fn assign(&mut self, assigned: Vec<Assigned>) {
         let is_kept =
             |partition: i64, epoch: i64| assigned.iter().any(|a| (a.partition, a.epoch) == (partition, epoch));
@@ -316,7 +316,7 @@ impl MemberState {
     }
 
     /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
-    pub(super) fn given_up(&self, longest: Duration) -> Vec<Assignment> {
+    pub(super) fn ready_to_transfer(&self, longest: Duration) -> Vec<Assignment> {
         let is_free = |owned: &Owned| {
             let done = owned.acknowledged >= owned.delivered;
             owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
@@ -394,7 +394,7 @@ mod tests {
 
         fn begin_read(&mut self) {
             if let Some(range) = self.reading.is_none().then(|| self.member.next_read()).flatten() {
-                let end = self.ends[range.partition as usize].min(range.from + AT_ONCE as i64);
+                let end = self.ends[range.partition as usize].min(range.from + READ_BATCH as i64);
                 let rows = (range.from..end).map(|offset| (offset, RawRecord::default()));
                 self.reading = Some((range, rows.collect()));
             }
@@ -402,7 +402,7 @@ mod tests {
 
         fn end_read(&mut self) {
             if let Some((range, rows)) = self.reading.take() {
-                let more = rows.len() == AT_ONCE;
+                let more = rows.len() == READ_BATCH;
                 self.member.buffer_rows(range, rows, more);
             }
         }

@@ -39,13 +39,13 @@ impl LocalMembers {
         self.weak().retain(|other| other.as_ptr() != Arc::as_ptr(member));
     }
 
-    pub(super) fn read_by(&self, reader: Thread) {
+    pub(super) fn set_reader(&self, reader: Thread) {
         // there is one for each log that is opened
         let _ = self.0.reader.set(reader);
     }
 
     /// Wakes the thread that reads, if one of these is behind and has room.
-    pub(super) fn read_on(&self, of: &[Arc<Member>]) {
+    pub(super) fn wake_reader(&self, of: &[Arc<Member>]) {
         if of.iter().any(|member| member.state().wanted().is_some()) {
             self.0.reader.get().into_iter().for_each(Thread::unpark);
         }

@@ -5,14 +5,14 @@ use std::sync::{Arc, mpsc};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
 /// As many jobs wait at most, and share a commit.
-pub(super) const MOST_JOBS: usize = 4096;
+pub(super) const MAX_JOBS: usize = 4096;
 
 /// Something to be done in a transaction of the writer's.
 pub(super) trait Job: Send {
     /// Does it. May be called again after a rollback.
     fn run(&mut self, log: &mut LogTx<'_>) -> rusqlite::Result<()>;
     /// Reports the commit or its failure to the waiting caller.
-    fn over(self: Box<Self>, committed: Result<(), &str>);
+    fn complete(self: Box<Self>, committed: Result<(), &str>);
     /// Bytes it adds.
     fn size(&self) -> usize {
         0
@@ -56,7 +56,7 @@ pub(super) fn stopped<T>(_: T) -> NotWritten {
 impl JobQueue {
     pub(super) fn new(running: watch::Receiver<()>) -> (Self, mpsc::Receiver<QueuedJob>) {
         let (jobs, queue) = mpsc::channel();
-        (Self { jobs, places: Arc::new(Semaphore::new(MOST_JOBS)), running }, queue)
+        (Self { jobs, places: Arc::new(Semaphore::new(MAX_JOBS)), running }, queue)
     }
 
     /// Waits for a place in the queue, not for the commit.
@@ -74,7 +74,7 @@ impl JobQueue {
         self.ask_then(durable, work, |done| done).await
     }
 
-    /// The same, and the writer itself makes the answer after the commit, before it goes on.
+    /// Like [`Self::ask`], and runs `then` on the writer's thread right after the commit.
     pub(super) async fn ask_then<T, W, U, D>(&self, durable: bool, work: W, then: D) -> Result<U, NotWritten>
     where
         T: Send + 'static,
@@ -88,11 +88,11 @@ impl JobQueue {
     }
 
     /// Enqueues a job without waiting for it.
-    pub(super) fn post<W>(&self, mut work: W) -> oneshot::Receiver<Result<(), NotWritten>>
+    pub(super) fn post<W>(&self, work: W) -> oneshot::Receiver<Result<(), NotWritten>>
     where
         W: FnMut(&mut LogTx<'_>) -> rusqlite::Result<()> + Send + 'static,
     {
-        let (job, answer) = ReplyJob::new(false, move |log: &mut LogTx<'_>| work(log), |()| ());
+        let (job, answer) = ReplyJob::new(false, work, |()| ());
         // if the writer has stopped, the reply channel reports it
         let _ = self.jobs.send(QueuedJob { job: Box::new(job), _place: None });
         answer
@@ -120,7 +120,7 @@ impl Job for Close {
     fn run(&mut self, _: &mut LogTx<'_>) -> rusqlite::Result<()> {
         Ok(())
     }
-    fn over(self: Box<Self>, _: Result<(), &str>) {}
+    fn complete(self: Box<Self>, _: Result<(), &str>) {}
     fn closes(&self) -> bool {
         true
     }
@@ -153,7 +153,7 @@ where
         self.result = Some((self.work)(log)?);
         Ok(())
     }
-    fn over(self: Box<Self>, committed: Result<(), &str>) {
+    fn complete(self: Box<Self>, committed: Result<(), &str>) {
         let result = match (committed, self.result) {
             (Ok(()), Some(result)) => Ok((self.then)(result)),
             (Err(reason), _) => Err(NotWritten(reason.into())),

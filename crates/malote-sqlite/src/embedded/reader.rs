@@ -3,7 +3,7 @@
 
 use super::{
     frame, log, lost_records,
-    member::{AT_ONCE, ReadRange},
+    member::{READ_BATCH, ReadRange},
     members::LocalMembers,
 };
 use bytes::Bytes;
@@ -20,7 +20,7 @@ use std::{
 };
 
 /// The maximum size of one read.
-const MOST_BYTES: usize = 4 << 20;
+const MAX_BYTES: usize = 4 << 20;
 /// After a read that failed.
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -43,7 +43,7 @@ impl LogReader {
             }
         });
         let thread = started.map_err(|e| TransportError::transient("starting the log's reader", e))?;
-        members.read_by(thread.thread().clone());
+        members.set_reader(thread.thread().clone());
         Ok(Self { thread: Some(thread), ends })
     }
 
@@ -92,16 +92,16 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
 fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch_records.sql"))?;
     let ReadRange { partition, from, .. } = range;
-    let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), AT_ONCE as i64);
+    let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), READ_BATCH as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {
         let record = frame::record(row)?;
         bytes += record.payload.as_ref().map_or(0, Bytes::len);
         read.push((log::offset(row.get(0)?), record));
-        if bytes >= MOST_BYTES {
+        if bytes >= MAX_BYTES {
             return Ok((read, true));
         }
     }
-    let more = read.len() == AT_ONCE;
+    let more = read.len() == READ_BATCH;
     Ok((read, more))
 }

@@ -4,7 +4,7 @@ use super::{log, writer::LogTx};
 use std::time::Duration;
 
 /// Records that are removed at once. After a full load there may be more.
-pub(super) const MOST: u64 = 1_000;
+pub(super) const BATCH: u64 = 1_000;
 
 /// Removes some records that are older than `keep` and that every group has acknowledged.
 pub(super) fn retain(open: &LogTx<'_>, keep: Duration) -> rusqlite::Result<u64> {
@@ -15,7 +15,7 @@ pub(super) fn retain(open: &LogTx<'_>, keep: Duration) -> rusqlite::Result<u64> 
     let floors = floors.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let mut removed = 0;
     for (partition, floor) in floors {
-        let range = (log::at(partition, 0), log::at(partition, floor), keep, (MOST - removed).cast_signed());
+        let range = (log::at(partition, 0), log::at(partition, floor), keep, (BATCH - removed).cast_signed());
         removed += open.run(include_str!("../../sql/embedded/remove_records.sql"), range)? as u64;
     }
     Ok(removed)

@@ -41,7 +41,7 @@ impl Subscription for Subscriber {
                     state.take(most.max(1))
                 };
                 if !taken.is_empty() {
-                    self.inner.members.read_on(std::slice::from_ref(&self.member));
+                    self.inner.members.wake_reader(std::slice::from_ref(&self.member));
                     return Ok(taken);
                 }
                 tokio::select! {
@@ -56,7 +56,7 @@ impl Subscription for Subscriber {
 
     fn hold(&mut self, partitions: &[(String, i32)]) {
         self.member.state().hold(partitions);
-        self.inner.members.read_on(std::slice::from_ref(&self.member));
+        self.inner.members.wake_reader(std::slice::from_ref(&self.member));
         // what was read ahead of them waits
         self.member.ready.notify_one();
     }

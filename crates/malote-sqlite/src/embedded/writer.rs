@@ -12,7 +12,7 @@ use super::{
     heartbeat::Heartbeats,
     log,
     members::LocalMembers,
-    queue::{Job, JobQueue, MOST_JOBS, NotWritten, QueuedJob, ReplyJob, stopped},
+    queue::{Job, JobQueue, MAX_JOBS, NotWritten, QueuedJob, ReplyJob, stopped},
     reader::LogReader,
     retention,
 };
@@ -29,7 +29,7 @@ use std::{
 use tokio::sync::watch;
 
 /// Bytes that one commit takes at most.
-const MOST_BYTES: usize = 8 << 20;
+const MAX_BYTES: usize = 8 << 20;
 /// How often old records are looked for when there were few.
 const RETAIN_EVERY: Duration = Duration::from_secs(60);
 /// Old records are removed in loads; the pause between two is this many times as long as a load takes.
@@ -69,7 +69,7 @@ pub(super) fn start(path: &Path, settings: &Builder, members: &LocalMembers) -> 
         changed: Changed::default(),
         wal: Wal::of(path),
         retention: settings.keep,
-        retains: Instant::now(),
+        next_retention: Instant::now(),
         _ends: ends,
     };
     let name = "malote-log-writer".to_owned();
@@ -89,12 +89,12 @@ fn gather(first: Box<dyn Job>, queue: &Receiver<QueuedJob>) -> Vec<Box<dyn Job>>
     let mut jobs = vec![first];
     loop {
         let before = jobs.len();
-        while jobs.len() < MOST_JOBS && size < MOST_BYTES {
+        while jobs.len() < MAX_JOBS && size < MAX_BYTES {
             let Ok(QueuedJob { job, .. }) = queue.try_recv() else { break };
             size += job.size();
             jobs.push(job);
         }
-        if jobs.len() == before || jobs.len() >= MOST_JOBS || size >= MOST_BYTES {
+        if jobs.len() == before || jobs.len() >= MAX_JOBS || size >= MAX_BYTES {
             return jobs;
         }
         thread::yield_now();
@@ -115,7 +115,7 @@ pub(super) struct LogWriter {
     pub(super) wal: Wal,
     retention: Duration,
     /// When old records are looked for next.
-    retains: Instant,
+    next_retention: Instant,
     /// Dropped behind the connection, for fields are dropped in their order.
     _ends: watch::Sender<()>,
 }
@@ -148,16 +148,16 @@ impl LogWriter {
                 let synced = synced.map_err(|error| error.to_string());
                 self.changed.appended.extend(appended);
                 self.changed.groups.extend(groups);
-                jobs.into_iter().for_each(|job| job.over(synced.as_ref().copied().map_err(String::as_str)));
+                jobs.into_iter().for_each(|job| job.complete(synced.as_ref().copied().map_err(String::as_str)));
             }
             Err(error) if jobs.len() > 1 && !error.source.downcast_ref().is_some_and(log::is_locked) => {
                 jobs.into_iter().for_each(|job| self.commit(vec![job]))
             }
-            Err(error) => jobs.into_iter().for_each(|job| job.over(Err(&error.to_string()))),
+            Err(error) => jobs.into_iter().for_each(|job| job.complete(Err(&error.to_string()))),
         }
     }
 
-    /// Does something itself, at once.
+    /// Runs and commits work on the writer's own thread.
     pub(super) fn now<T: Send + 'static>(
         &mut self,
         work: impl FnMut(&mut LogTx<'_>) -> rusqlite::Result<T> + Send + 'static,
@@ -207,10 +207,10 @@ impl LogWriter {
         Ok(changed)
     }
 
-    /// Lets old records go, a few at a time, behind whatever was more urgent.
+    /// Deletes a batch of expired records, if that is due.
     fn retain(&mut self) {
         let began = Instant::now();
-        if began < self.retains {
+        if began < self.next_retention {
             return;
         }
         let (keep, mut wait) = (self.retention, RETAIN_EVERY);
@@ -218,13 +218,13 @@ impl LogWriter {
             Ok(0) => {}
             Ok(removed) => {
                 tracing::debug!(removed, "old records removed from the log");
-                if removed >= retention::MOST {
+                if removed >= retention::BATCH {
                     wait = began.elapsed() * RETAIN_SHARE;
                 }
             }
             Err(error) => tracing::warn!(%error, "old records could not be removed from the log"),
         }
-        self.retains = Instant::now() + wait;
+        self.next_retention = Instant::now() + wait;
     }
 }
 

@@ -4,18 +4,22 @@
 //! bucket shared by all processes of the consumer; first attempts of queued messages are free. A claim holds at most
 //! one crash suspect.
 
-use super::{Sqlite, WriterKind, failed, record, relay::millis, timer::still_ahead};
+use super::{
+    Sqlite, WriterKind, failed, record,
+    relay::millis,
+    timer::{remaining, still_ahead},
+};
 use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError};
 use serde_json::{Value, json};
-use sqlx::{Row, SqliteConnection, sqlite::SqliteRow};
+use sqlx::{Row, SqliteConnection, SqliteExecutor, sqlite::SqliteRow};
 use std::{collections::HashMap, time::Duration};
 
-/// How many lanes are looked at beyond those asked for, for one that may run when the bucket is empty.
-const LOOK_FURTHER: u32 = 256;
+/// How many extra lanes are scanned for one that needs no token, when the retry budget is empty.
+const EXTRA_CANDIDATES: u32 = 256;
 
 const DOING: &str = "claiming what waits for a handler";
 
-/// What a head may cost.
+/// A due lane, and whether its head needs a retry token or is a crash suspect.
 struct Candidate {
     lane: Lane,
     retry: bool,
@@ -29,7 +33,7 @@ pub(super) async fn claim_due(store: &Sqlite, consumer: &str, ask: &ClaimDue) ->
     if next.is_none_or(|wait| !wait.is_zero()) {
         return Ok(Due { next, ..Due::default() });
     }
-    let mut tx = store.lock_light(WriterKind::Task).await?;
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
     let candidates = candidates(&mut tx, consumer, ask.most).await?;
     let (heads, lacking) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(&doing(), || ()).await?;
@@ -41,7 +45,7 @@ pub(super) async fn claim_due(store: &Sqlite, consumer: &str, ask: &ClaimDue) ->
     Ok(Due { heads, next, unheard: false })
 }
 
-/// Those whose head waits for a process that handles its type.
+/// Claims lanes whose head waits for a handler of one of `types`.
 pub(super) async fn claim_unhandled(
     store: &Sqlite,
     consumer: &str,
@@ -49,26 +53,20 @@ pub(super) async fn claim_unhandled(
     ask: &ClaimDue,
 ) -> Result<Due, StoreError> {
     // most looks find nothing, and need no lock for that
-    let (nothing, asked) = (&store.0.poll_cache.unhandled, json!([consumer, types, ask.most]).to_string());
-    if store.recall(nothing, &asked, |(), _| Some(())).await.is_some() {
+    let key = json!([consumer, types, ask.most]).to_string();
+    let poll = unhandled(&store.0.readers, consumer, types, ask.most);
+    if store.cached_if_empty(&store.0.poll_cache.unhandled, key, poll).await?.is_empty() {
         return Ok(Due::default());
     }
-    let before = store.mark();
-    let mut reader = store.0.readers.acquire().await.map_err(failed(DOING))?;
-    if unhandled(&mut reader, consumer, types, ask.most).await?.is_empty() {
-        nothing.keep(asked, before, ());
-        return Ok(Due::default());
-    }
-    drop(reader);
-    let mut tx = store.lock_light(WriterKind::Task).await?;
-    let candidates = unhandled(&mut tx, consumer, types, ask.most).await?;
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
+    let candidates = unhandled(&mut *tx, consumer, types, ask.most).await?;
     let (heads, _) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(DOING, || ()).await?;
     Ok(Due { heads, ..Due::default() })
 }
 
 async fn unhandled(
-    connection: &mut SqliteConnection,
+    connection: impl SqliteExecutor<'_>,
     consumer: &str,
     types: &[String],
     most: u32,
@@ -83,7 +81,7 @@ async fn unhandled(
     rows.iter().map(candidate).collect::<Result<_, _>>().map_err(failed(DOING))
 }
 
-/// Claims as many of these as may be; their heads, and which part of a token was lacking for more.
+/// Claims the candidates that the budget allows. Returns their heads, and the fraction of a token missing for more.
 async fn claim_some(
     tx: &mut SqliteConnection,
     consumer: &str,
@@ -119,26 +117,19 @@ async fn claim_some(
 }
 
 async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreError> {
-    let known = &store.0.poll_cache.lanes;
-    if let Some(next) = store.recall(known, consumer, still_ahead).await {
-        return Ok(next);
-    }
-    let before = store.mark();
-    let left: Option<i64> = sqlx::query_scalar(include_str!("../../sql/next_due_lane.sql"))
-        .bind(record::text(consumer))
-        .fetch_one(&store.0.readers)
-        .await
-        .map_err(failed(format!("looking for lanes of {consumer:?} that are due")))?;
-    let next = left.map(|left| Duration::from_millis(u64::try_from(left).unwrap_or(0)));
-    known.keep(consumer, before, next);
-    Ok(next)
+    let query = async {
+        let query = sqlx::query_scalar(include_str!("../../sql/next_due_lane.sql")).bind(record::text(consumer));
+        let next: Result<Option<i64>, _> = query.fetch_one(&store.0.readers).await;
+        Ok(next.map_err(failed(format!("looking for lanes of {consumer:?} that are due")))?.map(remaining))
+    };
+    store.cached(&store.0.poll_cache.lanes, consumer, still_ahead, query).await
 }
 
 async fn candidates(tx: &mut SqliteConnection, consumer: &str, most: u32) -> Result<Vec<Candidate>, StoreError> {
     let doing = || format!("looking for lanes of {consumer:?} that are due");
     let rows = sqlx::query(include_str!("../../sql/claim_due_lanes.sql"))
         .bind(record::text(consumer))
-        .bind(i64::from(most.saturating_add(LOOK_FURTHER)))
+        .bind(i64::from(most.saturating_add(EXTRA_CANDIDATES)))
         .fetch_all(tx)
         .await
         .map_err(failed(doing()))?;
@@ -181,7 +172,7 @@ async fn claim(
     Ok(lanes.iter().filter_map(|lane| heads.remove(lane)).flatten().collect())
 }
 
-/// What may follow in a lane.
+/// Which messages may be claimed next in a lane.
 pub(super) struct Follows<'l> {
     pub(super) lane: &'l Lane,
     /// The most messages.
@@ -192,7 +183,7 @@ pub(super) struct Follows<'l> {
     pub(super) begun: bool,
 }
 
-/// The first messages of lanes in their order, their runs counted. Nothing of a lane where nothing may follow.
+/// Claims the first messages of each lane, in order, and counts a run for each.
 pub(super) async fn messages(
     tx: &mut SqliteConnection,
     consumer: &str,

@@ -18,11 +18,11 @@ type ReleaseRequest = (RequestKey, Uuid);
 impl Sqlite {
     /// Whether there was such a claim to free.
     pub(super) async fn free(&self, request: &RequestKey, owner: Uuid) -> Result<bool, StoreError> {
-        self.0.pending_releases.ask(FREEING, (request.clone(), owner), |claims| self.clone().free_all(claims)).await
+        self.0.pending_releases.ask(FREEING, (request.clone(), owner), |claims| self.clone().release_all(claims)).await
     }
 
-    async fn free_all(self, claims: WriteGroup<ReleaseRequest, bool>) {
-        let permit = self.lock_light(WriterKind::Request).await;
+    async fn release_all(self, claims: WriteGroup<ReleaseRequest, bool>) {
+        let permit = self.lock_unsynced(WriterKind::Request).await;
         let claims = claims.take().await;
         let freed = match permit {
             Ok(tx) => delete(tx, &claims).await,
@@ -32,7 +32,7 @@ impl Sqlite {
     }
 }
 
-/// Says of each whether it was there.
+/// Returns for each claim whether it existed.
 async fn delete(mut tx: Locked, claims: &[PendingWrite<ReleaseRequest, bool>]) -> Result<Vec<bool>, StoreError> {
     let mut freed = Vec::with_capacity(claims.len());
     for PendingWrite { what: (request, owner), .. } in claims {
@@ -68,7 +68,7 @@ mod tests {
             let claimed = store.claim(request, &[0; 32], *owner, Duration::from_secs(60)).await;
             assert_eq!(claimed.unwrap(), Claim::Won);
         }
-        let writing = store.lock_light(WriterKind::Request).await.unwrap();
+        let writing = store.lock_unsynced(WriterKind::Request).await.unwrap();
         let mut releases: Vec<_> =
             claims.iter().map(|(request, owner)| Box::pin(store.release(request, *owner))).collect();
         for release in &mut releases {

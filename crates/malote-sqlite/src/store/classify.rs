@@ -51,8 +51,8 @@ pub(super) fn is_busy(error: &sqlx::Error) -> bool {
     matches!(primary(error), Some(code::BUSY | code::LOCKED))
 }
 
-/// Whether the statement asks for what is not there.
-pub(super) fn is_mistake(error: &sqlx::Error) -> bool {
+/// Whether it is SQLITE_ERROR, as for a missing table, savepoint or transaction.
+pub(super) fn is_generic_error(error: &sqlx::Error) -> bool {
     primary(error) == Some(code::ERROR)
 }
 
@@ -123,7 +123,7 @@ pub(super) fn of(error: &(dyn Error + Send + Sync + 'static)) -> Class {
     Class::Transient
 }
 
-/// Says what was being attempted when the database reported an error.
+/// Wraps a driver error with what was being attempted.
 pub(super) fn failed(doing: impl Into<String>) -> impl FnOnce(sqlx::Error) -> StoreError {
     let doing = doing.into();
     move |source| match extended(&source) {

@@ -17,16 +17,15 @@ pub(super) async fn take_custody(
 ) -> Result<Vec<bool>, StoreError> {
     let doing = || format!("taking {} partitions for {consumer:?}", partitions.len());
     let which = json!(partitions).to_string();
-    let mut tx = store.lock_light(WriterKind::Task).await?;
-    let left = sqlx::query(include_str!("../../sql/list_unreleased_custody.sql"))
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
+    let left: Vec<(String, i32)> = sqlx::query_as(include_str!("../../sql/list_unreleased_custody.sql"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
         .bind(&which)
         .fetch_all(&mut *tx)
         .await
         .map_err(failed(doing()))?;
-    let left = left.iter().map(|row| Ok((row.try_get("topic")?, row.try_get("partition")?)));
-    let left = left.collect::<Result<HashSet<(String, i32)>, sqlx::Error>>().map_err(failed(doing()))?;
+    let left = HashSet::<_>::from_iter(left);
     sqlx::query(include_str!("../../sql/claim_custody.sql"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
@@ -59,7 +58,7 @@ pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Res
 
 pub(super) async fn runs_begin(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("counting runs of {} messages", what.len());
-    let mut tx = store.lock_light(WriterKind::Task).await?;
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
     let rows = sqlx::query(include_str!("../../sql/begin_runs.sql"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())

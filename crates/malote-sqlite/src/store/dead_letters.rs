@@ -10,7 +10,11 @@ use serde_json::json;
 use sqlx::{SqlSafeStr, SqliteConnection, query};
 
 /// Stores a dead letter. With `hold`, it blocks its lane until an operator acts.
-pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: bool) -> Result<(), StoreError> {
+pub(super) async fn store_dead_letter(
+    tx: &mut SqliteConnection,
+    dead: &DeadLetter,
+    hold: bool,
+) -> Result<(), StoreError> {
     let doing = || format!("setting aside {:?}", dead.what);
     let by = dead.by.to_string();
     let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(text));
@@ -58,7 +62,7 @@ pub(super) async fn give_up(tx: &mut SqliteConnection, dead: &DeadLetter, hold: 
     inbox::mark(tx, dead.by.consumer().unwrap_or_default(), dead.admission.as_slice(), inbox::DEAD).await
 }
 
-/// Says in the outbox that a row was refused.
+/// Marks the outbox row as refused.
 async fn refuse(tx: &mut SqliteConnection, dead: &DeadLetter) -> Result<(), StoreError> {
     let Some(seq) = dead.offset else { return Ok(()) };
     let doing = || format!("refusing row {seq} of the outbox");
@@ -82,8 +86,7 @@ pub(super) async fn letter(connection: &mut SqliteConnection, id: i64) -> Result
     row.map_err(failed(doing()))?.map(|row| record::read(&row)).transpose().map_err(failed(doing()))
 }
 
-/// Takes a letter out of the table, and tells its lane. `wait` is when a lane that was held for it may go
-/// on, in milliseconds from now.
+/// Deletes a dead letter and updates its lane. A lane that it held becomes due in `wait` milliseconds.
 pub(super) async fn remove(tx: &mut SqliteConnection, letter: &Letter, wait: i64) -> Result<(), StoreError> {
     query(include_str!("../../sql/remove_dead.sql"))
         .bind(letter.id)
@@ -113,7 +116,7 @@ pub(super) async fn discard(tx: &mut SqliteConnection, letter: &Letter) -> Resul
     inbox::mark(tx, consumer, letter.admission().as_slice(), inbox::DISCARDED).await
 }
 
-/// Discards old letters. Says how many.
+/// Discards expired dead letters, and returns their number.
 pub(super) async fn prune(tx: &mut SqliteConnection, keep: i64, most: u32) -> Result<u64, StoreError> {
     let ids: Vec<i64> = sqlx::query_scalar(include_str!("../../sql/prune_dead.sql"))
         .bind(keep)

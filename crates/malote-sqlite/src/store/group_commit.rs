@@ -25,7 +25,7 @@ pub(super) struct WriteGroup<T, A>(UnboundedReceiver<PendingWrite<T, A>>);
 /// A write, and the channel for its result.
 pub(super) struct PendingWrite<T, A> {
     pub(super) what: T,
-    tell: oneshot::Sender<Result<A, StoreError>>,
+    reply: oneshot::Sender<Result<A, StoreError>>,
 }
 
 impl<T, A> Default for GroupCommit<T, A> {
@@ -45,9 +45,9 @@ impl<T, A> GroupCommit<T, A> {
     where
         W: Future<Output = ()> + Send + 'static,
     {
-        let (tell, told) = oneshot::channel();
-        self.submit(PendingWrite { what, tell }, write);
-        told.await.unwrap_or_else(|_| Err(failed(doing)(sqlx::Error::WorkerCrashed)))
+        let (reply, result) = oneshot::channel();
+        self.submit(PendingWrite { what, reply }, write);
+        result.await.unwrap_or_else(|_| Err(failed(doing)(sqlx::Error::WorkerCrashed)))
     }
 
     fn submit<W>(&self, asked: PendingWrite<T, A>, write: impl FnOnce(WriteGroup<T, A>) -> W)
@@ -60,11 +60,11 @@ impl<T, A> GroupCommit<T, A> {
             None => Some(asked),
         };
         if let Some(asked) = late {
-            let (give, given) = unbounded_channel();
+            let (sender, receiver) = unbounded_channel();
             // its receiver is there
-            let _ = give.send(asked);
-            *next = Some(give);
-            tokio::spawn(write(WriteGroup(given)));
+            let _ = sender.send(asked);
+            *next = Some(sender);
+            tokio::spawn(write(WriteGroup(receiver)));
         }
     }
 }
@@ -84,18 +84,18 @@ impl<T, A> WriteGroup<T, A> {
 impl<T, A> PendingWrite<T, A> {
     /// Whether its caller is still waiting.
     pub(super) fn is_awaited(&self) -> bool {
-        !self.tell.is_closed()
+        !self.reply.is_closed()
     }
 
     /// Sends each caller its result, or the error to all.
     pub(super) fn reply_all(all: Vec<Self>, answers: Result<Vec<A>, StoreError>) {
         // some have given up
         match answers {
-            Ok(answers) => all.into_iter().zip(answers).for_each(|(asked, answer)| drop(asked.tell.send(Ok(answer)))),
+            Ok(answers) => all.into_iter().zip(answers).for_each(|(asked, answer)| drop(asked.reply.send(Ok(answer)))),
             Err(StoreError { doing, class, source }) => {
                 let why = chain(source.as_ref());
                 let error = || StoreError { doing: doing.clone(), class, source: why.clone().into() };
-                all.into_iter().for_each(|asked| drop(asked.tell.send(Err(error()))));
+                all.into_iter().for_each(|asked| drop(asked.reply.send(Err(error()))));
             }
         }
     }

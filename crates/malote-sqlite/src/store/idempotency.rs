@@ -13,10 +13,10 @@ use uuid::Uuid;
 
 const CLAIMING: &str = "claiming a request";
 const CLAIM: &str = include_str!("../../sql/claim_request.sql");
-/// The part of it that stands there for each request.
+/// The part of [`CLAIM`] that is repeated for each request.
 const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 /// Requests that one statement claims: SQLite takes 32,766 values.
-const TOGETHER: usize = 1_000;
+const CLAIMS_PER_STATEMENT: usize = 1_000;
 
 /// Claims waiting to be written. Without grouping, each request would queue for two write permits.
 pub(super) type PendingClaims = GroupCommit<ClaimRequest, bool>;
@@ -51,7 +51,7 @@ impl Sqlite {
         let wanted = requests.iter().filter(|request| request.is_awaited()).map(|request| &request.what);
         let wanted: Vec<&ClaimRequest> = wanted.collect();
         let mut won = HashSet::<String>::new();
-        for wanted in wanted.chunks(TOGETHER) {
+        for wanted in wanted.chunks(CLAIMS_PER_STATEMENT) {
             let claimed = self.writer(|writer| Box::pin(claim(wanted).fetch_all(writer))).await;
             let (_, claimed) = claimed.map_err(failed(CLAIMING))?;
             for row in claimed {
@@ -140,7 +140,7 @@ mod tests {
         let request = |key: usize| RequestKey { caller: "c".into(), scope: "POST /".into(), key: key.to_string() };
         let requests: Vec<_> = (0..100).map(request).collect();
         let claim = |request| store.claim(request, &[0; 32], Uuid::now_v7(), Duration::from_secs(60));
-        let writing = store.lock_light(WriterKind::Request).await.unwrap();
+        let writing = store.lock_unsynced(WriterKind::Request).await.unwrap();
         let mut claims: Vec<_> = requests.iter().map(|request| Box::pin(claim(request))).collect();
         for claim in &mut claims {
             assert!(poll!(claim).is_pending());

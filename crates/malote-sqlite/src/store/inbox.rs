@@ -64,7 +64,7 @@ pub(super) async fn admit(
     Ok(new)
 }
 
-/// Writes rows; says of each whether it was not there, and whether all lanes are known to be free.
+/// Inserts rows. Returns for each whether it is new, and whether all lanes are known to be free.
 async fn write(
     tx: &mut SqliteConnection,
     consumer: &str,
@@ -88,7 +88,7 @@ async fn write(
     Ok((rows.iter().map(|(row, _)| new.remove(row)).collect(), free))
 }
 
-/// Those of these rows that are there, and whether all lanes are known to be free.
+/// Returns the sources of those rows that exist, and whether all lanes are known to be free.
 async fn sources(
     connection: impl SqliteExecutor<'_>,
     consumer: &str,

@@ -55,12 +55,11 @@ impl Sqlite {
     }
 
     /// Like `lock`, without a sync: for writes that must survive a process crash but may be lost in a power cut.
-    pub(super) async fn lock_light(&self, who: WriterKind) -> Result<Locked, StoreError> {
+    pub(super) async fn lock_unsynced(&self, who: WriterKind) -> Result<Locked, StoreError> {
         self.lock_for(who, false).await
     }
 
-    /// Runs one statement as a transaction of its own, which need not wait for the disk either; says how many rows it
-    /// changed.
+    /// Runs one statement in autocommit mode, without a sync, and returns the number of rows that it changed.
     pub(super) async fn write(
         &self,
         who: WriterKind,
@@ -150,11 +149,11 @@ impl Sqlite {
         }
         if writer.is_none() {
             let mut connection = SqliteConnection::connect_with(&self.0.options).await?;
-            self.0.writing.clone().over(&mut connection).await?;
-            self.0.poll_cache.others.counted_anew();
+            self.0.writing.clone().install(&mut connection).await?;
+            self.0.poll_cache.others.reset_version();
             **writer = Some(connection);
         }
-        self.0.writing.over_now();
+        self.0.writing.clear();
         writer.as_mut().ok_or(sqlx::Error::WorkerCrashed)
     }
 }
@@ -167,20 +166,20 @@ async fn pause(attempts: &mut u32) {
 }
 
 impl Locked {
-    /// Commits in a task of its own, and when that went well does `then`.
+    /// Commits in a spawned task, so that cancellation cannot interrupt it, and calls `then` on success.
     pub(super) async fn commit(mut self, doing: &str, then: impl FnOnce() + Send + 'static) -> Result<(), StoreError> {
         self.store.0.writing.committing(doing)?;
-        let doing_so = doing.to_owned();
+        let context = doing.to_owned();
         let commit = async move {
             log_statement!("COMMIT");
             let committed = SqliteTransactionManager::commit(&mut self).await;
-            committed.map_err(|error| commit_failed(&doing_so, error))?;
+            committed.map_err(|error| commit_failed(&context, error))?;
             self.open = false;
             let (store, durable) = (self.store.clone(), self.durable);
             drop(self);
             store.after_commit();
             if durable {
-                store.synced(&doing_so).await?;
+                store.synced(&context).await?;
             }
             then();
             Ok(())

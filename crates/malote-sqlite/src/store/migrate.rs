@@ -25,12 +25,16 @@ const STEPS: &[(i64, &str, &str)] = &[
 /// The version of the tables that this library knows.
 pub(super) const KNOWN: i64 = STEPS[STEPS.len() - 1].0;
 
-pub(super) async fn migrate(store: &Sqlite) -> Result<u32, StoreError> {
-    let mut taken = 0;
-    while step(store).await? {
-        taken += 1;
+impl Sqlite {
+    /// Migrates malote's tables to this version, and returns the number of migrations applied. Idempotent, and safe to
+    /// run from several processes at once.
+    pub async fn migrate(&self) -> Result<u32, StoreError> {
+        let mut applied = 0;
+        while step(self).await? {
+            applied += 1;
+        }
+        Ok(applied)
     }
-    Ok(taken)
 }
 
 /// Takes the next step; false when there is none.

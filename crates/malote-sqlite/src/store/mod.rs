@@ -28,7 +28,6 @@ mod poll_cache;
 mod probe;
 mod record;
 mod relay;
-mod release;
 mod retention;
 mod saga;
 mod settings;
@@ -88,7 +87,7 @@ struct Inner {
     /// None where commits are not waited for.
     syncs: Option<GroupSync>,
     /// Rows of the outbox up to this one are on the disk.
-    on_disk: AtomicI64,
+    synced_up_to: AtomicI64,
     lock_wait: Duration,
     keep_outbox: Duration,
     checkpoints: wal::Checkpoints,
@@ -179,7 +178,7 @@ impl Builder {
         let reading = options.clone().busy_timeout(self.lock_wait).pragma("query_only", "on");
         let store = Sqlite(Arc::new(Inner {
             syncs: self.sync_every_commit.then(|| GroupSync::of(&path)),
-            on_disk: AtomicI64::new(0),
+            synced_up_to: AtomicI64::new(0),
             wal: Wal::of(&path),
             path,
             writer: Arc::default(),
@@ -209,14 +208,6 @@ impl Sqlite {
         Builder::default().open(url_or_path).await
     }
 
-    /// Returns whether a file contains malote's tables, in any version, without modifying or creating it.
-    ///
-    /// # Errors
-    /// When there is no such file, or it cannot be read as a database.
-    pub async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> {
-        probe::holds_tables(url_or_path).await
-    }
-
     /// The file that a path or a `sqlite:` URL means. `~/` is the home folder.
     pub fn path_of(url_or_path: &str) -> PathBuf {
         path::options(url_or_path).map_or_else(|_| url_or_path.into(), |options| options.get_filename().to_owned())
@@ -232,12 +223,6 @@ impl Sqlite {
         &self.0.readers
     }
 
-    /// Migrates malote's tables to this version, and returns the number of migrations applied. Idempotent, and safe to
-    /// run from several processes at once.
-    pub async fn migrate(&self) -> Result<u32, StoreError> {
-        migrate::migrate(self).await
-    }
-
     /// Waits until all commits are synced. On error, their durability is unknown.
     async fn synced(&self, doing: &str) -> Result<(), StoreError> {
         let Some(syncs) = &self.0.syncs else { return Ok(()) };
@@ -246,9 +231,9 @@ impl Sqlite {
         syncs.catch_up().await.map_err(failed)
     }
 
-    /// Takes note that the outbox is on the disk up to a row. Positions are handed out in the order of commits.
-    fn is_on_disk(&self, row: i64) {
-        self.0.on_disk.fetch_max(row, Ordering::Relaxed);
+    /// Records that the outbox is synced up to this row. Positions are handed out in the order of commits.
+    fn mark_synced(&self, row: i64) {
+        self.0.synced_up_to.fetch_max(row, Ordering::Relaxed);
     }
 
     /// Closes the connections after the transactions that are in flight. What was written goes from
@@ -299,7 +284,7 @@ impl Store for Sqlite {
         inbox::seen(&self.0.readers, consumer, events).await
     }
     async fn set_aside(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        dead_letters::give_up(tx, dead, false).await
+        dead_letters::store_dead_letter(tx, dead, false).await
     }
     fn expect(&self, expectation: Expectation) {
         self.0.expectations.add(expectation);
@@ -317,9 +302,9 @@ impl Store for Sqlite {
     async fn read(&self, window: &Window) -> Result<Read, StoreError> {
         let read = outbox::read(self, window).await?;
         let last = read.rows.last().map_or(0, |row| row.seq);
-        if last > self.0.on_disk.load(Ordering::Relaxed) {
+        if last > self.0.synced_up_to.load(Ordering::Relaxed) {
             self.synced("reading the outbox").await?;
-            self.is_on_disk(last);
+            self.mark_synced(last);
         }
         Ok(read)
     }

@@ -2,7 +2,7 @@
 
 use super::{Sqlite, WriterKind, failed, flow, record, relay::millis};
 use malote_core::{
-    Class, Envelope, Read, Row, StoreError,
+    Class, Envelope, Read, StoreError,
     relay::{Cursor, Ranges, Window},
     rows::Attributes,
 };
@@ -11,7 +11,7 @@ use sqlx::{AssertSqlSafe, Row as _, SqliteConnection, query};
 use uuid::Uuid;
 
 /// Rows removed in one transaction, so that nobody waits long behind it.
-const REMOVED_AT_ONCE: i64 = 1_000;
+const REMOVE_BATCH: i64 = 1_000;
 /// Transactions of one round of upkeep.
 const ROUNDS: u32 = 20;
 
@@ -80,29 +80,22 @@ fn to_rows(envelopes: &[Envelope]) -> (Vec<u8>, String) {
 }
 
 pub(super) async fn read(store: &Sqlite, window: &Window) -> Result<Read, StoreError> {
-    // one writer: whatever has a position and is not visible will never be
-    let ended_below = u64::MAX;
-    let (nothing, above) = (&store.0.poll_cache.outbox, window.high.to_string());
-    let is_tail = window.gaps.is_empty();
-    if is_tail && store.recall(nothing, &above, |(), _| Some(())).await.is_some() {
-        return Ok(Read { ended_below, rows: Vec::new(), cut: false });
-    }
-    let before = store.mark();
-    let rows = query(include_str!("../../sql/read_outbox.sql"))
-        .bind(ranges_to_json(&window.gaps))
-        .bind(window.high)
-        .bind(i64::try_from(window.limit).unwrap_or(i64::MAX))
-        .bind(Read::BYTES)
-        .fetch_all(&store.0.readers)
-        .await
-        .map_err(failed("reading the outbox"))?;
-    let cut = rows.last().map_or(Ok(false), |row| row.try_get("cut")).map_err(failed("reading the outbox"))?;
-    let rows: Vec<Row> =
-        rows.iter().map(record::read).collect::<Result<_, _>>().map_err(failed("reading the outbox"))?;
-    if is_tail && rows.is_empty() {
-        nothing.keep(above, before, ());
-    }
-    Ok(Read { ended_below, rows, cut })
+    let doing = "reading the outbox";
+    let fetch = async {
+        let query = query(include_str!("../../sql/read_outbox.sql")).bind(ranges_to_json(&window.gaps));
+        let query = query.bind(window.high).bind(i64::try_from(window.limit).unwrap_or(i64::MAX)).bind(Read::BYTES);
+        query.fetch_all(&store.0.readers).await.map_err(failed(doing))
+    };
+    let rows = match window.gaps.is_empty() {
+        true => store.cached_if_empty(&store.0.poll_cache.outbox, window.high.to_string(), fetch).await?,
+        false => fetch.await?,
+    };
+    let decode = || {
+        let cut = rows.last().map_or(Ok(false), |row| row.try_get("cut"))?;
+        // one writer: whatever has a position and is not visible will never be
+        Ok(Read { ended_below: u64::MAX, rows: rows.iter().map(record::read).collect::<Result<_, _>>()?, cut })
+    };
+    decode().map_err(|error| failed(doing)(error))
 }
 
 /// Removes rows behind the relay, a bounded number, and folds the log into the file.
@@ -112,11 +105,11 @@ pub(super) async fn upkeep(store: &Sqlite, cursor: &Cursor) -> Result<String, St
         let doing = "removing published rows from the outbox";
         let remove = || {
             let remove = query(include_str!("../../sql/remove_published.sql")).bind(cursor.floor());
-            remove.bind(REMOVED_AT_ONCE).bind(millis(store.0.keep_outbox))
+            remove.bind(REMOVE_BATCH).bind(millis(store.0.keep_outbox))
         };
         let gone = store.write_uncounted(WriterKind::Task, doing, remove).await?;
         removed += gone;
-        if gone < REMOVED_AT_ONCE as u64 {
+        if gone < REMOVE_BATCH as u64 {
             break;
         }
     }

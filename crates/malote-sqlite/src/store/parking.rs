@@ -1,6 +1,8 @@
 //! Lanes, and the messages that wait in them.
 
-use super::{Sqlite, Tx, claim, crash_tracking, dead_letters, failed, inbox, record, relay::millis, release, settle};
+use super::{
+    Sqlite, Tx, WriterKind, claim, crash_tracking, dead_letters, failed, inbox, record, relay::millis, settle,
+};
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
     Release, StoreError, ToPark,
@@ -24,10 +26,30 @@ impl ParkingStore for Sqlite {
         Ok(Some(!is_known && is_free))
     }
     async fn park(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), StoreError> {
-        self::park(tx, consumer, letters).await
+        if letters.is_empty() {
+            return Ok(());
+        }
+        let doing = || format!("parking {} messages of {consumer:?}", letters.len());
+        let (rows, bytes) = to_rows(letters);
+        let rows = Value::Array(rows).to_string();
+        sqlx::query(include_str!("../../sql/create_parking_lanes.sql"))
+            .bind(record::text(consumer))
+            .bind(&rows)
+            .execute(&mut **tx)
+            .await
+            .map_err(failed(doing()))?;
+        sqlx::query(include_str!("../../sql/park_messages.sql"))
+            .bind(record::text(consumer))
+            .bind(&rows)
+            .bind(bytes)
+            .execute(&mut **tx)
+            .await
+            .map_err(failed(doing()))?;
+        let admissions: Vec<Admission> = letters.iter().filter_map(|letter| letter.admission).collect();
+        inbox::mark(tx, consumer, &admissions, inbox::PARKED).await
     }
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
-        dead_letters::give_up(tx, dead, true).await
+        dead_letters::store_dead_letter(tx, dead, true).await
     }
     async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
         self::pass(tx, consumer, lanes.iter()).await
@@ -39,10 +61,20 @@ impl ParkingStore for Sqlite {
         claim::claim_unhandled(self, consumer, types, ask).await
     }
     async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), StoreError> {
-        release::note(self, consumer, types).await
+        let doing = format!("noting what {consumer:?} handles");
+        let note = || {
+            sqlx::query(include_str!("../../sql/record_release.sql"))
+                .bind(record::text(consumer))
+                .bind(Release::id(types).to_string())
+                .bind(json!(types).to_string())
+                .bind(millis(Release::REMEMBERED))
+        };
+        self.write(WriterKind::Task, &doing, note).await.map(drop)
     }
     async fn releases(&self, consumer: &str) -> Result<Vec<Release>, StoreError> {
-        release::all(self, consumer).await
+        let releases = sqlx::query(include_str!("../../sql/list_releases.sql"));
+        let releases = releases.bind(record::text(consumer)).bind(millis(Release::REMEMBERED));
+        self.find(&format!("asking what other processes of {consumer:?} handle"), releases).await
     }
     async fn settle(
         &self,
@@ -94,30 +126,6 @@ async fn lanes(tx: &mut SqliteConnection, consumer: &str, lanes: &[Lane]) -> Res
     });
     let known = known.collect::<Result<HashMap<_, _>, sqlx::Error>>().map_err(failed(doing()))?;
     Ok(asked.iter().map(|lane| known.get(lane).copied().unwrap_or(LaneState::Free)).collect())
-}
-
-async fn park(tx: &mut SqliteConnection, consumer: &str, letters: &[ToPark]) -> Result<(), StoreError> {
-    if letters.is_empty() {
-        return Ok(());
-    }
-    let doing = || format!("parking {} messages of {consumer:?}", letters.len());
-    let (rows, bytes) = to_rows(letters);
-    let rows = Value::Array(rows).to_string();
-    sqlx::query(include_str!("../../sql/create_parking_lanes.sql"))
-        .bind(record::text(consumer))
-        .bind(&rows)
-        .execute(&mut *tx)
-        .await
-        .map_err(failed(doing()))?;
-    sqlx::query(include_str!("../../sql/park_messages.sql"))
-        .bind(record::text(consumer))
-        .bind(&rows)
-        .bind(bytes)
-        .execute(&mut *tx)
-        .await
-        .map_err(failed(doing()))?;
-    let admissions: Vec<Admission> = letters.iter().filter_map(|letter| letter.admission).collect();
-    inbox::mark(tx, consumer, &admissions, inbox::PARKED).await
 }
 
 /// Messages as JSON, with their bytes beside it.

@@ -15,7 +15,7 @@
 
 use super::Sqlite;
 use crate::fsync::LastWrite;
-use malote_core::{Schedule, inspect::Status, relay::Cursor};
+use malote_core::{Schedule, StoreError, inspect::Status, relay::Cursor};
 use sqlx::Connection;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -28,17 +28,17 @@ pub(super) struct ExternalCommits(Arc<Mutex<LastCheck>>);
 
 #[derive(Default)]
 struct LastCheck {
-    /// Before SQLite was asked last.
+    /// The log's last write before `data_version` was last queried.
     written: Option<LastWrite>,
     /// As the connection that writes has it, which counts the commits of others only.
     version: Option<i64>,
-    /// How often that was another one.
+    /// How often the version has changed.
     changes: u64,
 }
 
 /// How many commits there had been: of this process, and of others as far as they were noticed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct CommitCount(u64, u64);
+struct CommitCount(u64, u64);
 
 /// The cached results, by query.
 #[derive(Default)]
@@ -56,7 +56,7 @@ pub(super) struct PollCache {
 }
 
 impl PollCache {
-    /// Whether the relay has come further than when this was asked last.
+    /// Whether the cursor has changed since the last call.
     pub(super) fn cursor_moved(&self, cursor: &Cursor) -> bool {
         let mut known = self.cursor.lock().unwrap_or_else(PoisonError::into_inner);
         let moved = known.as_ref() != Some(cursor);
@@ -89,8 +89,8 @@ impl<T> Cached<T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Keeps what was found for this question, after the commits of `before`.
-    pub(super) fn keep(&self, asked: impl Into<String>, before: CommitCount, what: T) {
+    /// Caches a result. `before` is the commit count from before the query.
+    fn keep(&self, asked: impl Into<String>, before: CommitCount, what: T) {
         *self.found() = Some(CacheEntry { asked: asked.into(), before, at: SystemTime::now(), what });
     }
 }
@@ -100,23 +100,56 @@ impl ExternalCommits {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Another connection writes from here on, and counts anew.
-    pub(super) fn counted_anew(&self) {
+    /// Call it when the write connection is replaced, since `data_version` is per connection.
+    pub(super) fn reset_version(&self) {
         self.seen().version = None;
     }
 }
 
 impl Sqlite {
+    /// Returns the cached result of `query`, or runs it and caches that. See [`Self::recall`] for `still`.
+    pub(super) async fn cached<T: Clone>(
+        &self,
+        cache: &Cached<T>,
+        key: &str,
+        still: impl FnOnce(T, Duration) -> Option<T>,
+        query: impl Future<Output = Result<T, StoreError>>,
+    ) -> Result<T, StoreError> {
+        if let Some(cached) = self.recall(cache, key, still).await {
+            return Ok(cached);
+        }
+        let before = self.mark();
+        query.await.inspect(|result| cache.keep(key, before, result.clone()))
+    }
+
+    /// Like [`Self::cached`], but caches only that `query` found nothing.
+    pub(super) async fn cached_if_empty<T>(
+        &self,
+        cache: &Cached<()>,
+        key: String,
+        query: impl Future<Output = Result<Vec<T>, StoreError>>,
+    ) -> Result<Vec<T>, StoreError> {
+        if self.recall(cache, &key, |(), _| Some(())).await.is_some() {
+            return Ok(Vec::new());
+        }
+        let before = self.mark();
+        let rows = query.await?;
+        if rows.is_empty() {
+            cache.keep(key, before, ());
+        }
+        Ok(rows)
+    }
+
     /// Returns the cached result if nothing was committed since. `still` adjusts it for the elapsed time, or returns
     /// `None` to force a query.
-    pub(super) async fn recall<T: Clone>(
+    async fn recall<T: Clone>(
         &self,
-        memory: &Cached<T>,
+        cache: &Cached<T>,
         asked: &str,
         still: impl FnOnce(T, Duration) -> Option<T>,
     ) -> Option<T> {
         let (before, at, what) = {
-            let found = memory.found();
+            let found = cache.found();
             let found = found.as_ref().filter(|found| found.asked == asked)?;
             (found.before, found.at, found.what.clone())
         };
@@ -129,7 +162,7 @@ impl Sqlite {
     }
 
     /// Call it before the query, which may or may not see concurrent commits.
-    pub(super) fn mark(&self) -> CommitCount {
+    fn mark(&self) -> CommitCount {
         CommitCount(self.commits(), self.0.poll_cache.others.seen().changes)
     }
 
@@ -167,14 +200,14 @@ mod tests {
         let store = Sqlite::open(folder.path().join("service.db").to_str().unwrap()).await.unwrap();
         store.migrate().await.unwrap();
         store.notice_others().await;
-        let memory = Cached::default();
+        let cache = Cached::default();
         // the clock was set forward, or the machine slept; and it was set back
         for (found, is_good) in
             [(SystemTime::now(), true), (SystemTime::now() - HOUR, false), (SystemTime::now() + HOUR, false)]
         {
-            memory.keep("", store.mark(), ());
-            memory.found().as_mut().unwrap().at = found;
-            let recalled = store.recall(&memory, "", |(), since| (since < HOUR).then_some(())).await;
+            cache.keep("", store.mark(), ());
+            cache.found().as_mut().unwrap().at = found;
+            let recalled = store.recall(&cache, "", |(), since| (since < HOUR).then_some(())).await;
             assert_eq!(recalled.is_some(), is_good);
         }
     }

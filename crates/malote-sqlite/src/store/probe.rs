@@ -1,28 +1,34 @@
 //! Inspects an unknown file without modifying it.
 //!
-//! [`Sqlite::open`](super::Sqlite::open) makes files and turns the write-ahead log on; a tool that looks for
+//! [`Sqlite::open`] makes files and turns the write-ahead log on; a tool that looks for
 //! services must do neither to files that are not malote's.
 
-use super::classify::failed;
+use super::{Sqlite, failed};
 use malote_core::{Class, StoreError};
 use sqlx::{ConnectOptions, Connection};
 use std::{fs::File, io::ErrorKind, path::Path, time::Duration};
 
-/// See [`super::Sqlite::holds_tables`].
-pub(super) async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> {
-    let doing = || format!("looking into the SQLite file {url_or_path:?}");
-    let options = super::path::options(url_or_path).map_err(failed(doing()))?;
-    let options = options.create_if_missing(false).read_only(true).busy_timeout(Duration::from_secs(5));
-    let file = options.get_filename().to_owned();
-    let look = async {
-        let mut connection = options.connect().await?;
-        let holds = sqlx::query_scalar(include_str!("../../sql/check_tables.sql")).fetch_one(&mut connection).await?;
-        connection.close().await.map(|()| holds)
-    };
-    look.await.map_err(|error| match no_file(&file).or_else(|| permission_hint(&error)) {
-        Some(why) => StoreError { doing: doing(), class: Class::Final, source: why.into() },
-        None => failed(doing())(error),
-    })
+impl Sqlite {
+    /// Returns whether a file contains malote's tables, in any version, without modifying or creating it.
+    ///
+    /// # Errors
+    /// When there is no such file, or it cannot be read as a database.
+    pub async fn holds_tables(url_or_path: &str) -> Result<bool, StoreError> {
+        let doing = || format!("looking into the SQLite file {url_or_path:?}");
+        let options = super::path::options(url_or_path).map_err(failed(doing()))?;
+        let options = options.create_if_missing(false).read_only(true).busy_timeout(Duration::from_secs(5));
+        let file = options.get_filename().to_owned();
+        let look = async {
+            let mut connection = options.connect().await?;
+            let holds =
+                sqlx::query_scalar(include_str!("../../sql/check_tables.sql")).fetch_one(&mut connection).await?;
+            connection.close().await.map(|()| holds)
+        };
+        look.await.map_err(|error| match no_file(&file).or_else(|| permission_hint(&error)) {
+            Some(why) => StoreError { doing: doing(), class: Class::Final, source: why.into() },
+            None => failed(doing())(error),
+        })
+    }
 }
 
 /// Reading a WAL database needs write access to its directory, unless another process has it open.

@@ -1,5 +1,5 @@
-//! How SQLite keeps what the core reads: times in milliseconds, ids as text, records as they came. Their headers are
-//! `[[name, hex], …]`, since a value need not be text.
+//! Column encodings on SQLite: times in milliseconds and ids as text. A record's headers are `[[name, hex], …]`, since
+//! a value need not be text.
 
 use super::{Sqlite, failed};
 use bytes::Bytes;

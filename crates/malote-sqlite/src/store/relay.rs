@@ -38,10 +38,8 @@ pub(super) async fn take_lease(
         tx.rollback(&doing()).await?;
         return Ok(LeaseOutcome::Theirs(Duration::from_millis(left.unwrap_or(0).unsigned_abs())));
     };
-    let epoch = row.try_get("epoch").map_err(failed(doing()))?;
-    let high = row.try_get("high").map_err(failed(doing()))?;
-    let gaps: String = row.try_get("gaps").map_err(failed(doing()))?;
-    let last = row.try_get("last").map_err(failed(doing()))?;
+    let columns = || Ok((row.try_get("epoch")?, row.try_get("high")?, row.try_get("gaps")?, row.try_get("last")?));
+    let (epoch, high, gaps, last): (i64, i64, String, i64) = columns().map_err(failed(doing()))?;
     sqlx::query(include_str!("../../sql/remove_other_leases.sql"))
         .bind(name)
         .execute(&mut *tx)

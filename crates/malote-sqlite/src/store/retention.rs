@@ -8,7 +8,7 @@ use super::{
 use malote_core::{Prune, Pruned, RetentionStore, StoreError};
 use std::time::Duration;
 
-/// Which rows of a kind go, how many there are, and that they go: three uses of one file.
+/// The statements that delete and count the rows that one file selects.
 struct PruneStatements {
     go: &'static str,
     count: &'static str,

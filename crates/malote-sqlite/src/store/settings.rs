@@ -3,12 +3,12 @@
 use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
 use serde_json::json;
-use sqlx::{Row, query};
+use sqlx::{query, query_as};
 
 pub(super) async fn keep(store: &Sqlite, prefix: &str, settings: &[(String, i64)]) -> Result<(), StoreError> {
     let doing = "writing down what a process says of itself";
     let settings = json!(settings).to_string();
-    let mut tx = store.lock_light(WriterKind::Task).await?;
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
     let forget = query(include_str!("../../sql/remove_settings.sql")).bind(prefix).bind(&settings);
     forget.execute(&mut *tx).await.map_err(failed(doing))?;
     let keep = query(include_str!("../../sql/save_settings.sql")).bind(&settings);
@@ -17,9 +17,6 @@ pub(super) async fn keep(store: &Sqlite, prefix: &str, settings: &[(String, i64)
 }
 
 pub(super) async fn list(store: &Sqlite, prefix: &str) -> Result<Vec<(String, i64)>, StoreError> {
-    let doing = "reading what processes say of themselves";
-    let rows = query(include_str!("../../sql/list_settings.sql")).bind(prefix).fetch_all(&store.0.readers).await;
-    let rows = rows.map_err(failed(doing))?;
-    let each = rows.iter().map(|row| Ok((row.try_get("name")?, row.try_get("value")?)));
-    each.collect::<Result<_, _>>().map_err(failed(doing))
+    let rows = query_as(include_str!("../../sql/list_settings.sql")).bind(prefix).fetch_all(&store.0.readers).await;
+    rows.map_err(failed("reading what processes say of themselves"))
 }

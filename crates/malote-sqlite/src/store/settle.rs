@@ -30,7 +30,7 @@ pub(super) async fn settle(
     parking::pass(tx, consumer, done.iter().map(|message| &message.lane)).await?;
     for (_, message, letter, hold) in dead {
         let letter = message.letter(letter);
-        dead_letters::give_up(tx, &letter, hold).await?;
+        dead_letters::store_dead_letter(tx, &letter, hold).await?;
         if let Some(place) = message.redriven() {
             dead_letters::keep_place(tx, &letter, place).await?;
         }
@@ -79,7 +79,7 @@ async fn are_held(tx: &mut SqliteConnection, consumer: &str, lanes: &[Attempted<
     Ok(held == lanes.len() as i64)
 }
 
-/// Does something to messages; false when one of them has gone.
+/// Runs a statement on messages. Returns `false` if one no longer exists.
 async fn change(tx: &mut SqliteConnection, messages: &[&Parked], statement: &'static str) -> Result<bool, StoreError> {
     if messages.is_empty() {
         return Ok(true);
@@ -92,7 +92,7 @@ async fn change(tx: &mut SqliteConnection, messages: &[&Parked], statement: &'st
     Ok(changed.rows_affected() == messages.len() as u64)
 }
 
-/// Keeps heads for another attempt; false when one of them has gone.
+/// Records the failures of heads. Returns `false` if one no longer exists.
 async fn postpone(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -> Result<bool, StoreError> {
     if heads.is_empty() {
         return Ok(true);
@@ -122,8 +122,8 @@ async fn follow(
     claim::messages(tx, consumer, &follows.collect::<Vec<_>>(), holds).await
 }
 
-/// Sets when lanes are due, and ends those that are empty. Each is its topic, its key, and so many milliseconds; without
-/// them it is due at once if something is parked.
+/// Sets when lanes are due, and removes empty ones. Each is `[topic, key, milliseconds]`; with `null` it is due at once
+/// if anything is parked.
 pub(super) async fn wait(tx: &mut SqliteConnection, consumer: &str, lanes: Vec<Value>) -> Result<(), StoreError> {
     let lanes = Value::from(lanes);
     query(include_str!("../../sql/set_lanes_due.sql"))
@@ -135,7 +135,7 @@ pub(super) async fn wait(tx: &mut SqliteConnection, consumer: &str, lanes: Vec<V
     end_lanes(tx, consumer, &lanes).await
 }
 
-/// Lanes of which nothing is left go. Each is its topic and its key, and what else there is.
+/// Removes lanes that are empty. Each is `[topic, key, …]`.
 pub(super) async fn end_lanes(tx: &mut SqliteConnection, consumer: &str, lanes: &Value) -> Result<(), StoreError> {
     query(include_str!("../../sql/end_lanes.sql"))
         .bind(record::text(consumer))

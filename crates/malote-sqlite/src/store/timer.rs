@@ -50,17 +50,13 @@ impl TimerStore for Sqlite {
     }
 
     async fn due(&self) -> Result<Schedule, StoreError> {
-        let known = &self.0.poll_cache.schedule;
-        if let Some(schedule) = self.recall(known, "", not_due).await {
-            return Ok(schedule);
-        }
-        let before = self.mark();
-        let asked = sqlx::query_as(include_str!("../../sql/count_scheduled_due.sql")).fetch_one(&self.0.readers).await;
-        let (now, due, next): (i64, i64, Option<i64>) = asked.map_err(failed("looking for what is due"))?;
-        let now = DateTime::from_timestamp_millis(now).unwrap_or_default();
-        let schedule = Schedule { now, due: due.cast_unsigned(), next: next.map(left) };
-        known.keep("", before, schedule);
-        Ok(schedule)
+        let query = async {
+            let row = sqlx::query_as(include_str!("../../sql/count_scheduled_due.sql")).fetch_one(&self.0.readers);
+            let (now, due, next): (i64, i64, Option<i64>) = row.await.map_err(failed("looking for what is due"))?;
+            let now = DateTime::from_timestamp_millis(now).unwrap_or_default();
+            Ok(Schedule { now, due: due.cast_unsigned(), next: next.map(remaining) })
+        };
+        self.cached(&self.0.poll_cache.schedule, "", not_due, query).await
     }
 }
 
@@ -70,10 +66,10 @@ fn not_due(Schedule { now, due, next }: Schedule, since: Duration) -> Option<Sch
     (due == 0).then_some(Schedule { now: now + since, due, next })
 }
 
-/// How far off something is by now that was not due; none if it may be.
+/// Shortens a cached wait by `since`. `None` once it may be over.
 pub(super) fn still_ahead(next: Option<Duration>, since: Duration) -> Option<Option<Duration>> {
     match next {
-        Some(next) => next.checked_sub(since).filter(|left| !left.is_zero()).map(Some),
+        Some(next) => next.checked_sub(since).filter(|remaining| !remaining.is_zero()).map(Some),
         None => Some(None),
     }
 }
@@ -112,10 +108,10 @@ async fn next(store: &Sqlite) -> Result<Option<Duration>, StoreError> {
         .fetch_one(&store.0.readers)
         .await
         .map_err(failed("looking for what is due"))?;
-    Ok(due.map(left))
+    Ok(due.map(remaining))
 }
 
 /// The remaining time, or zero if overdue.
-fn left(millis: i64) -> Duration {
+pub(super) fn remaining(millis: i64) -> Duration {
     Duration::from_millis(u64::try_from(millis).unwrap_or(0))
 }

@@ -1,4 +1,4 @@
-//! A transaction that can write, from its first statement on.
+//! [`Tx`]: a transaction that holds the write lock from its start.
 //!
 //! Cancelling a begin or dropping a transaction leaves nothing open. A commit completes even if its caller stops
 //! waiting.
@@ -30,7 +30,7 @@ pub struct Tx {
     at_savepoint: Option<u32>,
     /// Whether the last statement found all lanes free.
     pub(super) lanes_are_free: bool,
-    /// What alone commits it, where that is not its user.
+    /// See [`Transaction::commit_only_by`].
     only_by: Option<&'static str>,
 }
 
@@ -136,7 +136,7 @@ impl Tx {
         locked
             .commit(COMMITTING, move || {
                 if let Some(last) = appended {
-                    store.is_on_disk(last);
+                    store.mark_synced(last);
                     store.wake()
                 }
             })
@@ -267,14 +267,14 @@ impl Sqlite {
 
 /// A savepoint that is not there any more: with some errors SQLite rolls back the whole transaction by itself.
 fn ended(error: StoreError) -> StoreError {
-    let is_gone = error.source.downcast_ref().is_some_and(classify::is_mistake);
+    let is_gone = error.source.downcast_ref().is_some_and(classify::is_generic_error);
     StoreError { class: if is_gone { Class::Final } else { error.class }, ..error }
 }
 
 /// What the failure of a COMMIT means.
 pub(super) fn commit_failed(doing: &str, error: sqlx::Error) -> StoreError {
     // there was nothing to commit
-    if classify::is_mistake(&error) {
+    if classify::is_generic_error(&error) {
         return super::tx_guard::ended(doing);
     }
     StoreError { doing: doing.to_owned(), class: classify::of_commit(&error), source: error.into() }

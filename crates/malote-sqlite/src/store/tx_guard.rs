@@ -16,9 +16,9 @@ pub(super) const REFUSED: i32 = 531;
 
 /// No transaction of ours: nothing is refused.
 const NONE: u8 = 0;
-/// Open: whatever commits now is not us.
+/// Open: any commit is refused.
 const OPEN: u8 = 1;
-/// It is gone.
+/// Rolled back early.
 const ENDED: u8 = 2;
 /// Being committed.
 const COMMITTING: u8 = 3;
@@ -29,12 +29,13 @@ pub(super) struct TxGuard(Arc<AtomicU8>);
 
 impl TxGuard {
     /// Watches a new connection.
-    pub(super) async fn over(self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    pub(super) async fn install(self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
         let mut handle = connection.lock_handle().await?;
-        let (asked, told) = (self.0.clone(), self.0);
-        handle.set_commit_hook(move || matches!(asked.load(Ordering::SeqCst), NONE | COMMITTING));
+        let (commit_state, rollback_state) = (self.0.clone(), self.0);
+        handle.set_commit_hook(move || matches!(commit_state.load(Ordering::SeqCst), NONE | COMMITTING));
         handle.set_rollback_hook(move || {
-            let _ = told.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |now| (now != NONE).then_some(ENDED));
+            let _ =
+                rollback_state.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |now| (now != NONE).then_some(ENDED));
         });
         Ok(())
     }
@@ -45,7 +46,7 @@ impl TxGuard {
     }
 
     /// There is none any more.
-    pub(super) fn over_now(&self) {
+    pub(super) fn clear(&self) {
         self.0.store(NONE, Ordering::SeqCst);
     }
 
@@ -54,7 +55,7 @@ impl TxGuard {
         if self.0.load(Ordering::SeqCst) == ENDED { Err(ended(doing)) } else { Ok(()) }
     }
 
-    /// The next commit is ours, unless there is nothing left to commit.
+    /// Allows the next commit, unless the transaction has ended.
     pub(super) fn committing(&self, doing: &str) -> Result<(), StoreError> {
         let ours = self.0.compare_exchange(OPEN, COMMITTING, Ordering::SeqCst, Ordering::SeqCst);
         if ours.is_ok() { Ok(()) } else { Err(ended(doing)) }

@@ -14,17 +14,17 @@ use std::{os::unix::fs::MetadataExt, path::Path, time::Duration};
 use tokio::time::timeout;
 
 /// Larger files are not scanned, because it takes too long.
-const READ_THROUGH: u64 = 512 << 20;
+const MAX_CHECKED_BYTES: u64 = 512 << 20;
 /// Holding the write lock this long delays other writers.
-const LONG: Duration = Duration::from_secs(2);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(2);
 /// A log that is larger has a reader that stays, or readers that never leave a moment free.
 const LARGE_LOG: u64 = 64 << 20;
 /// Below this the file may not grow for long.
 const LITTLE_SPACE: u64 = 256 << 20;
 /// What clocks of one machine may differ by.
-const CLOCKS: i64 = 1_000;
+const MAX_CLOCK_OFFSET: i64 = 1_000;
 
-fn found(grade: Grade, what: &str, says: impl Into<String>) -> Finding {
+fn finding(grade: Grade, what: &str, says: impl Into<String>) -> Finding {
     Finding { grade, what: what.into(), says: says.into() }
 }
 
@@ -45,36 +45,36 @@ fn file(store: &Sqlite) -> Finding {
     let path = &store.0.path;
     match std::fs::metadata(path) {
         Ok(file) if file.permissions().readonly() => {
-            found(Grade::Fault, "file", format!("{} is read-only: give this user the right to write", path.display()))
+            finding(Grade::Fault, "file", format!("{} is read-only: give this user the right to write", path.display()))
         }
         Ok(file) => match network_fs::fault(path) {
-            Some((grade, why)) => found(grade, "file", format!("{} lies on {why}", path.display())),
-            None => found(Grade::Fine, "file", format!("{}, {} bytes", path.display(), file.len())),
+            Some((grade, why)) => finding(grade, "file", format!("{} lies on {why}", path.display())),
+            None => finding(Grade::Fine, "file", format!("{}, {} bytes", path.display(), file.len())),
         },
-        Err(error) => found(Grade::Fault, "file", format!("{} cannot be seen: {error}", path.display())),
+        Err(error) => finding(Grade::Fault, "file", format!("{} cannot be seen: {error}", path.display())),
     }
 }
 
 fn space(store: &Sqlite) -> Finding {
     let folder = store.0.path.parent().filter(|path| !path.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let free = match rustix::fs::statvfs(folder) {
-        Ok(of) => of.f_bavail.saturating_mul(of.f_frsize),
-        Err(error) => return found(Grade::Warning, "space", format!("cannot be asked for: {error}")),
+        Ok(stats) => stats.f_bavail.saturating_mul(stats.f_frsize),
+        Err(error) => return finding(Grade::Warning, "space", format!("cannot be asked for: {error}")),
     };
     let says = format!("{} MiB are free", free >> 20);
     match free {
-        0..LITTLE_SPACE => found(Grade::Warning, "space", format!("{says}: make room before nothing can be written")),
-        _ => found(Grade::Fine, "space", says),
+        0..LITTLE_SPACE => finding(Grade::Warning, "space", format!("{says}: make room before nothing can be written")),
+        _ => finding(Grade::Fine, "space", says),
     }
 }
 
 async fn mode(reader: &mut SqliteConnection) -> Finding {
     match sqlx::query_scalar::<_, String>("PRAGMA journal_mode").fetch_one(reader).await {
-        Ok(mode) if mode == "wal" => found(Grade::Fine, "journal", "write-ahead log"),
+        Ok(mode) if mode == "wal" => finding(Grade::Fine, "journal", "write-ahead log"),
         Ok(mode) => {
-            found(Grade::Fault, "journal", format!("{mode}, not wal: readers and the writer wait for each other"))
+            finding(Grade::Fault, "journal", format!("{mode}, not wal: readers and the writer wait for each other"))
         }
-        Err(error) => found(Grade::Fault, "journal", error.to_string()),
+        Err(error) => finding(Grade::Fault, "journal", error.to_string()),
     }
 }
 
@@ -84,64 +84,65 @@ fn log(store: &Sqlite) -> Finding {
     if bytes > LARGE_LOG {
         let says =
             format!("{says}: a reader stays open, or a transaction writes that much; end what reads for minutes");
-        return found(Grade::Warning, "log size", says);
+        return finding(Grade::Warning, "log size", says);
     }
-    found(Grade::Fine, "log size", says)
+    finding(Grade::Fine, "log size", says)
 }
 
 async fn integrity(store: &Sqlite, reader: &mut SqliteConnection) -> Finding {
     let size = std::fs::metadata(&store.0.path).map_or(0, |file| file.len());
-    if size > READ_THROUGH {
+    if size > MAX_CHECKED_BYTES {
         let says = format!("not read through: {} MiB; run PRAGMA quick_check on a copy", size >> 20);
-        return found(Grade::Fine, "integrity", says);
+        return finding(Grade::Fine, "integrity", says);
     }
     match sqlx::query_scalar::<_, String>("PRAGMA quick_check(1)").fetch_one(reader).await {
-        Ok(said) if said == "ok" => found(Grade::Fine, "integrity", "ok"),
-        Ok(said) => found(Grade::Fault, "integrity", format!("{said}: stop the service and restore a copy")),
-        Err(error) => found(Grade::Fault, "integrity", error.to_string()),
+        Ok(result) if result == "ok" => finding(Grade::Fine, "integrity", "ok"),
+        Ok(result) => finding(Grade::Fault, "integrity", format!("{result}: stop the service and restore a copy")),
+        Err(error) => finding(Grade::Fault, "integrity", error.to_string()),
     }
 }
 
 async fn tables(reader: &mut SqliteConnection) -> Finding {
     let known = migrate::KNOWN;
     match status::version(reader).await {
-        Ok(version) if version == known => found(Grade::Fine, "tables", format!("version {version}")),
+        Ok(version) if version == known => finding(Grade::Fine, "tables", format!("version {version}")),
         Ok(version) if version > known => {
             let says = format!("version {version} is newer than this program's {known}, which lives with it");
-            found(Grade::Warning, "tables", says)
+            finding(Grade::Warning, "tables", says)
         }
         Ok(version) => {
-            found(Grade::Fault, "tables", format!("version {version}, {known} is needed: run `malote migrate`"))
+            finding(Grade::Fault, "tables", format!("version {version}, {known} is needed: run `malote migrate`"))
         }
-        Err(error) => found(Grade::Fault, "tables", format!("there are none: run `malote migrate` ({error})")),
+        Err(error) => finding(Grade::Fault, "tables", format!("there are none: run `malote migrate` ({error})")),
     }
 }
 
 async fn clock(reader: &mut SqliteConnection) -> Finding {
     match sqlx::query_scalar::<_, i64>(include_str!("../../../sql/clock_offset.sql")).fetch_one(reader).await {
-        Ok(off) if off.abs() <= CLOCKS => found(Grade::Fine, "clock", "the machine's own"),
+        Ok(off) if off.abs() <= MAX_CLOCK_OFFSET => finding(Grade::Fine, "clock", "the machine's own"),
         Ok(off) => {
             let says = format!("the view malote_clock is {off} ms off the machine's clock: it was replaced");
-            found(Grade::Warning, "clock", says)
+            finding(Grade::Warning, "clock", says)
         }
-        Err(error) => found(Grade::Fault, "clock", error.to_string()),
+        Err(error) => finding(Grade::Fault, "clock", error.to_string()),
     }
 }
 
 /// Takes and releases the write lock, to check permissions and contention.
 async fn lock(store: &Sqlite) -> Finding {
-    match timeout(LONG, store.lock(WriterKind::Request)).await {
+    match timeout(LOCK_TIMEOUT, store.lock(WriterKind::Request)).await {
         Ok(Ok(tx)) => match tx.rollback("giving the write lock back").await {
-            Ok(()) => found(Grade::Fine, "write lock", "free"),
-            Err(error) => found(Grade::Fault, "write lock", error.to_string()),
+            Ok(()) => finding(Grade::Fine, "write lock", "free"),
+            Err(error) => finding(Grade::Fault, "write lock", error.to_string()),
         },
         Ok(Err(error)) if error.class != Class::Conflict => {
-            found(Grade::Fault, "write lock", format!("{error}: this user may not write"))
+            finding(Grade::Fault, "write lock", format!("{error}: this user may not write"))
         }
         _ => {
             let who = holder(&store.sidecar_path("-shm")).map_or(String::new(), |pid| format!(" by process {pid}"));
-            let says = format!("held for more than {} s{who}: nothing can be written meanwhile", LONG.as_secs());
-            found(Grade::Warning, "write lock", says)
+            let says =
+                format!("held for more than {} s{who}: nothing can be written meanwhile", LOCK_TIMEOUT.as_secs());
+            finding(Grade::Warning, "write lock", says)
         }
     }
 }

@@ -87,7 +87,7 @@ pub(super) async fn parked(store: &Sqlite, filter: &Filter, most: u32) -> Result
     store.find("listing parked messages", rows).await
 }
 
-/// What begins with a text, of the names that `of` stands for in the statement.
+/// Completes a prefix. `of` selects the table and column in the statement.
 pub(super) async fn complete(store: &Sqlite, of: &str, beginning: &str, most: u32) -> Result<Vec<String>, StoreError> {
     let names = query_scalar(include_str!("../../../sql/complete_names.sql")).bind(of).bind(beginning).bind(most);
     let names: Vec<Vec<u8>> = names.fetch_all(&store.0.readers).await.map_err(failed("looking for what begins so"))?;

@@ -2,7 +2,6 @@
 
 mod acts;
 mod doctor;
-mod flow;
 mod letters;
 mod list;
 mod redrive;
@@ -13,7 +12,7 @@ mod status;
 pub(super) use acts::note;
 pub(super) use saga::sagas_under_way;
 
-use super::{Sqlite, dead_letters, failed, migrate, saga::stored, settings};
+use super::{Sqlite, dead_letters, failed, migrate, saga::load, settings};
 use malote_core::{
     DeadLetter,
     inspect::{
@@ -21,8 +20,11 @@ use malote_core::{
         HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
         RequestRow, Rows, ScheduledRow, Status, UnhandledType,
     },
-    saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
+    saga::{ActionOutcome, Loaded, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
+use serde_json::json;
+use sqlx::query;
+use status::COUNTED;
 use uuid::Uuid;
 
 impl Inspect for Sqlite {
@@ -40,13 +42,16 @@ impl Inspect for Sqlite {
         Box::pin(status::relays(self))
     }
     fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
-        Box::pin(status::backlogs(self))
+        let rows = query(include_str!("../../../sql/status_backlogs.sql"));
+        Box::pin(self.find("looking what waits to be handled", rows))
     }
     fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
-        Box::pin(status::flows(self))
+        let rows = query(include_str!("../../../sql/status_flows.sql")).bind(COUNTED + 1);
+        Box::pin(self.find("looking how flows stand", rows))
     }
     fn stuck_flows(&self, most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
-        Box::pin(status::stuck_flows(self, most))
+        let rows = query(include_str!("../../../sql/list_stuck_flows.sql")).bind(most);
+        Box::pin(self.find("listing flows that stand still", rows))
     }
     fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         Box::pin(list::outbox(self, filter, 0, most))
@@ -58,13 +63,16 @@ impl Inspect for Sqlite {
         Box::pin(list::refused(self, positions))
     }
     fn payloads<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<PayloadRow>> {
-        Box::pin(flow::payloads(self, positions))
+        let rows = query(include_str!("../../../sql/list_payloads.sql")).bind(json!(positions).to_string());
+        Box::pin(self.find("reading what events say", rows))
     }
     fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>> {
         Box::pin(list::parked(self, filter, most))
     }
     fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
-        Box::pin(status::unhandled(self))
+        let rows = query(include_str!("../../../sql/list_unhandled.sql")).bind(COUNTED + 1);
+        let rows = self.find("looking for what waits for a handler", rows);
+        Box::pin(self.cached_if_empty(&self.0.poll_cache.types, String::new(), rows))
     }
     fn dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         Box::pin(list::dead(self, filter, 0, most))
@@ -93,25 +101,32 @@ impl Inspect for Sqlite {
         })
     }
     fn scheduled(&self, most: u32) -> InspectFuture<'_, Vec<ScheduledRow>> {
-        Box::pin(flow::scheduled(self, most))
+        let rows = query(include_str!("../../../sql/list_scheduled.sql")).bind(most);
+        Box::pin(self.find("listing what is scheduled", rows))
     }
     fn scheduled_of<'a>(&'a self, ids: &'a [Uuid]) -> InspectFuture<'a, Vec<ScheduledRow>> {
-        Box::pin(flow::scheduled_of(self, ids))
+        let rows = query(include_str!("../../../sql/list_scheduled_by_id.sql")).bind(json!(ids).to_string());
+        Box::pin(self.find("looking for timers", rows))
     }
     fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
-        Box::pin(flow::scheduled_for(self, keys, most))
+        let rows = query(include_str!("../../../sql/list_scheduled_by_key.sql")).bind(json!(keys).to_string());
+        Box::pin(self.find("looking for deadlines", rows.bind(most)))
     }
     fn handled<'a>(&'a self, events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
-        Box::pin(flow::handled(self, events))
+        let rows = query(include_str!("../../../sql/list_handled.sql")).bind(json!(events).to_string());
+        Box::pin(self.find("asking what was handled", rows))
     }
     fn requests<'a>(&'a self, key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
-        Box::pin(flow::requests(self, key))
+        let rows = query(include_str!("../../../sql/list_requests.sql")).bind(key);
+        Box::pin(self.find("looking for a request", rows))
     }
     fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(flow::failed_attempts(self, parked))
+        let rows = query(include_str!("../../../sql/list_failed_attempts.sql")).bind(json!(parked).to_string());
+        Box::pin(self.find("asking how attempts went", rows))
     }
     fn recovered<'a>(&'a self, what: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
-        Box::pin(flow::recovered(self, what))
+        let rows = query(include_str!("../../../sql/list_recovered.sql")).bind(json!(what).to_string());
+        Box::pin(self.find("asking how attempts went", rows))
     }
     fn audit(&self, most: u32) -> InspectFuture<'_, Vec<AuditRow>> {
         Box::pin(async move { list::audit(self, &AuditFilter::default(), most).await })
@@ -129,22 +144,31 @@ impl Inspect for Sqlite {
         Box::pin(saga::ids(self, first, last, most))
     }
     fn saga(&self, id: Uuid) -> InspectFuture<'_, Option<Stored>> {
-        Box::pin(async move { stored(&mut *self.reader("reading a saga").await?, id).await })
+        Box::pin(async move {
+            match load(&mut *self.reader("reading a saga").await?, id).await? {
+                Loaded::Present(instance) => Ok(Some(*instance)),
+                Loaded::Absent | Loaded::Tombstone(_) => Ok(None),
+            }
+        })
     }
     fn saga_log(&self, id: Uuid) -> InspectFuture<'_, Vec<LogRow>> {
-        Box::pin(saga::log(self, id))
+        let rows = query(include_str!("../../../sql/list_saga_log.sql")).bind(id.to_string());
+        Box::pin(self.find("reading the history of a saga", rows))
     }
     fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>> {
-        Box::pin(saga::definitions(self))
+        let rows = query(include_str!("../../../sql/list_saga_definitions.sql"));
+        Box::pin(self.find("listing definitions of sagas", rows))
     }
     fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
         Box::pin(saga::ask(self, act, saga, deed))
     }
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
-        Box::pin(saga::open_deeds(self, saga))
+        let rows = query(include_str!("../../../sql/list_open_acts.sql")).bind(saga.to_string());
+        Box::pin(self.find("listing acts on a saga", rows))
     }
     fn deed_outcome(&self, id: i64) -> InspectFuture<'_, Option<ActionOutcome>> {
-        Box::pin(saga::outcome(self, id))
+        let rows = query(include_str!("../../../sql/load_action_outcome.sql")).bind(id);
+        Box::pin(async move { Ok(self.find("asking what came of an act", rows).await?.pop()) })
     }
     fn settings<'a>(&'a self, prefix: &'a str) -> InspectFuture<'a, Vec<(String, i64)>> {
         Box::pin(settings::list(self, prefix))

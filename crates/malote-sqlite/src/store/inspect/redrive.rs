@@ -16,7 +16,7 @@ use serde_json::json;
 use sqlx::{SqliteConnection, query};
 use std::collections::HashMap;
 
-/// Which lanes were let go so far, so that they become due one after the other.
+/// The index of each redriven lane, by which their due times are staggered.
 type Lanes = HashMap<(String, String, String), usize>;
 
 pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Redrive) -> Result<Acted, StoreError> {

@@ -46,7 +46,7 @@ async fn copy(store: &Sqlite, act: &Act, target: &str, events: &[Envelope]) -> R
     acts::end(tx, false, move || waking.wake()).await
 }
 
-/// Since when consumers are sure to remember what they handled; none where that does not matter.
+/// The start of the period in which consumers certainly deduplicate; `None` if that is not checked.
 async fn remembered_since(store: &Sqlite, how: &Replay) -> Result<Option<DateTime<Utc>>, StoreError> {
     if how.although_forgotten {
         return Ok(None);

@@ -4,9 +4,7 @@ use super::super::{Sqlite, WriterKind, failed, record, relay::millis};
 use malote_core::{
     Class, StoreError, cut_reason,
     inspect::Act,
-    saga::{
-        ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaCount, SagaFilter, SagaRow, SagaVersion, Status,
-    },
+    saga::{SagaAction, SagaCount, SagaFilter, SagaRow, SagaVersion, Status},
 };
 use serde_json::json;
 use sqlx::{AssertSqlSafe, SqlSafeStr, SqlStr, SqliteConnection, query, query_scalar};
@@ -49,16 +47,6 @@ pub(super) async fn ids(store: &Sqlite, first: Uuid, last: Uuid, most: u32) -> R
     Ok(ids.iter().filter_map(|id| id.parse().ok()).collect())
 }
 
-pub(super) async fn log(store: &Sqlite, id: Uuid) -> Result<Vec<LogRow>, StoreError> {
-    let rows = query(include_str!("../../../sql/list_saga_log.sql")).bind(id.to_string());
-    store.find("reading the history of a saga", rows).await
-}
-
-pub(super) async fn definitions(store: &Sqlite) -> Result<Vec<Outline>, StoreError> {
-    let rows = query(include_str!("../../../sql/list_saga_definitions.sql"));
-    store.find("listing definitions of sagas", rows).await
-}
-
 pub(super) async fn ask(store: &Sqlite, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
     let doing = || format!("asking to {} saga {saga}", deed.as_str());
     act.check(&doing())?;
@@ -78,16 +66,6 @@ pub(super) async fn ask(store: &Sqlite, act: &Act, saga: Uuid, deed: &SagaAction
     };
     tx.commit(&doing(), || ()).await?;
     Ok(number)
-}
-
-pub(super) async fn open_deeds(store: &Sqlite, saga: Uuid) -> Result<Vec<OpenAction>, StoreError> {
-    let rows = query(include_str!("../../../sql/list_open_acts.sql")).bind(saga.to_string());
-    store.find("listing acts on a saga", rows).await
-}
-
-pub(super) async fn outcome(store: &Sqlite, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
-    let row = query(include_str!("../../../sql/load_action_outcome.sql")).bind(number);
-    Ok(store.find("asking what came of an act", row).await?.pop())
 }
 
 /// Counts instances by definition, version and status.

@@ -6,26 +6,17 @@ use super::{
 };
 use malote_core::{
     StoreError,
-    inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, OutboxStatus, RelayStatus, Status, UnhandledType},
+    inspect::{ConsumerStatus, OutboxStatus, RelayStatus, Status},
 };
 use sqlx::{Row, SqliteConnection, query};
 use std::time::Duration;
 
 /// Rows that are counted; of the outbox, the positions say about how many more there are.
-const COUNTED: i64 = Status::COUNTED.cast_signed();
+pub(super) const COUNTED: i64 = Status::COUNTED.cast_signed();
 const DOING: &str = "looking how everything stands";
 
 pub(super) async fn status(store: &Sqlite) -> Result<Status, StoreError> {
-    let known = &store.0.poll_cache.status;
-    let status = match store.recall(known, "", aged_status).await {
-        Some(status) => status,
-        None => {
-            let before = store.mark();
-            let status = query_status(store).await?;
-            known.keep("", before, status.clone());
-            status
-        }
-    };
+    let status = store.cached(&store.0.poll_cache.status, "", aged_status, query_status(store)).await?;
     // leases are renewed all the time
     Ok(Status { relays: relays(store).await?, wal_bytes: Some(store.wal_bytes().unwrap_or(0)), ..status })
 }
@@ -46,18 +37,16 @@ async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
     let mut reader = store.reader(DOING).await?;
     let rest = query(include_str!("../../../sql/status_counts.sql")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
     let rest = rest.map_err(failed(DOING))?;
-    let relay_dead: i64 = rest.try_get("relay_dead").map_err(failed(DOING))?;
-    let open_acts: i64 = rest.try_get("open_acts").map_err(failed(DOING))?;
-    let scheduled: i64 = rest.try_get("scheduled").map_err(failed(DOING))?;
+    let count = |column| rest.try_get(column).map(i64::unsigned_abs).map_err(failed(DOING));
     Ok(Status {
         outbox: outbox(&mut reader).await.map_err(failed(DOING))?,
         relays: Vec::new(),
         consumers: consumers(&mut reader).await.map_err(failed(DOING))?,
-        relay_dead: relay_dead.unsigned_abs(),
+        relay_dead: count("relay_dead")?,
         sagas: saga::counts(&mut reader).await.map_err(failed(DOING))?,
         saga_versions: saga::versions(&mut reader).await.map_err(failed(DOING))?,
-        open_acts: open_acts.unsigned_abs(),
-        scheduled: scheduled.unsigned_abs(),
+        open_acts: count("open_acts")?,
+        scheduled: count("scheduled")?,
         scheduled_late_seconds: rest.try_get::<Option<i64>, _>("late").map_err(failed(DOING))?.map(seconds),
         // SQLite does not expose its readers; a long one shows in the size of the log
         oldest_transaction: None,
@@ -109,42 +98,7 @@ async fn consumers(reader: &mut SqliteConnection) -> Result<Vec<ConsumerStatus>,
     rows.iter().map(record::read).collect()
 }
 
-/// The types of which messages wait for a process that handles them.
-pub(super) async fn unhandled(store: &Sqlite) -> Result<Vec<UnhandledType>, StoreError> {
-    let doing = "looking for what waits for a handler";
-    let nothing = &store.0.poll_cache.types;
-    if store.recall(nothing, "", |(), _| Some(())).await.is_some() {
-        return Ok(Vec::new());
-    }
-    let before = store.mark();
-    let mut reader = store.reader(doing).await?;
-    let rows = query(include_str!("../../../sql/list_unhandled.sql")).bind(COUNTED + 1).fetch_all(&mut *reader).await;
-    let rows = rows.map_err(failed(doing))?;
-    if rows.is_empty() {
-        nothing.keep("", before, ());
-    }
-    rows.iter().map(record::read).collect::<Result<_, sqlx::Error>>().map_err(failed(doing))
-}
-
-pub(super) async fn backlogs(store: &Sqlite) -> Result<Vec<Backlog>, StoreError> {
-    let doing = "looking what waits to be handled";
-    let mut reader = store.reader(doing).await?;
-    let rows = query(include_str!("../../../sql/status_backlogs.sql")).fetch_all(&mut *reader).await;
-    let rows = rows.map_err(failed(doing))?;
-    rows.iter().map(record::read).collect::<Result<_, _>>().map_err(failed(doing))
-}
-
-pub(super) async fn flows(store: &Sqlite) -> Result<Vec<FlowStatus>, StoreError> {
-    let rows = query(include_str!("../../../sql/status_flows.sql")).bind(COUNTED + 1);
-    store.find("looking how flows stand", rows).await
-}
-
-pub(super) async fn stuck_flows(store: &Sqlite, most: u32) -> Result<Vec<FlowRow>, StoreError> {
-    let rows = query(include_str!("../../../sql/list_stuck_flows.sql")).bind(most);
-    store.find("listing flows that stand still", rows).await
-}
-
-pub(super) fn seconds(millis: i64) -> f64 {
+fn seconds(millis: i64) -> f64 {
     millis.max(0) as f64 / 1000.0
 }
 

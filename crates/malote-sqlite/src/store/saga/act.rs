@@ -8,17 +8,11 @@ use malote_core::{
 use sqlx::query;
 
 pub(super) async fn open(store: &Sqlite, after: i64, most: u32) -> Result<Vec<i64>, StoreError> {
-    let nothing = &store.0.poll_cache.acts;
-    if after == 0 && store.recall(nothing, "", |(), _| Some(())).await.is_some() {
-        return Ok(Vec::new());
-    }
-    let before = store.mark();
-    let numbers = sqlx::query_scalar(include_str!("../../../sql/poll_open_actions.sql")).bind(after).bind(most);
-    let numbers: Vec<i64> = numbers.fetch_all(&store.0.readers).await.map_err(failed("looking for acts on sagas"))?;
-    if after == 0 && numbers.is_empty() {
-        nothing.keep("", before, ());
-    }
-    Ok(numbers)
+    let poll = async {
+        let ids = sqlx::query_scalar(include_str!("../../../sql/poll_open_actions.sql")).bind(after).bind(most);
+        ids.fetch_all(&store.0.readers).await.map_err(failed("looking for acts on sagas"))
+    };
+    if after == 0 { store.cached_if_empty(&store.0.poll_cache.acts, String::new(), poll).await } else { poll.await }
 }
 
 pub(super) async fn take(tx: &mut Tx, id: i64) -> Result<Option<RequestedAction>, StoreError> {

@@ -1,13 +1,16 @@
 //! Instances with their history, and the definitions that there is code for.
 
-use super::super::{Sqlite, Tx, WriterKind, failed, record};
+use super::super::{
+    Sqlite, Tx, WriterKind, failed,
+    record::{self, Query},
+};
 use malote_core::{
     StoreError, cut_reason,
     rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };
 use serde_json::json;
-use sqlx::{SqliteConnection, query, sqlite::SqliteArguments};
+use sqlx::{SqliteConnection, query};
 use uuid::Uuid;
 
 pub(super) async fn insert(tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
@@ -22,7 +25,7 @@ pub(super) async fn insert(tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Res
     append_log(tx, instance.id, log).await.map(|()| true)
 }
 
-pub(super) async fn load(connection: &mut SqliteConnection, id: Uuid) -> Result<Loaded, StoreError> {
+pub(in super::super) async fn load(connection: &mut SqliteConnection, id: Uuid) -> Result<Loaded, StoreError> {
     let doing = || format!("reading saga {id}");
     let row = query(include_str!("../../../sql/load_saga.sql"))
         .bind(id.to_string())
@@ -100,8 +103,6 @@ pub(in super::super) async fn leave_tombstones(
     Ok(ids.len() as u64)
 }
 
-type Query<'q> = sqlx::query::Query<'q, sqlx::Sqlite, SqliteArguments>;
-
 /// What is written of an instance, new or changed.
 fn instance_query<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Query<'q>, sqlx::Error> {
     Ok(statement
@@ -116,17 +117,6 @@ fn instance_query<'q>(statement: Query<'q>, instance: &'q Stored) -> Result<Quer
         .bind(instance.entries.cast_signed())
         .bind(saga_steps(instance))
         .bind(instance.status.is_final()))
-}
-
-/// An instance, without changing it; none where it is not there, or only its tombstone.
-pub(in super::super) async fn stored(
-    connection: &mut SqliteConnection,
-    id: Uuid,
-) -> Result<Option<Stored>, StoreError> {
-    Ok(match load(connection, id).await? {
-        Loaded::Present(instance) => Some(*instance),
-        Loaded::Absent | Loaded::Tombstone(_) => None,
-    })
 }
 
 fn unwritable(error: serde_json::Error) -> sqlx::Error {
