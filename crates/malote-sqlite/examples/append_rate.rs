@@ -3,8 +3,9 @@
 //!
 //! `cargo run --release -p malote-sqlite --example append_rate [seconds]`
 
-use malote_core::{Clock, Message, Report, Sealer, Transport};
+use malote_core::{Message, Report, Sealer, Transport};
 use malote_sqlite::Embedded;
+use malote_testkit::conformance::store::WallClock;
 use std::{
     error::Error,
     path::Path,
@@ -14,18 +15,6 @@ use std::{
 
 const PRODUCERS: usize = 64;
 const BODY: &[u8] = br#"{"id":"0192f1c0-0000-7000-8000-000000000000","amount":1500,"from":"alice","to":"bob"}"#;
-
-struct Wall;
-
-impl Clock for Wall {
-    fn now(&self) -> chrono::DateTime<chrono::Utc> {
-        let since = std::time::UNIX_EPOCH.elapsed().unwrap_or_default();
-        chrono::DateTime::UNIX_EPOCH + since
-    }
-    fn new_id(&self) -> uuid::Uuid {
-        uuid::Uuid::now_v7()
-    }
-}
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error + Send + Sync>> {
@@ -45,7 +34,7 @@ async fn embedded(path: &Path, lasts: Duration) -> Result<f64, Box<dyn Error + S
     let log = Embedded::open(path).await?;
     let topic = "payment.received.v1".to_owned();
     log.ensure(std::slice::from_ref(&topic)).await?;
-    let sealer = Sealer::new("bench", Arc::new(Wall));
+    let sealer = Sealer::new("bench", Arc::new(WallClock));
     let begin = Instant::now();
     let mut producers = tokio::task::JoinSet::new();
     for number in 0..PRODUCERS {

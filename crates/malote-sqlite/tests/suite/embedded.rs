@@ -31,9 +31,22 @@ async fn log(folder: &Path) -> Embedded {
     quick().open(folder.join("log.db")).await.unwrap()
 }
 
-/// A look into the file from outside.
-fn ask<T: rusqlite::types::FromSql>(folder: &Path, sql: &str) -> T {
-    let connection = Connection::open(folder.join("log.db")).unwrap();
+/// A new log that has the topic.
+async fn new_log(builder: Builder) -> (TempDir, Embedded) {
+    let folder = TempDir::new().unwrap();
+    let log = builder.open(folder.path().join("log.db")).await.unwrap();
+    ensure(&log, &[TOPIC]).await;
+    (folder, log)
+}
+
+/// A connection to the file, beside the log's own.
+fn connect(folder: &Path) -> Connection {
+    Connection::open(folder.join("log.db")).unwrap()
+}
+
+/// Queries the file directly.
+fn query<T: rusqlite::types::FromSql>(folder: &Path, sql: &str) -> T {
+    let connection = connect(folder);
     connection.busy_timeout(Duration::from_secs(30)).unwrap();
     connection.query_row(sql, [], |row| row.get(0)).unwrap()
 }
@@ -47,7 +60,7 @@ async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     }
 }
 
-async fn all(member: &mut dyn Subscription, count: usize) -> Vec<Delivery> {
+async fn receive(member: &mut dyn Subscription, count: usize) -> Vec<Delivery> {
     take(member, count, &Features::default()).await
 }
 
@@ -71,14 +84,14 @@ async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
         while let Some(last) = producer.hear() {
             reported = last.parse().unwrap();
         }
-        let stored: i64 = ask(folder.path(), "SELECT count(*) FROM record");
+        let stored: i64 = query(folder.path(), "SELECT count(*) FROM record");
         let stored = usize::try_from(stored).unwrap();
         assert!(stored >= reported * BATCH, "{stored} records, {reported} batches of {BATCH} were reported");
         assert_eq!(stored % BATCH, 0, "half a batch");
         begun = stored / BATCH;
     }
     let mut member = join(&log(folder.path()).await, "check", &[TOPIC]).await;
-    let came = all(member.as_mut(), begun * BATCH).await;
+    let came = receive(member.as_mut(), begun * BATCH).await;
     assert_eq!(sorted(&came), numbers_as_text(0..begun * BATCH));
     let mut offsets: HashMap<i32, i64> = HashMap::new();
     for place in came.iter().map(|d| &d.place) {
@@ -93,9 +106,7 @@ async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
 /// It held partitions and records that nobody had acknowledged; the other member gets them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_is_killed_is_taken_over_from() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
     let mut dying = Other::start("consume", folder.path());
     publish(&log, numbers(TOPIC, 0..64)).await;
     let mut handled = HashSet::new();
@@ -109,12 +120,12 @@ async fn a_member_that_is_killed_is_taken_over_from() {
         handled.insert(last);
     }
     while handled.len() < 96 {
-        let some = all(member.as_mut(), 1).await;
+        let some = receive(member.as_mut(), 1).await;
         acknowledge(member.as_mut(), &some).await;
         handled.extend(texts(&some));
     }
     until("all is acknowledged", || {
-        ask::<i64>(
+        query::<i64>(
             folder.path(),
             "SELECT sum(p.next - a.next) FROM assignment a JOIN partition p ON p.id = a.partition",
         ) == 0
@@ -126,18 +137,16 @@ async fn a_member_that_is_killed_is_taken_over_from() {
 /// A member that closes is not waited for: the other has its partitions at once, a first one too.
 #[tokio::test]
 async fn nobody_waits_for_a_lease_without_need() {
-    let folder = TempDir::new().unwrap();
-    let log = Embedded::builder().lease(Duration::from_secs(3600)).open(folder.path().join("log.db")).await.unwrap();
-    ensure(&log, &[TOPIC]).await;
+    let (_folder, log) = new_log(Embedded::builder().lease(Duration::from_secs(3600))).await;
     publish(&log, numbers(TOPIC, 0..8)).await;
     let mut first = join(&log, "group", &[TOPIC]).await;
-    assert_eq!(all(first.as_mut(), 8).await.len(), 8);
+    assert_eq!(receive(first.as_mut(), 8).await.len(), 8);
     let mut second = join(&log, "group", &[TOPIC]).await;
     first.close().await;
-    assert_eq!(all(second.as_mut(), 8).await.len(), 8);
+    assert_eq!(receive(second.as_mut(), 8).await.len(), 8);
     drop(second);
     let mut third = join(&log, "group", &[TOPIC]).await;
-    assert_eq!(all(third.as_mut(), 8).await.len(), 8);
+    assert_eq!(receive(third.as_mut(), 8).await.len(), 8);
     third.close().await;
 }
 
@@ -145,25 +154,24 @@ async fn nobody_waits_for_a_lease_without_need() {
 /// those that another member should have change hands only after the acknowledgement.
 #[tokio::test]
 async fn a_slow_handler_keeps_its_partitions_until_it_is_done() {
-    let folder = TempDir::new().unwrap();
-    let (log, other) = (log(folder.path()).await, log(folder.path()).await);
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
+    let other = self::log(folder.path()).await;
     publish(&log, numbers(TOPIC, 0..64)).await;
     let mut slow = join(&log, "group", &[TOPIC]).await;
-    let with_handler = all(slow.as_mut(), 64).await;
+    let with_handler = receive(slow.as_mut(), 64).await;
     let lease_end = "SELECT min(expires_at) FROM member";
-    let begin: i64 = ask(folder.path(), lease_end);
+    let begin: i64 = query(folder.path(), lease_end);
     let mut quick = join(&other, "group", &[TOPIC]).await;
-    assert!(ask::<i64>(folder.path(), "SELECT count(*) FROM assignment WHERE target IS NOT owner") > 0);
+    assert!(query::<i64>(folder.path(), "SELECT count(*) FROM assignment WHERE target IS NOT owner") > 0);
     until("the slow member outlives two leases", || {
-        let members: i64 = ask(folder.path(), "SELECT count(*) FROM member");
+        let members: i64 = query(folder.path(), "SELECT count(*) FROM member");
         assert_eq!(members, 2, "a member that is at work was taken for dead");
-        ask::<i64>(folder.path(), lease_end) > begin + 2 * LEASE.as_millis() as i64
+        query::<i64>(folder.path(), lease_end) > begin + 2 * LEASE.as_millis() as i64
     })
     .await;
     acknowledge(slow.as_mut(), &with_handler).await;
     publish(&log, numbers(TOPIC, 64..128)).await;
-    let mut came = all(quick.as_mut(), 1).await;
+    let mut came = receive(quick.as_mut(), 1).await;
     let end = Instant::now() + Duration::from_secs(20);
     while came.len() < 64 {
         assert!(Instant::now() < end, "{} of 64 records came", came.len());
@@ -180,16 +188,14 @@ async fn a_slow_handler_keeps_its_partitions_until_it_is_done() {
 /// Whoever hands records over and closes without waiting for the reports loses none.
 #[tokio::test]
 async fn a_clean_close_flushes() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
     let mut publisher = log.publisher().await.unwrap();
     for batch in 0..50 {
         drop(publisher.send(numbered(batch)).await.unwrap());
     }
     log.clone().close().await;
     assert!(!folder.path().join("log.db-wal").exists(), "everything is in the file itself");
-    assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 50 * BATCH as i64);
+    assert_eq!(query::<i64>(folder.path(), "SELECT count(*) FROM record"), 50 * BATCH as i64);
     assert!(publisher.send(numbered(50)).await.is_err(), "closed for everybody");
     log.close().await;
 }
@@ -197,25 +203,23 @@ async fn a_clean_close_flushes() {
 /// Old enough, and acknowledged by all: only then a record goes.
 #[tokio::test]
 async fn records_stay_as_long_as_a_group_needs_them() {
-    let folder = TempDir::new().unwrap();
-    let log = Embedded::builder().keep(Duration::ZERO).open(folder.path().join("log.db")).await.unwrap();
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(Embedded::builder().keep(Duration::ZERO)).await;
     publish(&log, numbers(TOPIC, 0..40)).await;
     let (mut ahead, mut behind) = (join(&log, "ahead", &[TOPIC]).await, join(&log, "behind", &[TOPIC]).await);
-    let (first, second) = (all(ahead.as_mut(), 40).await, all(behind.as_mut(), 40).await);
+    let (first, second) = (receive(ahead.as_mut(), 40).await, receive(behind.as_mut(), 40).await);
     acknowledge(ahead.as_mut(), &first).await;
     assert_eq!(log.retain().await.unwrap(), 0, "one group has not acknowledged anything");
     acknowledge(behind.as_mut(), &second[..10]).await;
     let removed = log.retain().await.unwrap();
     assert!((1..=10).contains(&removed), "{removed}");
     let mut late = join(&log, "late", &[TOPIC]).await;
-    assert_eq!(all(late.as_mut(), 40 - removed as usize).await.len(), 40 - removed as usize);
+    assert_eq!(receive(late.as_mut(), 40 - removed as usize).await.len(), 40 - removed as usize);
     acknowledge(behind.as_mut(), &second).await;
     late.close().await;
     assert!(log.forget_group("late").await.unwrap());
     assert_eq!(log.retain().await.unwrap(), 40 - removed);
     publish(&log, numbers(TOPIC, 40..48)).await;
-    assert_eq!(sorted(&all(ahead.as_mut(), 8).await), numbers_as_text(40..48), "offsets go on");
+    assert_eq!(sorted(&receive(ahead.as_mut(), 8).await), numbers_as_text(40..48), "offsets go on");
     ahead.close().await;
     behind.close().await;
     let patient = Embedded::open(folder.path().join("log.db")).await.unwrap();
@@ -225,14 +229,12 @@ async fn records_stay_as_long_as_a_group_needs_them() {
 /// As fast as they came, not a load a minute.
 #[tokio::test]
 async fn old_records_go_by_themselves_however_many_there_are() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
     publish(&log, numbers(TOPIC, 0..5_000)).await;
     log.close().await;
     let log = Embedded::builder().keep(Duration::ZERO).open(folder.path().join("log.db")).await.unwrap();
     let end = Instant::now() + Duration::from_secs(20);
-    while ask::<i64>(folder.path(), "SELECT count(*) FROM record") > 0 {
+    while query::<i64>(folder.path(), "SELECT count(*) FROM record") > 0 {
         assert!(Instant::now() < end, "they stay");
         ensure(&log, &[TOPIC]).await; // whatever is done in the log takes some of them along
     }
@@ -241,13 +243,11 @@ async fn old_records_go_by_themselves_however_many_there_are() {
 /// Also when its position was forgotten: what it has handled comes again, and the inbox knows it.
 #[tokio::test]
 async fn ac_041_a_group_without_a_position_starts_at_the_oldest_record() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (_folder, log) = new_log(quick()).await;
     publish(&log, numbers(TOPIC, 0..100)).await;
     for again in 0..2 {
         let mut member = join(&log, "new", &[TOPIC]).await;
-        let records = all(member.as_mut(), 100).await;
+        let records = receive(member.as_mut(), 100).await;
         assert_eq!(sorted(&records), numbers_as_text(0..100), "time {again}");
         acknowledge(member.as_mut(), &records).await;
         member.close().await;
@@ -258,37 +258,33 @@ async fn ac_041_a_group_without_a_position_starts_at_the_oldest_record() {
 /// The range that is missing is told exactly, and what is left is delivered.
 #[tokio::test]
 async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so() {
-    let folder = TempDir::new().unwrap();
-    let log = Embedded::builder().partitions(1).lease(LEASE).open(folder.path().join("log.db")).await.unwrap();
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(Embedded::builder().partitions(1).lease(LEASE)).await;
     publish(&log, numbers(TOPIC, 0..50)).await;
     let mut member = join(&log, "away", &[TOPIC]).await;
-    let records = all(member.as_mut(), 50).await;
+    let records = receive(member.as_mut(), 50).await;
     acknowledge(member.as_mut(), &records[..20]).await;
     member.close().await;
     // retention would not do this
-    let connection = Connection::open(folder.path().join("log.db")).unwrap();
+    let connection = connect(folder.path());
     connection.execute("DELETE FROM record WHERE at & 0xffffffffff < 33", []).unwrap();
 
-    let told = LogCapture::listen();
+    let logged = LogCapture::listen();
     let mut member = join(&log, "away", &[TOPIC]).await;
-    let left = all(member.as_mut(), 17).await;
+    let left = receive(member.as_mut(), 17).await;
     assert_eq!(sorted(&left), numbers_as_text(33..50));
     acknowledge(member.as_mut(), &left).await;
     member.close().await;
     let mut later = join(&log, "later", &[TOPIC]).await;
-    assert_eq!(all(later.as_mut(), 17).await.len(), 17);
+    assert_eq!(receive(later.as_mut(), 17).await.len(), 17);
     later.close().await;
-    assert_eq!(told.lines(), [format!("away {TOPIC} 0 20 32")], "the new group has missed nothing");
+    assert_eq!(logged.lines(), [format!("away {TOPIC} 0 20 32")], "the new group has missed nothing");
 }
 
 /// Somebody else holds the lock for a while: everything waits, and nothing is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_locked_file_is_waited_for() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
-    let connection = Connection::open(folder.path().join("log.db")).unwrap();
+    let (folder, log) = new_log(quick()).await;
+    let connection = connect(folder.path());
     connection.execute_batch("BEGIN IMMEDIATE").unwrap();
     let mut publisher = log.publisher().await.unwrap();
     let mut waiting = publisher.send(numbers(TOPIC, 0..3)).await.unwrap();
@@ -297,30 +293,28 @@ async fn a_locked_file_is_waited_for() {
     connection.execute_batch("ROLLBACK").unwrap();
     assert_eq!(waiting.await, vec![Report::Stored; 3]);
     let mut member = join(&log, "group", &[TOPIC]).await;
-    assert_eq!(all(member.as_mut(), 3).await.len(), 3);
+    assert_eq!(receive(member.as_mut(), 3).await.len(), 3);
     member.close().await;
 }
 
 /// What cannot be written is told with its reason, and nobody panics.
 #[tokio::test]
 async fn a_damaged_file_is_told() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
     let mut member = join(&log, "group", &[TOPIC]).await;
     publish(&log, numbers(TOPIC, 0..3)).await;
-    assert_eq!(all(member.as_mut(), 3).await.len(), 3);
+    assert_eq!(receive(member.as_mut(), 3).await.len(), 3);
     let partitions: Vec<_> = (0..4).map(|partition| (TOPIC.to_owned(), partition)).collect();
     member.hold(&partitions);
     publish(&log, numbers(TOPIC, 3..4)).await;
-    Connection::open(folder.path().join("log.db")).unwrap().execute_batch("ALTER TABLE record RENAME TO lost").unwrap();
+    connect(folder.path()).execute_batch("ALTER TABLE record RENAME TO lost").unwrap();
     let mut publisher = log.publisher().await.unwrap();
-    let told = reports(publisher.as_mut(), numbers(TOPIC, 4..5)).await;
-    assert!(matches!(&told[0], Report::Unknown(why) if why.contains("no such table")), "{told:?}");
+    let failed = reports(publisher.as_mut(), numbers(TOPIC, 4..5)).await;
+    assert!(matches!(&failed[0], Report::Unknown(why) if why.contains("no such table")), "{failed:?}");
     member.hold(&[]);
     let error = timeout(Duration::from_secs(20), member.next(1)).await.unwrap().unwrap_err();
     assert!(error.to_string().contains("group \"group\""), "{error}");
-    Connection::open(folder.path().join("log.db")).unwrap().execute_batch("ALTER TABLE lost RENAME TO record").unwrap();
+    connect(folder.path()).execute_batch("ALTER TABLE lost RENAME TO record").unwrap();
     assert_eq!(reports(publisher.as_mut(), numbers(TOPIC, 5..6)).await, [Report::Stored]);
     let end = Instant::now() + Duration::from_secs(20);
     let came = loop {
@@ -330,7 +324,7 @@ async fn a_damaged_file_is_told() {
         }
     };
     assert_eq!(texts(&came), ["000003"]);
-    assert_eq!(texts(&all(member.as_mut(), 1).await), ["000005"]);
+    assert_eq!(texts(&receive(member.as_mut(), 1).await), ["000005"]);
     member.close().await;
 }
 
@@ -338,18 +332,16 @@ async fn a_damaged_file_is_told() {
 /// can be set aside; what lies behind it comes too.
 #[tokio::test]
 async fn a_damaged_record_does_not_hold_up_its_partition() {
-    let folder = TempDir::new().unwrap();
-    let log = Embedded::builder().partitions(1).open(folder.path().join("log.db")).await.unwrap();
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(Embedded::builder().partitions(1)).await;
     publish(&log, numbers(TOPIC, 0..5)).await;
-    let outside = Connection::open(folder.path().join("log.db")).unwrap();
+    let outside = connect(folder.path());
     let offset = "(at & 1099511627775)"; // the lower 40 bits
     let damage = [(1, "headers = x'ff00ff'"), (2, "headers = 'text'"), (3, "key = 7")];
     for (at, change) in damage {
         outside.execute(&format!("UPDATE record SET {change} WHERE {offset} = {at}"), []).unwrap();
     }
     let mut member = join(&log, "group", &[TOPIC]).await;
-    let came = all(member.as_mut(), 5).await;
+    let came = receive(member.as_mut(), 5).await;
     let read: Vec<_> = came.iter().map(|d| (d.place.offset, wire::decode(TOPIC, &d.record).err())).collect();
     let damaged = |at| (at, Some(wire::Malformed::Damaged));
     assert_eq!(read, [(0, None), damaged(1), damaged(2), damaged(3), (4, None)]);
@@ -360,10 +352,8 @@ async fn a_damaged_record_does_not_hold_up_its_partition() {
 /// The last statement before the commit fails: the records are not there, and were not reported.
 #[tokio::test]
 async fn a_report_is_given_for_what_is_committed_only() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
-    let outside = Connection::open(folder.path().join("log.db")).unwrap();
+    let (folder, log) = new_log(quick()).await;
+    let outside = connect(folder.path());
     let late = "CREATE TABLE late (id INTEGER PRIMARY KEY, other REFERENCES late DEFERRABLE INITIALLY DEFERRED)";
     outside.execute_batch(late).unwrap();
     let mut publisher = log.publisher().await.unwrap();
@@ -372,13 +362,13 @@ async fn a_report_is_given_for_what_is_committed_only() {
         [("SELECT RAISE(ABORT, 'no space')", "no space"), ("INSERT INTO late (other) VALUES (-1)", "FOREIGN KEY")]
     {
         outside.execute_batch(&format!("CREATE TRIGGER fault BEFORE UPDATE ON partition BEGIN {fault}; END")).unwrap();
-        let told = reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await;
-        assert!(told.iter().all(|r| matches!(r, Report::Unknown(why) if why.contains(says))), "{told:?}");
-        assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 0);
+        let failed = reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await;
+        assert!(failed.iter().all(|r| matches!(r, Report::Unknown(why) if why.contains(says))), "{failed:?}");
+        assert_eq!(query::<i64>(folder.path(), "SELECT count(*) FROM record"), 0);
         outside.execute_batch("DROP TRIGGER fault").unwrap();
     }
     assert_eq!(reports(publisher.as_mut(), numbers(TOPIC, 0..2)).await, [Report::Stored, Report::Stored]);
-    assert_eq!(ask::<i64>(folder.path(), "SELECT count(*) FROM record"), 2);
+    assert_eq!(query::<i64>(folder.path(), "SELECT count(*) FROM record"), 2);
 }
 
 #[tokio::test]
@@ -393,7 +383,7 @@ async fn a_file_that_is_no_log_is_refused() {
     assert!(refused("no/such/folder").await.to_string().contains("no/such/folder"));
     let log = log(folder.path()).await;
     log.close().await;
-    Connection::open(folder.path().join("log.db")).unwrap().pragma_update(None, "user_version", 77).unwrap();
+    connect(folder.path()).pragma_update(None, "user_version", 77).unwrap();
     assert!(refused("log.db").await.to_string().contains("77"));
 }
 
@@ -404,7 +394,7 @@ async fn child() {
     ensure(&log, &[TOPIC]).await;
     match told[0].as_str() {
         "produce" => {
-            let stored: i64 = ask(Path::new(&told[1]), "SELECT count(*) FROM record");
+            let stored: i64 = query(Path::new(&told[1]), "SELECT count(*) FROM record");
             let mut publisher = log.publisher().await.unwrap();
             for batch in stored as usize / BATCH.. {
                 assert_eq!(reports(publisher.as_mut(), numbered(batch)).await, vec![Report::Stored; BATCH]);
@@ -428,14 +418,12 @@ async fn child() {
 /// Keys and payloads are what they were, by the file itself.
 #[tokio::test]
 async fn what_lies_in_the_file_is_the_wire_format() {
-    let folder = TempDir::new().unwrap();
-    let log = log(folder.path()).await;
-    ensure(&log, &[TOPIC]).await;
+    let (folder, log) = new_log(quick()).await;
     let sent = envelope(TOPIC, "k", "{\"n\":9007199254740993}");
     publish(&log, vec![sent.clone()]).await;
-    assert_eq!(ask::<Vec<u8>>(folder.path(), "SELECT payload FROM record"), sent.payload.to_vec());
-    assert_eq!(ask::<Vec<u8>>(folder.path(), "SELECT key FROM record"), b"k");
+    assert_eq!(query::<Vec<u8>>(folder.path(), "SELECT payload FROM record"), sent.payload.to_vec());
+    assert_eq!(query::<Vec<u8>>(folder.path(), "SELECT key FROM record"), b"k");
     let mut member = join(&log, "group", &[TOPIC]).await;
-    assert_eq!(opened(&all(member.as_mut(), 1).await), [sent]);
+    assert_eq!(opened(&receive(member.as_mut(), 1).await), [sent]);
     member.close().await;
 }

@@ -1,19 +1,20 @@
 //! What a power cut may still take back has not left the file.
 
-use crate::common::{LONG, envelope, message, sealer, window};
+use crate::common::{LONG, envelope, outbox, sealer, window};
 use malote_core::{Claim, Class, IdempotencyStore, RequestKey, Store, StoredResponse, Transaction, Transport};
 use malote_sqlite::{Embedded, Sqlite};
+use malote_testkit::conformance::transport::reports;
 use std::{fs, path::Path};
 use uuid::Uuid;
 
 /// From now on the disk takes nothing of this file's log, though SQLite goes on writing it.
-fn breaks(database: &Path) {
+fn break_fsync(database: &Path) {
     let wal = database.with_extension("db-wal");
     fs::rename(&wal, database.with_extension("away")).unwrap();
     fs::create_dir(&wal).unwrap();
 }
 
-async fn answered(store: &Sqlite, request: &RequestKey) -> Result<(), malote_core::StoreError> {
+async fn answer_request(store: &Sqlite, request: &RequestKey) -> Result<(), malote_core::StoreError> {
     let owner = Uuid::now_v7();
     assert_eq!(store.claim(request, &[1; 32], owner, LONG).await.unwrap(), Claim::Won);
     let mut tx = store.begin(sealer()).await.unwrap();
@@ -30,13 +31,13 @@ async fn nothing_leaves_that_is_not_on_the_disk() {
     let store = Sqlite::open(path.to_str().unwrap()).await.unwrap();
     store.migrate().await.unwrap();
     let request = |key: &str| RequestKey { caller: "ana".into(), scope: "POST /".into(), key: key.into() };
-    answered(&store, &request("before")).await.unwrap();
-    assert_eq!(store.read(&window(0, &[], 10)).await.unwrap().rows.len(), 1);
+    answer_request(&store, &request("before")).await.unwrap();
+    assert_eq!(outbox(&store).await.len(), 1);
 
-    breaks(&path);
+    break_fsync(&path);
     // it may be there after a restart or not, and so nobody hears of it
-    assert_eq!(answered(&store, &request("after")).await.unwrap_err().class, Class::Unknown);
-    assert!(store.read(&window(1, &[], 10)).await.is_err(), "the relay would hand it on");
+    assert_eq!(answer_request(&store, &request("after")).await.unwrap_err().class, Class::Unknown);
+    assert!(store.read(&window(1, 10)).await.is_err(), "the relay would hand it on");
     assert!(
         store.claim(&request("after"), &[1; 32], Uuid::now_v7(), LONG).await.is_err(),
         "the client would hear of it"
@@ -50,11 +51,8 @@ async fn a_record_that_is_not_on_the_disk_is_not_reported_as_stored() {
     let log = Embedded::open(path.to_str().unwrap()).await.unwrap();
     log.ensure(&["thing.happened.v1".into()]).await.unwrap();
     let mut publisher = log.publisher().await.unwrap();
-    let mut send = async || {
-        let sent = sealer().seal(message("k", "1")).unwrap();
-        publisher.send(vec![sent]).await.unwrap().await
-    };
+    let mut send = async || reports(publisher.as_mut(), vec![envelope("k", "1")]).await;
     assert_eq!(send().await, [malote_core::Report::Stored]);
-    breaks(&path);
+    break_fsync(&path);
     assert!(matches!(send().await[..], [malote_core::Report::Unknown(_)]));
 }

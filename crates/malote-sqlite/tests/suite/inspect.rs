@@ -1,6 +1,6 @@
 //! Looking at a service from outside: while it runs, while it writes, and when it is down.
 
-use crate::common::{envelope, sealer, stop_clock, store};
+use crate::common::{append, by_hand, envelope, sealer, stop_clock, store};
 use malote_core::{
     Store, Transaction,
     inspect::{Filter, Grade, Inspect, Status},
@@ -56,9 +56,7 @@ async fn child() {
     let store = Sqlite::open(path.to_str().unwrap()).await.unwrap();
     store.migrate().await.unwrap();
     dies(&store, &envelope("k", "1"), "away").await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.append(vec![envelope("k", "1")]).await.unwrap();
-    tx.commit().await.unwrap();
+    append(&store, &["k"]).await;
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.append(vec![envelope("k", "2")]).await.unwrap();
     say("holds the lock");
@@ -86,7 +84,7 @@ async fn the_doctor_finds_what_is_wrong() {
     };
     stop_clock(&healthy).await;
     assert_eq!(grade(&healthy, "clock").await, Grade::Warning);
-    crate::common::by_hand(&healthy, "INSERT INTO malote_migration (number, name) VALUES (99, 'later')").await;
+    by_hand(&healthy, "INSERT INTO malote_migration (number, name) VALUES (99, 'later')").await;
     assert_eq!(grade(&healthy, "tables").await, Grade::Warning);
     healthy.close().await;
 
@@ -99,7 +97,7 @@ async fn the_doctor_finds_what_is_wrong() {
 #[tokio::test]
 async fn a_look_takes_no_longer_the_worse_it_stands() {
     let (_folder, store) = store().await;
-    crate::common::by_hand(
+    by_hand(
         &store,
         "CREATE TEMP TABLE many AS WITH RECURSIVE n (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n LIMIT 100500) SELECT n FROM n;
          INSERT INTO malote_lane (consumer, topic, key, held) SELECT 'ledger', 't', n, 1 FROM many WHERE n <= 3;

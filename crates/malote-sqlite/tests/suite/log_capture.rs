@@ -1,4 +1,4 @@
-//! Listens to what is told of missing records.
+//! Captures the log lines about lost records.
 
 use std::{
     fmt::Debug,
@@ -17,9 +17,9 @@ pub struct LogCapture(Arc<Mutex<Vec<String>>>);
 impl LogCapture {
     /// Listens from now on, in all threads; once in a test program.
     pub fn listen() -> Self {
-        let told = Self::default();
-        tracing::subscriber::set_global_default(told.clone()).unwrap();
-        told
+        let capture = Self::default();
+        tracing::subscriber::set_global_default(capture.clone()).unwrap();
+        capture
     }
 
     pub fn lines(&self) -> Vec<String> {

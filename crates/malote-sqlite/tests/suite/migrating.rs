@@ -1,14 +1,15 @@
 //! From one version of the tables to the next, with rows in each, and with a process of the version
 //! before that goes on.
 
-use crate::common::{LONG, envelope, open, sealer, somebody, store, window};
+use crate::common::{LONG, envelope, open, outbox, sealer, somebody, store, window};
 use malote_core::{
     Admission, AttemptOutcome, Attempted, Claim, Envelope, IdempotencyStore, LaneState, LeaseOutcome, ParkingStore,
     RequestKey, Store,
     inspect::{Filter, Inspect},
     wire,
 };
-use malote_testkit::conformance::messages::{AT_ONCE, CONSUMER, act, admit as is_new, handled, head};
+use malote_sqlite::Sqlite;
+use malote_testkit::conformance::messages::{AT_ONCE, CONSUMER, act, handled, head};
 use rusqlite::{Connection, params};
 use std::slice;
 use tempfile::TempDir;
@@ -46,7 +47,7 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// What the version before sets aside.
-fn set_aside(file: &Connection, by: &str, envelope: &malote_core::Envelope) {
+fn set_aside(file: &Connection, by: &str, envelope: &Envelope) {
     let record = wire::encode(envelope);
     let headers: Vec<(&str, String)> = record.headers.iter().map(|(name, value)| (name.as_str(), hex(value))).collect();
     let headers = serde_json::to_string(&headers).unwrap();
@@ -68,21 +69,35 @@ fn set_aside(file: &Connection, by: &str, envelope: &malote_core::Envelope) {
     file.execute(SET_ASIDE, values).unwrap();
 }
 
-fn admit(file: &Connection, envelope: &malote_core::Envelope) -> usize {
+fn admit(file: &Connection, envelope: &Envelope) -> usize {
     let day = Admission::of(envelope).day.to_string();
     let which = serde_json::json!([[envelope.id, day]]).to_string();
     let mut statement = file.prepare(ADMIT).unwrap();
     statement.query_map(params![CONSUMER, which], |_| Ok(())).unwrap().count()
 }
 
+/// Admits an event as this version does, and returns whether it is new.
+async fn is_new(store: &Sqlite, event: &Envelope) -> bool {
+    let mut tx = store.begin(sealer()).await.unwrap();
+    let admitted = store.admit_events(&mut tx, CONSUMER, &[event]).await.unwrap();
+    tx.commit().await.unwrap();
+    admitted[0].new
+}
+
+/// An event of another program, whose id has no time in it.
+fn undated() -> Envelope {
+    let sealed = envelope("a key", "1");
+    Envelope { id: Uuid::from_u128(sealed.id.as_u128() & !(0xf << 76) | 4 << 76), ..sealed }
+}
+
 /// A file of the first version with a row in every table.
-fn first(folder: &TempDir) -> (Connection, Vec<malote_core::Envelope>) {
+fn first(folder: &TempDir) -> (Connection, Vec<Envelope>) {
     let file = Connection::open(folder.path().join("service.db")).unwrap();
     file.pragma_update(None, "journal_mode", "wal").unwrap();
     file.execute_batch(FIRST).unwrap();
     file.execute_batch(MIGRATIONS).unwrap();
     file.execute("INSERT INTO malote_migration (number, name) VALUES (1, 'first')", []).unwrap();
-    let events: Vec<_> = (0..4).map(|n| envelope("a key", n.to_string())).collect();
+    let events: Vec<_> = (0..4).map(|n| envelope("a key", n.to_string())).chain([undated()]).collect();
     for event in &events {
         assert_eq!(admit(&file, event), 1);
     }
@@ -108,7 +123,7 @@ async fn a_file_of_the_first_version_loses_nothing() {
     let (version, known) = store.status().await.unwrap().tables;
     assert_eq!(version, known);
 
-    let rows = store.read(&window(0, &[], 10)).await.unwrap().rows;
+    let rows = outbox(&store).await;
     assert_eq!(rows.iter().map(|row| row.seq).collect::<Vec<_>>(), [2]);
     assert!(
         matches!(store.take_lease("payment", somebody(), LONG).await.unwrap(), LeaseOutcome::Mine { last: 2, cursor, lease } if cursor.high == 1 && lease.epoch == 8)
@@ -117,11 +132,9 @@ async fn a_file_of_the_first_version_loses_nothing() {
     assert!(
         matches!(store.claim(&request, &[0; 32], Uuid::now_v7(), LONG).await.unwrap(), Claim::Done(answer) if answer.status == 201)
     );
-    let mut tx = store.begin(sealer()).await.unwrap();
     for event in &events {
-        assert!(!is_new(&store, &mut tx, event).await, "it was handled by the version before");
+        assert!(!is_new(&store, event).await, "it was handled by the version before");
     }
-    tx.rollback().await.unwrap();
     let dead = store.dead(&Filter::default(), 10).await.unwrap();
     assert_eq!(dead.len(), 3);
     let of = |by: &str, what: &str| dead.iter().find(|row| row.by == by && row.what == what).expect("it is kept");
@@ -147,7 +160,7 @@ async fn a_file_of_the_first_version_loses_nothing() {
     let mut expected = [events[1].id.to_string(), "t partition 1 offset 2".into()];
     expected.sort();
     assert_eq!(whats, expected);
-    assert_eq!(store.read(&window(2, &[], 10)).await.unwrap().rows[0].envelope.as_ref().unwrap().id, events[2].id);
+    assert_eq!(store.read(&window(2, 10)).await.unwrap().rows[0].envelope.as_ref().unwrap().id, events[2].id);
     drop(file);
 }
 
@@ -158,6 +171,12 @@ async fn the_statements_of_the_first_version_still_work() {
     let file = Connection::open(folder.path().join("service.db")).unwrap();
     let events: Vec<_> = (0..3).map(|n| envelope("a key", n.to_string())).collect();
     assert_eq!((admit(&file, &events[0]), admit(&file, &events[0])), (1, 0));
+    // the version before knows no sources, yet each knows what the other has handled
+    for new_event in [undated, || envelope("a key", "1")] {
+        let (ours, theirs) = (new_event(), new_event());
+        assert_eq!((is_new(&store, &ours).await, admit(&file, &ours)), (true, 0), "{ours:?}");
+        assert_eq!((admit(&file, &theirs), is_new(&store, &theirs).await), (1, false), "{theirs:?}");
+    }
     for _ in 0..2 {
         set_aside(&file, "consumer ledger", &events[0]);
     }
@@ -178,47 +197,4 @@ async fn the_statements_of_the_first_version_still_work() {
     let mut tx = store.begin(sealer()).await.unwrap();
     assert_eq!(store.lanes(&mut tx, CONSUMER, std::slice::from_ref(&head.lane)).await.unwrap(), [LaneState::Free]);
     tx.rollback().await.unwrap();
-}
-
-/// The release before knows no sources. Its rows are known by this one, and this one's by it.
-#[tokio::test]
-async fn two_releases_know_what_the_other_has_handled() {
-    let folder = TempDir::new().unwrap();
-    let old = Connection::open(folder.path().join("service.db")).unwrap();
-    old.pragma_update(None, "journal_mode", "wal").unwrap();
-    let steps = [
-        FIRST,
-        include_str!("../../sql/migrations/0002_waiting.sql"),
-        include_str!("../../sql/migrations/0003_sagas.sql"),
-        include_str!("../../sql/migrations/0004_begun.sql"),
-        include_str!("../../sql/migrations/0005_operating.sql"),
-    ];
-    old.execute_batch(MIGRATIONS).unwrap();
-    for (n, step) in steps.into_iter().enumerate() {
-        old.execute_batch(step).unwrap();
-        old.execute("INSERT INTO malote_migration (number, name) VALUES (?1, 'before')", [n as i64 + 1]).unwrap();
-    }
-    // what malote seals, and what another program sends, with an id that has no time in it
-    let events = || {
-        let sealed = envelope("a key", "1");
-        [Envelope { id: Uuid::from_u128(sealed.id.as_u128() & !(0xf << 76) | 4 << 76), ..sealed.clone() }, sealed]
-    };
-    let before = events();
-    assert_eq!(before.each_ref().map(|event| admit(&old, event)), [1, 1]);
-    let store = open(&folder).await;
-    let admit_now = async |event: &Envelope| {
-        let mut tx = store.begin(sealer()).await.unwrap();
-        let admitted = store.admit_events(&mut tx, CONSUMER, &[event]).await.unwrap();
-        tx.commit().await.unwrap();
-        usize::from(admitted[0].new)
-    };
-    for event in &before {
-        assert_eq!(admit_now(event).await, 0, "handled by the release before: {event:?}");
-    }
-    for event in &events() {
-        assert_eq!((admit_now(event).await, admit(&old, event)), (1, 0), "handled by this one: {event:?}");
-    }
-    for event in &events() {
-        assert_eq!((admit(&old, event), admit_now(event).await), (1, 0), "handled by the release before: {event:?}");
-    }
 }

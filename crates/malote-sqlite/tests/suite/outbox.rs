@@ -1,6 +1,6 @@
 //! The outbox and the relay's part of the store.
 
-use crate::common::{LONG, by_hand, envelope, open, open_with, sealer, somebody, store, window};
+use crate::common::{LONG, append, by_hand, envelope, open, open_with, outbox, sealer, somebody, store, window};
 use malote_core::{
     LeaseOutcome, Store, Transaction,
     relay::{Cursor, Ranges},
@@ -9,15 +9,9 @@ use malote_sqlite::Sqlite;
 use std::time::Duration;
 use tempfile::TempDir;
 
-async fn append(store: &Sqlite, keys: &[&str]) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.append(keys.iter().map(|key| envelope(key, format!("\"{key}\""))).collect()).await.unwrap();
-    tx.commit().await.unwrap();
-}
-
 /// What lies behind a position.
 async fn keys(store: &Sqlite, high: i64) -> Vec<(i64, String)> {
-    let read = store.read(&window(high, &[], 100)).await.unwrap();
+    let read = store.read(&window(high, 100)).await.unwrap();
     assert_eq!(read.ended_below, u64::MAX);
     read.rows.into_iter().map(|row| (row.seq, row.envelope.unwrap().key)).collect()
 }
@@ -46,10 +40,8 @@ async fn what_a_transaction_has_undone_or_changed_itself_is_read_as_it_stands() 
 #[tokio::test]
 async fn the_defaults_of_a_row_are_known_to_older_versions_of_sqlite() {
     let (_folder, store) = store().await;
-    let table: String = sqlx::query_scalar("SELECT sql FROM sqlite_schema WHERE name = 'malote_outbox'")
-        .fetch_one(store.pool())
-        .await
-        .unwrap();
+    let table = "SELECT sql FROM sqlite_schema WHERE name = 'malote_outbox'";
+    let table: String = sqlx::query_scalar(table).fetch_one(store.pool()).await.unwrap();
     assert!(!table.contains("subsec"), "{table}");
     by_hand(&store, "INSERT INTO malote_outbox (type, key, payload) VALUES ('a.v1', 'k', '{}')").await;
     let off = "SELECT created_at - unixepoch('now', 'subsec') * 1000 FROM malote_outbox";
@@ -61,7 +53,6 @@ async fn the_defaults_of_a_row_are_known_to_older_versions_of_sqlite() {
 #[tokio::test]
 async fn rows_that_were_written_by_hand_are_read() {
     let (_folder, store) = store().await;
-    let mut tx = store.begin(sealer()).await.unwrap();
     for statement in [
         "INSERT INTO malote_outbox (type, payload) VALUES ('x.v1', '{\"by\":\"hand\"}')",
         "INSERT INTO malote_outbox (type, key, id, payload) VALUES ('x.v1', 'k', 'no id', X'00')",
@@ -70,10 +61,9 @@ async fn rows_that_were_written_by_hand_are_read() {
         "INSERT INTO malote_outbox (type, key, headers, payload) \
          VALUES ('x.v1', ' ', '{\"time\":\"2026-05-04T10:11\",\"causationid\":\"order-7\",\"source\":\"\",\"x\":null}', '')",
     ] {
-        sqlx::query(statement).execute(&mut *tx).await.unwrap();
+        by_hand(&store, statement).await;
     }
-    tx.commit().await.unwrap();
-    let rows = store.read(&window(0, &[], 10)).await.unwrap().rows;
+    let rows = outbox(&store).await;
     let first = rows[0].envelope.as_ref().unwrap();
     assert_eq!(
         (first.topic.as_str(), &first.key, &first.payload[..]),

@@ -1,6 +1,6 @@
 //! Messages that wait, on SQLite's own clock, constraints and files.
 
-use crate::common::{LONG, by_hand, envelope, open_with, sealer, somebody, stop_clock, store, window};
+use crate::common::{LONG, by_hand, envelope, open_with, outbox, sealer, somebody, stop_clock, store};
 use chrono::{TimeDelta, Utc};
 use malote_core::{
     Admission, Class, LeaseOutcome, Store, Transaction, When,
@@ -85,7 +85,7 @@ async fn ac_009_two_files_in_one_process_share_nothing() {
     }
     for (own, store) in stores.iter().enumerate() {
         let is_own = |key: &str| key.starts_with(&own.to_string());
-        let rows = store.read(&window(0, &[], 100)).await.unwrap().rows;
+        let rows = outbox(store).await;
         assert_eq!(rows.len(), 20);
         assert!(rows.iter().all(|row| is_own(&row.envelope.as_ref().unwrap().key)), "a row has crossed");
         assert!(store.scheduled(100).await.unwrap().iter().all(|row| is_own(&row.key)));

@@ -1,6 +1,6 @@
 //! What a look found is remembered only until somebody writes, in whichever process.
 
-use crate::common::{LONG, envelope, open, sealer, store, window};
+use crate::common::{LONG, envelope, open, outbox, sealer, store};
 use malote_core::{
     Budget, ClaimDue, Class, History, ParkingStore, RetryState, Store, TimerStore, Transaction, When, inspect::Inspect,
     saga::SagaStore,
@@ -31,10 +31,7 @@ enum Work {
 async fn finds(store: &Sqlite, work: Work) -> bool {
     let status = store.status().await.unwrap();
     match work {
-        Work::Published => {
-            let read = store.read(&window(0, &[], 10)).await.unwrap();
-            !read.rows.is_empty() && status.outbox.pending == 1
-        }
+        Work::Published => !outbox(store).await.is_empty() && status.outbox.pending == 1,
         Work::Scheduled => store.due().await.unwrap().next.is_some() && status.scheduled == 1,
         Work::Parked => !claim(store).await.is_empty() && status.consumers.len() == 1,
         Work::Unhandled => {

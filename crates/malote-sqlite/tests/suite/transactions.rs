@@ -1,9 +1,10 @@
 //! The write lock, begun and given up, among tasks and among processes; migrations under the same.
 
-use crate::common::{LONG, envelope, open, sealer, store, window};
-use malote_core::{Class, Sealer, Store, Transaction};
+use crate::common::{LONG, append, by_hand, envelope, open, outbox, sealer, store};
+use malote_core::{Class, Store, Transaction};
 use malote_sqlite::{Sqlite, Tx};
 use malote_testkit::child::{Other, say, told};
+use sqlx::Executor;
 use std::{path::Path, task::Poll, time::Duration};
 use tempfile::TempDir;
 use tokio::{task::JoinSet, time::timeout};
@@ -17,6 +18,10 @@ async fn begin(store: &Sqlite) -> Tx {
 
 async fn count(store: &Sqlite, sql: &'static str) -> i64 {
     sqlx::query_scalar(sql).fetch_one(store.pool()).await.unwrap()
+}
+
+async fn keys(store: &Sqlite) -> Vec<String> {
+    outbox(store).await.into_iter().map(|row| row.envelope.unwrap().key).collect()
 }
 
 /// Reads, then writes what it read plus one: on a stale snapshot this can never work.
@@ -45,12 +50,7 @@ async fn hammer(store: &Sqlite) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ac_023_a_reader_that_turns_writer_is_never_told_locked() {
     let (folder, store) = store().await;
-    let mut tx = begin(&store).await;
-    sqlx::raw_sql("CREATE TABLE counter (n INTEGER NOT NULL); INSERT INTO counter VALUES (0)")
-        .execute(&mut *tx)
-        .await
-        .unwrap();
-    tx.commit().await.unwrap();
+    by_hand(&store, "CREATE TABLE counter (n INTEGER NOT NULL); INSERT INTO counter VALUES (0)").await;
     let mut other = Other::start("hammer", folder.path());
     assert_eq!(other.hear().as_deref(), Some("ready"));
     hammer(&store).await;
@@ -61,9 +61,7 @@ async fn ac_023_a_reader_that_turns_writer_is_never_told_locked() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ac_030_a_begin_that_is_given_up_leaves_no_transaction_open() {
     let (_folder, store) = store().await;
-    let mut tx = begin(&store).await;
-    sqlx::raw_sql("CREATE TABLE written (n INTEGER PRIMARY KEY)").execute(&mut *tx).await.unwrap();
-    tx.commit().await.unwrap();
+    by_hand(&store, "CREATE TABLE written (n INTEGER PRIMARY KEY)").await;
     for n in 0..1_000i64 {
         // given up at each of its waits in turn
         let (mut given_up, mut waits) = (Box::pin(store.begin(sealer())), 0..n % 4);
@@ -93,11 +91,8 @@ async fn a_transaction_that_is_dropped_leaves_nothing_and_the_next_one_begins() 
     let mut tx = begin(&store).await;
     sqlx::raw_sql("ROLLBACK").execute(&mut *tx).await.unwrap();
     drop(tx);
-    let mut tx = begin(&store).await;
-    tx.append(vec![envelope("kept", "1")]).await.unwrap();
-    tx.commit().await.unwrap();
-    let rows = store.read(&window(0, &[], 10)).await.unwrap().rows;
-    assert_eq!(rows.iter().map(|r| r.envelope.as_ref().unwrap().key.as_str()).collect::<Vec<_>>(), ["kept"]);
+    append(&store, &["kept"]).await;
+    assert_eq!(keys(&store).await, ["kept"]);
 }
 
 /// The commit runs to its end apart from whoever waits for it, the waking of the relay included.
@@ -110,17 +105,14 @@ async fn a_commit_that_is_given_up_is_done() {
     assert!(futures::poll!(&mut commit).is_pending());
     drop(commit);
     timeout(Duration::from_secs(10), store.woken()).await.expect("the relay is woken");
-    assert_eq!(store.read(&window(0, &[], 10)).await.unwrap().rows.len(), 1);
+    assert_eq!(outbox(&store).await.len(), 1);
 }
 
 #[tokio::test]
 async fn an_attempt_that_fails_is_undone_and_the_rest_stays() {
     let (_folder, store) = store().await;
     let mut tx = begin(&store).await;
-    sqlx::raw_sql("CREATE TABLE name (text TEXT PRIMARY KEY); INSERT INTO name VALUES ('bob')")
-        .execute(&mut *tx)
-        .await
-        .unwrap();
+    tx.execute("CREATE TABLE name (text TEXT PRIMARY KEY); INSERT INTO name VALUES ('bob')").await.unwrap();
     let attempt = tx.attempt(async |tx| {
         tx.append(vec![envelope("undone", "1")]).await.map_err(|e| e.to_string())?;
         let taken = sqlx::query("INSERT INTO name VALUES ('bob')").execute(&mut **tx).await;
@@ -130,8 +122,7 @@ async fn an_attempt_that_fails_is_undone_and_the_rest_stays() {
     let kept = tx.attempt(async |tx| tx.append(vec![envelope("kept", "1")]).await);
     kept.await.unwrap().unwrap();
     tx.commit().await.unwrap();
-    let rows = store.read(&window(0, &[], 10)).await.unwrap().rows;
-    assert_eq!(rows.iter().map(|r| r.envelope.as_ref().unwrap().key.as_str()).collect::<Vec<_>>(), ["kept"]);
+    assert_eq!(keys(&store).await, ["kept"]);
     assert_eq!(count(&store, "SELECT count(*) FROM name").await, 1);
 }
 
@@ -208,21 +199,17 @@ async fn ac_032_migrations_may_be_killed_and_run_together() {
         let store = open(&folder).await;
         let steps = count(&store, "SELECT count(*) FROM malote_migration").await;
         assert_eq!(steps, count(&store, "SELECT max(number) FROM malote_migration").await, "each step once");
-        works(&store, sealer()).await;
-        let mut tx = begin(&store).await;
+        works(&store).await;
         let newer = "ALTER TABLE malote_outbox ADD COLUMN later TEXT; INSERT INTO malote_migration (number, name) VALUES (9999, 'later')";
-        sqlx::raw_sql(newer).execute(&mut *tx).await.unwrap();
-        tx.commit().await.unwrap();
+        by_hand(&store, newer).await;
         assert_eq!(store.migrate().await.unwrap(), 0);
-        works(&store, sealer()).await;
+        works(&store).await;
     }
 }
 
-async fn works(store: &Sqlite, sealer: Sealer) {
-    let mut tx = store.begin(sealer).await.unwrap();
-    tx.append(vec![envelope("a", "1")]).await.unwrap();
-    tx.commit().await.unwrap();
-    assert!(!store.read(&window(0, &[], 10)).await.unwrap().rows.is_empty());
+async fn works(store: &Sqlite) {
+    append(store, &["a"]).await;
+    assert!(!outbox(store).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

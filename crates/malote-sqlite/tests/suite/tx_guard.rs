@@ -1,6 +1,6 @@
 //! A transaction that ended before its time keeps nothing of what is written after it.
 
-use crate::common::{envelope, sealer, store};
+use crate::common::{by_hand, envelope, sealer, store};
 use malote_core::{Class, Store, StoreError, Transaction};
 use malote_sqlite::{Sqlite, Tx};
 use sqlx::Executor;
@@ -8,9 +8,7 @@ use tempfile::TempDir;
 
 async fn prepared() -> (TempDir, Sqlite) {
     let (folder, store) = store().await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.execute("CREATE TABLE made (n INTEGER PRIMARY KEY); INSERT INTO made VALUES (0)").await.unwrap();
-    tx.commit().await.unwrap();
+    by_hand(&store, "CREATE TABLE made (n INTEGER PRIMARY KEY); INSERT INTO made VALUES (0)").await;
     (folder, store)
 }
 
@@ -18,18 +16,17 @@ async fn made(store: &Sqlite) -> Vec<i64> {
     sqlx::query_scalar("SELECT n FROM made ORDER BY n").fetch_all(store.pool()).await.unwrap()
 }
 
-fn is_told(error: &StoreError) {
+fn assert_ended(error: &StoreError) {
     assert_eq!(error.class, Class::Final);
     assert!(error.to_string().contains("the transaction was over already"), "{error}");
 }
 
 /// Ends a transaction, goes on as if nothing had been, and says so to nobody.
-async fn go_on(tx: &mut Tx, end: &str) {
+async fn write_past_end(tx: &mut Tx, end: &str) {
     tx.execute("INSERT INTO made VALUES (1)").await.unwrap();
     drop(tx.execute(sqlx::AssertSqlSafe(end.to_owned())).await);
     drop(tx.execute("INSERT INTO made VALUES (2)").await);
-    let attempted = tx.attempt(async |tx| tx.execute("INSERT INTO made VALUES (3)").await).await;
-    drop(attempted);
+    drop(tx.attempt(async |tx| tx.execute("INSERT INTO made VALUES (3)").await).await);
 }
 
 const ENDS: [&str; 4] =
@@ -41,16 +38,14 @@ async fn nothing_is_kept_of_a_transaction_that_is_over() {
         let (_folder, store) = prepared().await;
         let mut tx = store.begin(sealer()).await.unwrap();
         assert!(tx.check().is_ok());
-        go_on(&mut tx, end).await;
+        write_past_end(&mut tx, end).await;
         assert_eq!(made(&store).await, [0], "{end}");
-        is_told(&tx.check().unwrap_err());
-        is_told(&tx.commit().await.unwrap_err());
+        assert_ended(&tx.check().unwrap_err());
+        assert_ended(&tx.commit().await.unwrap_err());
         assert_eq!(made(&store).await, [0], "{end}");
 
         // what comes after is not held up by it
-        let mut tx = store.begin(sealer()).await.unwrap();
-        tx.execute("INSERT INTO made VALUES (5)").await.unwrap();
-        tx.commit().await.unwrap();
+        by_hand(&store, "INSERT INTO made VALUES (5)").await;
         assert_eq!(made(&store).await, [0, 5], "{end}");
     }
 }
@@ -60,13 +55,11 @@ async fn nothing_is_kept_of_a_transaction_that_is_over() {
 async fn what_is_said_in_a_transaction_that_is_over_is_refused() {
     let (_folder, store) = prepared().await;
     let mut tx = store.begin(sealer()).await.unwrap();
-    go_on(&mut tx, ENDS[0]).await;
-    is_told(&tx.append(vec![envelope("k", "{}")]).await.unwrap_err());
-    is_told(&tx.set_savepoint().await.unwrap_err());
+    write_past_end(&mut tx, ENDS[0]).await;
+    assert_ended(&tx.append(vec![envelope("k", "{}")]).await.unwrap_err());
+    assert_ended(&tx.set_savepoint().await.unwrap_err());
     tx.rollback().await.unwrap_err();
     assert_eq!(made(&store).await, [0]);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.execute("INSERT INTO made VALUES (5)").await.unwrap();
-    tx.commit().await.unwrap();
+    by_hand(&store, "INSERT INTO made VALUES (5)").await;
     assert_eq!(made(&store).await, [0, 5]);
 }

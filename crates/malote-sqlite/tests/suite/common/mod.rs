@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use malote_core::{
-    Envelope, Message, ProcessId, Store,
+    Envelope, ProcessId, Row, Store, Transaction,
     relay::{Ranges, Window},
 };
 use malote_sqlite::{Builder, Sqlite};
@@ -15,18 +15,8 @@ pub use malote_testkit::conformance::store::sealer;
 /// Longer than anything here takes.
 pub const LONG: Duration = Duration::from_secs(60);
 
-pub fn message(key: &str, payload: impl Into<Bytes>) -> Message {
-    Message {
-        kind: "thing.happened.v1".into(),
-        topic: "thing.happened.v1".into(),
-        key: key.into(),
-        content_type: "application/json".into(),
-        payload: payload.into(),
-    }
-}
-
 pub fn envelope(key: &str, payload: impl Into<Bytes>) -> Envelope {
-    sealer().seal(message(key, payload)).unwrap()
+    malote_testkit::conformance::transport::envelope("thing.happened.v1", key, payload)
 }
 
 /// A fresh store in a folder that goes with it.
@@ -47,7 +37,19 @@ pub async fn open_with(folder: &TempDir, builder: Builder) -> Sqlite {
     store
 }
 
-/// Does something to the tables by hand.
+/// Appends an event of each key, in one transaction.
+pub async fn append(store: &Sqlite, keys: &[&str]) {
+    let mut tx = store.begin(sealer()).await.unwrap();
+    tx.append(keys.iter().map(|key| envelope(key, "1")).collect()).await.unwrap();
+    tx.commit().await.unwrap();
+}
+
+/// The first hundred rows of the outbox.
+pub async fn outbox(store: &Sqlite) -> Vec<Row> {
+    store.read(&window(0, 100)).await.unwrap().rows
+}
+
+/// Runs statements in a transaction of their own.
 pub async fn by_hand(store: &Sqlite, sql: &'static str) {
     let mut tx = store.begin(sealer()).await.unwrap();
     sqlx::raw_sql(sql).execute(&mut *tx).await.unwrap();
@@ -64,8 +66,8 @@ pub async fn stop_clock(store: &Sqlite) {
     .await;
 }
 
-pub fn window(high: i64, gaps: &[(i64, i64)], limit: usize) -> Window {
-    Window { high, gaps: Ranges::from_iter(gaps.iter().copied()), limit }
+pub fn window(high: i64, limit: usize) -> Window {
+    Window { high, gaps: Ranges::new(), limit }
 }
 
 pub fn somebody() -> ProcessId {
