@@ -3,7 +3,7 @@
 //! Offsets alone overstate it, because transaction markers are never acknowledged. So a client outside the group
 //! fetches the first pending record of all partitions at once.
 
-use crate::{config::Builder, log::LoggingContext};
+use crate::{config::Builder, lock, log::LoggingContext};
 use malote_core::{PartitionBacklog, PartitionLag, TransportError};
 use rdkafka::{
     Message, Offset, TopicPartitionList,
@@ -13,14 +13,14 @@ use rdkafka::{
 };
 use std::{
     collections::HashMap,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex},
     time::{Duration, Instant, SystemTime},
 };
 
 /// How long the broker may take to answer.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The poll interval.
-const SOON: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 impl ConsumerContext for LoggingContext {}
 
@@ -42,14 +42,12 @@ impl LagReaders {
         let failed =
             |e: KafkaError| TransportError::transient(format!("asking what the group {group:?} has not read"), e);
         let reader = self.reader(config, group).map_err(failed)?;
-        let looking = tokio::task::spawn_blocking(move || {
-            measure(&reader.lock().unwrap_or_else(PoisonError::into_inner), &partitions)
-        });
-        looking.await.map_err(|e| TransportError::transient("looking at a group", e))?.map_err(failed)
+        let measuring = tokio::task::spawn_blocking(move || measure(&lock(&reader), &partitions));
+        measuring.await.map_err(|e| TransportError::transient("looking at a group", e))?.map_err(failed)
     }
 
     fn reader(&self, config: &Builder, group: &str) -> KafkaResult<LagReader> {
-        let mut readers = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut readers = lock(&self.0);
         if let Some(known) = readers.get(group) {
             return Ok(known.clone());
         }
@@ -75,15 +73,15 @@ fn measure(reader: &LagConsumer, partitions: &[(String, u32)]) -> KafkaResult<Ve
     let committed = reader.committed_offsets(all(Offset::Invalid)?, QUERY_TIMEOUT)?;
     // by these "times" the broker gives the ends of a partition; of a new one not every broker knows who leads it
     let last = Instant::now() + QUERY_TIMEOUT;
-    let told = |at: Offset| loop {
+    let offsets_at = |at: Offset| loop {
         match reader.offsets_for_times(all(at)?, QUERY_TIMEOUT) {
             Err(KafkaError::MetadataFetch(RDKafkaErrorCode::NotLeaderForPartition)) if Instant::now() < last => {
-                drain_events(reader, SOON);
+                drain_events(reader, POLL_INTERVAL);
             }
-            told => break told,
+            result => break result,
         }
     };
-    let (oldest, end) = (told(Offset::Beginning)?, told(Offset::End)?);
+    let (oldest, end) = (offsets_at(Offset::Beginning)?, offsets_at(Offset::End)?);
     let mut behind = Vec::new();
     for element in end.elements() {
         let (topic, partition) = (element.topic(), element.partition());
@@ -126,10 +124,10 @@ impl LaggingPartition {
 /// Reads the first record of each, if there is one.
 fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<PartitionBacklog>> {
     let (mut list, mut waiting) = (TopicPartitionList::with_capacity(behind.len()), Vec::new());
-    for of in behind {
-        list.add_partition_offset(&of.topic, of.partition, Offset::Offset(of.from))?;
+    for lagging in behind {
+        list.add_partition_offset(&lagging.topic, lagging.partition, Offset::Offset(lagging.from))?;
         // split the queues before the first fetch, because an end-of-partition event lacks the topic
-        waiting.extend(reader.split_partition_queue(&of.topic, of.partition).map(|queue| (of, queue)));
+        waiting.extend(reader.split_partition_queue(&lagging.topic, lagging.partition).map(|queue| (lagging, queue)));
     }
     if !waiting.is_empty() {
         reader.assign(&list)?;
@@ -140,10 +138,10 @@ fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<Pa
         if Instant::now() > end {
             return Err(why);
         }
-        drain_events(reader, SOON);
-        waiting.retain(|(of, queue)| match queue.poll(Duration::ZERO) {
+        drain_events(reader, POLL_INTERVAL);
+        waiting.retain(|(lagging, queue)| match queue.poll(Duration::ZERO) {
             Some(Ok(record)) => {
-                unread.push(of.waiting(&record));
+                unread.push(lagging.waiting(&record));
                 false
             }
             Some(Err(KafkaError::PartitionEOF(_))) => false,
@@ -161,5 +159,6 @@ fn read(reader: &LagConsumer, behind: &[LaggingPartition]) -> KafkaResult<Vec<Pa
 /// their own errors.
 fn drain_events(reader: &LagConsumer, time: Duration) {
     let end = Instant::now() + time;
-    while reader.poll(end.saturating_duration_since(Instant::now()).min(SOON)).is_some() && Instant::now() < end {}
+    let timeout = || end.saturating_duration_since(Instant::now()).min(POLL_INTERVAL);
+    while reader.poll(timeout()).is_some() && Instant::now() < end {}
 }

@@ -6,7 +6,7 @@
 //! ```text
 //!   relay ─▶ Publisher ─▶ librdkafka ─▶ topic ─▶ librdkafka ─▶ member thread ─▶ buffer ─▶ consumer
 //!               ▲             │                     ▲              │  ▲                      │
-//!               └── reports ◀─┘ a lane's thread     └── commits ◀──┘  └── acknowledgements ◀─┘
+//!               └── reports ◀─┘ producer thread     └── commits ◀──┘  └── acknowledgements ◀─┘
 //! ```
 //!
 //! - **Sending**: idempotent, acks=all, gapless. Every record gets its own report. The first failure ends the
@@ -42,7 +42,7 @@ use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
 };
 use std::sync::{
-    Arc,
+    Arc, Mutex, MutexGuard, PoisonError,
     atomic::{AtomicU64, AtomicUsize},
 };
 use topics::Topics;
@@ -154,4 +154,9 @@ impl std::fmt::Debug for KafkaShared {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.config.fmt(f)
     }
+}
+
+/// Locks a mutex, ignoring poisoning.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -3,10 +3,11 @@
 //! While a broker is down, every client logs several failed connections per second. One line per kind and interval is
 //! enough.
 
+use crate::lock;
 use rdkafka::{ClientContext, config::RDKafkaLogLevel, error::KafkaError};
 use std::{
     collections::HashMap,
-    sync::{Mutex, PoisonError},
+    sync::Mutex,
     time::{Duration, Instant},
 };
 
@@ -15,37 +16,37 @@ const EVERY: Duration = Duration::from_secs(10);
 /// Counts suppressed messages by kind.
 #[derive(Default)]
 pub(crate) struct LogLimiter {
-    said: Mutex<HashMap<String, (Instant, u64)>>,
+    last_logged: Mutex<HashMap<String, (Instant, u64)>>,
 }
 
 impl LogLimiter {
     /// Returns how many of this kind were suppressed since the last one, or `None` to suppress this one.
     pub(crate) fn take(&self, kind: &str) -> Option<u64> {
-        let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last_logged = lock(&self.last_logged);
         let now = Instant::now();
-        match said.get_mut(kind) {
-            Some((last, kept)) if now.duration_since(*last) < EVERY => {
-                *kept += 1;
+        match last_logged.get_mut(kind) {
+            Some((last, suppressed)) if now.duration_since(*last) < EVERY => {
+                *suppressed += 1;
                 None
             }
             Some(known) => Some(std::mem::replace(known, (now, 0)).1),
             None => {
-                said.insert(kind.to_owned(), (now, 0));
+                last_logged.insert(kind.to_owned(), (now, 0));
                 Some(0)
             }
         }
     }
 
     pub(crate) fn warn(&self, kind: &str, what: std::fmt::Arguments<'_>) {
-        if let Some(kept) = self.take(kind) {
-            tracing::warn!(target: "malote::kafka", kept_back = kept, "{kind}: {what}");
+        if let Some(suppressed) = self.take(kind) {
+            tracing::warn!(target: "malote::kafka", kept_back = suppressed, "{kind}: {what}");
         }
     }
 
     /// For `ClientContext::log`.
     pub(crate) fn on_log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
         match level {
-            _ if is_ours(text) => tracing::debug!(target: "malote::kafka", "{text}"),
+            _ if is_about_fixed_setting(text) => tracing::debug!(target: "malote::kafka", "{text}"),
             RDKafkaLogLevel::Debug => tracing::debug!(target: "malote::kafka", "{facility}: {text}"),
             RDKafkaLogLevel::Info | RDKafkaLogLevel::Notice => {
                 tracing::info!(target: "malote::kafka", "{facility}: {text}");
@@ -61,8 +62,8 @@ impl LogLimiter {
     }
 }
 
-/// Whether it is about a setting of ours: that it is experimental is weighed in docs/decisions, and no user could change it.
-fn is_ours(text: &str) -> bool {
+/// Whether it warns that a setting which no user can change is experimental; docs/decisions weighs that.
+fn is_about_fixed_setting(text: &str) -> bool {
     text.contains("enable.gapless.guarantee")
 }
 

@@ -5,6 +5,7 @@
 
 use crate::{
     config::{Builder, ConfigError, refused},
+    lock,
     log::LoggingContext,
 };
 use malote_core::{TopicRetention, TransportError};
@@ -14,14 +15,15 @@ use rdkafka::{
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
 
-const ASK: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a created topic may take to be shown with all its partitions.
-const SHOW: Duration = Duration::from_secs(30);
+const CREATION_TIMEOUT: Duration = Duration::from_secs(30);
 
+#[derive(Clone)]
 pub(crate) struct Topics {
     admin: Arc<AdminClient<LoggingContext>>,
     partitions: u32,
@@ -40,19 +42,18 @@ impl Topics {
         })
     }
 
-    /// The client that asks.
     pub(crate) fn admin(&self) -> Arc<AdminClient<LoggingContext>> {
         self.admin.clone()
     }
 
-    /// Those of these topics that were not made sure of yet.
+    /// Returns the topics that have not been checked yet.
     pub(crate) fn unknown<'a>(&self, topics: impl Iterator<Item = &'a str>) -> Vec<String> {
         let known = lock(&self.known);
         let unknown: BTreeSet<&str> = topics.filter(|topic| !known.contains_key(*topic)).collect();
         unknown.into_iter().map(str::to_owned).collect()
     }
 
-    /// What a topic really has, once it was made sure of.
+    /// A topic's actual partition count, once it has been checked.
     pub(crate) fn count(&self, topic: &str) -> Option<u32> {
         lock(&self.known).get(topic).copied()
     }
@@ -65,7 +66,7 @@ impl Topics {
     /// Creates what is missing and waits until the brokers show it.
     pub(crate) async fn ensure(&self, topics: &[String]) -> Result<(), TransportError> {
         let mut missing = self.find_missing(topics).await?;
-        let deadline = Instant::now() + SHOW;
+        let deadline = Instant::now() + CREATION_TIMEOUT;
         while !missing.is_empty() {
             self.create(&missing).await?;
             missing = self.find_missing(topics).await?;
@@ -83,10 +84,10 @@ impl Topics {
 
     /// Checks topics against the brokers' metadata, and returns those that are missing or not ready.
     pub(crate) async fn find_missing(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
-        let shown = self.shown().await?;
+        let partition_counts = self.partition_counts().await?;
         let mut missing = Vec::new();
         for topic in topics {
-            match shown.get(topic) {
+            match partition_counts.get(topic) {
                 None => missing.push(topic.clone()),
                 Some((count, _)) if *count < self.partitions => {
                     let why = format!(
@@ -109,11 +110,11 @@ impl Topics {
         if asked.is_empty() {
             return Ok(TopicRetention::For(Duration::ZERO));
         }
-        let options = AdminOptions::new().request_timeout(Some(ASK));
-        let told = self.admin.describe_configs(&asked, &options).await;
-        let told = told.map_err(|error| TransportError::transient(doing, error))?;
+        let options = AdminOptions::new().request_timeout(Some(REQUEST_TIMEOUT));
+        let configs = self.admin.describe_configs(&asked, &options).await;
+        let configs = configs.map_err(|error| TransportError::transient(doing, error))?;
         let mut longest = TopicRetention::For(Duration::ZERO);
-        for topic in told {
+        for topic in configs {
             let topic = topic.map_err(|code| TransportError::transient(doing, KafkaError::AdminOp(code)))?;
             longest = longer(longest, kept(&topic));
         }
@@ -122,8 +123,8 @@ impl Topics {
 
     /// How many partitions each of these topics has, of those that there are.
     pub(crate) async fn partitions(&self, topics: &[String]) -> Result<Vec<(String, u32)>, TransportError> {
-        let shown = self.shown().await?;
-        Ok(topics.iter().filter_map(|topic| Some((topic.clone(), shown.get(topic)?.0))).collect())
+        let partition_counts = self.partition_counts().await?;
+        Ok(topics.iter().filter_map(|topic| Some((topic.clone(), partition_counts.get(topic)?.0))).collect())
     }
 
     fn note(&self, topic: &str, count: u32) {
@@ -142,10 +143,10 @@ impl Topics {
 
     /// All topics, each with the number of its partitions and of those that have a leader. All are
     /// asked for, since asking for one by name makes some brokers create it.
-    async fn shown(&self) -> Result<BTreeMap<String, (u32, u32)>, TransportError> {
+    async fn partition_counts(&self) -> Result<BTreeMap<String, (u32, u32)>, TransportError> {
         let admin = self.admin.clone();
         let asked = tokio::task::spawn_blocking(move || {
-            let metadata = admin.inner().fetch_metadata(None, ASK)?;
+            let metadata = admin.inner().fetch_metadata(None, REQUEST_TIMEOUT)?;
             let whole = metadata.topics().iter().filter(|t| t.error().is_none() && !t.partitions().is_empty());
             let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
             let counted = whole.map(|topic| {
@@ -162,7 +163,8 @@ impl Topics {
         let count = i32::try_from(self.partitions).unwrap_or(i32::MAX);
         let new: Vec<_> =
             topics.iter().map(|t| NewTopic::new(t, count, TopicReplication::Fixed(self.replication))).collect();
-        let options = AdminOptions::new().request_timeout(Some(2 * ASK)).operation_timeout(Some(ASK));
+        let options =
+            AdminOptions::new().request_timeout(Some(2 * REQUEST_TIMEOUT)).operation_timeout(Some(REQUEST_TIMEOUT));
         let doing = |e| TransportError::transient(format!("creating the topics {topics:?}"), e);
         let results = self.admin.create_topics(&new, &options).await.map_err(doing)?;
         for result in results {
@@ -189,21 +191,13 @@ impl Topics {
         Ok(())
     }
 
-    /// Looks in the background whether known topics have grown.
-    pub(crate) fn watch(self: &Topics) -> impl Future<Output = ()> + Send + 'static {
-        let again = Self {
-            admin: self.admin.clone(),
-            partitions: self.partitions,
-            replication: self.replication,
-            known: self.known.clone(),
-        };
-        async move {
-            let topics: Vec<String> = lock(&again.known).keys().cloned().collect();
-            match again.find_missing(&topics).await {
-                // a topic that is gone is made sure of again before the next record for it
-                Ok(gone) => lock(&again.known).retain(|topic, _| !gone.contains(topic)),
-                Err(error) => tracing::warn!(target: "malote::kafka", %error, "the partition counts are not known"),
-            }
+    /// Checks whether known topics have gained partitions or were deleted.
+    pub(crate) async fn watch(self) {
+        let topics: Vec<String> = lock(&self.known).keys().cloned().collect();
+        match self.find_missing(&topics).await {
+            // a topic that is gone is made sure of again before the next record for it
+            Ok(gone) => lock(&self.known).retain(|topic, _| !gone.contains(topic)),
+            Err(error) => tracing::warn!(target: "malote::kafka", %error, "the partition counts are not known"),
         }
     }
 }
@@ -231,8 +225,4 @@ fn longer(a: TopicRetention, b: TopicRetention) -> TopicRetention {
         (TopicRetention::Always, _) | (_, TopicRetention::Always) => TopicRetention::Always,
         (TopicRetention::For(a), TopicRetention::For(b)) => TopicRetention::For(a.max(b)),
     }
-}
-
-fn lock<T>(known: &Mutex<T>) -> MutexGuard<'_, T> {
-    known.lock().unwrap_or_else(PoisonError::into_inner)
 }

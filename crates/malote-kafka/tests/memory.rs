@@ -36,16 +36,16 @@ async fn settled() -> usize {
 #[tokio::test(flavor = "multi_thread")]
 async fn batches_that_unpack_to_far_more_are_read_ahead_within_a_bound() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let (kafka, topic) = (builder(&bootstrap).connect().unwrap(), unique("unpacked"));
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let kafka = builder(&bootstrap).connect().unwrap();
+    let topic = new_topic(&kafka).await;
     let payload: bytes::Bytes = "{\"n\": 1}, ".repeat(SIZE / 10).into();
     let mut publisher = kafka.publisher().await.unwrap();
     for first in (0..RECORDS).step_by(30) {
         let record = |n| Envelope { payload: payload.clone(), ..envelope(&topic, &format!("k{n}"), n) };
-        assert!(all_stored(&send(&mut publisher, (first..first + 30).map(record).collect()).await));
+        store(&mut publisher, (first..first + 30).map(record).collect()).await;
     }
     drop(publisher);
-    let mut member = kafka.subscribe(&unique("slow"), &[topic]).await.unwrap();
+    let mut member = subscribe(&kafka, &unique("slow"), &topic).await;
     read(&mut member, 1).await;
     // it reads ahead, and nothing is taken
     let megabytes = settled().await;

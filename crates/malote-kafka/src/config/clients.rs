@@ -21,8 +21,8 @@ impl Builder {
         Ok(())
     }
 
-    /// Adds what was set, except for what is of no use to this kind of client.
-    fn passed(&self, config: &mut ClientConfig, not: &[&str]) {
+    /// Applies the user's settings, except those that begin with one of `not`.
+    fn apply_user_settings(&self, config: &mut ClientConfig, not: &[&str]) {
         for (key, value) in &self.settings {
             if !not.iter().any(|start| key.starts_with(start)) {
                 put(config, key, value);
@@ -54,7 +54,7 @@ impl Builder {
     /// For looking at topics and creating them.
     pub(crate) fn admin(&self) -> ClientConfig {
         let mut config = self.common();
-        self.passed(&mut config, &[CONSUMER, PRODUCER].concat());
+        self.apply_user_settings(&mut config, &[CONSUMER, PRODUCER].concat());
         config
     }
 
@@ -75,7 +75,7 @@ impl Builder {
             .set("batch.size", "1000000")
             .set("queue.buffering.max.messages", "50000")
             .set("queue.buffering.max.kbytes", "65536");
-        self.passed(&mut config, CONSUMER);
+        self.apply_user_settings(&mut config, CONSUMER);
         if singly {
             put(&mut config, "batch.num.messages", "1");
             put(&mut config, "max.in.flight", "1");
@@ -103,7 +103,7 @@ impl Builder {
             .set("fetch.message.max.bytes", (half.min(1024) * 1024 / UNPACKED).to_string())
             // small queues are soon empty, and then the next records are wanted at once
             .set("fetch.queue.backoff.ms", "20");
-        self.passed(&mut config, PRODUCER);
+        self.apply_user_settings(&mut config, PRODUCER);
         config
     }
 
@@ -118,7 +118,7 @@ impl Builder {
     }
 }
 
-/// Sets a value in the place of what stood there, under either name: of two, librdkafka takes any.
+/// Sets a value and removes its alias: given both, librdkafka would use either.
 fn put(config: &mut ClientConfig, key: &str, value: &str) {
     for other in names(key) {
         config.remove(other);
@@ -147,7 +147,7 @@ mod tests {
         [builder.admin(), usual, singly, receiving, builder.reader("g")]
     }
 
-    /// The client filters what it says a second time, by its level.
+    /// The client filters its log a second time, by level.
     #[test]
     fn what_is_asked_for_with_debug_is_said() {
         let level = |url| Builder::from_url(url).unwrap().consumer("g", 1024).log_level;

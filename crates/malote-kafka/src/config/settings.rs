@@ -3,7 +3,7 @@
 use super::ConfigError;
 
 /// Settings with two names.
-const TWICE: &[[&str; 2]] = &[
+const ALIASES: &[[&str; 2]] = &[
     ["acks", "request.required.acks"],
     ["bootstrap.servers", "metadata.broker.list"],
     ["compression.type", "compression.codec"],
@@ -80,7 +80,7 @@ pub(super) const PRODUCER: &[&str] = &[
 
 /// Both names of a setting that has two, else none.
 pub(super) fn names(key: &str) -> &'static [&'static str] {
-    TWICE.iter().find(|names| names.contains(&key)).map_or(&[], |names| names)
+    ALIASES.iter().find(|names| names.contains(&key)).map_or(&[], |names| names)
 }
 
 /// Whether a setting may have this value.

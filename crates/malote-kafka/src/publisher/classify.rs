@@ -1,4 +1,4 @@
-//! What an error of the client says about a record.
+//! Classifies the client's error for a record.
 
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
@@ -9,7 +9,7 @@ pub(super) enum SendFailure {
     Refused(String),
     /// The broker refused the request it was in; which record is at fault, it does not say.
     Suspect(String),
-    /// Nobody knows.
+    /// It may or may not have been stored.
     Unknown(String),
 }
 

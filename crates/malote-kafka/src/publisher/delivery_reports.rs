@@ -1,12 +1,13 @@
-//! Who has its report, and who still waits.
+//! Collects the delivery reports of the batches in flight.
 //!
 //! One counter per batch instead of one future per record: a report is a store into the batch's list,
 //! and the last one wakes whoever waits for the batch.
 
 use super::{classify::SendFailure, first_records::TopicPartition};
+use crate::lock;
 use malote_core::{Report, Reports};
 use std::sync::{
-    Arc, Mutex, MutexGuard, PoisonError,
+    Arc, Mutex, MutexGuard,
     atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::SeqCst},
 };
 use std::time::{Duration, Instant};
@@ -19,7 +20,7 @@ pub(super) struct DeliveryReports {
     has_ended: AtomicBool,
     batches: Mutex<Vec<Arc<Batch>>>,
     reported: AtomicU64,
-    caution: Arc<AtomicUsize>,
+    suspects: Arc<AtomicUsize>,
     waiting: AtomicUsize,
     moved: Notify,
 }
@@ -34,9 +35,7 @@ impl OpenGuard<'_> {
 }
 
 /// One call of `send`.
-struct Batch {
-    state: Mutex<ReportsState>,
-}
+struct Batch(Mutex<ReportsState>);
 
 struct ReportsState {
     slots: Vec<Slot>,
@@ -66,14 +65,14 @@ pub(super) struct RecordTag {
 }
 
 impl DeliveryReports {
-    /// `caution` is told how many records are in doubt when one of them is at fault.
-    pub(super) fn new(caution: Arc<AtomicUsize>) -> Self {
+    /// When a whole request is refused, `suspects` is raised to the number of unreported records.
+    pub(super) fn new(suspects: Arc<AtomicUsize>) -> Self {
         Self {
             ended: Mutex::default(),
             has_ended: AtomicBool::new(false),
             batches: Mutex::default(),
             reported: AtomicU64::new(0),
-            caution,
+            suspects,
             waiting: AtomicUsize::new(0),
             moved: Notify::new(),
         }
@@ -85,7 +84,7 @@ impl DeliveryReports {
         let slots = std::iter::repeat_with(|| Slot::Unsent).take(count).collect();
         let state =
             ReportsState { slots, left: count, in_flight: 0, moves: 0, seen: (0, Instant::now()), done: Some(done) };
-        let batch = Arc::new(Batch { state: Mutex::new(state) });
+        let batch = Arc::new(Batch(Mutex::new(state)));
         lock(&self.batches).push(batch.clone());
         let unknown = move |_| vec![Report::Unknown("the publisher is gone".into()); count];
         (OpenBatch(batch), Box::pin(async move { reports.await.unwrap_or_else(unknown) }))
@@ -111,16 +110,16 @@ impl DeliveryReports {
     }
 
     /// Reports a failed record. The first failure ends the publisher.
-    pub(super) fn failed(&self, entry: &RecordTag, verdict: SendFailure) {
-        if let SendFailure::Suspect(_) = verdict {
-            self.caution.fetch_max(self.open_records(), SeqCst);
+    pub(super) fn failed(&self, entry: &RecordTag, failure: SendFailure) {
+        if let SendFailure::Suspect(_) = failure {
+            self.suspects.fetch_max(self.open_records(), SeqCst);
         }
-        let (SendFailure::Refused(why) | SendFailure::Suspect(why) | SendFailure::Unknown(why)) = &verdict;
+        let (SendFailure::Refused(why) | SendFailure::Suspect(why) | SendFailure::Unknown(why)) = &failure;
         self.end(why);
-        let why = if matches!(verdict, SendFailure::Refused(_)) { None } else { self.ended() }.unwrap_or(why.clone());
+        let why = if matches!(failure, SendFailure::Refused(_)) { None } else { self.ended() }.unwrap_or(why.clone());
         self.notify(
             entry,
-            match verdict {
+            match failure {
                 SendFailure::Refused(_) => Report::Refused(why),
                 _ => Report::Unknown(why),
             },
@@ -141,16 +140,16 @@ impl DeliveryReports {
 
     /// Records without a report.
     pub(super) fn open_records(&self) -> usize {
-        lock(&self.batches).iter().map(|batch| lock(&batch.state).left).sum()
+        lock(&self.batches).iter().map(|batch| lock(&batch.0).left).sum()
     }
 
     /// Forgets batches that are done, and says whether one has not moved for `limit`.
     pub(super) fn is_stalled(&self, limit: Duration) -> bool {
         let mut batches = lock(&self.batches);
-        batches.retain(|batch| lock(&batch.state).left > 0);
+        batches.retain(|batch| lock(&batch.0).left > 0);
         let now = Instant::now();
         batches.iter().any(|batch| {
-            let mut state = lock(&batch.state);
+            let mut state = lock(&batch.0);
             if state.seen.0 != state.moves {
                 state.seen = (state.moves, now);
             }
@@ -207,12 +206,12 @@ impl OpenBatch {
 
     /// The client is about to get this record, now or when its gate opens.
     pub(super) fn mark_in_flight(&self, at: usize) {
-        self.0.place(at, Slot::InFlight);
+        lock(&self.0.0).put(at, Slot::InFlight);
     }
 
     /// The client did not take it.
     pub(super) fn mark_unsent(&self, at: usize) {
-        self.0.place(at, Slot::Unsent);
+        lock(&self.0.0).put(at, Slot::Unsent);
     }
 }
 
@@ -223,19 +222,15 @@ impl Drop for OpenBatch {
 }
 
 impl Batch {
-    fn place(&self, at: usize, to: Slot) {
-        lock(&self.state).put(at, to);
-    }
-
     fn report(&self, at: usize, report: Report) {
-        let mut state = lock(&self.state);
+        let mut state = lock(&self.0);
         state.put(at, Slot::Reported(report));
         state.notify();
     }
 
     /// Reports the unsent records as unknown, and optionally those in flight.
     fn give_up(&self, why: &str, also_in_flight: bool) {
-        let mut state = lock(&self.state);
+        let mut state = lock(&self.0);
         for at in 0..state.slots.len() {
             let lost = match state.slots[at] {
                 Slot::Unsent => true,
@@ -280,8 +275,4 @@ impl ReportsState {
             let _ = done.send(reports.collect());
         }
     }
-}
-
-fn lock<T>(it: &Mutex<T>) -> MutexGuard<'_, T> {
-    it.lock().unwrap_or_else(PoisonError::into_inner)
 }

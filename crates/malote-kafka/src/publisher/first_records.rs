@@ -4,17 +4,18 @@
 //! it refuses or defers the very first one and takes the second, which was already on its way, then
 //! later records lie before earlier ones, and the idempotent producer does not notice. Once one
 //! record is stored the broker knows the sequence and holds to it. So the first record goes alone,
-//! and those behind it wait here, partition by partition: a partition that is ill holds up no other.
+//! and those behind it wait here, partition by partition: a stalled partition blocks no other.
 
 use super::delivery_reports::RecordTag;
+use crate::lock;
 use malote_core::Envelope;
 use std::{
     collections::{HashMap, VecDeque},
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::Mutex,
 };
 
 /// How many records may wait behind one gate.
-const BEHIND: usize = 10_000;
+const MAX_WAITING: usize = 10_000;
 
 /// A partition of a topic.
 #[derive(Clone, Debug)]
@@ -30,7 +31,7 @@ pub(super) struct PendingRecord {
     pub(super) entry: Box<RecordTag>,
 }
 
-/// What the client said to a record.
+/// The result of enqueuing a record.
 pub(super) enum Enqueued {
     Taken,
     /// No room; the record comes back.
@@ -50,13 +51,9 @@ enum Gate {
 }
 
 impl FirstRecordGates {
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, HashMap<i32, Gate>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Hands a record to the client by `give`, or lets it wait behind its gate.
+    /// Hands a record to the client by `produce`, or lets it wait behind its gate.
     pub(super) fn enqueue(&self, mut pending: PendingRecord, produce: impl Fn(PendingRecord) -> Enqueued) -> Enqueued {
-        let mut gates = self.lock();
+        let mut gates = lock(&self.0);
         let (topic, partition) = (&pending.envelope.topic, pending.partition);
         let partitions = match gates.get_mut(topic) {
             Some(partitions) => partitions,
@@ -64,7 +61,7 @@ impl FirstRecordGates {
         };
         match partitions.get_mut(&partition) {
             Some(Gate::Open) => produce(pending),
-            Some(Gate::Shut(behind)) if behind.len() >= BEHIND => Enqueued::Full(Box::new(pending)),
+            Some(Gate::Shut(behind)) if behind.len() >= MAX_WAITING => Enqueued::Full(Box::new(pending)),
             Some(Gate::Shut(behind)) => {
                 behind.push_back(pending);
                 Enqueued::Taken
@@ -80,10 +77,10 @@ impl FirstRecordGates {
         }
     }
 
-    /// The first record of this partition is stored: lets out what waits, and opens the gate once
-    /// nothing does. False if the client had no room for all of it.
+    /// Call it when a partition's first record is stored: enqueues the waiting records and opens the gate. Returns
+    /// `false` if the client had no room for all of them.
     pub(super) fn open(&self, at: &TopicPartition, produce: impl Fn(PendingRecord) -> Enqueued) -> bool {
-        let mut gates = self.lock();
+        let mut gates = lock(&self.0);
         let Some(gate) = gates.get_mut(&at.topic).and_then(|partitions| partitions.get_mut(&at.partition)) else {
             return true;
         };
@@ -101,6 +98,6 @@ impl FirstRecordGates {
 
     /// The publisher has ended: nothing waits any more.
     pub(super) fn clear(&self) {
-        self.lock().clear();
+        lock(&self.0).clear();
     }
 }

@@ -88,7 +88,7 @@ impl KafkaPublisher {
     async fn check_topics(&mut self, batch: &[Envelope]) -> Result<(), TransportError> {
         if self.topics_checked_at.elapsed() > self.shared.config.watch {
             self.topics_checked_at = Instant::now();
-            tokio::spawn(self.shared.topics.watch());
+            tokio::spawn(self.shared.topics.clone().watch());
         }
         let topics = batch.iter().map(|envelope| envelope.topic.as_str());
         let unknown = self.shared.topics.unknown(topics.filter(|topic| !self.missing.contains(*topic)));

@@ -1,11 +1,11 @@
-//! One producer of the client and the thread that hears from it.
+//! A librdkafka producer, and the thread that polls its delivery reports.
 
 use super::{
     classify::SendFailure,
     delivery_reports::{DeliveryReports, RecordTag},
     first_records::{Enqueued, FirstRecordGates, PendingRecord, TopicPartition},
 };
-use crate::{KafkaShared, log::LogLimiter};
+use crate::{KafkaShared, lock, log::LogLimiter};
 use malote_core::{Envelope, Report, TransportError, wire};
 use rdkafka::{
     ClientContext,
@@ -15,7 +15,7 @@ use rdkafka::{
     producer::{BaseProducer, BaseRecord, DeliveryResult, Producer, ProducerContext, PurgeConfig},
 };
 use std::{
-    sync::{Arc, Mutex, OnceLock, PoisonError, Weak, atomic::Ordering},
+    sync::{Arc, Mutex, OnceLock, Weak, atomic::Ordering},
     thread,
     time::Duration,
 };
@@ -150,23 +150,23 @@ impl ProducerState {
             return Enqueued::Full(Box::new(PendingRecord { partition, envelope, entry }));
         }
         // the client looked at this very record, so a refusal is certain
-        let verdict = SendFailure::of(&error, true);
-        if let SendFailure::Refused(why) = verdict {
+        let failure = SendFailure::of(&error, true);
+        if let SendFailure::Refused(why) = failure {
             self.reports.notify(&entry, Report::Refused(why));
             return Enqueued::Refused;
         }
-        self.reports.failed(&entry, verdict);
+        self.reports.failed(&entry, failure);
         Enqueued::Ended
     }
 
     fn open(&self, at: TopicPartition) {
         if !self.gates.open(&at, |pending| self.produce(pending)) {
-            self.half_open.lock().unwrap_or_else(PoisonError::into_inner).push(at);
+            lock(&self.half_open).push(at);
         }
     }
 
     fn open_rest(&self) {
-        let half_open = std::mem::take(&mut *self.half_open.lock().unwrap_or_else(PoisonError::into_inner));
+        let half_open = std::mem::take(&mut *lock(&self.half_open));
         for at in half_open {
             self.open(at);
         }
@@ -181,7 +181,7 @@ fn headers(envelope: &Envelope) -> Option<OwnedHeaders> {
     headers
 }
 
-/// Takes the client's calls.
+/// The producer's callbacks.
 pub(super) struct DeliveryContext {
     state: Arc<ProducerState>,
     /// Whether each record has a request of its own.

@@ -1,7 +1,7 @@
 //! The consumer's rebalance and commit callbacks.
 
 use super::shared::{SharedState, TopicPartition};
-use crate::log::LogLimiter;
+use crate::{lock, log::LogLimiter};
 use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
     config::RDKafkaLogLevel,
@@ -11,7 +11,7 @@ use rdkafka::{
 use std::{
     collections::HashMap,
     sync::{
-        Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak,
+        Arc, Mutex, MutexGuard, OnceLock, Weak,
         atomic::{AtomicU32, Ordering::Relaxed},
     },
     thread::Thread,
@@ -28,28 +28,28 @@ pub(super) struct GroupContext {
     pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
     queues: Mutex<PartitionQueues>,
     /// The number of assignments received, including empty ones.
-    shares: AtomicU32,
+    assignments: AtomicU32,
     thread: Thread,
 }
 
 impl GroupContext {
     /// `thread` is woken when a partition has records.
     pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread) -> Self {
-        let (limiter, consumer, queues, shares) = Default::default();
-        Self { group, shared_state, limiter, consumer, queues, shares, thread }
+        let (limiter, consumer, queues, assignments) = Default::default();
+        Self { group, shared_state, limiter, consumer, queues, assignments, thread }
     }
 
-    pub(super) fn shares(&self) -> u32 {
-        self.shares.load(Relaxed)
+    pub(super) fn assignments(&self) -> u32 {
+        self.assignments.load(Relaxed)
     }
 
     pub(super) fn queues(&self) -> MutexGuard<'_, PartitionQueues> {
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.queues)
     }
 
     /// Each partition gets a queue of its own before its first record comes.
     fn assigned(&self, list: &TopicPartitionList) {
-        self.shares.fetch_add(1, Relaxed);
+        self.assignments.fetch_add(1, Relaxed);
         let Some(consumer) = self.consumer.get().and_then(Weak::upgrade) else { return };
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());

@@ -203,7 +203,7 @@ fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         topic: message.topic().to_owned(),
         partition: message.partition(),
         offset: message.offset(),
-        assignment: 0, // the ledger's business
+        assignment: 0, // set by `SharedState::push`
     };
     Delivery { place, record }
 }

@@ -9,7 +9,7 @@ use std::sync::{
 };
 
 /// What all members of a process together may have in their clients, in KiB.
-const MOST: u32 = 64 * 1024;
+const PROCESS_LIMIT: u32 = 64 * 1024;
 
 /// What is free, in KiB.
 #[derive(Clone)]
@@ -17,7 +17,7 @@ pub(crate) struct ReadAhead(Arc<AtomicU32>);
 
 impl Default for ReadAhead {
     fn default() -> Self {
-        Self(Arc::new(AtomicU32::new(MOST)))
+        Self(Arc::new(AtomicU32::new(PROCESS_LIMIT)))
     }
 }
 
@@ -63,10 +63,10 @@ mod tests {
         let free = ReadAhead::default();
         let members: Vec<Reservation> = (0..40).map(|_| free.take()).collect();
         let all: u32 = members.iter().map(|taken| taken.of_each(100) * 100).sum();
-        assert!((MOST / 2..=MOST).contains(&all), "{all}");
-        assert_eq!(members[0].of_each(6), MOST / 2 / 6);
+        assert!((PROCESS_LIMIT / 2..=PROCESS_LIMIT).contains(&all), "{all}");
+        assert_eq!(members[0].of_each(6), PROCESS_LIMIT / 2 / 6);
         drop(members);
-        assert_eq!(free.take().of_each(1), MOST / 2, "who leaves gives it back");
+        assert_eq!(free.take().of_each(1), PROCESS_LIMIT / 2, "who leaves gives it back");
         assert!(Arc::ptr_eq(&ReadAhead::of_process().0, &ReadAhead::of_process().0), "of all transports together");
     }
 }

@@ -1,10 +1,11 @@
 //! State shared between the member's thread and the consumer: buffered records and per-partition offsets.
 
+use crate::lock;
 use malote_core::{Delivery, RecordOffset, TransportError};
 use std::{
     collections::{HashMap, HashSet, VecDeque},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc, Mutex, MutexGuard,
         atomic::{AtomicU64, Ordering},
     },
 };
@@ -31,7 +32,7 @@ struct Partitions {
     /// Paused partitions.
     held: HashSet<TopicPartition>,
     /// Their buffered records and bytes.
-    aside: (usize, usize),
+    held_size: (usize, usize),
     assigned: HashMap<TopicPartition, PartitionProgress>,
     failed: Option<String>,
 }
@@ -44,7 +45,7 @@ struct PartitionProgress {
     /// The one that was committed, or is on its way.
     committed: Option<i64>,
     /// Whether a record of it has come.
-    met: bool,
+    has_received: bool,
 }
 
 impl SharedState {
@@ -53,7 +54,7 @@ impl SharedState {
     }
 
     fn locked(&self) -> MutexGuard<'_, Partitions> {
-        self.locked.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.locked)
     }
 
     /// The partition is this member's from now on.
@@ -61,7 +62,7 @@ impl SharedState {
         let assignment = self.assignments.fetch_add(1, Ordering::Relaxed) + 1;
         self.locked()
             .assigned
-            .insert(at, PartitionProgress { assignment, acknowledged: None, committed: None, met: false });
+            .insert(at, PartitionProgress { assignment, acknowledged: None, committed: None, has_received: false });
     }
 
     /// Revokes a partition: drops its buffered records and ignores later acknowledgements. Returns the offset still to
@@ -71,13 +72,13 @@ impl SharedState {
         let progress = locked.assigned.remove(at);
         locked.buffer.retain(|delivery| !is_of(&delivery.place, at));
         locked.bytes = locked.buffer.iter().map(size).sum();
-        locked.put_aside();
+        locked.count_held();
         progress.and_then(|progress| progress.due())
     }
 
-    /// Whether no record of the partition has come under its present assignment; one has from now on.
+    /// Returns `true` once per assignment, for the partition's first record.
     pub(super) fn is_first(&self, at: &TopicPartition) -> bool {
-        self.locked().assigned.get_mut(at).is_some_and(|progress| !std::mem::replace(&mut progress.met, true))
+        self.locked().assigned.get_mut(at).is_some_and(|progress| !std::mem::replace(&mut progress.has_received, true))
     }
 
     /// Takes in a record. False if it is not of a present assignment.
@@ -90,7 +91,7 @@ impl SharedState {
         locked.bytes += size;
         locked.buffer.push_back(delivery);
         if locked.held.contains(&at) {
-            locked.aside = (locked.aside.0 + 1, locked.aside.1 + size);
+            locked.held_size = (locked.held_size.0 + 1, locked.held_size.1 + size);
         }
         drop(locked);
         self.arrived.notify_one();
@@ -105,7 +106,7 @@ impl SharedState {
     pub(super) fn hold(&self, partitions: &[TopicPartition]) {
         let mut locked = self.locked();
         locked.held = partitions.iter().cloned().collect();
-        locked.put_aside();
+        locked.count_held();
     }
 
     pub(super) fn is_held(&self, at: &TopicPartition) -> bool {
@@ -124,7 +125,7 @@ impl SharedState {
 
     fn try_take(&self, most: usize) -> Result<Option<(Vec<Delivery>, bool)>, TransportError> {
         let mut locked = self.locked();
-        if locked.buffer.len() == locked.aside.0 {
+        if locked.buffer.len() == locked.held_size.0 {
             return match &locked.failed {
                 Some(why) => Err(TransportError::lasting("receiving from Kafka", why.clone())),
                 None => Ok(None),
@@ -133,7 +134,7 @@ impl SharedState {
         let was_full = locked.is_full();
         let taken = locked.drain(most);
         locked.bytes -= taken.iter().map(size).sum::<usize>();
-        if locked.buffer.len() > locked.aside.0 {
+        if locked.buffer.len() > locked.held_size.0 {
             self.arrived.notify_one();
         }
         Ok(Some((taken, was_full && !locked.is_full())))
@@ -145,7 +146,7 @@ impl SharedState {
         self.arrived.notify_one();
     }
 
-    /// Takes in what was handled, if it was delivered under the present assignment.
+    /// Records acknowledgements, ignoring those of earlier assignments.
     pub(super) fn acknowledge(&self, handled: &[RecordOffset]) {
         let mut locked = self.locked();
         for place in handled {
@@ -156,7 +157,7 @@ impl SharedState {
         }
     }
 
-    /// What is acknowledged and not committed yet; counts as committed from now on.
+    /// Returns the acknowledged offsets that are still to be committed, and marks them as committed.
     pub(super) fn due(&self) -> Vec<(TopicPartition, i64)> {
         let mut locked = self.locked();
         let due = locked.assigned.iter_mut().filter_map(|(at, progress)| {
@@ -180,13 +181,13 @@ impl SharedState {
 
 impl Partitions {
     fn is_full(&self) -> bool {
-        let (records, bytes) = self.aside;
+        let (records, bytes) = self.held_size;
         self.buffer.len() - records >= RECORDS || self.bytes - bytes >= BYTES
     }
 
-    fn put_aside(&mut self) {
+    fn count_held(&mut self) {
         let held = self.buffer.iter().filter(|delivery| is_held(&self.held, &delivery.place));
-        self.aside = held.fold((0, 0), |(records, bytes), delivery| (records + 1, bytes + size(delivery)));
+        self.held_size = held.fold((0, 0), |(records, bytes), delivery| (records + 1, bytes + size(delivery)));
     }
 
     /// The first ones that are not held, in their order.
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_full_ledger_takes_no_more_until_something_is_taken() {
+    async fn a_full_buffer_takes_no_more_until_something_is_taken() {
         let shared_state = shared_state();
         let mut offsets = 0..;
         while !shared_state.is_full() {

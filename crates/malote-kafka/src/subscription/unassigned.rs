@@ -36,14 +36,14 @@ const CHECKS: u32 = 3;
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The unassigned partitions; `None` during a rebalance.
-type Ownerless = KafkaResult<Option<BTreeSet<(String, i32)>>>;
+type Unassigned = KafkaResult<Option<BTreeSet<(String, i32)>>>;
 
 /// A static member's observations of its group.
 pub(super) struct UnassignedWatch {
     admin: Arc<AdminClient<LoggingContext>>,
     topics: Vec<String>,
     next: Instant,
-    asked: Option<Receiver<Ownerless>>,
+    asked: Option<Receiver<Unassigned>>,
     seen: u32,
 }
 
@@ -55,7 +55,7 @@ impl UnassignedWatch {
     /// Checks if due, without blocking. Returns whether this was the last check.
     pub(super) fn check(&mut self, consumer: &BaseConsumer<GroupContext>) -> bool {
         let context = consumer.context();
-        match context.shares() {
+        match context.assignments() {
             0 => return false,
             1 => {}
             // it was there when the group was rebalanced, and so are those that owe another one
@@ -77,8 +77,8 @@ impl UnassignedWatch {
         }
     }
 
-    /// What was found, if a question was answered. Asks the next one when it is time to.
-    fn answer(&mut self, group: &str) -> Option<Ownerless> {
+    /// Returns the result of a finished query, and starts the next one when it is due.
+    fn answer(&mut self, group: &str) -> Option<Unassigned> {
         let answer = self.asked.as_ref().map(Receiver::try_recv);
         if matches!(answer, Some(Err(TryRecvError::Empty))) || (answer.is_none() && Instant::now() < self.next) {
             return None;
@@ -88,11 +88,11 @@ impl UnassignedWatch {
             self.next = Instant::now() + EVERY;
             return answer.ok();
         }
-        let (told, asked) = sync_channel(1);
+        let (reply, asked) = sync_channel(1);
         let (admin, group, topics) = (self.admin.clone(), group.to_owned(), self.topics.clone());
         let asking = move || {
             // the member may have left meanwhile
-            let _ = told.send(find(&admin, &group, &topics));
+            let _ = reply.send(find(&admin, &group, &topics));
         };
         // where no thread can be had the channel is closed, and it is asked again
         let _ = thread::Builder::new().name("malote-kafka-who".into()).spawn(asking);
@@ -112,11 +112,11 @@ impl UnassignedWatch {
     }
 }
 
-fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> Ownerless {
+fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> Unassigned {
     let groups = admin.inner().fetch_group_list(Some(group), QUERY_TIMEOUT)?;
     let Some(group) = groups.groups().iter().find(|group| group.state() == "Stable") else { return Ok(None) };
-    let shares = group.members().iter().filter_map(|member| member.assignment());
-    let owned: BTreeSet<_> = shares.flat_map(|share| read(share).unwrap_or_default()).collect();
+    let assignments = group.members().iter().filter_map(|member| member.assignment());
+    let owned: BTreeSet<_> = assignments.flat_map(|assignment| read(assignment).unwrap_or_default()).collect();
     let mut unowned = BTreeSet::new();
     // all are asked for: some brokers create one that is asked for by name
     for found in admin.inner().fetch_metadata(None, QUERY_TIMEOUT)?.topics() {
@@ -128,9 +128,9 @@ fn find(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> 
     Ok(Some(unowned))
 }
 
-/// The partitions of a member's share, as Kafka's consumers write it: a version, then by topic their numbers.
-fn read(mut share: &[u8]) -> Option<Vec<(String, i32)>> {
-    let bytes = &mut share;
+/// Decodes a consumer protocol assignment: a version, then the partition numbers by topic.
+fn read(mut assignment: &[u8]) -> Option<Vec<(String, i32)>> {
+    let bytes = &mut assignment;
     let mut partitions = Vec::new();
     take(bytes, 2)?;
     for _ in 0..number(bytes)? {
@@ -156,12 +156,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_share_is_read_and_one_that_is_cut_is_none() {
-        let share = b"\0\x03\0\0\0\x02\0\x01a\0\0\0\x02\0\0\0\0\0\0\0\x07\0\x02bc\0\0\0\x01\0\0\0\x01\0\0\0\0";
+    fn an_assignment_is_read_and_one_that_is_cut_is_none() {
+        let assignment = b"\0\x03\0\0\0\x02\0\x01a\0\0\0\x02\0\0\0\0\0\0\0\x07\0\x02bc\0\0\0\x01\0\0\0\x01\0\0\0\0";
         let partitions = [("a", 0), ("a", 7), ("bc", 1)].map(|(topic, number)| (topic.to_owned(), number));
-        assert_eq!(read(share).as_deref(), Some(&partitions[..]));
-        let end = share.len() - 4; // other data follow
-        assert!((0..end).all(|length| read(&share[..length]).is_none()));
+        assert_eq!(read(assignment).as_deref(), Some(&partitions[..]));
+        let end = assignment.len() - 4; // other data follow
+        assert!((0..end).all(|length| read(&assignment[..length]).is_none()));
         assert_eq!(read(b"\0\0\xff\xff\xff\xff"), Some(vec![]));
     }
 }

@@ -6,19 +6,42 @@ use bytes::Bytes;
 use chrono::{DateTime, Utc};
 use malote_core::{Delivery, Envelope, Publisher, RecordOffset, Report, Reports, Subscription, Transport, wire};
 use malote_kafka::{Builder, Kafka};
-use std::{future::Future, time::Duration};
+use rdkafka::{
+    ClientConfig,
+    admin::{AdminClient, AdminOptions, NewTopic, TopicReplication},
+    client::DefaultClientContext,
+};
+use std::{ops::Range, time::Duration};
 use uuid::Uuid;
+
+pub use malote_testkit::servers::unique;
 
 /// Far more than anything here takes.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
-pub fn unique(prefix: &str) -> String {
-    malote_testkit::servers::unique(prefix)
-}
-
-/// Three partitions and a topic with a name of its own.
+/// A transport with three partitions.
 pub fn builder(bootstrap: &str) -> Builder {
     Kafka::builder(bootstrap).partitions(3)
+}
+
+/// Acknowledgements are committed only when partitions are revoked or the member leaves.
+pub fn lazy(bootstrap: &str) -> Builder {
+    builder(bootstrap).commit_every(Duration::from_secs(3600)).session(Duration::from_secs(6))
+}
+
+pub fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
+    ClientConfig::new().set("bootstrap.servers", bootstrap).create().unwrap()
+}
+
+/// Creates a topic with a name of its own.
+pub async fn new_topic(kafka: &Kafka) -> String {
+    let topic = unique("topic");
+    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    topic
+}
+
+pub async fn subscribe(kafka: &Kafka, group: &str, topic: &str) -> Box<dyn Subscription> {
+    kafka.subscribe(group, &[topic.to_owned()]).await.expect("a member")
 }
 
 /// An envelope whose payload is its number.
@@ -26,7 +49,12 @@ pub fn envelope(topic: &str, key: &str, number: usize) -> Envelope {
     sized(topic, key, number, 0)
 }
 
-/// The same with an uncompressible payload of about `size` bytes.
+/// Numbered envelopes, spread over so many keys.
+pub fn envelopes(topic: &str, numbers: Range<usize>, keys: usize) -> Vec<Envelope> {
+    numbers.map(|n| envelope(topic, &format!("k{}", n % keys), n)).collect()
+}
+
+/// An envelope with an uncompressible payload of about `size` bytes.
 pub fn sized(topic: &str, key: &str, number: usize, size: usize) -> Envelope {
     let filler: String = (0..size).map(|_| fastrand::alphanumeric()).collect();
     Envelope {
@@ -49,10 +77,7 @@ pub fn sized(topic: &str, key: &str, number: usize, size: usize) -> Envelope {
 
 /// Fails the test rather than wait for ever.
 pub async fn soon<T>(what: &str, future: impl Future<Output = T>) -> T {
-    match tokio::time::timeout(PATIENCE, future).await {
-        Ok(value) => value,
-        Err(_) => panic!("{what} does not happen"),
-    }
+    tokio::time::timeout(PATIENCE, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
 }
 
 /// Sends a batch and waits for its reports.
@@ -61,8 +86,19 @@ pub async fn send(publisher: &mut Box<dyn Publisher>, batch: Vec<Envelope>) -> V
     soon("the reports", reports).await
 }
 
-pub fn all_stored(reports: &[Report]) -> bool {
-    reports.iter().all(|report| *report == Report::Stored)
+/// Sends a batch, all of which has to be stored.
+pub async fn store(publisher: &mut Box<dyn Publisher>, batch: Vec<Envelope>) {
+    assert_stored(&send(publisher, batch).await);
+}
+
+#[track_caller]
+pub fn assert_stored(reports: &[Report]) {
+    assert_eq!(reports.iter().find(|report| **report != Report::Stored), None);
+}
+
+#[track_caller]
+pub fn assert_unknown(reports: &[Report]) {
+    assert!(reports.iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
 }
 
 /// The sequence number of a delivered envelope.
@@ -81,6 +117,15 @@ pub async fn read(subscription: &mut Box<dyn Subscription>, count: usize) -> Vec
     read
 }
 
+/// Reads until nothing has come for two seconds.
+pub async fn rest(member: &mut Box<dyn Subscription>) -> Vec<Delivery> {
+    let mut read = Vec::new();
+    while let Ok(more) = tokio::time::timeout(Duration::from_secs(2), member.next(1000)).await {
+        read.extend(more.unwrap());
+    }
+    read
+}
+
 /// Reads whatever is on the topics now, in order per partition, as a member of a group of its own,
 /// until a marker sent to every partition of each topic has come.
 pub async fn whole_topic(kafka: &Kafka, topic: &str) -> Vec<Delivery> {
@@ -93,8 +138,8 @@ pub async fn whole_topic(kafka: &Kafka, topic: &str) -> Vec<Delivery> {
     });
     let marks: Vec<_> = mark.collect();
     let mut left = marks.len();
-    assert!(all_stored(&send(&mut publisher, marks).await), "markers are stored");
-    let mut subscription = kafka.subscribe(&unique("reader"), &[topic.to_owned()]).await.expect("a member");
+    store(&mut publisher, marks).await;
+    let mut subscription = subscribe(kafka, &unique("reader"), topic).await;
     let mut read = Vec::new();
     while left > 0 {
         for delivery in soon("the rest of the topic", subscription.next(1000)).await.expect("records") {
@@ -125,23 +170,18 @@ pub fn first_occurrences(numbers: impl IntoIterator<Item = usize>) -> Vec<usize>
 
 /// Creates a topic of three partitions with settings of its own.
 pub async fn create(bootstrap: &str, topic: &str, settings: &[(&str, &str)]) {
-    use rdkafka::admin::{AdminClient, AdminOptions, NewTopic, TopicReplication};
-    let admin: AdminClient<_> =
-        rdkafka::ClientConfig::new().set("bootstrap.servers", bootstrap).create().expect("an admin client");
     let new = NewTopic::new(topic, 3, TopicReplication::Fixed(1));
     let new = settings.iter().fold(new, |new, (key, value)| new.set(key, value));
-    let results = admin.create_topics([&new], &AdminOptions::new()).await.expect("an answer");
+    let results = admin(bootstrap).create_topics([&new], &AdminOptions::new()).await.expect("an answer");
     assert!(results.iter().all(Result::is_ok), "{results:?}");
 }
 
 /// A new topic with so many records, of fifty keys.
 pub async fn filled(kafka: &Kafka, count: usize) -> String {
-    let topic = unique("filled");
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(kafka).await;
     let mut publisher = kafka.publisher().await.unwrap();
     for from in (0..count).step_by(1000) {
-        let rows = (from..count.min(from + 1000)).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
-        assert!(all_stored(&send(&mut publisher, rows).await));
+        store(&mut publisher, envelopes(&topic, from..count.min(from + 1000), 50)).await;
     }
     topic
 }

@@ -9,15 +9,10 @@ use malote_core::{TopicRetention, Transport};
 use malote_testkit::servers;
 use rdkafka::{
     ClientConfig, Offset, TopicPartitionList,
-    admin::{AdminClient, AdminOptions},
-    client::DefaultClientContext,
+    admin::AdminOptions,
     consumer::{BaseConsumer, Consumer},
 };
 use std::{collections::BTreeSet, time::Duration};
-
-fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
-    ClientConfig::new().set("bootstrap.servers", bootstrap).create().unwrap()
-}
 
 /// What a group has committed of each partition; none counts as 0.
 async fn committed(bootstrap: &str, group: &str, topic: &str) -> Vec<i64> {
@@ -41,7 +36,7 @@ async fn ac_041_a_group_without_a_position_starts_at_the_oldest_record() {
     let kafka = builder(&bootstrap).session(Duration::from_secs(6)).connect().unwrap();
     let (topic, group) = (filled(&kafka, 100).await, unique("new"));
     for again in 0..2 {
-        let mut member = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+        let mut member = subscribe(&kafka, &group, &topic).await;
         let all = read(&mut member, 100).await;
         assert_eq!(all.iter().map(number).collect::<BTreeSet<_>>().len(), 100, "time {again}");
         member.acknowledge(&places(&all)).await.unwrap();
@@ -57,16 +52,13 @@ async fn ac_041_a_group_without_a_position_starts_at_the_oldest_record() {
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_042_a_former_owner_takes_no_offset_back() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let kafka =
-        builder(&bootstrap).commit_every(Duration::from_secs(3600)).session(Duration::from_secs(6)).connect().unwrap();
+    let kafka = lazy(&bootstrap).connect().unwrap();
     let (topic, group) = (filled(&kafka, 900).await, unique("former"));
-    let mut first = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut first = subscribe(&kafka, &group, &topic).await;
     let before = read(&mut first, 900).await;
-    let mut second = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut second = subscribe(&kafka, &group, &topic).await;
     let mut theirs = soon("the second member's share", second.next(1000)).await.unwrap();
-    while let Ok(more) = tokio::time::timeout(Duration::from_secs(2), second.next(1000)).await {
-        theirs.extend(more.unwrap());
-    }
+    theirs.extend(rest(&mut second).await);
     second.acknowledge(&places(&theirs)).await.unwrap();
     second.close().await;
     let moved: BTreeSet<i32> = theirs.iter().map(|delivery| delivery.place.partition).collect();
@@ -76,7 +68,7 @@ async fn ac_042_a_former_owner_takes_no_offset_back() {
     // a record of each partition shows that they have come back
     let mut publisher = kafka.publisher().await.unwrap();
     let rows = (0..3).map(|partition| envelope(&topic, &key_of(partition, 3), 900)).collect();
-    assert!(all_stored(&send(&mut publisher, rows).await));
+    store(&mut publisher, rows).await;
     let mut back = BTreeSet::new();
     while !moved.is_subset(&back) {
         let come = soon("the partitions come back", first.next(1000)).await.unwrap();
@@ -95,7 +87,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
     let Some(bootstrap) = servers::kafka() else { return };
     let kafka = builder(&bootstrap).session(Duration::from_secs(6)).connect().unwrap();
     let (topic, group) = (filled(&kafka, 600).await, unique("away"));
-    let mut member = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut member = subscribe(&kafka, &group, &topic).await;
     let all = read(&mut member, 600).await;
     member.acknowledge(&places(all.iter().filter(|delivery| delivery.place.offset < 20))).await.unwrap();
     member.close().await;
@@ -110,7 +102,7 @@ async fn ac_045_a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so
     let log_capture = LogCapture::listen();
     let left: BTreeSet<usize> = all.iter().filter(|delivery| delivery.place.offset >= 33).map(number).collect();
     for group in [&group, &unique("later")] {
-        let mut member = kafka.subscribe(group, std::slice::from_ref(&topic)).await.unwrap();
+        let mut member = subscribe(&kafka, group, &topic).await;
         let rest = read(&mut member, left.len()).await;
         assert_eq!(rest.iter().map(number).collect::<BTreeSet<_>>(), left);
         member.acknowledge(&places(&rest)).await.unwrap();

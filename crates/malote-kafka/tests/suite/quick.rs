@@ -75,7 +75,7 @@ async fn ac_040_a_row_counts_as_stored_only_by_its_own_report() {
     let mixed = || (0..200).map(|n| envelope(if n % 4 == 0 { "ill" } else { "well" }, &format!("k{n}"), n)).collect();
 
     let mut publisher = kafka.publisher().await.unwrap();
-    assert!(all_stored(&send(&mut publisher, mixed()).await));
+    store(&mut publisher, mixed()).await;
     mock.broker_round_trip_time(2, Duration::from_secs(600)).unwrap(); // stored, and the answer never comes
     let reports = send(&mut publisher, mixed()).await;
     for (at, report) in reports.iter().enumerate() {
@@ -87,13 +87,12 @@ async fn ac_040_a_row_counts_as_stored_only_by_its_own_report() {
     mock.broker_round_trip_time(2, Duration::ZERO).unwrap();
 
     let mut publisher = kafka.publisher().await.unwrap();
-    assert!(all_stored(&send(&mut publisher, mixed()).await));
+    store(&mut publisher, mixed()).await;
     mock.request_errors(RDKafkaApiKey::Produce, &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS; 10_000]);
-    let reports = send(&mut publisher, mixed()).await;
-    assert!(reports.iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
+    assert_unknown(&send(&mut publisher, mixed()).await);
     mock.clear_request_errors(RDKafkaApiKey::Produce);
     let mut publisher = kafka.publisher().await.unwrap();
-    assert!(all_stored(&send(&mut publisher, mixed()).await), "it goes on by itself");
+    store(&mut publisher, mixed()).await;
 }
 
 /// An error that passes is tried again within the limit.
@@ -107,8 +106,7 @@ async fn a_passing_error_is_not_seen() {
         &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS, RDKafkaRespErr::RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT],
     );
     let mut publisher = kafka.publisher().await.unwrap();
-    let reports = send(&mut publisher, (0..100).map(|n| envelope("t", &format!("k{n}"), n)).collect()).await;
-    assert!(all_stored(&reports), "{reports:?}");
+    store(&mut publisher, envelopes("t", 0..100, 100)).await;
 }
 
 /// Who may write to a topic is changed by people. Until they have, its records wait as for a broker that is away: none of
@@ -118,13 +116,12 @@ async fn a_topic_that_may_not_be_written_to_refuses_no_record() {
     let mock = MockCluster::new(1).unwrap();
     mock.create_topic("t", 3, 1).unwrap();
     let kafka = builder(&mock.bootstrap_servers()).connect().unwrap();
-    let rows = || (0..100).map(|n| envelope("t", &format!("k{n}"), n)).collect();
+    let rows = || envelopes("t", 0..100, 100);
     let forbidden = RDKafkaRespErr::RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
     mock.request_errors(RDKafkaApiKey::Produce, &[forbidden; 1_000]);
-    let reports = send(&mut kafka.publisher().await.unwrap(), rows()).await;
-    assert!(reports.iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
+    assert_unknown(&send(&mut kafka.publisher().await.unwrap(), rows()).await);
     mock.clear_request_errors(RDKafkaApiKey::Produce);
-    assert!(all_stored(&send(&mut kafka.publisher().await.unwrap(), rows()).await));
+    store(&mut kafka.publisher().await.unwrap(), rows()).await;
 }
 
 /// A batch without records has its reports at once.
@@ -155,6 +152,10 @@ fn settings_that_break_a_promise_are_refused() {
         ("allow.auto.create.topics", "true"),
         ("message.timeout.ms", "5000"),
         ("isolation.level", "read_uncommitted"),
+        // nor does a setting get around its check by its other name
+        ("request.required.acks", "1"),
+        ("delivery.timeout.ms", "1"),
+        ("auto.commit.enable", "true"),
     ] {
         let error = Kafka::builder("localhost").set(key, value).connect().unwrap_err();
         assert!(matches!(&error, ConfigError::Fixed { key: k, .. } if k == key), "{error}");
@@ -170,15 +171,6 @@ fn a_mechanism_that_needs_tokens_is_refused() {
             let error = Kafka::builder("localhost").set(name, value).connect().unwrap_err().to_string();
             assert!(error.contains(name) && error.contains("tokens"), "{error}");
         }
-    }
-}
-
-/// A setting cannot get around its check by its other name.
-#[test]
-fn a_promise_holds_under_either_name_of_a_setting() {
-    for (key, value) in [("request.required.acks", "1"), ("delivery.timeout.ms", "1"), ("auto.commit.enable", "true")] {
-        let error = Kafka::builder("localhost").set(key, value).connect().unwrap_err();
-        assert!(matches!(&error, ConfigError::Fixed { key: k, .. } if k == key), "{error}");
     }
 }
 

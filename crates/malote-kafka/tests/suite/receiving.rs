@@ -2,12 +2,12 @@
 //! broker.
 
 use crate::common::*;
-use malote_core::{Delivery, Subscription, Transport};
-use malote_kafka::{Builder, Kafka};
+use malote_core::{Delivery, Transport};
+use malote_kafka::Kafka;
 use malote_testkit::servers;
 use rdkafka::{
     ClientConfig, ClientContext,
-    admin::{AdminClient, AdminOptions, NewPartitions},
+    admin::{AdminOptions, NewPartitions},
     consumer::{BaseConsumer, Consumer, ConsumerContext, Rebalance},
     producer::{BaseProducer, BaseRecord, Producer},
 };
@@ -18,22 +18,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Acknowledgements are committed only when partitions are revoked or the member leaves.
-fn lazy(bootstrap: &str) -> Builder {
-    builder(bootstrap).commit_every(Duration::from_secs(3600)).session(Duration::from_secs(6))
-}
-
 fn partitions(deliveries: &[Delivery]) -> BTreeSet<i32> {
     deliveries.iter().map(|delivery| delivery.place.partition).collect()
-}
-
-/// Whatever comes within a short while of silence.
-async fn rest(member: &mut Box<dyn Subscription>) -> Vec<Delivery> {
-    let mut read = Vec::new();
-    while let Ok(more) = tokio::time::timeout(Duration::from_secs(2), member.next(1000)).await {
-        read.extend(more.unwrap());
-    }
-    read
 }
 
 /// A handler that takes longer than the client's limit between two polls keeps its partitions.
@@ -43,7 +29,7 @@ async fn a_slow_handler_loses_no_membership() {
     let kafka =
         builder(&bootstrap).session(Duration::from_secs(2)).set("max.poll.interval.ms", "2000").connect().unwrap();
     let topic = filled(&kafka, 20_000).await;
-    let mut member = kafka.subscribe(&unique("slow"), &[topic]).await.unwrap();
+    let mut member = subscribe(&kafka, &unique("slow"), &topic).await;
     let mut read = read(&mut member, 10).await;
     tokio::time::sleep(Duration::from_secs(5)).await; // what is tested: a handler at work for longer than every limit
     while read.len() < 20_000 {
@@ -64,13 +50,13 @@ async fn places_of_a_former_assignment_count_for_nothing() {
     let kafka = lazy(&bootstrap).connect().unwrap();
     let topic = filled(&kafka, 3_000).await;
     let group = unique("former");
-    let mut first = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut first = subscribe(&kafka, &group, &topic).await;
     let mut before = Vec::new();
     while partitions(&before).len() < 3 {
         before.extend(soon("records of each partition", first.next(100)).await.unwrap());
     }
     // the second member gets at least one partition; the first has records of it in its buffer
-    let mut second = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut second = subscribe(&kafka, &group, &topic).await;
     let moved = partitions(&soon("the second member's share", second.next(1000)).await.unwrap());
     let late = rest(&mut first).await;
     assert!(partitions(&late).is_disjoint(&moved), "{moved:?} is not the first member's any more");
@@ -80,7 +66,7 @@ async fn places_of_a_former_assignment_count_for_nothing() {
 
     first.acknowledge(&places(&before)).await.unwrap();
     first.close().await;
-    let mut third = kafka.subscribe(&group, &[topic]).await.unwrap();
+    let mut third = subscribe(&kafka, &group, &topic).await;
     let again = rest(&mut third).await;
     let of_moved = |d: &&Delivery| moved.contains(&d.place.partition);
     let lowest = again.iter().filter(of_moved).map(|d| d.place.offset).min();
@@ -95,16 +81,16 @@ async fn acknowledgements_are_committed_before_a_partition_leaves() {
     let kafka = lazy(&bootstrap).connect().unwrap();
     let topic = filled(&kafka, 900).await;
     let group = unique("leaving");
-    let mut first = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut first = subscribe(&kafka, &group, &topic).await;
     let all = read(&mut first, 900).await;
     first.acknowledge(&places(&all)).await.unwrap();
-    let mut second = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut second = subscribe(&kafka, &group, &topic).await;
     // a record for each partition shows which ones have moved
     let mut publisher = kafka.publisher().await.unwrap();
     let deadline = Instant::now() + PATIENCE;
     let got = loop {
         let rows = (0..3).map(|p| envelope(&topic, &key_of(p, 3), 900)).collect();
-        assert!(all_stored(&send(&mut publisher, rows).await));
+        store(&mut publisher, rows).await;
         if let Ok(got) = tokio::time::timeout(Duration::from_secs(1), second.next(10_000)).await {
             break got.unwrap();
         }
@@ -126,23 +112,20 @@ async fn ac_038_a_raised_partition_count_moves_no_key() {
         .connect()
         .unwrap();
     let topic = filled(&kafka, 50).await;
-    let mut member = kafka.subscribe(&unique("grown"), std::slice::from_ref(&topic)).await.unwrap();
+    let mut member = subscribe(&kafka, &unique("grown"), &topic).await;
     let mut read = read(&mut member, 50).await;
 
-    let admin: AdminClient<_> = ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
-    admin.create_partitions([&NewPartitions::new(&topic, 6)], &AdminOptions::new()).await.unwrap();
+    admin(&bootstrap).create_partitions([&NewPartitions::new(&topic, 6)], &AdminOptions::new()).await.unwrap();
     let mut publisher = kafka.publisher().await.unwrap();
     let mut sent = 50;
     let deadline = Instant::now() + PATIENCE;
     while kafka.outgrown().is_empty() {
         assert!(Instant::now() < deadline, "the alarm is not raised");
-        let rows = (sent..sent + 50).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
-        assert!(all_stored(&send(&mut publisher, rows).await));
+        store(&mut publisher, envelopes(&topic, sent..sent + 50, 50)).await;
         sent += 50;
     }
     assert_eq!(kafka.outgrown(), [(topic.clone(), 6)]);
-    let rows = (sent..sent + 50).map(|n| envelope(&topic, &format!("k{}", n % 50), n)).collect();
-    assert!(all_stored(&send(&mut publisher, rows).await));
+    store(&mut publisher, envelopes(&topic, sent..sent + 50, 50)).await;
     sent += 50;
     // somebody else, who has adopted the new count, writes to a new partition before it is assigned
     let other: BaseProducer = ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
@@ -172,8 +155,7 @@ async fn ac_038_a_raised_partition_count_moves_no_key() {
 async fn aborted_records_are_not_delivered() {
     let Some(bootstrap) = servers::kafka() else { return };
     let kafka = builder(&bootstrap).connect().unwrap();
-    let topic = unique("aborted");
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let (name, at) = (topic.clone(), bootstrap.clone());
     let written = tokio::task::spawn_blocking(move || {
         let producer: BaseProducer =
@@ -222,13 +204,13 @@ impl ConsumerContext for Hanging {
 
 /// A member of this name that never comes to the second half of a rebalance.
 fn hanging(bootstrap: &str, group: &str, name: &str, topic: &str) -> Receiver<()> {
-    let (told, hangs) = sync_channel(0);
+    let (signal, hangs) = sync_channel(0);
     let consumer: BaseConsumer<Hanging> = ClientConfig::new()
         .set("bootstrap.servers", bootstrap)
         .set("group.id", group)
         .set("group.instance.id", name)
         .set("partition.assignment.strategy", "cooperative-sticky")
-        .create_with_context(Hanging(told))
+        .create_with_context(Hanging(signal))
         .unwrap();
     consumer.subscribe(&[topic]).unwrap();
     thread::spawn(move || while consumer.poll(Duration::from_millis(50)).is_none_or(|polled| polled.is_ok()) {});
@@ -244,10 +226,10 @@ async fn no_partition_is_left_over_when_a_member_comes_back_under_its_name() {
     let (topic, group) = (filled(&kafka, 300).await, unique("named"));
     let hangs = hanging(&bootstrap, &group, "a", &topic);
     hangs.recv_timeout(PATIENCE).unwrap();
-    let mut other = kafka.subscribe(&group, std::slice::from_ref(&topic)).await.unwrap();
+    let mut other = subscribe(&kafka, &group, &topic).await;
     hangs.recv_timeout(PATIENCE).unwrap();
     let named = builder(&bootstrap).instance("a").connect().unwrap();
-    let mut back = named.subscribe(&group, &[topic]).await.unwrap();
+    let mut back = subscribe(&named, &group, &topic).await;
     let mut read = BTreeSet::new();
     while read.len() < 300 {
         let more = async {

@@ -15,11 +15,11 @@ use tokio::sync::watch;
 /// and after any doubt takes a new publisher and sends again whatever has no report of its own.
 /// Gives the numbers of the refused, and how many publishers it took.
 async fn relay(kafka: &Kafka, rows: &[Envelope], batch: usize) -> (Vec<usize>, usize) {
-    relay_telling(kafka, rows, batch, &watch::Sender::new(0)).await
+    relay_with_progress(kafka, rows, batch, &watch::Sender::new(0)).await
 }
 
 /// The same; adds up in `stored` how many rows have been reported as stored.
-async fn relay_telling(
+async fn relay_with_progress(
     kafka: &Kafka,
     rows: &[Envelope],
     batch: usize,
@@ -43,16 +43,11 @@ async fn relay_telling(
             assert_eq!(reports.len(), chunk.len(), "one report per row");
             for (at, report) in chunk.iter().zip(reports) {
                 match report {
-                    Report::Stored => {
-                        open.remove(at);
-                        stored.send_modify(|stored| *stored += 1);
-                    }
-                    Report::Unknown(_) => {}
-                    Report::Refused(_) => {
-                        open.remove(at);
-                        refused.push(*at);
-                    }
+                    Report::Stored => stored.send_modify(|stored| *stored += 1),
+                    Report::Refused(_) => refused.push(*at),
+                    Report::Unknown(_) => continue,
                 }
+                open.remove(at);
             }
         }
     }
@@ -82,7 +77,7 @@ async fn ac_003_nothing_of_a_key_counts_as_stored_behind_a_refused_record() {
     drop(publisher);
     assert_eq!(numbers(&kafka, &topic).await, [] as [usize; 0], "nothing is on the topic");
     assert!(matches!(reports[0], Report::Refused(_)), "{:?}", reports[0]);
-    assert!(reports[1..].iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
+    assert_unknown(&reports[1..]);
 
     let (refused, _) = relay(&kafka, &rows, 10).await;
     assert_eq!(refused, [0]);
@@ -99,8 +94,8 @@ async fn ac_003_the_first_failure_ends_the_stream() {
     let rows: Vec<_> = (0..400).map(|n| sized(&topic, "k", n, if n == 200 { 20_000 } else { 10 })).collect();
     let mut publisher = kafka.publisher().await.unwrap();
     let reports = send(&mut publisher, rows.clone()).await;
-    assert!(all_stored(&reports[..200]));
-    assert!(reports[200..].iter().all(|report| matches!(report, Report::Unknown(_))), "{:?}", &reports[200..]);
+    assert_stored(&reports[..200]);
+    assert_unknown(&reports[200..]);
     drop(publisher);
     assert_eq!(numbers(&kafka, &topic).await, (0..200).collect::<Vec<_>>());
     assert_eq!(relay(&kafka, &rows[200..], 50).await.0, [0], "the first of the rest");
@@ -132,21 +127,19 @@ async fn ac_003_a_request_refused_as_a_whole_condemns_no_innocent_record() {
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_035_a_record_without_an_answer_is_unknown_and_sent_again_under_its_id() {
     let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let topic = unique("late");
     let kafka = builder(broker.bootstrap()).delivery_limit(Duration::from_secs(3)).connect().unwrap();
     let patient = builder(broker.bootstrap()).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let mut sent = 0;
     let deadline = Instant::now() + PATIENCE;
     loop {
         let mut publisher = kafka.publisher().await.unwrap();
-        let met = (sent..sent + 1).map(|n| envelope(&topic, "k", n)).collect();
-        assert!(all_stored(&send(&mut publisher, met).await));
+        store(&mut publisher, vec![envelope(&topic, "k", sent)]).await;
         broker.sigstop().unwrap();
         let rows: Vec<_> = (sent + 1..sent + 100).map(|n| envelope(&topic, "k", n)).collect();
         let reports = send(&mut publisher, rows.clone()).await;
         broker.sigcont().unwrap();
-        assert!(reports.iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
+        assert_unknown(&reports);
         sent += 100;
         assert_eq!(relay(&kafka, &rows, 50).await.0, [] as [usize; 0]);
         let read = whole_topic(&patient, &topic).await;
@@ -164,23 +157,19 @@ async fn ac_035_a_record_without_an_answer_is_unknown_and_sent_again_under_its_i
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_036_a_full_local_queue_means_wait() {
     let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let topic = unique("full");
     let kafka =
         builder(broker.bootstrap()).buffer(100, 1024).delivery_limit(Duration::from_secs(120)).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let mut publisher = kafka.publisher().await.unwrap();
-    let first = (0..30).map(|n| envelope(&topic, &format!("k{n}"), n)).collect();
-    assert!(all_stored(&send(&mut publisher, first).await));
+    store(&mut publisher, envelopes(&topic, 0..30, 30)).await;
 
     broker.sigstop().unwrap();
-    let rows = (30..2000).map(|n| envelope(&topic, &format!("k{}", n % 30), n)).collect();
-    let mut sending = publisher.send(rows);
+    let mut sending = publisher.send(envelopes(&topic, 30..2000, 30));
     let early = tokio::time::timeout(Duration::from_secs(3), &mut sending).await;
     assert!(early.is_err(), "a hundred records fit, two thousand do not");
     broker.sigcont().unwrap();
     let reports = soon("room", sending).await.unwrap();
-    let reports = soon("the reports", reports).await;
-    assert!(all_stored(&reports), "{:?}", reports.iter().find(|report| **report != Report::Stored));
+    assert_stored(&soon("the reports", reports).await);
     let mut on_topic = numbers(&kafka, &topic).await;
     on_topic.sort_unstable();
     assert_eq!(on_topic, (0..2000).collect::<Vec<_>>(), "no loss, and no duplicate without a doubt");
@@ -192,19 +181,18 @@ async fn ac_036_a_full_local_queue_means_wait() {
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_037_frozen_brokers_leave_no_gap() {
     let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let topic = unique("frozen");
     let kafka = builder(broker.bootstrap()).delivery_limit(Duration::from_secs(1)).connect().unwrap();
     let patient = builder(broker.bootstrap()).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let loops = std::env::var("MALOTE_FREEZES").ok().and_then(|n| n.parse().ok()).unwrap_or(4);
-    let rows: Vec<_> = (0..loops * 3_000).map(|n| envelope(&topic, &format!("k{}", n % 7), n)).collect();
-    let (tell, mut stored) = watch::channel(0);
+    let rows = envelopes(&topic, 0..loops * 3_000, 7);
+    let (progress, mut stored) = watch::channel(0);
     let sending = tokio::spawn({
         let (kafka, rows) = (kafka.clone(), rows.clone());
         async move {
             let mut publishers = 0;
             for part in rows.chunks(3_000) {
-                publishers += relay_telling(&kafka, part, 50, &tell).await.1;
+                publishers += relay_with_progress(&kafka, part, 50, &progress).await.1;
             }
             publishers
         }
@@ -231,17 +219,14 @@ async fn ac_037_frozen_brokers_leave_no_gap() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dropped_publisher_sends_no_more() {
     let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let topic = unique("dropped");
     let kafka = builder(broker.bootstrap()).set("linger.ms", "1000").connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let mut publisher = kafka.publisher().await.unwrap();
-    let first = (0..1).map(|n| envelope(&topic, "k", n)).collect();
-    assert!(all_stored(&send(&mut publisher, first).await));
+    store(&mut publisher, vec![envelope(&topic, "k", 0)]).await;
     let late = (1..100).map(|n| envelope(&topic, "k", n)).collect();
     let reports = publisher.send(late).await.unwrap();
     drop(publisher);
-    let reports = soon("the reports", reports).await;
-    assert!(reports.iter().all(|report| matches!(report, Report::Unknown(_))), "{reports:?}");
+    assert_unknown(&soon("the reports", reports).await);
     assert_eq!(numbers(&kafka, &topic).await, [0]);
 }
 
@@ -249,14 +234,13 @@ async fn a_dropped_publisher_sends_no_more() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_no_request_can_hold_is_refused() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let topic = unique("large");
     let kafka = builder(&bootstrap).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let rows = vec![sized(&topic, "k", 0, 1_100_000), envelope(&topic, "k", 1), sized(&topic, "k", 2, 1_100_000)];
     let mut publisher = kafka.publisher().await.unwrap();
     let reports = send(&mut publisher, rows).await;
     assert!(matches!(&reports[..], [Report::Refused(_), Report::Stored, Report::Refused(_)]), "{reports:?}");
-    assert!(all_stored(&send(&mut publisher, vec![envelope(&topic, "k", 3)]).await), "it goes on");
+    store(&mut publisher, vec![envelope(&topic, "k", 3)]).await;
     assert_eq!(numbers(&kafka, &topic).await, [1, 3]);
 }
 
@@ -265,9 +249,8 @@ async fn a_record_that_no_request_can_hold_is_refused() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_topic_stays_missing_for_its_publisher() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let (missing, other) = (unique("missing"), unique("other"));
     let kafka = builder(&bootstrap).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&other)).await.unwrap();
+    let (missing, other) = (unique("missing"), new_topic(&kafka).await);
     let both = || vec![envelope(&missing, "k", 0), envelope(&other, "k", 0)];
     let mut publisher = kafka.publisher().await.unwrap();
     for _ in 0..2 {
@@ -278,20 +261,19 @@ async fn a_missing_topic_stays_missing_for_its_publisher() {
         );
         kafka.ensure(std::slice::from_ref(&missing)).await.unwrap();
     }
-    assert!(all_stored(&send(&mut kafka.publisher().await.unwrap(), both()).await));
+    store(&mut kafka.publisher().await.unwrap(), both()).await;
 }
 
 /// Partitions are those of the pinned count, whatever the client's own partitioner would say.
 #[tokio::test(flavor = "multi_thread")]
 async fn records_lie_where_their_key_says() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let topic = unique("placed");
     let kafka = builder(&bootstrap).connect().unwrap();
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    let topic = new_topic(&kafka).await;
     let keys: Vec<String> = (0..60).map(|n| format!("chave-{n}-ção")).chain([String::new()]).collect();
     let rows = keys.iter().enumerate().map(|(n, key)| envelope(&topic, key, n)).collect();
     let mut publisher = kafka.publisher().await.unwrap();
-    assert!(all_stored(&send(&mut publisher, rows).await));
+    store(&mut publisher, rows).await;
     for delivery in whole_topic(&kafka, &topic).await {
         let key = &keys[number(&delivery)];
         assert_eq!(delivery.place.partition, partition::of_key(key.as_bytes(), 3) as i32, "{key:?}");
