@@ -9,7 +9,7 @@ use chrono::{DateTime, SubsecRound, Utc};
 use std::{fmt, sync::Arc};
 use uuid::Uuid;
 
-/// The largest envelope that may be written, in bytes of key, payload and headers together.
+/// The maximum size of an envelope: key, payload and headers together, in bytes.
 ///
 /// Kafka refuses records above 1 MiB by default, and a refusal after the commit is too late, so the
 /// size is checked when the row is written, with room left for the record's own framing.
@@ -20,7 +20,7 @@ pub const MAX_ENVELOPE_BYTES: usize = 1_000_000;
 pub struct Message {
     /// The event's type, such as `payment.settled.v1`.
     pub kind: String,
-    /// Where it is published; types that must keep order among themselves share a topic.
+    /// The topic. Types that must stay in order share one.
     pub topic: String,
     /// Messages of one topic and key are delivered in order. Not blank.
     pub key: String,
@@ -37,7 +37,7 @@ pub struct Envelope {
     pub id: Uuid,
     /// The event's type.
     pub kind: String,
-    /// Where it is published.
+    /// The topic.
     pub topic: String,
     /// Ordering key.
     pub key: String,
@@ -57,11 +57,11 @@ pub struct Envelope {
     pub trace: Option<TraceContext>,
     /// The trace context of the last hop, which the receiver continues.
     pub hop: Option<TraceContext>,
-    /// Position in its outbox, where one is known.
+    /// Its position in the outbox, if known.
     pub sequence: Option<i64>,
     /// Further attributes, by name. Names are sent in a-z and 0-9 only: `Tenant-Id` as `tenantid`.
     pub headers: Vec<(String, String)>,
-    /// The bytes as they were written.
+    /// The payload, byte for byte as it was published.
     pub payload: Bytes,
 }
 
@@ -81,7 +81,7 @@ pub struct Cause {
     pub correlation_id: Option<String>,
     /// The message that led to it.
     pub causation_id: Option<Uuid>,
-    /// The trace that is open.
+    /// The current trace.
     pub trace: Option<TraceContext>,
 }
 
@@ -101,7 +101,7 @@ impl Cause {
 pub struct Sealer {
     /// The service that publishes them.
     pub source: Arc<str>,
-    /// What they follow from.
+    /// Their correlation id, causation id and trace.
     pub cause: Cause,
     /// Where ids and times come from.
     pub clock: Arc<dyn Clock>,
@@ -117,7 +117,7 @@ pub trait Tracer: Send + Sync + 'static {
 }
 
 impl Sealer {
-    /// For the service `source`, without a cause and without traces.
+    /// Creates a sealer for the service `source`, without a cause or a tracer.
     pub fn new(source: &str, clock: Arc<dyn Clock>) -> Self {
         Self { source: source.into(), cause: Cause::default(), clock, tracer: None }
     }
@@ -164,7 +164,7 @@ pub enum InvalidEvent {
         "the topic {0:?} of an event of type {1:?} is not a valid name: use 1 to 249 of the characters a-z A-Z 0-9 . _ -"
     )]
     Topic(String, String),
-    /// No key, or one of blanks only.
+    /// The key is empty, or only whitespace.
     #[error(
         "the key of an event of type {0:?} is blank, and all events with such a key would wait for each other: use the \
          id of what the event is about, or one of its own"
@@ -194,7 +194,7 @@ pub enum InvalidEvent {
 }
 
 impl Message {
-    /// Writes an event as JSON.
+    /// Serializes an event as JSON.
     pub fn of<E: Event>(event: &E) -> Result<Self, InvalidEvent> {
         let payload = serde_json::to_vec(event).map_err(|e| InvalidEvent::Encode(E::TYPE.into(), e.to_string()))?;
         Ok(Self {
@@ -208,12 +208,12 @@ impl Message {
 }
 
 impl Envelope {
-    /// Reads it as an event.
+    /// Deserializes the payload as an `E`.
     pub fn open<E: Event>(&self) -> Result<E, InvalidEvent> {
         E::open(self)
     }
 
-    /// Bytes of key, payload and headers together.
+    /// Estimates its size on the wire: key, payload and headers together, in bytes.
     pub fn size(&self) -> usize {
         const FIXED: usize = 512; // names and fixed-size values of the attributes on the wire
         let text = |t: &Option<TraceContext>| {

@@ -1,4 +1,4 @@
-//! Events, and what a handler may return.
+//! The [`Event`] trait, and [`Events`]: the types that a handler may return.
 
 use crate::{Envelope, InvalidEvent, Message, topology::Contracts};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -40,31 +40,31 @@ pub fn from_json<T: DeserializeOwned>(data: &[u8]) -> Result<T, String> {
         let empty = serde_json::from_str("null").or_else(|_| serde_json::from_str("{}"));
         return empty.map_err(|_| "the event has no data".to_owned());
     }
-    serde_json::from_slice(without_mark(data)).map_err(|error| json_error(&error))
+    serde_json::from_slice(strip_bom(data)).map_err(|error| json_error(&error))
 }
 
 /// Strips a leading byte-order mark.
-pub(crate) fn without_mark(json: &[u8]) -> &[u8] {
+pub(crate) fn strip_bom(json: &[u8]) -> &[u8] {
     json.strip_prefix(b"\xef\xbb\xbf").unwrap_or(json)
 }
 
 /// Describes a JSON error and its position without quoting values, which may be private.
 pub fn json_error(error: &serde_json::Error) -> String {
-    let said = error.to_string();
+    let message = error.to_string();
     if error.classify() != serde_json::error::Category::Data {
-        return said; // of its form only
+        return message; // of its form only
     }
     let place = match error.line() {
         0 => String::new(),
         line => format!(" at line {line} column {}", error.column()),
     };
-    let said = said.strip_suffix(&place).unwrap_or(&said);
-    // serde quotes the value that it found, except where it names a member of the type
-    if ["missing field `", "duplicate field `"].iter().any(|begin| said.starts_with(begin)) {
-        return format!("{said}{place}");
+    let message = message.strip_suffix(&place).unwrap_or(&message);
+    // serde quotes the value that it found, except in these errors, which name a field
+    if ["missing field `", "duplicate field `"].iter().any(|begin| message.starts_with(begin)) {
+        return format!("{message}{place}");
     }
     let quotes = ["invalid type: ", "invalid value: ", "unknown variant `", "unknown field `"];
-    match said.rsplit_once(", expected ").filter(|_| quotes.iter().any(|begin| said.starts_with(begin))) {
+    match message.rsplit_once(", expected ").filter(|_| quotes.iter().any(|begin| message.starts_with(begin))) {
         Some((_, expected)) => format!("expected {expected}{place}"),
         None => format!("it does not fit{place}"),
     }
@@ -170,7 +170,7 @@ impl<A: Events, B: Events> Events for Result<A, B> {
     }
 }
 
-macro_rules! several {
+macro_rules! tuple_events {
     ($($name:ident)+) => {
         impl<$($name: Events),+> Events for ($($name,)+) {
             fn types(into: &mut Vec<EventType>) {
@@ -191,11 +191,11 @@ macro_rules! several {
         }
     };
 }
-several!(A B);
-several!(A B C);
-several!(A B C D);
-several!(A B C D E);
-several!(A B C D E F);
+tuple_events!(A B);
+tuple_events!(A B C);
+tuple_events!(A B C D);
+tuple_events!(A B C D E);
+tuple_events!(A B C D E F);
 
 /// Declares an enum for a handler that returns one of several events.
 ///
@@ -255,7 +255,7 @@ mod tests {
     #[test]
     fn what_is_wrong_with_json_is_told_without_what_it_holds() {
         let id = "00000000-0000-0000-0000-000000000007";
-        for (payload, says) in [
+        for (payload, expected) in [
             (r#"{"card": "tok_secret"}"#.to_owned(), "expected u64 at line 1 column 21"),
             (r#"{"card": "secret, expected secret"}"#.to_owned(), "expected u64 at line 1 column 34"),
             (r#"{"card": 1, "by": "secret"}"#.to_owned(), "expected `Card` at line 1 column 26"),
@@ -266,7 +266,7 @@ mod tests {
             (r#"{"card": 1"#.to_owned(), "EOF while parsing an object at line 1 column 10"),
         ] {
             let error = serde_json::from_str::<Paid>(&payload).expect_err("does not fit");
-            assert_eq!(json_error(&error), says, "{error}");
+            assert_eq!(json_error(&error), expected, "{error}");
         }
         let value = serde_json::json!({"card": "secret"});
         let error = serde_json::from_value::<Paid>(value).expect_err("does not fit");

@@ -10,7 +10,7 @@ use std::{
 };
 use uuid::Uuid;
 
-/// What a service expects of the flows that it begins.
+/// Declares that an event must be followed by one of several others within a time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expectation {
     /// The service.
@@ -54,13 +54,13 @@ pub struct FlowKey {
 /// The flows that a batch of published events ends and begins. Ends apply first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FlowChanges {
-    /// These have ended.
+    /// The flows that end.
     pub ended: BTreeSet<FlowKey>,
-    /// These begin, each with its first event and the time that it has.
+    /// The flows that begin, each with the id of its first event and its time limit.
     pub begun: BTreeMap<FlowKey, (Uuid, Duration)>,
 }
 
-/// What is expected of the events that a store publishes.
+/// The expectations that apply to the events that a store publishes.
 #[derive(Debug, Default)]
 pub struct Expectations(RwLock<Vec<Expectation>>);
 

@@ -1,4 +1,4 @@
-//! Handler failures and error classes.
+//! How a handler fails ([`Failure`]), and how errors are classified for retries ([`Class`]).
 
 use std::{error::Error, fmt, time::Duration};
 
@@ -71,10 +71,10 @@ pub fn chain(error: &(dyn Error + 'static)) -> String {
     let mut text = error.to_string();
     let mut next = error.source();
     while let Some(inner) = next {
-        let said = inner.to_string();
-        if !text.ends_with(&said) {
+        let message = inner.to_string();
+        if !text.ends_with(&message) {
             text.push_str(": ");
-            text.push_str(&said);
+            text.push_str(&message);
         }
         next = inner.source();
     }

@@ -23,8 +23,8 @@ use chrono::{DateTime, NaiveDate};
 use std::{collections::HashMap, fmt, iter};
 use uuid::{Uuid, Version};
 
-/// The longest source that is kept as it is, in bytes.
-const LONGEST: usize = 200;
+/// Longer sources are stored as a hash.
+const MAX_SOURCE_BYTES: usize = 200;
 
 /// The state of an event that was handled.
 pub const DONE: &str = "done";
@@ -48,7 +48,7 @@ impl Identity {
     /// Returns the identity of an envelope.
     pub fn of(envelope: &Envelope) -> Self {
         let source = match envelope.source.as_str() {
-            source if source.len() <= LONGEST && !source.contains('\0') => source.to_owned(),
+            source if source.len() <= MAX_SOURCE_BYTES && !source.contains('\0') => source.to_owned(),
             source => Uuid::new_v5(&Uuid::NAMESPACE_URL, source.as_bytes()).to_string(),
         };
         Self { source, id: envelope.id }
@@ -79,9 +79,9 @@ pub fn is_sealed(envelope: &Envelope) -> bool {
 /// The key of an inbox row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Admission {
-    /// The envelope's id, as a rule.
+    /// The envelope's id, or a hash of id and source if another source has used that id.
     pub event_id: Uuid,
-    /// It chooses the partition, so that two deliveries of one event always meet in the same one.
+    /// Selects the table partition, so that all deliveries of an event meet in the same one.
     pub day: NaiveDate,
 }
 
@@ -112,7 +112,7 @@ impl Admitted {
     }
 }
 
-/// A row that is to be written, and the source of its event, where there is one.
+/// An inbox row to write, with its event's source if known.
 pub type InboxRow<'a> = (Admission, Option<&'a str>);
 
 /// Existing rows, with their sources if known.
@@ -125,15 +125,15 @@ pub struct Arrivals(Vec<Arrival>);
 pub struct Arrival {
     identity: Identity,
     first: Admission,
-    /// The row under the day of its time, where that is another.
+    /// The row under the day of its `time`, if that differs from the day of its id.
     dated: Option<Admission>,
-    /// Its row where another source has the first one.
+    /// Its row if another source owns the first one.
     own: Admission,
 }
 
 /// An event whose id was already used by another source.
 pub struct SharedId<'a> {
-    /// Its place among the arrivals.
+    /// Its index in the batch.
     pub at: usize,
     /// The other event's row. Its retention must be renewed: without it, the next delivery of this event would look
     /// like the first with its id.
@@ -175,9 +175,10 @@ impl Arrivals {
         let judge = |event: &Arrival| {
             let mut is_new = || new.next() == Some(&true);
             let (first, dated) = (is_new(), event.dated.map(|row| (row, is_new())));
-            // one that has just gone was known
-            let is_it = |row| sources.get(&row).is_none_or(|source: &Option<String>| event.is_from(source.as_deref()));
-            let known = !first && is_it(event.first) || dated.is_some_and(|(row, new)| !new && is_it(row));
+            // a row that was just deleted still counts as a duplicate
+            let is_same =
+                |row| sources.get(&row).is_none_or(|source: &Option<String>| event.is_from(source.as_deref()));
+            let known = !first && is_same(event.first) || dated.is_some_and(|(row, new)| !new && is_same(row));
             Admitted { row: if known || first { event.first } else { event.own }, new: first && !known }
         };
         self.0.iter().map(judge).collect()

@@ -1,4 +1,4 @@
-//! How the messages of a batch share transactions.
+//! Decides how the messages of a batch share transactions, and isolates the one that fails.
 //!
 //! First all run together. After a failure they run once more in one transaction, kept apart by savepoints, so that a bad
 //! message costs its own failure and its neighbours one or two more runs.
@@ -20,7 +20,7 @@ use std::{ops::Range, time::Duration};
 /// How often the same messages run again at once after conflicts with other transactions.
 pub const CONFLICTS: u32 = 5;
 
-/// How often a transaction may be lost after its handlers have run, before one of its messages is taken for the cause.
+/// How often a transaction may be lost after its handlers have run, before one of its messages is blamed.
 pub const LOSSES: u32 = 3;
 
 /// The isolation state of one batch. Its members are the messages, by index.
@@ -45,7 +45,7 @@ impl TransactionSize {
     /// After a longer transaction, half as many share the next one.
     const LONG: Duration = Duration::from_millis(500);
 
-    /// How many share the next transaction, after one of `members` messages took this time.
+    /// Returns the next size, after a transaction of `members` messages took this long.
     pub fn after(self, members: usize, took: Duration) -> Self {
         match took {
             _ if took > Self::LONG => Self((members / 2).max(1).min(self.0)),
@@ -77,17 +77,17 @@ pub enum NextPart {
 pub use self::NextPart as Next;
 
 impl Isolation {
-    /// For a batch of this size.
+    /// Creates the state for a batch of this size.
     pub fn of(members: usize) -> Self {
         let all = Some(0..members).filter(|all| !all.is_empty());
         Self { left: all.into_iter().collect(), apart: false, conflicts: 0, losses: 0, stalls: 0 }
     }
 
-    /// What to do next, with `most` members in a transaction at most.
-    pub fn next(&mut self, most: usize) -> NextPart {
-        let most = most.max(1);
-        if let Some(run) = self.left.pop_if(|run| run.len() > most) {
-            let middle = run.start + most;
+    /// Returns the next part to run, of at most `max` members.
+    pub fn next(&mut self, max: usize) -> NextPart {
+        let max = max.max(1);
+        if let Some(run) = self.left.pop_if(|run| run.len() > max) {
+            let middle = run.start + max;
             self.left.extend([middle..run.end, run.start..middle]);
         }
         match self.left.last() {
@@ -97,14 +97,14 @@ impl Isolation {
         }
     }
 
-    /// The present run is over: all its members were handled, parked or given up.
+    /// Records that all members of the current part were handled, parked or dead-lettered.
     pub fn dealt_with(&mut self) {
         self.left.pop();
         (self.conflicts, self.stalls) = (0, 0);
     }
 
-    /// The present run failed. If its members ran together, they run apart next; if they were apart, in halves. False
-    /// for a single member: nothing is left to try, and its failure is its own.
+    /// Records that the current part failed. Members that ran together are isolated next, and isolated ones are split
+    /// in half. Returns `false` for a single member, which is then the cause.
     pub fn failed(&mut self) -> bool {
         self.conflicts = 0;
         let halve = self.apart || self.left.last().is_some_and(|run| run.len() == 1);
@@ -120,15 +120,15 @@ impl Isolation {
         }
     }
 
-    /// The present run had a conflict with another transaction. It runs again as it was, and after [`CONFLICTS`] times
-    /// as if it had [`failed`](Self::failed). False for a single member that has used them up.
+    /// Records a conflict with another transaction. The part runs again unchanged, and the [`CONFLICTS`]th conflict
+    /// counts as a [failure](Self::failed). Returns `false` for a single member that has reached that limit.
     pub fn conflicted(&mut self) -> bool {
         self.conflicts += 1;
         self.conflicts < CONFLICTS || self.failed()
     }
 
-    /// The transaction of the present run was lost after its handlers had run. After [`LOSSES`] times it is split in
-    /// halves. True for a single member: it is the cause.
+    /// Records that the transaction was lost after its handlers had run. From the [`LOSSES`]th time on, the part is
+    /// split in half. Returns `true` for a single member, which is then the cause.
     pub fn lost(&mut self) -> bool {
         self.losses += 1;
         if self.losses < LOSSES {
@@ -142,10 +142,10 @@ impl Isolation {
         single
     }
 
-    /// The store is unavailable: the present run is to be tried again after the time returned. `dice` is uniform in 0..1.
-    pub fn stalled(&mut self, backoff: &Backoff, dice: f64) -> Duration {
+    /// Records that the store is unavailable, and returns the wait before the next try. `jitter` is uniform in 0..1.
+    pub fn stalled(&mut self, backoff: &Backoff, jitter: f64) -> Duration {
         self.stalls += 1;
-        backoff.wait(self.stalls, dice)
+        backoff.wait(self.stalls, jitter)
     }
 }
 
@@ -172,24 +172,23 @@ mod tests {
 
     #[test]
     fn slow_members_share_a_transaction_with_few() {
-        let after =
-            |share: TransactionSize, each: Duration| share.after(share.0, each * u32::try_from(share.0).unwrap());
+        let after = |size: TransactionSize, each: Duration| size.after(size.0, each * u32::try_from(size.0).unwrap());
         let (quick, slow) = (Duration::from_micros(100), Duration::from_millis(50));
-        let many = (0..6).fold(TransactionSize::default(), |share, _| after(share, quick));
+        let many = (0..6).fold(TransactionSize::default(), |size, _| after(size, quick));
         assert_eq!(many.0, 512);
         assert_eq!(many.after(3, quick).0, 512, "a small one tells nothing");
-        let few = (0..20).fold(many, |share, _| after(share, slow));
+        let few = (0..20).fold(many, |size, _| after(size, slow));
         assert!((2..=10).contains(&few.0), "{few:?}");
         assert_eq!(few.after(1, Duration::from_secs(9)).0, 1);
     }
 
     #[test]
     fn parts_hold_every_member_once_in_order_and_grow() {
-        let (mut batch, mut parts, mut most) = (Isolation::of(20), Vec::new(), 2);
-        while let NextPart::Together(part) | NextPart::Apart(part) = batch.next(most) {
+        let (mut batch, mut parts, mut max) = (Isolation::of(20), Vec::new(), 2);
+        while let NextPart::Together(part) | NextPart::Apart(part) = batch.next(max) {
             parts.push(part);
             batch.dealt_with();
-            most *= 2;
+            max *= 2;
         }
         assert_eq!(parts, [0..2, 2..6, 6..14, 14..20]);
     }
@@ -209,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_transaction_that_is_lost_each_time_has_a_member_to_blame() {
-        let (mut batch, mut lost, mut dealt) = (Isolation::of(100), 0, Vec::new());
+        let (mut batch, mut lost, mut finished) = (Isolation::of(100), 0, Vec::new());
         let blamed = loop {
             match batch.next(usize::MAX) {
                 NextPart::Together(run) | NextPart::Apart(run) if run.contains(&70) => {
@@ -219,13 +218,13 @@ mod tests {
                     }
                 }
                 NextPart::Together(run) | NextPart::Apart(run) => {
-                    dealt.extend(run);
+                    finished.extend(run);
                     batch.dealt_with();
                 }
                 NextPart::Done => unreachable!("one of them is left"),
             }
         };
-        assert_eq!((blamed, dealt), (70..71, (0..70).collect()));
+        assert_eq!((blamed, finished), (70..71, (0..70).collect()));
         assert!(lost <= LOSSES + 7, "{lost} times");
     }
 
@@ -233,7 +232,7 @@ mod tests {
         /// Whatever fails late, each member is dealt with once, in order, and the bad ones alone.
         #[test]
         fn every_member_is_dealt_with_once_in_order(bad in proptest::collection::vec(any::<bool>(), 0..60)) {
-            let (mut batch, mut dealt, mut runs) = (Isolation::of(bad.len()), Vec::new(), 0);
+            let (mut batch, mut finished, mut runs) = (Isolation::of(bad.len()), Vec::new(), 0);
             loop {
                 runs += 1;
                 prop_assert!(runs < 10 * (bad.len() + 1));
@@ -243,12 +242,12 @@ mod tests {
                         if run.clone().any(|member| bad[member]) && batch.failed() {
                             continue;
                         }
-                        dealt.extend(run);
+                        finished.extend(run);
                         batch.dealt_with();
                     }
                 }
             }
-            prop_assert_eq!(dealt, (0..bad.len()).collect::<Vec<_>>());
+            prop_assert_eq!(finished, (0..bad.len()).collect::<Vec<_>>());
         }
     }
 }

@@ -1,43 +1,43 @@
-//! How many transactions handle a backlog at once, each with keys of its own.
+//! Decides how many transactions handle a backlog concurrently, each with its own keys.
 //!
-//! Handlers wait for their database most of the time, so several do more than one. But rows that messages of different
-//! keys change in common make them wait for each other, or end one of them: PostgreSQL takes a second to find a deadlock.
-//! So there are more as long as they do not meet, and after that one alone, for longer each time.
+//! Handlers mostly wait for their database, so concurrency raises throughput. But messages of different keys may update
+//! the same rows, and then block or deadlock; PostgreSQL takes a second to detect that. So the number doubles while
+//! there are no conflicts. A conflict resets it to one, for longer each time.
 
 /// How many transactions one consumer may have open in one process.
 #[derive(Clone, Copy, Debug)]
 pub struct Parallel {
-    now: usize,
-    /// Batches without a conflict since `now` changed.
-    calm: u32,
-    /// How many such batches it takes until `now` grows.
-    patience: u32,
+    limit: usize,
+    /// Batches without a conflict since `limit` changed.
+    clean_batches: u32,
+    /// How many such batches it takes until `limit` grows.
+    grow_after: u32,
 }
 
 impl Parallel {
     /// The fewest messages that are worth a transaction of their own.
-    const EACH: usize = 32;
+    const MIN_MESSAGES: usize = 32;
 
-    /// How many transactions share these messages, in a store that allows `most`.
-    pub fn transactions(&self, messages: usize, most: usize) -> usize {
-        self.now.min(most).min(messages / Self::EACH).max(1)
+    /// Returns how many transactions should share these messages, in a store that allows `max`.
+    pub fn transactions(&self, messages: usize, max: usize) -> usize {
+        self.limit.min(max).min(messages / Self::MIN_MESSAGES).max(1)
     }
 
-    /// Adapts after a batch of `messages`; `met` says whether its transactions were in each other's way.
-    pub fn after(self, messages: usize, met: bool) -> Self {
-        let Self { now, calm, patience } = self;
-        match now {
-            2.. if met => Self { now: 1, calm: 0, patience: patience.saturating_mul(8) },
-            _ if met || messages / Self::EACH <= now => self,
-            _ if calm + 1 >= patience => Self { now: now * 2, calm: 0, patience },
-            _ => Self { now, calm: calm + 1, patience },
+    /// Returns the state after a batch of `messages`, given whether its transactions conflicted.
+    pub fn after(self, messages: usize, conflicted: bool) -> Self {
+        let Self { limit, clean_batches, grow_after } = self;
+        match limit {
+            2.. if conflicted => Self { limit: 1, clean_batches: 0, grow_after: grow_after.saturating_mul(8) },
+            _ if conflicted || messages / Self::MIN_MESSAGES <= limit => self,
+            _ if clean_batches + 1 >= grow_after => Self { limit: limit * 2, clean_batches: 0, grow_after },
+            _ => Self { limit, clean_batches: clean_batches + 1, grow_after },
         }
     }
 }
 
 impl Default for Parallel {
     fn default() -> Self {
-        Self { now: 1, calm: 0, patience: 1 }
+        Self { limit: 1, clean_batches: 0, grow_after: 1 }
     }
 }
 
@@ -55,11 +55,11 @@ mod tests {
             (parallel.transactions(500, 4), parallel.transactions(5, 4), parallel.transactions(500, 1)),
             (4, 1, 1)
         );
-        // where they meet whenever there is more than one, there hardly ever is
+        // if concurrency always conflicts, it is hardly ever tried
         for _ in 0..10_000 {
-            let now = parallel.transactions(500, 4);
-            many += u32::from(now > 1);
-            parallel = parallel.after(500, now > 1);
+            let limit = parallel.transactions(500, 4);
+            many += u32::from(limit > 1);
+            parallel = parallel.after(500, limit > 1);
         }
         assert!((1..=6).contains(&many), "{many}");
     }

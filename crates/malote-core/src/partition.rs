@@ -1,9 +1,8 @@
-//! The partition of a key.
+//! Maps a key to its partition, as Kafka's Java client does: murmur2 with seed `0x9747b28c`, sign bit cleared, modulo
+//! the count.
 //!
-//! It is computed here and sent explicitly, so that every producer agrees whatever
-//! client library it uses, and a raised partition count changes nothing until it is adopted on
-//! purpose. The function is the Java client's: murmur2 with seed `0x9747b28c`, sign bit cleared,
-//! modulo the count.
+//! The partition is computed here and sent explicitly. So all producers agree whatever their client library, and a
+//! raised partition count changes nothing until it is adopted on purpose.
 
 /// The partition of `key` among `count` partitions; partition 0 when `count` is 0 or 1.
 pub fn of_key(key: &[u8], count: u32) -> u32 {

@@ -19,15 +19,15 @@ impl Default for Backoff {
 }
 
 impl Backoff {
-    /// The wait before attempt `attempt + 1`, where `attempt` counts from 1 and `dice` is uniform in 0..1.
+    /// The wait before attempt `attempt + 1`, where `attempt` counts from 1 and `jitter` is uniform in 0..1.
     ///
     /// Full jitter: the wait lies between a floor and a bound that doubles with each attempt, so that messages that
     /// failed together are not retried together. The floor prevents a hot loop.
-    pub fn wait(&self, attempt: u32, dice: f64) -> Duration {
+    pub fn wait(&self, attempt: u32, jitter: f64) -> Duration {
         let bound =
             self.first.saturating_mul(1u32.checked_shl(attempt.saturating_sub(1)).unwrap_or(u32::MAX)).min(self.most);
         let floor = self.first.min(bound) / 10;
-        floor.saturating_add(bound.saturating_sub(floor).mul_f64(dice.clamp(0.0, 1.0)))
+        floor.saturating_add(bound.saturating_sub(floor).mul_f64(jitter.clamp(0.0, 1.0)))
     }
 }
 
@@ -74,7 +74,7 @@ impl Default for Policy {
     }
 }
 
-/// What to do with a message after an attempt that failed.
+/// What to do with a message after a failed attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
     /// Try again after this time.
@@ -85,13 +85,13 @@ pub enum Next {
 
 impl Policy {
     /// Sets the maximum number of attempts, including the first.
-    pub fn attempts(mut self, most: u32) -> Self {
-        self.attempts = most.max(1);
+    pub fn attempts(mut self, max: u32) -> Self {
+        self.attempts = max.max(1);
         self
     }
     /// Sets the longest time from the first failure to the last attempt.
-    pub fn within(mut self, longest: Duration) -> Self {
-        self.within = longest;
+    pub fn within(mut self, limit: Duration) -> Self {
+        self.within = limit;
         self
     }
     /// Sets the upper bounds of the first wait and of any wait.
@@ -100,8 +100,8 @@ impl Policy {
         self
     }
     /// Sets how long one attempt may take.
-    pub fn deadline(mut self, longest: Duration) -> Self {
-        self.deadline = longest;
+    pub fn deadline(mut self, limit: Duration) -> Self {
+        self.deadline = limit;
         self
     }
     /// Blocks the key after the last attempt, until an operator redrives or discards the dead letter.
@@ -112,13 +112,13 @@ impl Policy {
 
     /// Decides what follows `attempts` failed attempts, the first of them `age` ago. `defer` is a delay requested by
     /// the handler; a deferred attempt must not be counted in `attempts`.
-    pub fn next(&self, class: Class, attempts: u32, age: Duration, defer: Option<Duration>, dice: f64) -> Next {
+    pub fn next(&self, class: Class, attempts: u32, age: Duration, defer: Option<Duration>, jitter: f64) -> Next {
         match (class, defer) {
             (Class::Final, _) => Next::GiveUp,
             _ if age > self.within => Next::GiveUp,
             (_, Some(wait)) => Next::Again(wait),
             _ if attempts >= self.attempts => Next::GiveUp,
-            _ => Next::Again(self.backoff.wait(attempts.max(1), dice)),
+            _ => Next::Again(self.backoff.wait(attempts.max(1), jitter)),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The port to the message broker.
+//! The port to the message broker. A [`Transport`] creates publishers for the relay, and subscriptions for consumers.
 
 use crate::Envelope;
 use bytes::Bytes;

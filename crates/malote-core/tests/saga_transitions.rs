@@ -13,43 +13,33 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, fmt::Write as _, time::Duration};
 use uuid::Uuid;
 
-macro_rules! messages {
-    ($($name:ident = $type:literal),* $(,)?) => { $(
+/// Declares commands with their answers: `Command = "type" => Done | Refused`. An answer's type is given likewise.
+macro_rules! commands {
+    ($($command:ident = $c:literal => $done:ident = $d:literal | $refused:ident = $r:literal,)*) => { $(
         #[derive(Serialize, Deserialize)]
-        struct $name {}
-        malote_core::event!($name = $type; key = |_| "k");
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result { f.write_str("no") }
+        struct $command {}
+        #[derive(Serialize, Deserialize)]
+        struct $done {}
+        #[derive(Serialize, Deserialize)]
+        struct $refused {}
+        impl fmt::Display for $refused {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("no")
+            }
         }
+        malote_core::event!($command = $c, $done = $d, $refused = $r; key = |_| "k");
+        malote_core::command!($command => $done | $refused);
     )* };
 }
 
-messages!(
-    Reserve = "reserve",
-    Reserved = "reserved",
-    NotReserved = "not reserved",
-    Release = "release",
-    Released = "released",
-    NotReleased = "not released",
-    Pay = "pay",
-    Paid = "paid",
-    NotPaid = "not paid",
-    Refund = "refund",
-    Refunded = "refunded",
-    NotRefunded = "not refunded",
-    Ship = "ship",
-    Shipped = "shipped",
-    NotShipped = "not shipped",
-    Return = "return",
-    Returned = "returned",
-    NotReturned = "not returned",
-);
-
-malote_core::command!(
-    Reserve => Reserved | NotReserved, Release => Released | NotReleased,
-    Pay => Paid | NotPaid, Refund => Refunded | NotRefunded,
-    Ship => Shipped | NotShipped, Return => Returned | NotReturned
-);
+commands! {
+    Reserve = "reserve" => Reserved = "reserved" | NotReserved = "not reserved",
+    Release = "release" => Released = "released" | NotReleased = "not released",
+    Pay = "pay" => Paid = "paid" | NotPaid = "not paid",
+    Refund = "refund" => Refunded = "refunded" | NotRefunded = "not refunded",
+    Ship = "ship" => Shipped = "shipped" | NotShipped = "not shipped",
+    Return = "return" => Returned = "returned" | NotReturned = "not returned",
+}
 
 fn saga() -> Saga<()> {
     let twice = Policy::default().attempts(2).deadline(Duration::from_secs(30));
@@ -71,7 +61,7 @@ fn saga() -> Saga<()> {
 }
 
 /// What can happen, as seen from the step at which the saga stands.
-const HAPPENINGS: [&str; 18] = [
+const INPUTS: [&str; 18] = [
     "start",
     "done",
     "refused",
@@ -112,13 +102,19 @@ const SITUATIONS: [(&str, &[&str]); 16] = [
     ("Abandoned", &["start", "done", "a person: abandon"]),
 ];
 
-fn begun() -> Instance<()> {
-    saga().begin(Uuid::from_u128(7), ())
+/// A new instance after these inputs.
+fn instance_after(story: &[&str]) -> Instance<()> {
+    let mut instance = saga().begin(Uuid::from_u128(7), ());
+    for what in story {
+        let next = input(&instance, what);
+        saga().advance(&mut instance, next);
+    }
+    instance
 }
 
 /// The leg at which the saga stands: what waits or is open, else the last one.
-fn at(it: &Instance<()>) -> (LegId, Direction) {
-    let leg = it.pending().chain(it.open()).next().or(it.legs.last());
+fn current_leg(instance: &Instance<()>) -> (LegId, Direction) {
+    let leg = instance.pending().chain(instance.open()).next().or(instance.legs.last());
     leg.map_or((LegId::of("reserve"), Direction::Do), |leg| (leg.id.clone(), leg.direction()))
 }
 
@@ -133,18 +129,18 @@ fn answers(leg: &LegId, direction: Direction) -> (&'static str, &'static str) {
     }
 }
 
-fn input(it: &Instance<()>, what: &str) -> Input {
-    let (leg, direction) = at(it);
-    let attempt = it.leg(&leg).and_then(|leg| leg.asking(direction)).map_or(1, |asking| asking.attempt);
-    let operation = OperationId { saga: it.id, leg: leg.clone(), direction, attempt };
+fn input(instance: &Instance<()>, what: &str) -> Input {
+    let (leg, direction) = current_leg(instance);
+    let attempt = instance.leg(&leg).and_then(|leg| leg.asking(direction)).map_or(1, |asking| asking.attempt);
+    let operation = OperationId { saga: instance.id, leg: leg.clone(), direction, attempt };
     let (done, refused) = answers(&leg, direction);
     let reply = |operation: OperationId, kind: &str, payload: &'static str| {
         Input::Reply(Reply { operation, kind: kind.into(), payload: payload.into(), envelope: None })
     };
     let forward =
         |step: &str| OperationId { leg: LegId::of(step), direction: Direction::Do, attempt: 1, ..operation.clone() };
-    let person = |deed| Input::Act(Act { actor: "ana".into(), reason: "asked by phone".into() }, deed);
-    let timer = || it.leg(&leg)?.asking(direction)?.timer.clone();
+    let person = |action| Input::Act(Act { actor: "ana".into(), reason: "asked by phone".into() }, action);
+    let timer = || instance.leg(&leg)?.asking(direction)?.timer.clone();
     match what {
         "start" => Input::Started,
         "done" => reply(operation, done, "{}"),
@@ -170,30 +166,27 @@ fn input(it: &Instance<()>, what: &str) -> Input {
     }
 }
 
-fn follows(it: &Instance<()>, decision: &Decision) -> [String; 4] {
+fn describe(instance: &Instance<()>, decision: &Decision) -> [String; 4] {
     let verdict = match &decision.verdict {
         Verdict::Acted => "acts".into(),
         Verdict::Ignored(why) => format!("ignores: {why}"),
         Verdict::Denied(why) => format!("denies: {why}"),
     };
-    let steps: Vec<_> = it.legs.iter().map(|leg| format!("{} {}", leg.id, leg.state.as_str())).collect();
-    let says = decision.sends.iter().map(|send| {
+    let steps: Vec<_> = instance.legs.iter().map(|leg| format!("{} {}", leg.id, leg.state.as_str())).collect();
+    let outputs = decision.sends.iter().map(|send| {
         let attempt = send.address.operation.attempt;
-        format!(
-            "asks `{}`{}",
-            send.message.kind,
-            if attempt > 1 { format!(" (attempt {attempt})") } else { String::new() }
-        )
+        let attempt = if attempt > 1 { format!(" (attempt {attempt})") } else { String::new() };
+        format!("asks `{}`{attempt}", send.message.kind)
     });
     let timers = decision.timers.iter().map(|timer| match timer {
-        Timer::Set { name, .. } => format!("sets {}", short(name)),
-        Timer::Cancel { name } => format!("cancels {}", short(name)),
+        Timer::Set { name, .. } => format!("sets {}", timer_purpose(name)),
+        Timer::Cancel { name } => format!("cancels {}", timer_purpose(name)),
     });
-    [verdict, it.status.as_str().into(), steps.join(", "), says.chain(timers).collect::<Vec<_>>().join(", ")]
+    [verdict, instance.status.as_str().into(), steps.join(", "), outputs.chain(timers).collect::<Vec<_>>().join(", ")]
 }
 
 /// A timer's purpose.
-fn short(name: &str) -> &str {
+fn timer_purpose(name: &str) -> &str {
     name.split(':').nth(2).unwrap_or(name)
 }
 
@@ -207,23 +200,19 @@ fn table() -> String {
          twice. Whatever is ignored is recorded; whatever is denied changes nothing.\n",
     );
     for (name, story) in SITUATIONS {
-        let mut it = begun();
-        for what in story {
-            let next = input(&it, what);
-            saga.advance(&mut it, next);
-        }
-        let steps: Vec<_> = it.legs.iter().map(|leg| format!("{} {}", leg.id, leg.state.as_str())).collect();
+        let instance = instance_after(story);
+        let steps: Vec<_> = instance.legs.iter().map(|leg| format!("{} {}", leg.id, leg.state.as_str())).collect();
         let _ = write!(out, "\n## {name}\n\n");
         if !steps.is_empty() {
             let _ = write!(out, "{}.\n\n", steps.join(", "));
         }
         out.push_str("| when | it | then it is | with | and |\n|---|---|---|---|---|\n");
-        for what in HAPPENINGS {
-            let mut after = it.clone();
-            let decision = saga.advance(&mut after, input(&it, what));
-            let [verdict, status, steps, says] = follows(&after, &decision);
-            let steps = if after.legs == it.legs { String::new() } else { steps };
-            let _ = writeln!(out, "| {what} | {verdict} | {status} | {steps} | {says} |");
+        for what in INPUTS {
+            let mut after = instance.clone();
+            let decision = saga.advance(&mut after, input(&instance, what));
+            let [verdict, status, steps, outputs] = describe(&after, &decision);
+            let steps = if after.legs == instance.legs { String::new() } else { steps };
+            let _ = writeln!(out, "| {what} | {verdict} | {status} | {steps} | {outputs} |");
         }
     }
     out
@@ -243,16 +232,6 @@ fn ac_062_every_status_and_input_has_a_stated_outcome() {
 
 #[test]
 fn the_situations_of_the_table_cover_every_status() {
-    let reached: BTreeSet<Status> = SITUATIONS
-        .iter()
-        .map(|(_, story)| {
-            let mut it = begun();
-            for what in *story {
-                let next = input(&it, what);
-                saga().advance(&mut it, next);
-            }
-            it.status
-        })
-        .collect();
+    let reached: BTreeSet<Status> = SITUATIONS.iter().map(|(_, story)| instance_after(story).status).collect();
     assert_eq!(reached.into_iter().collect::<Vec<_>>(), Status::ALL);
 }

@@ -1,4 +1,4 @@
-//! What could never be delivered is refused when it is said.
+//! Sealing rejects a message that could never be delivered.
 #![allow(missing_docs)]
 
 use chrono::{DateTime, Utc};

@@ -1,4 +1,4 @@
-//! When scheduled messages that are due may be sent.
+//! Decides when due scheduled messages may fire.
 //!
 //! Most scheduled messages are deadlines, which claim that an answer did not arrive. A service can only know that if it
 //! was running and has handled everything received by then:
@@ -22,34 +22,34 @@ use std::{
 pub const SETTLED: Duration = Duration::from_secs(15);
 /// The longest time an outage delays deadlines, from its start or from when it was first observed.
 pub const OUTAGE: Duration = Duration::from_secs(240);
-/// What became due in an outage fires within this time after it.
+/// The period over which deadlines that came due in an outage are spread.
 pub const SPREAD: Duration = Duration::from_secs(60);
 /// The longest time deadlines wait for the consumer to catch up.
 pub const LAG: Duration = Duration::from_secs(300);
 /// A longer gap between polls counts as an outage of this process.
-const AWAY: Duration = Duration::from_secs(5);
-/// The shortest time between two marks.
-const APART: Duration = Duration::from_secs(1);
+const MAX_GAP: Duration = Duration::from_secs(5);
+/// The shortest time between two watermarks.
+const WATERMARK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// What one process knows of a service's deadlines.
+/// One process's view of a service's outages and lag, from which it decides when deadlines fire.
 #[derive(Debug, Default)]
 pub struct Deadlines {
     /// The database's clock at the last poll.
-    looked: Option<DateTime<Utc>>,
-    /// Whether it was running before, or something has waited since before its start.
+    last_poll: Option<DateTime<Utc>>,
+    /// Whether the service has worked since this process started, or was found to have been down.
     began: bool,
     outage: Option<Outage>,
     marks: VecDeque<Watermark>,
-    /// Everything that had come by then is handled.
+    /// All messages that had arrived by this time are handled.
     handled: Option<DateTime<Utc>>,
 }
 
-/// What may fire now.
+/// The scheduled messages that may fire now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Firing {
-    /// What was due by then, by the database's clock.
+    /// Messages due by this time may fire. By the database's clock.
     pub until: DateTime<Utc>,
-    /// The most that may fire in this second; none where there is no limit.
+    /// The most that may fire in this second; `None` for no limit.
     pub most: Option<u64>,
 }
 
@@ -61,7 +61,7 @@ struct Outage {
 }
 
 impl Outage {
-    /// From then on deadlines may fire again.
+    /// When deadlines may fire again.
     fn ends(&self) -> Instant {
         (self.last + SETTLED).min(self.first + OUTAGE)
     }
@@ -78,10 +78,10 @@ struct Watermark {
 impl Deadlines {
     /// Records whether the service is working. Call it at each poll of the schedule.
     pub fn look(&mut self, at: Instant, schedule: &Schedule, works: bool) {
-        let was_down = match self.looked.replace(schedule.now) {
-            // of a schedule on which nothing is near, nothing was missed
+        let was_down = match self.last_poll.replace(schedule.now) {
+            // if no deadline is near at the start, none was missed
             None => schedule.next.is_some_and(|next| next < SETTLED),
-            Some(last) => (schedule.now - last).to_std().is_ok_and(|since| since > AWAY) || self.began && !works,
+            Some(last) => (schedule.now - last).to_std().is_ok_and(|since| since > MAX_GAP) || self.began && !works,
         };
         self.began |= works || was_down;
         if was_down {
@@ -92,7 +92,7 @@ impl Deadlines {
 
     /// Decides which due envelopes may fire. `unread` is the consumer's lag, queried after the schedule.
     pub fn firing(&mut self, at: Instant, schedule: &Schedule, unread: &[PartitionLag]) -> Option<Firing> {
-        let got_on = self.mark(at, schedule.now, unread);
+        let advanced = self.mark(at, schedule.now, unread);
         let until = self.handled?;
         let ends = self.outage.map_or(at, |outage| outage.ends());
         if at < ends {
@@ -102,14 +102,14 @@ impl Deadlines {
         let spread = self.outage.is_some() && left > 0;
         match spread {
             true => Some(Firing { until, most: Some(schedule.due.div_ceil(left)) }),
-            // what was due by the same time as before has fired
-            false => got_on.then_some(Firing { until, most: None }),
+            // without progress, everything due by `until` has fired already
+            false => advanced.then_some(Firing { until, most: None }),
         }
     }
 
     /// Records a watermark and the progress towards earlier ones. Returns whether there was progress.
     fn mark(&mut self, at: Instant, clock: DateTime<Utc>, unread: &[PartitionLag]) -> bool {
-        if unread.is_empty() || self.marks.back().is_none_or(|last| at >= last.at + APART) {
+        if unread.is_empty() || self.marks.back().is_none_or(|last| at >= last.at + WATERMARK_INTERVAL) {
             let end = |first: &PartitionLag| first.offset.saturating_add_unsigned(first.records);
             let ends = unread.iter().map(|first| (first.topic.clone(), first.partition, end(first))).collect();
             self.marks.push_back(Watermark { at, clock, ends });
@@ -119,11 +119,11 @@ impl Deadlines {
         let passed = |(topic, partition, end): &(String, i32, i64)| {
             first.get(&(&**topic, *partition)).is_none_or(|offset| offset >= end)
         };
-        let mut got_on = false;
+        let mut advanced = false;
         while let Some(mark) = self.marks.pop_front_if(|mark| at >= mark.at + LAG || mark.ends.iter().all(passed)) {
-            (self.handled, got_on) = (Some(mark.clock), true);
+            (self.handled, advanced) = (Some(mark.clock), true);
         }
-        got_on
+        advanced
     }
 }
 

@@ -1,20 +1,20 @@
 use super::*;
 use proptest::prelude::*;
 
-/// A service that is looked at each second.
-struct World {
+/// A service whose schedule is polled every second.
+struct Simulation {
     deadlines: Deadlines,
     start: Instant,
     second: u64,
-    /// When each deadline is due that has not fired, in order.
+    /// The due times of the deadlines that have not fired, in order.
     due: Vec<u64>,
     /// Those that have fired, and when.
     fired: Vec<(u64, u64)>,
-    /// How far the service has got with a partition into which a record comes each second.
+    /// The consumer's offset in a partition that gets one record per second.
     handled: u64,
 }
 
-impl World {
+impl Simulation {
     fn new(mut due: Vec<u64>) -> Self {
         due.sort_unstable();
         Self {
@@ -31,7 +31,7 @@ impl World {
         DateTime::UNIX_EPOCH + Duration::from_secs(second)
     }
 
-    /// One look, a second after the last one.
+    /// One poll, a second after the last.
     fn look(&mut self, works: bool) {
         let (at, now) = (self.start + Duration::from_secs(self.second), self.second);
         let due = self.due.iter().filter(|due| **due <= now).count() as u64;
@@ -62,53 +62,53 @@ impl World {
 
 #[test]
 fn in_good_times_a_deadline_fires_when_it_is_due() {
-    let mut world = World::new(vec![20, 30, 30, 31]);
-    world.look_for(60, true);
-    assert_eq!(world.fired, [(20, 20), (30, 30), (30, 30), (31, 31)]);
+    let mut service = Simulation::new(vec![20, 30, 30, 31]);
+    service.look_for(60, true);
+    assert_eq!(service.fired, [(20, 20), (30, 30), (30, 30), (31, 31)]);
 }
 
 #[test]
 fn what_had_come_by_then_is_handled_first_though_more_keeps_coming() {
-    let mut world = World::new((100..200).collect());
+    let mut service = Simulation::new((100..200).collect());
     for second in 0..400 {
-        world.handled = second - second.min(40);
-        world.look(true);
+        service.handled = second - second.min(40);
+        service.look(true);
     }
-    assert_eq!(world.fired.len(), 100);
-    for (due, fired) in &world.fired {
+    assert_eq!(service.fired.len(), 100);
+    for (due, fired) in &service.fired {
         assert!((*due + 40..=*due + 42).contains(fired), "due at {due}, fired at {fired}: the consumer is 40 s behind");
     }
 }
 
 #[test]
 fn what_an_outage_left_waits_for_answers_and_fires_bit_by_bit() {
-    let mut world = World::new(vec![0; 5000]);
-    world.look_for(3, false);
-    world.look_for(SETTLED.as_secs() - 1, true);
-    assert_eq!(world.fired, [], "answers are on their way");
-    world.look_for(SPREAD.as_secs() + 2, true);
-    assert_eq!(world.fired.len(), 5000);
-    let most = (0..world.second).map(|second| world.fired.iter().filter(|(_, at)| *at == second).count()).max();
+    let mut service = Simulation::new(vec![0; 5000]);
+    service.look_for(3, false);
+    service.look_for(SETTLED.as_secs() - 1, true);
+    assert_eq!(service.fired, [], "answers are on their way");
+    service.look_for(SPREAD.as_secs() + 2, true);
+    assert_eq!(service.fired.len(), 5000);
+    let most = (0..service.second).map(|second| service.fired.iter().filter(|(_, at)| *at == second).count()).max();
     assert!(most <= Some(100), "{most:?} in one second");
 }
 
 #[test]
 fn a_process_that_was_suspended_was_away() {
-    let mut world = World::new(vec![130]);
-    world.look_for(100, true);
-    world.second += 32;
-    world.look_for(30, true);
-    assert_eq!(world.fired, [(130, 132 + SETTLED.as_secs())]);
+    let mut service = Simulation::new(vec![130]);
+    service.look_for(100, true);
+    service.second += 32;
+    service.look_for(30, true);
+    assert_eq!(service.fired, [(130, 132 + SETTLED.as_secs())]);
 }
 
 #[test]
 fn a_start_without_deadlines_is_no_outage() {
-    let mut world = World::new(Vec::new());
-    world.look_for(2, false);
-    world.look(true);
-    world.due = vec![3, 4];
-    world.look_for(2, true);
-    assert_eq!(world.fired, [(3, 3), (4, 4)]);
+    let mut service = Simulation::new(Vec::new());
+    service.look_for(2, false);
+    service.look(true);
+    service.due = vec![3, 4];
+    service.look_for(2, true);
+    assert_eq!(service.fired, [(3, 3), (4, 4)]);
 }
 
 proptest! {
@@ -116,23 +116,19 @@ proptest! {
     /// Whatever the service does: it works or not, and its consumer gets on or not.
     #[test]
     fn no_deadline_waits_for_ever(changes in prop::collection::vec((1_u64..400, any::<bool>(), any::<bool>()), 1..12)) {
-        let mut world = World::new((0..1200).step_by(60).collect());
+        let mut service = Simulation::new((0..1200).step_by(60).collect());
         for (seconds, works, reads) in changes.into_iter().cycle().take(60) {
             for _ in 0..seconds {
-                if reads {
-                    world.handled = world.second;
-                } else {
-                    world.handled = world.handled.min(world.second);
-                }
-                world.look(works);
+                service.handled = if reads { service.second } else { service.handled.min(service.second) };
+                service.look(works);
             }
-            if world.due.is_empty() {
+            if service.due.is_empty() {
                 break;
             }
         }
         let longest = (OUTAGE + SPREAD + LAG).as_secs() + 2;
-        let late: Vec<_> = world.fired.iter().filter(|(due, at)| at - due > longest).collect();
+        let late: Vec<_> = service.fired.iter().filter(|(due, at)| at - due > longest).collect();
         prop_assert!(late.is_empty(), "{late:?}");
-        prop_assert!(world.fired.iter().all(|(due, at)| at >= due));
+        prop_assert!(service.fired.iter().all(|(due, at)| at >= due));
     }
 }

@@ -2,8 +2,8 @@
 
 use super::{Cursor, Ranges};
 
-/// The most bounds that are kept apart, however long a transaction keeps gaps open.
-const BOUNDS: usize = 100;
+/// The most bounds that are tracked separately, however long a transaction keeps gaps open.
+const MAX_BOUNDS: usize = 100;
 
 /// Tracks the cursor of a relay while it holds its lease. The caller reports reads and delivery reports; the tracker
 /// does no I/O.
@@ -32,7 +32,7 @@ pub struct Window {
     pub limit: usize,
 }
 
-/// What one reading statement, and so one snapshot, showed of a [`Window`].
+/// The result of reading a [`Window`] in one statement, and so in one snapshot.
 #[derive(Clone, Debug)]
 pub struct Observation<'a> {
     /// Every transaction with a smaller id had ended when the snapshot was taken.
@@ -43,7 +43,7 @@ pub struct Observation<'a> {
     pub window: &'a Window,
 }
 
-/// Stands for the gaps that one bound will be for; see [`CursorTracker::ask_bound`].
+/// Identifies a request for a bound; see [`CursorTracker::ask_bound`].
 #[derive(Debug, PartialEq, Eq)]
 pub struct Ticket(());
 
@@ -120,8 +120,8 @@ impl CursorTracker {
     /// Gives the asked-for gaps their bound: the id of a transaction that began after [`CursorTracker::ask_bound`].
     pub fn bound(&mut self, _ticket: Ticket, bound: u64) {
         let Some(mut gaps) = self.asked.take().filter(|gaps| !gaps.is_empty()) else { return };
-        if self.bounded.len() >= BOUNDS {
-            // a later bound is right for them, too
+        if self.bounded.len() >= MAX_BOUNDS {
+            // a later bound is valid for earlier gaps too
             gaps.extend(&self.bounded.pop().map(|last| last.1).unwrap_or_default());
         }
         self.bounded.push((bound, gaps));
@@ -142,23 +142,23 @@ impl CursorTracker {
     }
 
     /// Whether the row was read and has no report yet.
-    pub(super) fn is_under_way(&self, at: i64) -> bool {
+    pub(super) fn is_in_flight(&self, at: i64) -> bool {
         self.outstanding.contains(at)
     }
 
-    /// These rows are not in flight any more, and have no report.
+    /// Stops tracking rows that will get no report.
     pub(super) fn take_back(&mut self, rows: &Ranges) {
         self.outstanding.subtract(rows);
     }
 
     /// Returns the cursor to store. A relay that resumes from it rereads every unconfirmed row.
     pub fn cursor(&self) -> Cursor {
-        self.cursor_beside(&Ranges::new(), usize::MAX)
+        self.cursor_with(&Ranges::new(), usize::MAX)
     }
 
     /// Like `cursor`, with `open` unconfirmed too. Unconfirmed rows are merged into at most `parts` ranges, so a
     /// resuming relay may reread some settled ones.
-    pub(super) fn cursor_beside(&self, open: &Ranges, parts: usize) -> Cursor {
+    pub(super) fn cursor_with(&self, open: &Ranges, parts: usize) -> Cursor {
         let mut open = open.clone();
         open.extend(&self.outstanding);
         open.coarsen(parts);
@@ -176,7 +176,7 @@ impl CursorTracker {
         self.gap_sets().flat_map(Ranges::iter).collect()
     }
 
-    /// In how many ranges the open gaps lie.
+    /// The number of ranges that the open gaps form.
     pub fn gap_parts(&self) -> usize {
         self.gap_sets().map(Ranges::parts).sum()
     }
@@ -192,7 +192,7 @@ impl CursorTracker {
     }
 }
 
-/// Ascending positions as runs without holes.
+/// Groups ascending positions into contiguous ranges.
 pub(super) fn runs(positions: &[i64]) -> impl Iterator<Item = (i64, i64)> + '_ {
     positions.chunk_by(|a, b| a + 1 == *b).map(|run| (run[0], run[run.len() - 1]))
 }

@@ -37,12 +37,12 @@ pub type Traffic = SendScheduler;
 #[deprecated(note = "is called `ResendBudget`")]
 pub type Budget = ResendBudget;
 
-/// How far a relay has come: everything up to `high` is published, except the gaps.
+/// A relay's progress: everything up to `high` is published, except the gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cursor {
-    /// The highest position that was published or may be forgotten.
+    /// The highest position that is published, or will never hold a row.
     pub high: i64,
-    /// Positions up to `high` that are still to come, or may be.
+    /// The positions up to `high` that may still hold an unpublished row.
     pub gaps: Ranges,
 }
 

@@ -1,22 +1,22 @@
-//! How fast rows are sent after an outage.
+//! Limits how fast rows are sent after an outage.
 //!
-//! A broker that recovers from an outage can be overwhelmed by the accumulated backlog. So after an unknown delivery
-//! outcome a sender starts with a small batch that grows with each confirmation ([`Pace`]), and resends are rate
-//! limited ([`ResendBudget`]). Only one relay leads, so neither depends on the number of replicas.
+//! A recovering broker can be overwhelmed by the accumulated backlog. So after an unknown delivery outcome a sender
+//! starts with a small batch that grows with each confirmation ([`InFlightLimit`]), and resends are rate limited
+//! ([`ResendBudget`]). Only one relay leads, so neither depends on the number of replicas.
 
 use std::time::Duration;
 
 /// The initial batch after an unknown outcome.
-const FIRST: usize = 16;
+const SLOW_START_ROWS: usize = 16;
 
 /// A sender's in-flight limit: its full share, or less during a slow start.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pace {
+pub(super) struct InFlightLimit {
     now: usize,
     share: usize,
 }
 
-impl Pace {
+impl InFlightLimit {
     pub(super) fn full(share: usize) -> Self {
         Self { now: share, share }
     }
@@ -32,7 +32,7 @@ impl Pace {
 
     /// Begins a slow start.
     pub(super) fn shrink(&mut self) {
-        self.now = FIRST.min(self.share);
+        self.now = SLOW_START_ROWS.min(self.share);
     }
 
     /// After `stored` rows were confirmed, as many more may be in flight.
@@ -49,34 +49,34 @@ impl Pace {
 #[derive(Clone, Copy, Debug)]
 pub struct ResendBudget {
     per_second: f64,
-    saved: f64,
-    /// When `saved` was right, on a clock that the caller chose.
+    tokens: f64,
+    /// When `tokens` was last updated, on the caller's clock.
     at: Duration,
 }
 
 impl ResendBudget {
     /// Creates an empty bucket at `now`. The rate is at least one row per second.
     pub fn new(per_second: u32, now: Duration) -> Self {
-        Self { per_second: f64::from(per_second.max(1)), saved: 0.0, at: now }
+        Self { per_second: f64::from(per_second.max(1)), tokens: 0.0, at: now }
     }
 
     /// How many rows may be sent again now.
     pub fn allows(&mut self, now: Duration) -> usize {
         let since = now.saturating_sub(self.at).as_secs_f64();
         self.at = self.at.max(now);
-        self.saved = (self.saved + since * self.per_second).min((self.per_second / 10.0).max(1.0));
-        self.saved.max(0.0) as usize
+        self.tokens = (self.tokens + since * self.per_second).min((self.per_second / 10.0).max(1.0));
+        self.tokens.max(0.0) as usize
     }
 
     /// Counts rows that were sent again.
     pub fn spend(&mut self, rows: usize) {
-        self.saved -= rows as f64;
+        self.tokens -= rows as f64;
     }
 
-    /// When it will allow a useful number of rows, if nothing is spent until then.
+    /// When it will next allow a worthwhile number of rows, if none are spent until then.
     pub fn next(&self) -> Duration {
         let wanted = (self.per_second / 40.0).max(1.0);
-        self.at + Duration::from_secs_f64(((wanted - self.saved) / self.per_second).max(0.0))
+        self.at + Duration::from_secs_f64(((wanted - self.tokens) / self.per_second).max(0.0))
     }
 }
 
@@ -87,24 +87,24 @@ mod tests {
 
     #[test]
     fn a_pace_begins_small_and_doubles() {
-        let mut pace = Pace::full(1_000);
-        pace.shrink();
+        let mut limit = InFlightLimit::full(1_000);
+        limit.shrink();
         let mut sizes = Vec::new();
-        while pace.rows() < 1_000 {
-            sizes.push(pace.rows());
-            pace.grow(pace.rows());
+        while limit.rows() < 1_000 {
+            sizes.push(limit.rows());
+            limit.grow(limit.rows());
         }
         assert_eq!(sizes, [16, 32, 64, 128, 256, 512]);
     }
 
     #[test]
     fn a_pace_follows_its_share() {
-        let mut pace = Pace::full(100);
-        pace.resize(200);
-        assert_eq!(pace.rows(), 200);
-        pace.shrink();
-        pace.resize(8);
-        assert_eq!(pace.rows(), 8);
+        let mut limit = InFlightLimit::full(100);
+        limit.resize(200);
+        assert_eq!(limit.rows(), 200);
+        limit.shrink();
+        limit.resize(8);
+        assert_eq!(limit.rows(), 8);
     }
 
     proptest! {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// A set of positions. Small when its members lie together, whatever their number.
+/// A set of positions, stored as ranges, so that contiguous members take constant space.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Ranges(Vec<(i64, i64)>);
 
@@ -60,7 +60,7 @@ impl Ranges {
         }
     }
 
-    /// Takes out `from..=to`.
+    /// Removes `from..=to`.
     pub fn remove(&mut self, from: i64, to: i64) {
         if from > to {
             return;
@@ -81,7 +81,7 @@ impl Ranges {
         *self = self.iter().chain(other.iter()).collect();
     }
 
-    /// Takes out every member of `other`.
+    /// Removes every member of `other`.
     pub fn subtract(&mut self, other: &Self) {
         other.iter().for_each(|(from, to)| self.remove(from, to));
     }
@@ -126,7 +126,7 @@ impl Ranges {
 impl FromIterator<(i64, i64)> for Ranges {
     fn from_iter<T: IntoIterator<Item = (i64, i64)>>(ranges: T) -> Self {
         let mut ranges: Vec<(i64, i64)> = ranges.into_iter().filter(|r| r.0 <= r.1).collect();
-        // mostly sets one after the other, each in order: a stable sort only merges them
+        // the input is mostly sorted runs, which a stable sort only has to merge
         ranges.sort();
         ranges.dedup_by(|next, last| {
             let joins = next.0 <= last.1.saturating_add(1);

@@ -12,12 +12,12 @@
 //!
 //! Order is kept by one rule: a row waits when its sender holds anything below it.
 
-use super::{Cursor, CursorTracker, Observation, Ranges, Ticket, Window, pace::Pace};
+use super::{Cursor, CursorTracker, Observation, Ranges, Ticket, Window, pace::InFlightLimit};
 use std::collections::BTreeMap;
 
-/// The most ranges in which a sender's held rows are remembered. Beyond that they are merged over the rows of other senders
-/// between them, which are then read once more and passed over.
-const PARTS: usize = 1_000;
+/// Beyond this many ranges, a sender's held rows are merged across the rows of other senders, which are then reread and
+/// skipped.
+const MAX_HELD_RANGES: usize = 1_000;
 
 /// Decides which rows a relay sends now, sender by sender, and keeps its cursor ([`CursorTracker`]).
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct SendScheduler {
     tracker: CursorTracker,
     senders: Vec<SenderState>,
     topics: BTreeMap<String, usize>,
-    most: usize,
+    max_senders: usize,
     share: usize,
 }
 
@@ -41,7 +41,7 @@ struct SenderState {
     held: Ranges,
     /// Held rows up to here may have been sent before.
     maybe_sent_up_to: i64,
-    pace: Pace,
+    limit: InFlightLimit,
     /// Nothing goes out.
     closed: bool,
     /// The others do not wait for it.
@@ -51,17 +51,23 @@ struct SenderState {
 /// What to do with the rows of a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sorted {
-    /// Of each row, whether it is to be handed over now. The others are dropped.
+    /// For each row, whether to send it now. The others are dropped from memory.
     pub go: Vec<bool>,
-    /// How many of those that go may have been sent before.
+    /// How many of the rows to send may have been sent before.
     pub again: usize,
 }
 
 impl SendScheduler {
-    /// Resumes from a stored cursor, with at most `most` senders of `share` rows each.
-    pub fn resume(cursor: Cursor, most: usize, share: usize) -> Self {
+    /// Resumes from a stored cursor, with at most `max_senders` senders of `share` rows each.
+    pub fn resume(cursor: Cursor, max_senders: usize, share: usize) -> Self {
         let tracker = CursorTracker::resume(cursor);
-        Self { tracker, senders: Vec::new(), topics: BTreeMap::new(), most: most.max(1), share: share.max(1) }
+        Self {
+            tracker,
+            senders: Vec::new(),
+            topics: BTreeMap::new(),
+            max_senders: max_senders.max(1),
+            share: share.max(1),
+        }
     }
 
     /// The sender of a topic. While there are fewer topics than senders, each has one to itself.
@@ -69,7 +75,7 @@ impl SendScheduler {
         if let Some(sender) = self.topics.get(topic) {
             return *sender;
         }
-        let sender = if self.senders.len() < self.most {
+        let sender = if self.senders.len() < self.max_senders {
             self.senders.push(SenderState::new(self.share));
             self.senders.len() - 1
         } else {
@@ -89,11 +95,11 @@ impl SendScheduler {
     /// Sets how many rows each sender may have in flight.
     pub fn resize(&mut self, share: usize) {
         self.share = share.max(1);
-        self.senders.iter_mut().for_each(|sender| sender.pace.resize(self.share));
+        self.senders.iter_mut().for_each(|sender| sender.limit.resize(self.share));
     }
 
-    /// What to read next: the gaps, held rows of senders that have room, and the tail if wanted. Of
-    /// what may have been sent before, `again` rows at most. One read may be in flight at a time.
+    /// Returns what to read next: the gaps, the held rows of senders that have room, and the `tail` if wanted. It
+    /// includes at most `again` resends. Only one read may be in flight at a time.
     pub fn window(&self, limit: usize, tail: bool, mut again: usize) -> Window {
         let mut window = self.tracker.window(limit);
         let ready: Vec<&SenderState> = self.senders.iter().filter(|sender| sender.is_ready(again)).collect();
@@ -101,7 +107,7 @@ impl SendScheduler {
         let each = (if tail { limit / 2 } else { limit } / ready.len().max(1)).max(1);
         for sender in ready {
             let mut rows = each.min(sender.room());
-            if sender.is_doubtful() {
+            if sender.has_resends() {
                 rows = rows.min(again);
                 again -= rows;
             }
@@ -120,18 +126,18 @@ impl SendScheduler {
 
     /// Whether some sender waits only because its rows may have been sent before.
     pub fn waits_for_budget(&self) -> bool {
-        self.senders.iter().any(|sender| sender.is_doubtful() && sender.is_ready(usize::MAX))
+        self.senders.iter().any(|sender| sender.has_resends() && sender.is_ready(usize::MAX))
     }
 
-    /// Whether a read of `limit` rows of the tail can go out. Senders that keep up are waited for, so
-    /// that no row is read twice for nothing; senders that do not are not.
+    /// Whether `limit` rows of the tail could be sent now. It waits for senders that keep up, so that their rows are
+    /// not read twice, but not for slow ones.
     pub fn has_room(&self, limit: usize) -> bool {
         let mut keep_up = self.senders.iter().filter(|sender| !sender.slow && !sender.closed).peekable();
         let any = self.senders.is_empty() || keep_up.peek().is_some();
-        any && keep_up.all(|sender| sender.held.is_empty() && sender.room() >= limit.min(sender.pace.rows()))
+        any && keep_up.all(|sender| sender.held.is_empty() && sender.room() >= limit.min(sender.limit.rows()))
     }
 
-    /// Senders for which the others wait.
+    /// The senders that the others wait for.
     pub fn waited_for(&self) -> impl Iterator<Item = usize> + '_ {
         let full = |sender: &SenderState| !sender.slow && !sender.closed && sender.rows > 0;
         self.senders.iter().enumerate().filter(move |(_, sender)| full(sender)).map(|(number, _)| number)
@@ -146,7 +152,7 @@ impl SendScheduler {
     /// dead-lettered.
     pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> Sorted {
         let wanted = self.wanted(rows);
-        let in_flight: Vec<bool> = rows.iter().map(|row| self.tracker.is_under_way(row.0)).collect();
+        let in_flight: Vec<bool> = rows.iter().map(|row| self.tracker.is_in_flight(row.0)).collect();
         let positions: Vec<i64> = rows.iter().map(|row| row.0).collect();
         // a read that was cut short says nothing about what lies above its last row
         let cut = rows.len() >= window.limit;
@@ -169,12 +175,11 @@ impl SendScheduler {
             }
         }
         self.tracker.settle(&dropped);
-        self.senders.iter_mut().for_each(|sender| sender.held.coarsen(PARTS));
+        self.senders.iter_mut().for_each(|sender| sender.held.coarsen(MAX_HELD_RANGES));
         sorted
     }
 
-    /// Which of the rows are not settled or in flight already: ranges of held rows may have been
-    /// merged over those of others.
+    /// Which rows are neither settled nor in flight. Merged ranges of held rows may include those of other senders.
     fn wanted(&self, rows: &[(i64, Option<usize>)]) -> Vec<bool> {
         let (high, gaps) = (self.tracker.window(0).high, self.tracker.gaps());
         let is_held = |sender: &Option<usize>, at| sender.is_some_and(|sender| self.senders[sender].held.contains(at));
@@ -210,7 +215,7 @@ impl SendScheduler {
             back.last_part().map_or(sender.maybe_sent_up_to, |part| sender.maybe_sent_up_to.max(part.1));
         sender.held.extend(&back);
         (sender.rows, sender.closed, sender.slow) = (0, true, true);
-        sender.pace.shrink();
+        sender.limit.shrink();
     }
 
     /// Reopens a sender that [`doubt`](Self::doubt) closed.
@@ -223,7 +228,7 @@ impl SendScheduler {
     pub fn cursor(&self) -> Cursor {
         let mut open = Ranges::new();
         self.senders.iter().for_each(|sender| open.extend(&sender.held));
-        self.tracker.cursor_beside(&open, PARTS)
+        self.tracker.cursor_with(&open, MAX_HELD_RANGES)
     }
 
     /// Returns the open gaps: positions at which no read has seen a row.
@@ -265,22 +270,22 @@ impl SenderState {
             rows: 0,
             held: Ranges::new(),
             maybe_sent_up_to: i64::MIN,
-            pace: Pace::full(share),
+            limit: InFlightLimit::full(share),
             closed: false,
             slow: false,
         }
     }
 
     fn room(&self) -> usize {
-        if self.closed { 0 } else { self.pace.rows().saturating_sub(self.rows) }
+        if self.closed { 0 } else { self.limit.rows().saturating_sub(self.rows) }
     }
 
-    fn is_doubtful(&self) -> bool {
+    fn has_resends(&self) -> bool {
         self.held.first().is_some_and(|first| first <= self.maybe_sent_up_to)
     }
 
     fn is_ready(&self, again: usize) -> bool {
-        !self.held.is_empty() && self.room() > 0 && (again > 0 || !self.is_doubtful())
+        !self.held.is_empty() && self.room() > 0 && (again > 0 || !self.has_resends())
     }
 
     /// Hands a row over, or holds it: when there is no room, or something before it is held.
@@ -300,12 +305,12 @@ impl SenderState {
             self.in_flight.remove(from, to);
         }
         self.rows = self.rows.saturating_sub(positions.len());
-        self.pace.grow(positions.len());
+        self.limit.grow(positions.len());
         self.catch_up();
     }
 
-    /// A sender that has nothing left to catch up with is waited for again.
+    /// Clears the slow mark of a sender that has caught up.
     fn catch_up(&mut self) {
-        self.slow &= !self.held.is_empty() || self.room() < self.pace.rows() / 2;
+        self.slow &= !self.held.is_empty() || self.room() < self.limit.rows() / 2;
     }
 }

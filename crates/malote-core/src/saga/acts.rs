@@ -1,23 +1,23 @@
 //! Operator actions on a saga: what each changes, and when it is denied. A denied action changes nothing.
 
 use super::{
-    Answered, Direction, EntryKind, SagaAction, Status, StepState,
+    Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
     exchange::DecodedReply,
     working_state::{LegIndex, Transition},
 };
 use crate::inspect::Act;
 
 impl<S> Transition<'_, S> {
-    pub(super) fn act(&mut self, act: Act, deed: SagaAction) {
+    pub(super) fn act(&mut self, act: Act, action: SagaAction) {
         if act.reason.trim().is_empty() || act.actor.trim().is_empty() {
             return self.deny("an act needs somebody who does it, and a reason");
         }
         let status = self.instance.status;
-        if status.is_final() && !(status == Status::Completed && deed == SagaAction::Compensate) {
+        if status.is_final() && !(status == Status::Completed && action == SagaAction::Compensate) {
             return self.deny(format!("the saga has ended: it is {}", status.as_str()));
         }
         self.by = Some(act);
-        match deed {
+        match action {
             SagaAction::Retry { step } => self.retry(step.as_deref()),
             SagaAction::Skip { step, answer } => self.skip(&step, answer.as_deref().map(str::as_bytes)),
             SagaAction::Compensate => self.compensate(true),
@@ -26,27 +26,19 @@ impl<S> Transition<'_, S> {
         }
     }
 
-    /// The steps that wait, or keep the saga from going on; of this name, where one is given.
+    /// The pending and blocking legs, or the one called `name`. Denies the action if there is none.
     fn choose(&mut self, name: Option<&str>) -> Vec<LegIndex> {
-        let heading = self.instance.heading;
-        let can: Vec<LegIndex> = (0..self.instance.legs.len())
-            .filter(|at| self.instance.legs[*at].state.is_pending() || self.instance.legs[*at].is_open(heading))
-            .collect();
-        let chosen: Vec<LegIndex> =
-            can.iter().copied().filter(|at| name.is_none_or(|n| self.instance.legs[*at].id.to_string() == n)).collect();
-        if chosen.is_empty() {
-            let names: Vec<String> =
-                can.iter().map(|at| format!("{:?}", self.instance.legs[*at].id.to_string())).collect();
-            self.deny(match (name, names.is_empty()) {
-                (_, true) => "no step waits or stands still".to_owned(),
-                (name, false) => {
-                    format!(
-                        "{:?} neither waits nor stands still: choose {}",
-                        name.unwrap_or_default(),
-                        names.join(" or ")
-                    )
-                }
-            });
+        let Instance { legs, heading, .. } = &*self.instance;
+        let waiting = legs.iter().enumerate().filter(|(_, leg)| leg.state.is_pending() || leg.is_open(*heading));
+        let waiting: Vec<(LegIndex, String)> = waiting.map(|(at, leg)| (at, leg.id.to_string())).collect();
+        let chosen: Vec<_> =
+            waiting.iter().filter(|(_, id)| name.is_none_or(|name| name == id)).map(|(at, _)| *at).collect();
+        if waiting.is_empty() {
+            self.deny("no step waits or stands still");
+        } else if chosen.is_empty() {
+            let names: Vec<_> = waiting.iter().map(|(_, id)| format!("{id:?}")).collect();
+            let (name, names) = (name.unwrap_or_default(), names.join(" or "));
+            self.deny(format!("{name:?} neither waits nor stands still: choose {names}"));
         }
         chosen
     }
@@ -63,8 +55,8 @@ impl<S> Transition<'_, S> {
         for at in chosen {
             let direction = self.instance.legs[at].direction();
             self.cancel_timer(at, direction);
-            let asking = self.asking(at, direction);
-            (asking.failures, asking.waited_ms) = (0, 0);
+            let request = self.request_mut(at, direction);
+            (request.failures, request.waited_ms) = (0, 0);
             self.log_leg(EntryKind::Retried, at, direction, self.reason());
             self.ask_again(at, direction);
         }
@@ -78,7 +70,7 @@ impl<S> Transition<'_, S> {
             return self.deny(why);
         }
         self.cancel_timer(at, direction);
-        self.asking(at, direction).answer = Some(Answered::Done);
+        self.request_mut(at, direction).answer = Some(Answered::Done);
         self.log_leg(EntryKind::Skipped, at, direction, self.reason());
         let state = match direction {
             Direction::Do => StepState::Skipped,
@@ -90,12 +82,7 @@ impl<S> Transition<'_, S> {
 
     fn take_answer(&mut self, at: LegIndex, direction: Direction, answer: Option<&[u8]>) -> Result<(), String> {
         let Some((_, step)) = self.step(at) else { return Err("the step is not in the definition".into()) };
-        let sent = self.instance.legs[at].asking(direction).and_then(|asking| asking.sent.as_ref());
-        let exchange = match direction {
-            Direction::Do => Some(&step.forward),
-            Direction::Undo => sent.and_then(|sent| step.undo_by_kind(&sent.kind)).map(|undo| &undo.exchange),
-        };
-        let (Some(exchange), Some(answer)) = (exchange, answer) else {
+        let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
             return match direction {
                 Direction::Undo => Ok(()),
                 Direction::Do => {

@@ -54,7 +54,7 @@ pub enum BadAddress {
 }
 
 impl Address {
-    /// The address of a command or reply; none where it belongs to no saga.
+    /// Reads the address of a command or reply; `None` if it belongs to no saga.
     pub fn of(envelope: &Envelope) -> Result<Option<Self>, BadAddress> {
         let find = |name: &str| envelope.headers.iter().find(|(n, _)| n == name).map(|(_, v)| v.as_str());
         let need = |name: &'static str| find(name).ok_or(BadAddress::Missing(name));
@@ -111,7 +111,7 @@ impl<E> Received<E> {
 /// Whether an instance is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presence {
-    /// Nothing.
+    /// No row.
     Absent,
     /// The instance.
     Present,
@@ -128,7 +128,7 @@ pub enum Reception {
     Early,
     /// Defer and report it: this process has no code for the version.
     Lacking,
-    /// Nothing but a note: the instance has ended and is gone.
+    /// Only log it: the instance has ended and was removed.
     Ended,
     /// Give it to [`advance`](super::Saga::advance).
     Advance,

@@ -32,7 +32,7 @@ impl<S> Saga<S> {
             Input::Reply(reply) => transition.on_reply(reply),
             Input::Deadline(name) => transition.on_deadline(&name),
             Input::GivenUp { operation, reason } => transition.on_given_up(&operation, reason),
-            Input::Act(act, deed) => transition.act(act, deed),
+            Input::Act(act, action) => transition.act(act, action),
         }
         transition.decision
     }
@@ -67,13 +67,14 @@ impl<'a, S> Transition<'a, S> {
             return Err((None, IgnoredReason::NotAsked));
         };
         let no = |why| Err((Some(at), why));
-        let Some(asking) = self.instance.legs[at].asking(operation.direction).filter(|asking| asking.asks > 0) else {
+        let Some(request) = self.instance.legs[at].asking(operation.direction).filter(|request| request.asks > 0)
+        else {
             return Err((None, IgnoredReason::NotAsked));
         };
-        match operation.attempt.cmp(&asking.attempt) {
+        match operation.attempt.cmp(&request.attempt) {
             Ordering::Greater => no(IgnoredReason::NotAsked),
             Ordering::Less => no(IgnoredReason::EarlierAttempt),
-            Ordering::Equal if asking.answer.is_some() => no(IgnoredReason::AnsweredAlready),
+            Ordering::Equal if request.answer.is_some() => no(IgnoredReason::AnsweredAlready),
             Ordering::Equal if self.instance.status.is_final() => no(IgnoredReason::Ended),
             Ordering::Equal => Ok((at, operation.direction)),
         }
@@ -111,9 +112,9 @@ impl<'a, S> Transition<'a, S> {
             Answered::Refused => EntryKind::Refused,
         };
         self.cancel_timer(at, direction);
-        let asking = self.asking(at, direction);
-        asking.answer = Some(answer);
-        asking.sent = if direction == Direction::Undo { asking.sent.take() } else { None };
+        let request = self.request_mut(at, direction);
+        request.answer = Some(answer);
+        request.sent = if direction == Direction::Undo { request.sent.take() } else { None };
         self.log_leg(what, at, direction, reason);
     }
 
@@ -138,7 +139,7 @@ impl<'a, S> Transition<'a, S> {
         self.proceed();
     }
 
-    /// A compensation that is refused is tried again for a while: there is nothing better to do.
+    /// A refused compensation is retried under its policy, since there is no alternative.
     fn on_compensation_refused(&mut self, at: LegIndex, reason: String) {
         let policy = self.policy(at, Direction::Undo);
         match policy.is_some_and(|policy| self.schedule_retry(at, Direction::Undo, Class::Transient, &policy)) {
@@ -161,7 +162,7 @@ impl<'a, S> Transition<'a, S> {
         let Some((at, direction)) = set else {
             return self.log_ignored(None, IgnoredReason::NotSet, name);
         };
-        self.asking(at, direction).timer = None;
+        self.request_mut(at, direction).timer = None;
         match self.instance.legs[at].state {
             StepState::Resting | StepState::UndoResting { .. } => self.ask_again(at, direction),
             _ => self.on_timeout(at, direction),
@@ -170,10 +171,10 @@ impl<'a, S> Transition<'a, S> {
     }
     /// Asks again: the same operation in the same bytes, unless there was a definite answer.
     pub fn ask_again(&mut self, at: LegIndex, direction: Direction) {
-        let asking = self.asking(at, direction);
-        if asking.answer.take().is_some() {
-            asking.attempt += 1;
-            asking.sent = None;
+        let request = self.request_mut(at, direction);
+        if request.answer.take().is_some() {
+            request.attempt += 1;
+            request.sent = None;
         }
         self.ask(at, direction);
     }
@@ -182,8 +183,8 @@ impl<'a, S> Transition<'a, S> {
     fn on_timeout(&mut self, at: LegIndex, direction: Direction) {
         let Some(policy) = self.policy(at, direction) else { return };
         // the policy's time limit counts from the first timeout
-        if self.asking(at, direction).failures > 0 {
-            self.asking(at, direction).waited_ms += policy.deadline.as_millis() as u64;
+        if self.request_mut(at, direction).failures > 0 {
+            self.request_mut(at, direction).waited_ms += policy.deadline.as_millis() as u64;
         }
         let reason = format!("no answer within {:?}", policy.deadline);
         self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
@@ -194,21 +195,21 @@ impl<'a, S> Transition<'a, S> {
             };
             return self.set_step_state(at, state);
         }
-        let asks = self.asking(at, direction).asks;
+        let asks = self.request_mut(at, direction).asks;
         let reason = format!("no answer within {:?}, asked {asks} times", policy.deadline);
         self.on_no_reply(at, direction, reason);
     }
 
     /// Counts a failure and sets the retry timer. Returns `false` if the policy allows no more attempts.
     fn schedule_retry(&mut self, at: LegIndex, direction: Direction, class: Class, policy: &Policy) -> bool {
-        let dice =
-            jitter(&self.instance.operation(&self.instance.legs[at], direction), self.asking(at, direction).failures);
-        let asking = self.asking(at, direction);
-        asking.failures += 1;
-        let Next::Again(wait) = policy.next(class, asking.failures, asking.waited(), None, dice) else {
+        let operation = self.instance.operation(&self.instance.legs[at], direction);
+        let request = self.request_mut(at, direction);
+        let fraction = jitter(&operation, request.failures);
+        request.failures += 1;
+        let Next::Again(wait) = policy.next(class, request.failures, request.waited(), None, fraction) else {
             return false;
         };
-        asking.waited_ms += wait.as_millis() as u64;
+        request.waited_ms += wait.as_millis() as u64;
         self.set_timer(at, direction, "again", wait);
         true
     }
@@ -259,11 +260,7 @@ impl<'a, S> Transition<'a, S> {
     /// Records an input that changes nothing.
     fn log_ignored(&mut self, leg: Option<(LegIndex, Direction)>, why: IgnoredReason, what: &str) {
         self.ignore(why);
-        let reason = Some(format!("{what}: {why}"));
-        match leg {
-            Some((at, direction)) => self.log_leg(EntryKind::Ignored, at, direction, reason),
-            None => self.log_saga(EntryKind::Ignored, reason),
-        }
+        self.log(EntryKind::Ignored, leg, Some(format!("{what}: {why}")));
     }
 }
 

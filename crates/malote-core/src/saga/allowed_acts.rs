@@ -4,28 +4,28 @@
 use super::{Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState};
 
 impl Outline {
-    /// The acts that would not be denied. A [`SagaAction::Skip`] that goes forward needs an answer, which is not in
-    /// it; see [`answer_of`](Self::answer_of).
+    /// Returns the actions that would not be denied. A forward [`SagaAction::Skip`] also needs an answer; see
+    /// [`answer_of`](Self::answer_of).
     pub fn possible<S>(&self, instance: &Instance<S>) -> Vec<SagaAction> {
-        let mut deeds = Vec::new();
+        let mut actions = Vec::new();
         let steps: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
         if !instance.status.is_final() {
             if steps.len() > 1 {
-                deeds.push(SagaAction::Retry { step: None });
+                actions.push(SagaAction::Retry { step: None });
             }
-            deeds.extend(steps.iter().map(|step| SagaAction::Retry { step: Some(step.clone()) }));
-            deeds.extend(steps.iter().map(|step| SagaAction::Skip { step: step.clone(), answer: None }));
+            actions.extend(steps.iter().map(|step| SagaAction::Retry { step: Some(step.clone()) }));
+            actions.extend(steps.iter().map(|step| SagaAction::Skip { step: step.clone(), answer: None }));
         }
         if self.may_compensate(instance) {
-            deeds.push(SagaAction::Compensate);
+            actions.push(SagaAction::Compensate);
         }
         if !instance.status.is_final() {
-            deeds.push(SagaAction::Abandon);
+            actions.push(SagaAction::Abandon);
         }
-        deeds
+        actions
     }
 
-    /// The type of the answer that a [`SagaAction::Skip`] of this step has to give; none where it needs none.
+    /// Returns the type of the answer that a [`SagaAction::Skip`] of this step must supply, if it needs one.
     pub fn answer_of<S>(&self, instance: &Instance<S>, step: &str) -> Option<&str> {
         let leg = instance.legs.iter().find(|leg| leg.id.to_string() == step)?;
         let outline = self.steps.iter().find(|outline| outline.name == leg.id.step)?;

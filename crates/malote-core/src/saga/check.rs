@@ -155,7 +155,7 @@ impl<S> Saga<S> {
 
     fn check_waits(&self, mistakes: &mut Vec<Mistake>) {
         for (_, step) in self.steps() {
-            let mut waits = step.exchanges().filter_map(|exchange| exchange.patience.deadline);
+            let mut waits = step.exchanges().filter_map(|exchange| exchange.deadline);
             if waits.any(|deadline| deadline.is_zero()) {
                 mistakes.push(Mistake::NoTime(step.name.clone()));
             }

@@ -45,16 +45,16 @@ impl fmt::Display for Never {
 /// A command and its answers, by name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommandType {
-    /// What is asked.
+    /// The command.
     pub command: EventType,
-    /// What says that it was done.
+    /// The answer on success.
     pub done: EventType,
-    /// What says that it was refused; none where that cannot be.
+    /// The answer on refusal; `None` if the command cannot be refused.
     pub refused: Option<EventType>,
 }
 
 impl CommandType {
-    /// Of `C`.
+    /// Returns the types of `C` and its answers.
     pub fn of<C: Command>() -> Self {
         let refused = EventType::of::<C::Refused>();
         Self {

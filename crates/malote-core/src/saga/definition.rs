@@ -112,24 +112,24 @@ impl<S> Saga<S> {
         self.find(step).map_or_else(Vec::new, |(_, step)| step.called_for(state))
     }
 
-    /// Every step with its place in the order.
+    /// Every step, with its stage.
     pub(super) fn steps(&self) -> impl DoubleEndedIterator<Item = (usize, &StepDef<S>)> {
         self.stages.iter().enumerate().flat_map(|(at, stage)| stage.iter().map(move |step| (at, step)))
     }
 
-    /// A step by name, with its place in the order.
+    /// A step by name, with its stage.
     pub(super) fn find(&self, name: &str) -> Option<(usize, &StepDef<S>)> {
         self.steps().find(|(_, step)| step.name == name)
     }
 
-    /// Where the pivot is.
+    /// The pivot's stage.
     pub(super) fn pivot(&self) -> Option<usize> {
         self.steps().find(|(_, step)| step.pivot).map(|(at, _)| at)
     }
 
     /// The default policy on timeout: one attempt before the pivot, where the saga can compensate; retries from the
     /// pivot on.
-    pub(super) fn usual_policy(&self, stage: usize) -> Policy {
+    pub(super) fn default_policy(&self, stage: usize) -> Policy {
         match self.pivot() {
             Some(pivot) if stage >= pivot => Policy::default(),
             _ => Policy::default().attempts(1),

@@ -1,10 +1,10 @@
 //! A definition and one run of it, drawn as Mermaid flowcharts or text.
 
-use super::{Direction, Instance, Leg, Outline, StepKind, StepOutline, StepState};
+use super::{Instance, Leg, Outline, StepKind, StepOutline, StepState};
 use std::fmt::Write as _;
 
 impl Outline {
-    /// The definition as a Mermaid flowchart: forward along full arrows, back along dotted ones.
+    /// Renders the definition as a Mermaid flowchart, with solid arrows for steps and dotted ones for compensations.
     pub fn mermaid(&self) -> String {
         let mut out = "flowchart TD\n".to_owned();
         for (n, step) in self.steps.iter().enumerate() {
@@ -61,13 +61,8 @@ impl Outline {
 
     /// Renders an instance as text: each step's state, attempts and reason, and the future steps.
     pub fn text_of<S>(&self, instance: &Instance<S>) -> String {
-        let mut out = format!(
-            "{} version {}  {}  {}",
-            instance.definition,
-            instance.version,
-            instance.id,
-            instance.status.as_str()
-        );
+        let Instance { definition, version, id, status, .. } = instance;
+        let mut out = format!("{definition} version {version}  {id}  {}", status.as_str());
         if let Some(reason) = &instance.reason {
             let _ = write!(out, ": {reason}");
         }
@@ -88,12 +83,12 @@ impl Outline {
     }
 }
 
-/// How a leg stands, in words.
+/// A leg's state, attempts and reason.
 fn describe(leg: &Leg) -> String {
     let mut text = leg.state.as_str().to_owned();
-    let asking = leg.asking(if leg.state.is_undo() { Direction::Undo } else { Direction::Do });
-    if let Some(asking) = asking.filter(|asking| asking.asks > 1) {
-        let _ = write!(text, ", asked {} times", asking.asks);
+    let request = leg.asking(leg.direction());
+    if let Some(request) = request.filter(|request| request.asks > 1) {
+        let _ = write!(text, ", asked {} times", request.asks);
     }
     if let Some(reason) = leg.state.reason() {
         let _ = write!(text, ": {}", label(reason));
@@ -121,7 +116,7 @@ fn sign(leg: &Leg) -> &'static str {
     }
 }
 
-/// A text inside quotes.
+/// Makes text safe inside a quoted label.
 fn label(text: &str) -> String {
     text.chars().map(|c| if matches!(c, '"' | '\\' | '\n' | '\r' | '<' | '>') { ' ' } else { c }).collect()
 }

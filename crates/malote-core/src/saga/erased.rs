@@ -37,11 +37,8 @@ impl<S: Serialize + DeserializeOwned + 'static> Machine for Saga<S> {
     }
 
     fn begin_stored(&self, id: Uuid, state: String) -> Result<Stored, UnreadableState> {
-        let read = serde_json::from_str(&state);
-        match read {
-            Ok(state) => self.begin(id, state).into_stored().map_err(|error| self.unreadable(id, &error)),
-            Err(error) => Err(self.unreadable(id, &error)),
-        }
+        let stored = serde_json::from_str(&state).and_then(|state| self.begin(id, state).into_stored());
+        stored.map_err(|error| self.unreadable(id, &error))
     }
 
     fn advance_stored(&self, instance: &mut Stored, input: Input) -> Result<Decision, UnreadableState> {

@@ -23,29 +23,15 @@ pub(super) enum DecodedReply {
     Other,
 }
 
-/// How long an answer is awaited, as far as the definition says.
-#[derive(Clone, Copy, Default)]
-pub(super) struct ReplyLimits {
-    pub deadline: Option<Duration>,
-    pub policy: Option<Policy>,
-}
-
-impl ReplyLimits {
-    /// Fills unset limits from `otherwise`.
-    pub fn or(self, otherwise: Policy) -> Policy {
-        let policy = self.policy.unwrap_or(otherwise);
-        Policy { deadline: self.deadline.unwrap_or(policy.deadline), ..policy }
-    }
-}
-
 /// One command with its answers.
 pub(super) struct Exchange<S> {
     pub types: CommandType,
-    /// Adds what is known of these types.
+    /// Adds the contracts of these types.
     pub contracts: fn(&mut Contracts),
-    pub patience: ReplyLimits,
+    pub deadline: Option<Duration>,
+    pub policy: Option<Policy>,
     pub local: bool,
-    /// Of the answer that says it is done.
+    /// The field names of the success answer.
     fields: &'static [&'static str],
     write: EncodeFn<S>,
     read: DecodeFn<S>,
@@ -56,7 +42,8 @@ pub(super) struct TypedExchange<S, C: Command> {
     pub make: MakeFn<S, C>,
     pub done: FoldFn<S, C::Done>,
     pub refused: FoldFn<S, C::Refused>,
-    pub patience: ReplyLimits,
+    pub deadline: Option<Duration>,
+    pub policy: Option<Policy>,
     pub local: bool,
 }
 
@@ -66,13 +53,14 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
             make,
             done: Box::new(|_, _, _| ()),
             refused: Box::new(|_, _, _| ()),
-            patience: ReplyLimits::default(),
+            deadline: None,
+            policy: None,
             local: false,
         }
     }
 
     pub fn erase(self) -> Exchange<S> {
-        let Self { make, done, refused, patience, local } = self;
+        let Self { make, done, refused, deadline, policy, local } = self;
         let types = CommandType::of::<C>();
         let (done_type, refused_type) =
             (types.done.name.clone(), types.refused.as_ref().map(|refused| refused.name.clone()));
@@ -92,15 +80,21 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
                 DecodedReply::Other
             }
         };
-        let write = move |state: &S, part: &str| Message::of(&make(state, part)).and_then(fit);
+        let write = move |state: &S, part: &str| Message::of(&make(state, part)).and_then(check_deliverable);
         let contracts = Contracts::add_command::<C>;
         let fields = fields::of::<C::Done>();
-        Exchange { types, contracts, patience, local, fields, write: Box::new(write), read: Box::new(read) }
+        Exchange { types, contracts, deadline, policy, local, fields, write: Box::new(write), read: Box::new(read) }
     }
 }
 
 impl<S> Exchange<S> {
-    /// The command, by the state; or why it could never be sent.
+    /// Its timeout and retry policy, with `default` for what the definition leaves unset. `None` for a local command.
+    pub fn policy(&self, default: Policy) -> Option<Policy> {
+        let policy = self.policy.unwrap_or(default);
+        (!self.local).then_some(Policy { deadline: self.deadline.unwrap_or(policy.deadline), ..policy })
+    }
+
+    /// Builds the command from the state. Fails if it could never be sent.
     pub fn command(&self, state: &S, part: &str) -> Result<Sent, InvalidEvent> {
         (self.write)(state, part).map(|message| Sent {
             kind: message.kind,
@@ -110,7 +104,7 @@ impl<S> Exchange<S> {
         })
     }
 
-    /// The fields of the answer that says it is done, as they stand behind its name; nothing where they are not known.
+    /// The success answer's field names as a suffix for error messages; empty if they are unknown.
     pub fn fields(&self) -> String {
         if self.fields.is_empty() { String::new() } else { format!(" (its fields: {})", self.fields.join(", ")) }
     }
@@ -125,8 +119,8 @@ fn decode<T: serde::de::DeserializeOwned>(kind: &str, payload: &[u8]) -> Result<
     from_json(payload).map_err(|why| format!("the payload is not a {kind}: {why}"))
 }
 
-/// Checks a command before it counts as asked: what cannot be delivered must not be waited for.
-fn fit(message: Message) -> Result<Message, InvalidEvent> {
+/// Checks a command before it is recorded as sent, so that the saga never waits for an undeliverable one.
+fn check_deliverable(message: Message) -> Result<Message, InvalidEvent> {
     const ADDRESS: usize = 1024; // room for the address that it travels with
     let envelope = Envelope {
         id: Uuid::nil(),

@@ -6,10 +6,10 @@ use serde::{
     forward_to_deserialize_any,
 };
 
-/// The fields of a struct as serde reads them; none of anything else, or where one is flattened.
+/// A struct's field names as serde reads them. Empty for other types, and if a field is flattened.
 pub(super) fn of<'de, T: Deserialize<'de>>() -> &'static [&'static str] {
     let mut fields = Fields(&[]);
-    // it is asked for its fields before it is given any
+    // this always fails, but a struct passes its field names first
     let _ = T::deserialize(&mut fields);
     fields.0
 }

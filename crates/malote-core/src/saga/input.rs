@@ -6,7 +6,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// Something that has happened, for [`advance`](super::Saga::advance).
+/// An input for [`advance`](super::Saga::advance).
 #[derive(Clone, Debug)]
 pub enum Input {
     /// Starts the saga. A second start changes nothing.
@@ -15,8 +15,8 @@ pub enum Input {
     Reply(Reply),
     /// The timer of this name has fired.
     Deadline(String),
-    /// A command will never be carried out: it is a dead letter, the broker refused it for good, or a local step
-    /// cannot be done.
+    /// A command will never be executed: it is a dead letter, the broker refused it permanently, or a local step failed
+    /// permanently.
     GivenUp {
         /// The command's operation.
         operation: OperationId,
@@ -36,7 +36,7 @@ pub struct Reply {
     pub kind: String,
     /// Its payload.
     pub payload: Bytes,
-    /// Its envelope, for the log.
+    /// The id of its envelope, for the history.
     pub envelope: Option<Uuid>,
 }
 
@@ -47,15 +47,15 @@ pub struct Reply {
 pub enum SagaAction {
     /// Resend the command now and reset its attempts, for one step or for all pending and stuck ones.
     Retry {
-        /// Which step; all where none is given.
+        /// The step; `None` for all.
         step: Option<String>,
     },
     /// Mark a step as done or, while compensating, as undone.
     Skip {
         /// Which step.
         step: String,
-        /// The answer, as JSON of the command's [`Done`](super::Command::Done). Going forward it has to be given,
-        /// because later steps may need it.
+        /// The answer, as JSON of the command's [`Done`](super::Command::Done). Required going forward, because later
+        /// steps may need it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         answer: Option<String>,
     },

@@ -73,9 +73,9 @@ pub struct Instance<S> {
     pub on_request: bool,
     /// Why it is compensating or stuck, for operators.
     pub reason: Option<String>,
-    /// The steps that were reached, in their order; those to come are in the definition.
+    /// The steps reached so far, in order. Later ones exist only in the definition.
     pub legs: Vec<Leg>,
-    /// How many entries its log has.
+    /// The number of entries in its history.
     pub entries: u64,
     /// Incremented on each save, for optimistic locking.
     pub revision: u64,
@@ -119,14 +119,14 @@ pub enum StepState {
     },
     /// The outcome is unknown.
     Unknown {
-        /// Why not.
+        /// Why there is no answer.
         reason: String,
     },
     /// The compensation was sent; no answer yet.
     Undoing,
     /// Backing off; the compensation is resent when its timer fires.
     UndoResting {
-        /// Why not.
+        /// Why the last attempt failed.
         reason: String,
     },
     /// Undone.
@@ -183,7 +183,7 @@ impl StepState {
 pub struct StepRequest {
     /// Part of the operation id: grows only after a definite answer.
     pub attempt: u32,
-    /// How often it was sent, all in all.
+    /// How often it was sent, over all attempts.
     pub asks: u32,
     /// Failures since the start, or since an operator's retry.
     pub failures: u32,
@@ -195,7 +195,7 @@ pub struct StepRequest {
     /// The timer that is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timer: Option<String>,
-    /// What was sent, to be sent again byte for byte while there is no definite answer.
+    /// The command, kept to be resent byte for byte until there is a definite answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent: Option<Sent>,
 }
@@ -243,17 +243,25 @@ impl Leg {
     pub fn direction(&self) -> Direction {
         if self.state.is_undo() { Direction::Undo } else { Direction::Do }
     }
+
+    /// Whether it blocks an instance that is heading in this direction.
+    pub(super) fn is_open(&self, heading: Direction) -> bool {
+        match heading {
+            Direction::Do => matches!(self.state, StepState::Refused { .. } | StepState::Unknown { .. }),
+            Direction::Undo => matches!(self.state, StepState::UndoFailed { .. }),
+        }
+    }
 }
 
 impl<S> Instance<S> {
-    /// The leg of this name.
+    /// Returns the leg with this id.
     pub fn leg(&self, id: &LegId) -> Option<&Leg> {
         self.legs.iter().find(|leg| leg.id == *id)
     }
 
-    /// The operation of a leg's present attempt in a direction.
+    /// Returns the operation of a leg's current attempt in a direction.
     pub fn operation(&self, leg: &Leg, direction: Direction) -> OperationId {
-        let attempt = leg.asking(direction).map_or(0, |asking| asking.attempt);
+        let attempt = leg.asking(direction).map_or(0, |request| request.attempt);
         OperationId { saga: self.id, leg: leg.id.clone(), direction, attempt }
     }
 
@@ -275,22 +283,9 @@ impl<S> Instance<S> {
         self.legs.iter().filter(|_| !ended).filter(waits).map(|leg| leg.id.clone()).collect()
     }
 
-    fn with<T>(self, state: T) -> (S, Instance<T>) {
+    fn with_state<T>(self, state: T) -> Instance<T> {
         let Self { id, definition, version, status, heading, on_request, reason, legs, entries, revision, .. } = self;
-        (
-            self.state,
-            Instance { id, definition, version, state, status, heading, on_request, reason, legs, entries, revision },
-        )
-    }
-}
-
-impl Leg {
-    /// Whether it keeps an instance that goes in this direction from going on.
-    pub(super) fn is_open(&self, heading: Direction) -> bool {
-        match heading {
-            Direction::Do => matches!(self.state, StepState::Refused { .. } | StepState::Unknown { .. }),
-            Direction::Undo => matches!(self.state, StepState::UndoFailed { .. }),
-        }
+        Instance { id, definition, version, state, status, heading, on_request, reason, legs, entries, revision }
     }
 }
 
@@ -312,7 +307,7 @@ impl Stored {
     /// Deserializes the state.
     pub fn into_typed<S: DeserializeOwned>(self) -> Result<Instance<S>, UnreadableState> {
         match serde_json::from_str(&self.state) {
-            Ok(state) => Ok(self.with(state).1),
+            Ok(state) => Ok(self.with_state(state)),
             Err(error) => {
                 let (saga, why) = (self.id, crate::json_error(&error));
                 Err(UnreadableState { saga, definition: self.definition, version: self.version, why })
@@ -325,6 +320,6 @@ impl<S: Serialize> Instance<S> {
     /// Serializes the state.
     pub fn into_stored(self) -> Result<Stored, serde_json::Error> {
         let state = serde_json::to_string(&self.state)?;
-        Ok(self.with(state).1)
+        Ok(self.with_state(state))
     }
 }

@@ -56,7 +56,7 @@ impl<S> Transition<'_, S> {
         (0..self.instance.legs.len()).filter_map(|at| self.step(at)).map(|(stage, _)| stage).max()
     }
 
-    /// Asks for every step of a stage that the state calls for.
+    /// Sends the commands of a stage's steps, except those that the state leaves out.
     fn enter_stage(&mut self, stage: usize) {
         let saga = self.saga;
         let first = self.instance.legs.len();
@@ -82,8 +82,7 @@ impl<S> Transition<'_, S> {
         self.instance.legs.push(Leg { id, state, doing, undoing: None });
     }
 
-    /// Whether the saga may still undo what it did by itself: up to the pivot, and when the pivot itself
-    /// has definitely not been done.
+    /// Whether the saga may still compensate by itself: before the pivot, or if the pivot was refused.
     pub fn may_turn_back(&self) -> bool {
         let (Some(pivot), Some(reached)) = (self.saga.pivot(), self.last_stage_reached()) else { return true };
         let refused =
@@ -114,7 +113,7 @@ impl<S> Transition<'_, S> {
             let legs = self.legs_of(stage);
             for at in &legs {
                 if self.is_to_be_undone(*at) {
-                    self.asking(*at, Direction::Undo).attempt = 1;
+                    self.request_mut(*at, Direction::Undo).attempt = 1;
                     self.ask(*at, Direction::Undo);
                 }
             }
@@ -129,7 +128,7 @@ impl<S> Transition<'_, S> {
         }
     }
 
-    /// Only what was asked for and not definitely refused is undone.
+    /// Only a step that was sent, and not definitely refused, is compensated.
     fn is_to_be_undone(&self, at: usize) -> bool {
         let leg = &self.instance.legs[at];
         let asked = matches!(leg.state, StepState::Done | StepState::Skipped | StepState::Unknown { .. });

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use uuid::Uuid;
 
-/// Forward, or back.
+/// Whether a command executes a step or compensates it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Direction {
@@ -25,7 +25,7 @@ impl Direction {
     }
 }
 
-/// A step, or one part of a step that is done for each of several.
+/// Identifies a step, or one part of a step that runs per part.
 ///
 /// Written `reserve stock`, or `reserve stock#porto`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -38,7 +38,7 @@ pub struct LegId {
 }
 
 impl LegId {
-    /// A step as a whole.
+    /// Identifies a step that has no parts.
     pub fn of(step: &str) -> Self {
         Self { step: step.into(), part: None }
     }
@@ -85,7 +85,7 @@ pub struct OperationId {
     pub saga: Uuid,
     /// The step.
     pub leg: LegId,
-    /// Doing or undoing it.
+    /// Whether it executes or compensates the step.
     pub direction: Direction,
     /// Counts from 1.
     pub attempt: u32,

@@ -1,4 +1,4 @@
-//! A definition as data: to be shown, drawn, compared with another version, and put on the map.
+//! A definition as data, for display, for comparing versions, and for `malote map`.
 
 use super::{CommandType, Instance, Saga, StepState, step::StepDef};
 use crate::{
@@ -36,13 +36,13 @@ pub struct StepOutline {
     pub conditional: bool,
     /// Its command.
     pub asks: CommandType,
-    /// How long an answer is awaited, in milliseconds; none for what is done in the saga's own transaction.
+    /// The timeout for the answer, in milliseconds; `None` for a local step.
     pub deadline_ms: Option<u64>,
     /// The maximum number of automatic attempts.
     pub attempts: u32,
-    /// What undoes it.
+    /// Its compensations.
     pub undone_by: Vec<UndoOutline>,
-    /// Whether it leaves nothing that would have to be undone.
+    /// Whether it is declared to need no compensation.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub nothing_to_undo: bool,
 }
@@ -91,7 +91,7 @@ impl<S> Saga<S> {
     }
 
     fn step_outline(&self, stage: usize, step: &StepDef<S>) -> StepOutline {
-        let policy: Option<Policy> = step.forward.policy(self.usual_policy(stage));
+        let policy: Option<Policy> = step.forward.policy(self.default_policy(stage));
         let undone_by = step.undos.iter().map(|undo| UndoOutline {
             asks: undo.exchange.types.clone(),
             conditional: undo.when.is_some(),
@@ -116,8 +116,8 @@ impl<S> Saga<S> {
         }
     }
 
-    /// Whether this definition can go on with an instance: the same name and version, no step in it that this one does
-    /// not have, and none passed over. Says what is wrong otherwise.
+    /// Checks that this definition can continue an instance: name and version match, it has all of the instance's
+    /// steps, and none was skipped.
     pub fn fits<T>(&self, instance: &Instance<T>) -> Result<(), String> {
         if (instance.definition.as_str(), instance.version) != (self.name.as_str(), self.version) {
             let (name, version) = (&instance.definition, instance.version);
@@ -134,19 +134,20 @@ impl<S> Saga<S> {
             if whole != leg.id.part.is_none() {
                 return Err(format!("the step {:?} has parts in one of the two, and none in the other", leg.id.step));
             }
-            let sent = leg.undoing.as_ref().and_then(|asking| asking.sent.as_ref());
+            let sent = leg.undoing.as_ref().and_then(|request| request.sent.as_ref());
             if let Some(sent) = sent.filter(|sent| step.undo_by_kind(&sent.kind).is_none()) {
                 return Err(format!("the step {:?} is not undone by {}", leg.id.step, sent.kind));
             }
         }
-        match self.passed_over(instance) {
+        match self.skipped_step(instance) {
             Some(step) => Err(format!("the step {step:?} comes at another place in one of the two")),
             None => Ok(()),
         }
     }
 
-    /// A step that should have been reached by now, or before another that was: the instance was begun in another order.
-    fn passed_over<T>(&self, instance: &Instance<T>) -> Option<&str> {
+    /// Finds a step that the instance has missed or reached out of order, because it started under another order of
+    /// steps.
+    fn skipped_step<T>(&self, instance: &Instance<T>) -> Option<&str> {
         let reached: Vec<_> = instance.legs.iter().filter_map(|leg| self.find(&leg.id.step)).collect();
         let last = reached.iter().map(|(stage, _)| *stage).max()?;
         let is_missing = |step: &StepDef<S>| !reached.iter().any(|(_, other)| other.name == step.name);
@@ -155,7 +156,7 @@ impl<S> Saga<S> {
         missing.or_else(early).map(|(_, step)| step.name.as_str())
     }
 
-    /// The commands that a start sends: what the saga's service emits from its edge.
+    /// Returns the commands that starting the saga may send.
     pub fn first(&self) -> Vec<EventType> {
         self.outline().commands_from(0)
     }
@@ -175,8 +176,8 @@ impl<S> Saga<S> {
 }
 
 impl Outline {
-    /// The commands of a stage, and of those after it as far as the ones before may be left out or are
-    /// done in the saga's own transaction.
+    /// The commands of a stage, and of the following ones for as long as a stage may pass without waiting for an
+    /// answer.
     fn commands_from(&self, stage: usize) -> Vec<EventType> {
         let mut commands = Vec::new();
         for at in stage..=self.steps.last().map_or(0, |step| step.stage) {
@@ -190,8 +191,8 @@ impl Outline {
         commands
     }
 
-    /// The compensations that may follow on something in a step: those of its stage and of the stages before
-    /// it, but of its own only what comes after the first `past`; all of them where it has several parts.
+    /// The compensations that may follow an answer in `step`: those of its stage and of earlier ones. Of its own, the
+    /// first `past` are omitted, unless it runs per part.
     fn undos_from(&self, step: &StepOutline, past: usize) -> Vec<EventType> {
         let steps = self.steps.iter().rev().filter(|other| other.stage <= step.stage);
         let undos = steps.flat_map(|other| {
@@ -201,19 +202,15 @@ impl Outline {
         undos.filter(|undo| !undo.local).map(|undo| undo.asks.command.clone()).collect()
     }
 
-    /// What the service of the saga reacts to, and emits in turn.
+    /// Returns the answers that the saga consumes, each with the commands that it may cause.
     pub fn routes(&self) -> Vec<Route> {
         let mut routes: Vec<Route> = Vec::new();
         let mut add = |consumes: &EventType, emits: Vec<EventType>| {
-            let known = routes.iter().position(|route| route.consumes == *consumes);
-            let route = match known {
-                Some(known) => &mut routes[known],
-                None => {
-                    routes.push(Route { consumes: consumes.clone(), by: Reaction::Saga, emits: Vec::new() });
-                    let last = routes.len() - 1;
-                    &mut routes[last]
-                }
-            };
+            let at = routes.iter().position(|route| route.consumes == *consumes).unwrap_or_else(|| {
+                routes.push(Route { consumes: consumes.clone(), by: Reaction::Saga, emits: Vec::new() });
+                routes.len() - 1
+            });
+            let route = &mut routes[at];
             for event in emits {
                 if !route.emits.contains(&event) {
                     route.emits.push(event);
@@ -236,10 +233,10 @@ impl Outline {
         // An answer may arrive after compensation has begun; list that for the steps that nothing else undoes.
         for step in &self.steps {
             let undone = step.undone_by.iter().filter(|undo| !undo.local).map(|undo| &undo.asks.command);
-            let untold: Vec<EventType> =
+            let unlisted: Vec<EventType> =
                 undone.filter(|undo| !routes.iter().any(|route| route.emits.contains(undo))).cloned().collect();
             if let Some(done) = routes.iter_mut().find(|route| route.consumes == step.asks.done) {
-                done.emits.extend(untold);
+                done.emits.extend(unlisted);
             }
         }
         routes
@@ -273,7 +270,7 @@ impl Outline {
         found
     }
 
-    /// The step table: what each step asks, how its end is known, and what happens when it cannot go on.
+    /// Renders the steps as a Markdown table: each one's command, answers, compensation, and what happens on a timeout.
     pub fn table(&self) -> String {
         let mut out = format!("# {} version {}\n\n", self.saga, self.version);
         out.push_str("| step | kind | command | done | refused | compensation | if it does not answer |\n");
@@ -288,7 +285,7 @@ impl Outline {
                 step.asks.done.name,
                 step.asks.refused.as_ref().map_or("–".into(), |refused| format!("`{}`", refused.name)),
                 step.compensations(),
-                step.silence(),
+                step.on_timeout(),
             );
         }
         out
@@ -317,7 +314,7 @@ impl StepOutline {
         }
     }
 
-    fn silence(&self) -> String {
+    fn on_timeout(&self) -> String {
         let Some(deadline) = self.deadline_ms else { return "local".into() };
         let wait = std::time::Duration::from_millis(deadline);
         let asks = match self.attempts {

@@ -6,28 +6,27 @@ use serde::{Deserialize, Serialize};
 use std::{fmt, time::Duration};
 use uuid::Uuid;
 
-/// What follows from an [`Input`](super::Input). All of it is carried out in one transaction with the
-/// changed instance.
+/// The result of an [`Input`](super::Input). It must be written in one transaction with the changed instance.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Decision {
     /// Whether the input was applied.
     pub verdict: Verdict,
-    /// What is sent, in this order.
+    /// Commands to send, in this order.
     pub sends: Vec<Send>,
     /// Timers to set and cancel, in this order.
     pub timers: Vec<Timer>,
-    /// What is written to the log, in this order.
+    /// Entries to append to the history, in this order.
     pub log: Vec<Entry>,
-    /// The final status that the saga has reached now.
+    /// The final status, if this input has ended the saga.
     pub ended: Option<Status>,
 }
 
 /// Whether an input was applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It was acted upon.
+    /// It was applied.
     Acted,
-    /// It changes nothing, for this reason; it is recorded, unless the instance is not this saga's.
+    /// It changes nothing, for this reason. The history records it, unless the instance belongs to another definition.
     Ignored(IgnoredReason),
     /// An operator action is not allowed, with advice on what to do instead. Nothing was changed or recorded.
     Denied(String),
@@ -48,7 +47,7 @@ pub enum IgnoredReason {
     AnsweredAlready,
     /// It was not waited for any more.
     NotAwaited,
-    /// The answer to an attempt that is over.
+    /// It answers an earlier attempt.
     EarlierAttempt,
     /// The message is not an answer to this command.
     NoAnswer,
@@ -80,7 +79,7 @@ impl fmt::Display for IgnoredReason {
 /// A command that is to be sent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Send {
-    /// To which saga and operation it belongs; travels in the envelope's attributes.
+    /// Its saga and operation, which travel in the envelope's attributes.
     pub address: Address,
     /// The command.
     pub message: Message,
@@ -120,7 +119,7 @@ pub enum Timer {
     },
 }
 
-/// The id for the scheduled envelope of an instance's timer, always the same.
+/// Returns the deterministic id of the scheduled envelope for an instance's timer.
 pub fn timer_id(saga: Uuid, name: &str) -> Uuid {
     Uuid::new_v5(&saga, name.as_bytes())
 }
@@ -132,9 +131,9 @@ pub struct Entry {
     pub n: u64,
     /// The kind of entry.
     pub what: EntryKind,
-    /// Of which step; none where it is about the saga.
+    /// The step; `None` if the entry is about the whole saga.
     pub leg: Option<LegId>,
-    /// Doing or undoing it.
+    /// Whether the step was being executed or compensated.
     pub direction: Option<Direction>,
     /// In which attempt.
     pub attempt: Option<u32>,
@@ -171,11 +170,11 @@ pub enum EntryKind {
     Silent,
     /// The saga stopped waiting; the outcome is unknown.
     Unknown,
-    /// A compensation that is not tried any more.
+    /// A compensation failed, and is no longer retried.
     Failed,
     /// An answer that cannot be read.
     Unreadable,
-    /// A command that could not be made.
+    /// A command could not be built, or could never be delivered.
     Unfit,
     /// The step's condition did not hold, or it had no parts.
     LeftOut,

@@ -1,8 +1,8 @@
-//! The steps of a definition, and their compensations.
+//! The builders of a definition's steps and their compensations.
 
 use super::{
     Command, LegId,
-    exchange::{Exchange, ReplyLimits, TypedExchange},
+    exchange::{Exchange, TypedExchange},
 };
 use crate::retry::Policy;
 use std::{collections::BTreeSet, marker::PhantomData, time::Duration};
@@ -30,7 +30,7 @@ pub struct Step<S, C: Command, K = Whole> {
     kind: PhantomData<K>,
 }
 
-/// How a step is undone: a business act of its own, with its own answers, waits and possible failure.
+/// Undoes a step. It is a command in its own right, with its own answers and timeout, and it can fail.
 #[must_use = "a compensation does nothing until it is given to a step by `undone_by`"]
 pub struct Compensation<S, C: Command, K = Whole> {
     typed: TypedExchange<S, C>,
@@ -79,7 +79,7 @@ pub fn compensation<S: 'static, C: Command>(command: impl Fn(&S) -> C + Send + S
     Compensation::new(TypedExchange::new(Box::new(move |state, _| command(state))))
 }
 
-/// A compensation of one part of a step.
+/// Creates a compensation for each part of a step made with [`each`].
 pub fn compensation_each<S: 'static, C: Command>(
     command: impl Fn(&S, &str) -> C + Send + Sync + 'static,
 ) -> Compensation<S, C, PerPart> {
@@ -97,14 +97,14 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
     /// Before the pivot, a timeout compensates the saga, including this step. From the pivot on, the command is
     /// retried, and the saga is stuck after the last attempt.
     pub fn within(mut self, deadline: Duration) -> Self {
-        self.typed.patience.deadline = Some(deadline);
+        self.typed.deadline = Some(deadline);
         self
     }
 
     /// Sets the retry policy for timeouts. Defaults to one attempt before the pivot, and to [`Policy::default`] from
     /// the pivot on.
     pub fn retry(mut self, policy: Policy) -> Self {
-        self.typed.patience.policy = Some(policy);
+        self.typed.policy = Some(policy);
         self
     }
 
@@ -169,14 +169,14 @@ impl<S: 'static, C: Command, K> Compensation<S, C, K> {
 
     /// Sets the timeout after which the command is resent. Defaults to 30 s.
     pub fn within(mut self, deadline: Duration) -> Self {
-        self.typed.patience.deadline = Some(deadline);
+        self.typed.deadline = Some(deadline);
         self
     }
 
     /// Sets the retry policy for refusals and timeouts. Defaults to [`Policy::default`]. After the last attempt, the
     /// saga is stuck.
     pub fn retry(mut self, policy: Policy) -> Self {
-        self.typed.patience.policy = Some(policy);
+        self.typed.policy = Some(policy);
         self
     }
 
@@ -199,7 +199,7 @@ impl<S: 'static, C: Command, K> Compensation<S, C, K> {
     }
 }
 
-/// What the saga keeps of the answers to a step, and to its compensation.
+/// Implements `done` and `refused` for steps and compensations.
 macro_rules! answers {
     ($($type:ident)+) => { $(
         impl<S: 'static, C: Command> $type<S, C, Whole> {
@@ -234,7 +234,7 @@ macro_rules! answers {
 answers!(Step Compensation);
 
 impl<S> StepDef<S> {
-    /// What the state calls for: the step, its parts, or nothing.
+    /// The legs that the step has in this state: itself, its parts, or none.
     pub fn called_for(&self, state: &S) -> Vec<LegId> {
         let leg = |part| LegId { step: self.name.clone(), part };
         match (&self.when, &self.parts) {
@@ -248,7 +248,7 @@ impl<S> StepDef<S> {
         }
     }
 
-    /// Everything that is asked for it, and to undo it.
+    /// Its command, and those of its compensations.
     pub fn exchanges(&self) -> impl Iterator<Item = &Exchange<S>> {
         std::iter::once(&self.forward).chain(self.undos.iter().map(|undo| &undo.exchange))
     }
@@ -258,7 +258,7 @@ impl<S> StepDef<S> {
         self.undos.iter().any(|undo| !undo.on_request)
     }
 
-    /// The compensation that the state calls for.
+    /// The first compensation that applies in this state.
     pub fn undo(&self, state: &S, on_request: bool) -> Option<&Undo<S>> {
         self.undos
             .iter()
@@ -269,12 +269,5 @@ impl<S> StepDef<S> {
     /// The compensation that sends commands of this type.
     pub fn undo_by_kind(&self, kind: &str) -> Option<&Undo<S>> {
         self.undos.iter().find(|undo| undo.exchange.types.command.name == kind)
-    }
-}
-
-impl<S> Exchange<S> {
-    /// How long an answer is awaited; none for what is done in the saga's own transaction.
-    pub(super) fn policy(&self, otherwise: Policy) -> Option<Policy> {
-        (!self.local).then(|| ReplyLimits::or(self.patience, otherwise))
     }
 }

@@ -208,7 +208,7 @@ pub trait SagaStore: Store {
     }
 }
 
-/// What one input has changed of a saga.
+/// The changes that one input has made to a saga.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct SagaChange {
@@ -225,7 +225,7 @@ pub struct SagaChange {
 }
 
 impl SagaChange {
-    /// No change so far.
+    /// Creates a change without history entries or timers.
     pub fn of(instance: Box<Stored>, trace: Option<TraceContext>) -> Self {
         Self { instance, trace, log: Vec::new(), cancelled: Vec::new(), scheduled: Vec::new() }
     }
@@ -240,7 +240,7 @@ impl SagaChange {
 /// The result of loading an instance.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Loaded {
-    /// Nothing.
+    /// There is no such instance.
     Absent,
     /// The instance.
     Present(Box<Stored>),
@@ -262,7 +262,7 @@ impl Loaded {
 /// What a participant knows of an operation.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Recalled {
-    /// Nothing: it comes for the first time, or has not been answered.
+    /// It is new, or has not been answered.
     Unknown,
     /// Its answer.
     Answered(Message),
@@ -275,7 +275,7 @@ pub enum Recalled {
 pub struct RequestedAction {
     /// Its number.
     pub id: i64,
-    /// To which instance.
+    /// The instance.
     pub saga: Uuid,
     /// Who, and why.
     pub act: Act,
@@ -284,12 +284,12 @@ pub struct RequestedAction {
 }
 
 impl RequestedAction {
-    /// The act's name in `audit`.
+    /// The action's name in the audit log.
     pub fn name(&self) -> String {
         format!("saga {}", self.deed.as_str())
     }
 
-    /// What it is done to, for `audit`.
+    /// The action's target in the audit log.
     pub fn target(&self) -> String {
         match self.deed.step() {
             Some(step) => format!("saga {}, step {step}", self.saga),
@@ -320,7 +320,7 @@ pub struct ActionOutcome {
     pub says: String,
 }
 
-/// As it stands in `audit`.
+/// The form used in the audit log.
 impl fmt::Display for ActionOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let denied = if self.denied { "denied: " } else { "" };
@@ -331,15 +331,15 @@ impl fmt::Display for ActionOutcome {
 /// Selects instances. Unset fields match all.
 #[derive(Clone, Debug, Default)]
 pub struct SagaFilter {
-    /// Of this definition.
+    /// The definition's name.
     pub definition: Option<String>,
-    /// Of this version.
+    /// The definition's version.
     pub version: Option<u32>,
-    /// In one of these statuses; all where empty.
+    /// Any of these statuses; empty matches all.
     pub statuses: Vec<Status>,
     /// Unchanged for longer than this, by the database's clock.
     pub older_than: Option<Duration>,
-    /// Of which a pending or open step has this name.
+    /// The name of a pending or blocking step.
     pub step: Option<String>,
 }
 
@@ -372,7 +372,7 @@ pub struct SagaRow {
     pub changed_at: DateTime<Utc>,
 }
 
-/// A line of a history, as it is stored.
+/// A stored history entry.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct LogRow {
     /// When, by the database's clock.
@@ -393,7 +393,7 @@ pub struct SagaCount {
     pub version: u32,
     /// The status; final ones are counted, too, while they are kept.
     pub status: Status,
-    /// How many; counted up to 100,000, and final ones up to 10,000: that number then means "that many, or more".
+    /// The count. It stops at 100,000, or at 10,000 for a final status.
     pub count: u64,
     /// The longest time any of them has been unchanged, in seconds.
     pub oldest_seconds: f64,
@@ -403,7 +403,7 @@ impl SagaCount {
     /// The count limits for unfinished (`false`) and finished (`true`) sagas.
     pub const LIMITS: [(bool, i64); 2] = [(false, 100_000), (true, 10_000)];
 
-    /// How many there are of each definition and version.
+    /// Sums the counts by definition and version.
     pub fn by_version(counts: Vec<Self>) -> Vec<(String, u32, u64)> {
         let mut all = BTreeMap::new();
         for of in counts {

@@ -1,14 +1,14 @@
 //! The working state of one transition: the instance being changed, and the decision being built.
 
 use super::{
-    Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Leg, Saga, Send, StepRequest,
+    Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Saga, Send, StepRequest,
     StepState, Timer, Verdict, step::StepDef,
 };
 use crate::{inspect::Act, retry::Policy};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// The place of a leg in its instance. Legs are only added, so it stays true.
+/// The index of a leg in its instance. Legs are only appended, so it stays valid.
 pub(super) type LegIndex = usize;
 
 /// One call of [`Saga::advance`].
@@ -18,7 +18,7 @@ pub(super) struct Transition<'a, S> {
     pub decision: Decision,
     /// The envelope that brought the input.
     pub envelope: Option<Uuid>,
-    /// The person who acts, if one does.
+    /// The operator, if the input is an action.
     pub by: Option<Act>,
 }
 
@@ -28,7 +28,7 @@ impl<'a, S> Transition<'a, S> {
         Self { saga, instance, decision, envelope: None, by: None }
     }
 
-    /// The step of a leg, with its place in the order.
+    /// The step of a leg, with its stage.
     pub fn step(&self, at: LegIndex) -> Option<(usize, &'a StepDef<S>)> {
         self.saga.find(&self.instance.legs[at].id.step)
     }
@@ -38,7 +38,7 @@ impl<'a, S> Transition<'a, S> {
         (0..self.instance.legs.len()).filter(|at| self.step(*at).is_some_and(|(its, _)| its == stage)).collect()
     }
 
-    pub fn asking(&mut self, at: LegIndex, direction: Direction) -> &mut StepRequest {
+    pub fn request_mut(&mut self, at: LegIndex, direction: Direction) -> &mut StepRequest {
         let leg = &mut self.instance.legs[at];
         match direction {
             Direction::Do => &mut leg.doing,
@@ -50,19 +50,16 @@ impl<'a, S> Transition<'a, S> {
         self.instance.legs[at].state = state;
     }
 
-    /// How silence and refusal are met in a direction; none for what is done in the same transaction.
+    /// The timeout and retry policy of a leg's command; `None` for a local one.
     pub fn policy(&self, at: LegIndex, direction: Direction) -> Option<Policy> {
-        let (stage, step) = self.step(at)?;
-        match direction {
-            Direction::Do => step.forward.policy(self.saga.usual_policy(stage)),
-            Direction::Undo => {
-                let kind = &self.instance.legs[at].undoing.as_ref()?.sent.as_ref()?.kind;
-                step.undo_by_kind(kind)?.exchange.policy(Policy::default())
-            }
-        }
+        let default = match direction {
+            Direction::Do => self.saga.default_policy(self.step(at)?.0),
+            Direction::Undo => Policy::default(),
+        };
+        self.exchange(at, direction)?.policy(default)
     }
 
-    /// Makes the command if none is in flight, sends it, and sets its timer.
+    /// Builds the command unless it is a resend, sends it, and sets its timer.
     pub fn ask(&mut self, at: LegIndex, direction: Direction) {
         if let Err(reason) = self.write_command(at, direction) {
             return self.cannot_ask(at, direction, reason);
@@ -73,9 +70,9 @@ impl<'a, S> Transition<'a, S> {
         let address =
             Address { definition: self.instance.definition.clone(), version: self.instance.version, operation, undoes };
         let policy = self.policy(at, direction);
-        let asking = self.asking(at, direction);
-        asking.asks += 1;
-        let send = asking.sent.as_ref().map(|sent| Send::new(address, sent, policy.is_none()));
+        let request = self.request_mut(at, direction);
+        request.asks += 1;
+        let send = request.sent.as_ref().map(|sent| Send::new(address, sent, policy.is_none()));
         self.decision.sends.extend(send);
         let state = match direction {
             Direction::Do => StepState::Asked,
@@ -88,9 +85,9 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    /// The same bytes for the same operation: a command is made anew only for a new attempt.
+    /// Builds the command only for a new attempt, so that an operation is always resent byte for byte.
     fn write_command(&mut self, at: LegIndex, direction: Direction) -> Result<(), String> {
-        if self.asking(at, direction).sent.is_some() {
+        if self.request_mut(at, direction).sent.is_some() {
             return Ok(());
         }
         let (_, step) = self.step(at).ok_or("the step is not in the definition")?;
@@ -104,49 +101,49 @@ impl<'a, S> Transition<'a, S> {
         let sent = exchange
             .command(&self.instance.state, self.instance.legs[at].id.part())
             .map_err(|invalid| format!("the command could not be made: {invalid}"))?;
-        self.asking(at, direction).sent = Some(sent);
+        self.request_mut(at, direction).sent = Some(sent);
         Ok(())
     }
 
     /// Nothing was sent, so nothing was done: that is as definite as a refusal.
     fn cannot_ask(&mut self, at: LegIndex, direction: Direction, reason: String) {
         self.log_leg(EntryKind::Unfit, at, direction, Some(reason.clone()));
-        self.asking(at, direction).answer = Some(Answered::Refused);
-        self.set_step_state(
-            at,
-            match direction {
-                Direction::Do => StepState::Refused { reason },
-                Direction::Undo => StepState::UndoFailed { reason },
-            },
-        );
+        self.request_mut(at, direction).answer = Some(Answered::Refused);
+        let state = match direction {
+            Direction::Do => StepState::Refused { reason },
+            Direction::Undo => StepState::UndoFailed { reason },
+        };
+        self.set_step_state(at, state);
     }
 
     pub fn set_timer(&mut self, at: LegIndex, direction: Direction, purpose: &str, after: Duration) {
         let leg = self.instance.legs[at].id.to_string();
-        let asking = self.asking(at, direction);
-        let name = format!("{}:{}:{purpose}:{leg}", direction.as_str(), asking.asks);
-        asking.timer = Some(name.clone());
+        let request = self.request_mut(at, direction);
+        let name = format!("{}:{}:{purpose}:{leg}", direction.as_str(), request.asks);
+        request.timer = Some(name.clone());
         self.decision.timers.push(Timer::Set { name, after });
     }
 
-    /// Takes back this timer, and no other.
+    /// Cancels the timer of this request only.
     pub fn cancel_timer(&mut self, at: LegIndex, direction: Direction) {
-        if let Some(name) = self.asking(at, direction).timer.take() {
+        if let Some(name) = self.request_mut(at, direction).timer.take() {
             self.decision.timers.push(Timer::Cancel { name });
         }
     }
 
     pub fn cancel_all(&mut self) {
         for leg in &mut self.instance.legs {
-            let askings = std::iter::once(&mut leg.doing).chain(&mut leg.undoing);
-            let names = askings.filter_map(|asking| asking.timer.take());
+            let requests = std::iter::once(&mut leg.doing).chain(&mut leg.undoing);
+            let names = requests.filter_map(|request| request.timer.take());
             self.decision.timers.extend(names.map(|name| Timer::Cancel { name }));
         }
     }
 
-    pub fn log(&mut self, what: EntryKind, leg: Option<&Leg>, direction: Option<Direction>, reason: Option<String>) {
+    /// Appends to the history an entry about a leg, or about the whole saga.
+    pub fn log(&mut self, what: EntryKind, about: Option<(LegIndex, Direction)>, reason: Option<String>) {
         self.instance.entries += 1;
-        let attempt = direction.and_then(|d| leg?.asking(d)).map(|asking| asking.attempt);
+        let (leg, direction) = about.map(|(at, direction)| (&self.instance.legs[at], direction)).unzip();
+        let attempt = direction.and_then(|direction| leg?.asking(direction)).map(|request| request.attempt);
         let envelope = (what != EntryKind::Asked).then_some(self.envelope).flatten();
         self.decision.log.push(Entry {
             n: self.instance.entries,
@@ -161,20 +158,17 @@ impl<'a, S> Transition<'a, S> {
     }
 
     pub fn log_leg(&mut self, what: EntryKind, at: LegIndex, direction: Direction, reason: Option<String>) {
-        let leg = self.instance.legs[at].clone();
-        self.log(what, Some(&leg), Some(direction), reason);
+        self.log(what, Some((at, direction)), reason);
     }
 
     pub fn log_saga(&mut self, what: EntryKind, reason: Option<String>) {
-        self.log(what, None, None, reason);
+        self.log(what, None, reason);
     }
 
-    /// Nothing changes, and that is recorded.
     pub fn ignore(&mut self, why: IgnoredReason) {
         self.decision.verdict = Verdict::Ignored(why);
     }
 
-    /// Denies an operator action.
     pub fn deny(&mut self, why: impl Into<String>) {
         self.decision.verdict = Verdict::Denied(why.into());
     }

@@ -20,7 +20,7 @@ use std::{fmt, str::FromStr};
 
 const EXPECTED: &str = "a path, sqlite:PATH or postgres://user:password@host:port/database is expected";
 
-/// Where a database is. It may hold a password, so `Debug` shows only its kind.
+/// The location of a database. It may hold a password, so `Debug` shows only its kind.
 #[derive(Clone, PartialEq, Eq)]
 pub enum StoreUrl {
     /// A SQLite file: its path, or a URL that begins with `sqlite:`.
@@ -64,7 +64,7 @@ impl FromStr for StoreUrl {
 }
 
 fn without_scheme(text: &str) -> Result<StoreUrl, UnreadableUrl> {
-    if key_value::are_in(text) {
+    if key_value::matches(text) {
         return key_value::url(text).map(StoreUrl::Postgres);
     }
     let logs_in = text.rsplit_once('@').is_some_and(|(login, _)| login.contains(':'));
@@ -92,8 +92,8 @@ pub fn bare(text: &str) -> &str {
     inner.map_or(text, |inner| inner.trim_matches(blank))
 }
 
-/// Writes bytes as `%XX` that are not to `stay`.
-fn percent(text: &str, stay: impl Fn(char) -> bool) -> String {
+/// Percent-encodes all characters but those that may `stay`.
+fn percent_encode(text: &str, stay: impl Fn(char) -> bool) -> String {
     let written = |c: char| match stay(c) {
         true => c.to_string(),
         false => c.encode_utf8(&mut [0; 4]).bytes().map(|byte| format!("%{byte:02X}")).collect(),
@@ -101,9 +101,14 @@ fn percent(text: &str, stay: impl Fn(char) -> bool) -> String {
     text.chars().map(written).collect()
 }
 
-/// Text of any kind as a part of a URL. Braces may be those of `{service}`.
-fn part(text: &str) -> String {
-    percent(text, |c| c.is_ascii_alphanumeric() || "-._~{}".contains(c))
+/// Encodes text as a component of a URL. Braces stay, for `{service}`.
+fn escape(text: &str) -> String {
+    percent_encode(text, |c| c.is_ascii_alphanumeric() || "-._~{}".contains(c))
+}
+
+/// Whether the text after a `%` makes it an escape.
+fn starts_with_hex_pair(text: &str) -> bool {
+    text.as_bytes().get(..2).is_some_and(|pair| pair.iter().all(u8::is_ascii_hexdigit))
 }
 
 #[cfg(test)]

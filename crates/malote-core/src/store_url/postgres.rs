@@ -1,9 +1,9 @@
 //! PostgreSQL URLs whose passwords may be unescaped.
 
-use super::{UnreadableUrl, percent};
+use super::{UnreadableUrl, percent_encode, starts_with_hex_pair};
 use std::net::Ipv6Addr;
 
-/// What follows `postgres://`, so that a parser of URLs reads what was meant.
+/// Normalises what follows `postgres://`, so that a URL parser reads it as intended.
 pub(super) fn readable(rest: &str) -> Result<String, UnreadableUrl> {
     let (login, place) = match login_end(rest) {
         Some(at) => (format!("{}@", login(&rest[..at])), &rest[at + 1..]),
@@ -14,13 +14,13 @@ pub(super) fn readable(rest: &str) -> Result<String, UnreadableUrl> {
     if hosts.parse::<Ipv6Addr>().is_ok() {
         return Err(UnreadableUrl("an IPv6 address stands in brackets in a URL: [::1]:5432".into()));
     }
-    // one slash at the end is a habit, and no part of the name
+    // a trailing slash is not part of the name
     let database = database.strip_suffix('/').filter(|name| !name.is_empty()).unwrap_or(database);
     Ok(format!("{login}{hosts}{database}{query}"))
 }
 
-/// Where the `@` is that ends user and password. For a URL it is the last one before the first of `/?#`; who types a
-/// password with one of these in it means a later one.
+/// Finds the `@` that ends user and password. In a valid URL it is the last one before any of `/?#`, but an unescaped
+/// password may contain those.
 pub(super) fn login_end(rest: &str) -> Option<usize> {
     let (authority, behind) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     let usual = authority.rfind('@');
@@ -37,19 +37,16 @@ pub(super) fn login_end(rest: &str) -> Option<usize> {
     meant.map(|at| authority.len() + at).or(usual)
 }
 
-/// User and password; what is written as `%XX` already stays so.
+/// Escapes user and password, leaving existing `%XX` escapes as they are.
 fn login(text: &str) -> String {
     let written = |text: &str| {
         let pieces = text.split('%').enumerate().map(|(n, piece)| {
-            let is_code = piece.as_bytes().get(..2).is_some_and(|two| two.iter().all(u8::is_ascii_hexdigit));
-            let sign = if n == 0 {
-                ""
-            } else if is_code {
-                "%"
-            } else {
-                "%25"
+            let sign = match n {
+                0 => "",
+                _ if starts_with_hex_pair(piece) => "%",
+                _ => "%25",
             };
-            sign.to_owned() + &percent(piece, |c| !matches!(c, '/' | '?' | '#' | '@' | ':'))
+            sign.to_owned() + &percent_encode(piece, |c| !matches!(c, '/' | '?' | '#' | '@' | ':'))
         });
         pieces.collect::<String>()
     };

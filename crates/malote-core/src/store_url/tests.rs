@@ -11,7 +11,7 @@ fn read(text: &str) -> String {
 
 #[test]
 fn a_store_is_read_as_people_write_it() {
-    for (text, meant) in [
+    for (text, expected) in [
         ("ledger.db", "sqlite ledger.db"),
         ("/srv/100%41 #1/x?y.db", "sqlite /srv/100%41 #1/x?y.db"),
         ("./a:b@c.db", "sqlite ./a:b@c.db"),
@@ -52,7 +52,7 @@ fn a_store_is_read_as_people_write_it() {
         ("Host=h;SSL Mode=VerifyFull", "postgres h/?sslmode=verify-full"),
         ("Server=h;User Id=app;Password=\"a;\"\"b\";Pooling=true;", "postgres h/?user=app&password=a%3B%22b"),
     ] {
-        assert_eq!(read(text), meant, "{text}");
+        assert_eq!(read(text), expected, "{text}");
     }
 }
 
@@ -70,8 +70,8 @@ fn what_may_hold_a_password_is_never_a_path_and_never_quoted() {
         ("postgres://u:canary@::1/d", "in brackets"),
         (" ", "nothing is there"),
     ] {
-        let said = read(text);
-        assert!(said.starts_with("refused") && said.contains(why) && !said.contains("canary"), "{text}: {said}");
+        let got = read(text);
+        assert!(got.starts_with("refused") && got.contains(why) && !got.contains("canary"), "{text}: {got}");
         assert!(!format!("{:?}", text.parse::<StoreUrl>()).contains("canary"));
     }
 }
@@ -90,7 +90,7 @@ fn values_are_written_as_their_place_wants_them() {
         _ => None,
     };
     let coded = "a%2Fb%23c%3Fd%40e%2541%3Af%27g%20h%5C";
-    for (text, meant) in [
+    for (text, expected) in [
         ("postgres://app:${HARD}@h/d", format!("postgres app:{coded}@h/d")),
         ("postgres://h/d?user=app&password=${HARD}", format!("postgres h/d?user=app&password={coded}")),
         ("postgres://${BOTH}@${HOST}/d", "postgres app:a%2Fb@h:5432/d".into()),
@@ -105,7 +105,7 @@ fn values_are_written_as_their_place_wants_them() {
         ("a$b{c}", "sqlite a$b{c}".into()),
     ] {
         let filled = filled(text, &variable).unwrap_or_else(|why| panic!("{text}: {why}"));
-        assert_eq!(read(&filled.text), meant, "{text}");
+        assert_eq!(read(&filled.text), expected, "{text}");
         assert_eq!(filled.coded, None, "{text}");
     }
     // it may or may not be percent-encoded, so both readings are returned
@@ -113,6 +113,6 @@ fn values_are_written_as_their_place_wants_them() {
     assert_eq!(both.text, "postgres://app:a%252Fb@h/d");
     assert_eq!(both.coded.as_deref(), Some("postgres://app:a%2Fb@h/d"));
     for (text, why) in [("postgres://u:canary@${GONE}/", "GONE"), ("u:canary@${GONE:-x", "`}`"), ("${GONE", "`}`")] {
-        assert!(filled(text, &variable).is_err_and(|said| said.contains(why) && !said.contains("canary")), "{text}");
+        assert!(filled(text, &variable).is_err_and(|got| got.contains(why) && !got.contains("canary")), "{text}");
     }
 }

@@ -1,8 +1,8 @@
 //! Expands environment variables in a database location.
 
-use super::{bare, key_value, part, postgres::login_end};
+use super::{bare, escape, key_value, postgres::login_end, starts_with_hex_pair};
 
-/// The text with the values in it.
+/// A location with its variables expanded.
 pub struct Filled {
     /// The text with each value taken literally.
     pub text: String,
@@ -24,7 +24,7 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<F
         let value = value.or(default.map(str::to_owned));
         let value = value.ok_or_else(|| format!("the environment variable {name} is not set"))?;
         shape += before;
-        // a sign that may stand in any place of a URL holds the place of the value
+        // a placeholder that is valid anywhere in a URL
         values.push((shape.len(), value.trim_end_matches(['\r', '\n']).to_owned()));
         shape.push('0');
         rest = behind;
@@ -33,9 +33,9 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<F
     let (mut text, mut coded, mut done) = (String::new(), String::new(), 0);
     for (at, value) in &values {
         let before = &shape[done..*at];
-        let written = written(value, &shape, *at);
-        let as_is = if is_coded(value) { value } else { &written };
-        text.extend([before, &written]);
+        let escaped = escape_at(value, &shape, *at);
+        let as_is = if is_percent_encoded(value) { value } else { &escaped };
+        text.extend([before, &escaped]);
         coded.extend([before, as_is]);
         done = at + 1;
     }
@@ -44,25 +44,30 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<F
     Ok(Filled { coded: (coded != text).then_some(coded), text })
 }
 
-/// A value as it has to stand at a position.
-fn written(value: &str, shape: &str, at: usize) -> String {
+/// Escapes a value for the position `at` in `shape`.
+fn escape_at(value: &str, shape: &str, at: usize) -> String {
     let before = &shape[..at];
     let Some(begin) = shape.find("://").map(|colon| colon + 3).filter(|begin| *begin <= at) else {
-        return if key_value::are_in(bare(shape)) { key_value::quoted(value, shape, before) } else { value.to_owned() };
+        return if key_value::matches(bare(shape)) {
+            key_value::quoted(value, shape, before)
+        } else {
+            value.to_owned()
+        };
     };
     match login_end(&shape[begin..]).map(|end| &shape[begin..begin + end]) {
         Some(login) if at < begin + login.len() => match value.split_once(':') {
             // one variable for both
-            Some((user, password)) if !login.contains(':') => format!("{}:{}", part(user), part(password)),
-            _ => part(value),
+            Some((user, password)) if !login.contains(':') => format!("{}:{}", escape(user), escape(password)),
+            _ => escape(value),
         },
-        _ if before.ends_with("password=") => part(value),
+        _ if before.ends_with("password=") => escape(value),
         _ => value.to_owned(),
     }
 }
 
-/// Whether a value could be text that was written for a URL.
-fn is_coded(value: &str) -> bool {
-    let is_code = |piece: &str| piece.as_bytes().get(..2).is_some_and(|two| two.iter().all(u8::is_ascii_hexdigit));
-    value.contains('%') && value.split('%').skip(1).all(is_code) && !value.contains(['/', '?', '#', '@', ' '])
+/// Whether a value could be percent-encoded already.
+fn is_percent_encoded(value: &str) -> bool {
+    value.contains('%')
+        && value.split('%').skip(1).all(starts_with_hex_pair)
+        && !value.contains(['/', '?', '#', '@', ' '])
 }

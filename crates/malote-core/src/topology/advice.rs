@@ -59,7 +59,7 @@ impl Map {
                 ending: ending.event.to_owned(),
                 asker: service.name.clone(),
             }));
-            if !endings.is_empty() && !reminds_itself(service) {
+            if !endings.is_empty() && !has_own_timeout(service) {
                 let endings: BTreeSet<_> = endings.iter().map(|ending| ending.event.to_owned()).collect();
                 found.push(Advice::NoDeadline { asker: service.name.clone(), endings: endings.into_iter().collect() });
             }
@@ -70,34 +70,34 @@ impl Map {
 }
 
 /// Whether a service consumes an event that it schedules for itself.
-fn reminds_itself(service: &ServiceFlow) -> bool {
-    heard(service).any(|event| service.emits.iter().any(|own| own.name == event))
+fn has_own_timeout(service: &ServiceFlow) -> bool {
+    consumed(service).any(|event| service.emits.iter().any(|own| own.name == event))
 }
 
-/// What a service handles; a saga has deadlines and refusals of its own.
-fn heard(service: &ServiceFlow) -> impl Iterator<Item = &str> {
+/// The types that a service consumes, except in sagas, which have their own deadlines and refusals.
+fn consumed(service: &ServiceFlow) -> impl Iterator<Item = &str> {
     let routes = service.routes.iter().filter(|route| route.by != Reaction::Saga);
     routes.map(|route| route.consumes.name.as_str())
 }
 
-/// What a service begins, and how others go on with it.
+/// The flows that a service begins, and how other services continue them.
 struct FlowStart<'f> {
     /// The reactions of the others.
     others: Vec<(&'f ServiceFlow, &'f Route)>,
-    /// What follows from its events.
+    /// The types that its events lead to.
     follows: BTreeSet<&'f str>,
-    /// What it hears itself.
-    heard: BTreeSet<&'f str>,
-    /// What it hears, and what leads to that.
+    /// The types that it consumes.
+    consumed: BTreeSet<&'f str>,
+    /// The types that it consumes, and those that lead to them.
     leads_back: BTreeSet<&'f str>,
 }
 
-/// An event by which another service may end what was begun.
+/// An event with which another service may end a flow.
 struct FlowEnd<'f> {
     service: &'f str,
     route: &'f Route,
     event: &'f str,
-    /// Whether that service has no other way to go on.
+    /// Whether that service has no other way to respond.
     is_only: bool,
 }
 
@@ -105,20 +105,20 @@ impl<'f> FlowStart<'f> {
     fn by(asker: &'f ServiceFlow, flow: &'f Flow) -> Self {
         let others = flow.services.iter().filter(|other| other.name != asker.name);
         let others: Vec<_> = others.flat_map(|other| other.routes.iter().map(move |route| (other, route))).collect();
-        let heard: BTreeSet<_> = heard(asker).collect();
+        let consumed: BTreeSet<_> = consumed(asker).collect();
         let begun = asker.emits.iter().map(|event| event.name.as_str()).collect();
-        let follows = grown(begun, |known| {
+        let follows = closure(begun, |known| {
             let reacting = others.iter().filter(|(_, route)| known.contains(route.consumes.name.as_str()));
             reacting.flat_map(|(_, route)| &route.emits).map(|event| event.name.as_str()).collect()
         });
-        let leads_back = grown(heard.clone(), |known| {
+        let leads_back = closure(consumed.clone(), |known| {
             let leads = |route: &Route| route.emits.iter().any(|event| known.contains(event.name.as_str()));
             others.iter().filter(|(_, route)| leads(route)).map(|(_, route)| route.consumes.name.as_str()).collect()
         });
-        Self { others, follows, heard, leads_back }
+        Self { others, follows, consumed, leads_back }
     }
 
-    /// How it may end, as far as it may fail.
+    /// The endings that come from handlers which may fail.
     fn endings(&self, map: &Map) -> Vec<FlowEnd<'f>> {
         let may_fail = |service: &ServiceFlow, route: &Route| {
             route.by != Reaction::Saga && !map.contract(&service.name, &route.consumes.name).cannot_fail
@@ -129,7 +129,8 @@ impl<'f> FlowStart<'f> {
             // an event published outside of a handler may be a refusal, too
             let ways = route.emits.iter().chain(&service.emits).map(|event| event.name.as_str());
             let ways: BTreeSet<_> = ways.filter(|event| self.leads_back.contains(event)).collect();
-            let ends = route.emits.iter().map(|event| event.name.as_str()).filter(|event| self.heard.contains(event));
+            let ends =
+                route.emits.iter().map(|event| event.name.as_str()).filter(|event| self.consumed.contains(event));
             endings.extend(ends.map(|event| FlowEnd {
                 service: &service.name,
                 route,
@@ -141,8 +142,8 @@ impl<'f> FlowStart<'f> {
     }
 }
 
-/// A set with all that follows from it, step by step.
-fn grown<'f>(mut known: BTreeSet<&'f str>, next: impl Fn(&BTreeSet<&'f str>) -> Vec<&'f str>) -> BTreeSet<&'f str> {
+/// The transitive closure of a set under `next`.
+fn closure<'f>(mut known: BTreeSet<&'f str>, next: impl Fn(&BTreeSet<&'f str>) -> Vec<&'f str>) -> BTreeSet<&'f str> {
     loop {
         let before = known.len();
         known.extend(next(&known));

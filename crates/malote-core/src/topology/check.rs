@@ -1,4 +1,5 @@
-//! Mistakes in a flow.
+//! Checks that the services of a flow fit together: every event has a producer and a consumer, and all agree on topics,
+//! keys and answers.
 
 use super::{Flow, Map, Route, ServiceFlow};
 use crate::{
@@ -79,7 +80,7 @@ pub enum Fault {
         /// The other.
         other: String,
     },
-    /// Services mean different keys.
+    /// Two services key one type differently.
     #[error(
         "{event} is keyed by {key} for {service}, and by {other_key} for {other}: its order is kept by one key only, so \
          both have to mean the same one (Event::keyed_by)"
@@ -109,44 +110,41 @@ pub enum Fault {
 }
 
 impl Flow {
-    /// The mistakes in the flow, if any.
+    /// Returns the mistakes in the flow, each once.
     pub fn check(&self) -> Vec<Fault> {
         let consumed: BTreeSet<_> = self.services.iter().flat_map(|s| &s.routes).map(|r| &r.consumes.name).collect();
         let emitted: BTreeSet<_> = self.services.iter().flat_map(|s| s.all_emitted()).map(|e| &e.name).collect();
         let terminal: BTreeSet<_> = self.services.iter().flat_map(|s| &s.terminal).map(|e| &e.name).collect();
-        let mut faults = BTreeSet::new();
         let mut found = Vec::new();
-        let mut add = |fault: Fault| {
-            if faults.insert(fault.to_string()) {
-                found.push(fault);
-            }
-        };
         for (i, service) in self.services.iter().enumerate() {
             if self.services[..i].iter().any(|other| other.name == service.name) {
-                add(Fault::TwoServices(service.name.clone()));
+                found.push(Fault::TwoServices(service.name.clone()));
             }
-            service.mistakes.iter().for_each(|what| {
-                add(Fault::Mistaken { service: service.name.clone(), what: what.clone() });
-            });
-            for fault in self.saga_faults(service) {
-                add(fault);
-            }
+            let mistaken = |what: &String| Fault::Mistaken { service: service.name.clone(), what: what.clone() };
+            found.extend(service.mistakes.iter().map(mistaken));
+            found.extend(self.saga_faults(service));
             let asked: BTreeSet<_> = commands(service).map(|(_, _, asks)| &asks.command.name).collect();
-            let said = service.all_emitted().filter(|e| !asked.contains(&e.name));
-            for event in said.filter(|e| !consumed.contains(&e.name) && !terminal.contains(&e.name)) {
-                add(Fault::Unconsumed { service: service.name.clone(), event: event.name.clone() });
+            let events = service.all_emitted().filter(|e| !asked.contains(&e.name));
+            for event in events.filter(|e| !consumed.contains(&e.name) && !terminal.contains(&e.name)) {
+                found.push(Fault::Unconsumed { service: service.name.clone(), event: event.name.clone() });
             }
             for event in service.routes.iter().map(|r| &r.consumes).filter(|e| !emitted.contains(&e.name)) {
-                add(Fault::Unemitted { service: service.name.clone(), event: event.name.clone() });
+                found.push(Fault::Unemitted { service: service.name.clone(), event: event.name.clone() });
             }
         }
         let mut topics = BTreeMap::new();
         for event in self.services.iter().flat_map(|s| s.all_emitted().chain(s.routes.iter().map(|r| &r.consumes))) {
             let topic = topics.entry(&event.name).or_insert(&event.topic);
             if **topic != event.topic {
-                add(Fault::TwoTopics { event: event.name.clone(), one: (*topic).clone(), other: event.topic.clone() });
+                found.push(Fault::TwoTopics {
+                    event: event.name.clone(),
+                    one: (*topic).clone(),
+                    other: event.topic.clone(),
+                });
             }
         }
+        let mut seen = BTreeSet::new();
+        found.retain(|fault| seen.insert(fault.to_string()));
         found
     }
 
@@ -176,7 +174,7 @@ impl Flow {
 }
 
 impl Map {
-    /// The mistakes in the flow, if any, and where its services contradict each other.
+    /// Like [`Flow::check`], and also finds conflicting keys and endless cycles, which need the contracts.
     pub fn check(&self) -> Vec<Fault> {
         let mut found = self.flow.check();
         found.extend(self.key_faults());
@@ -184,7 +182,7 @@ impl Map {
         found
     }
 
-    /// Types of which services say different keys.
+    /// Finds types that services key differently.
     fn key_faults(&self) -> Vec<Fault> {
         let mut keys = BTreeMap::new();
         let mut found = Vec::new();
@@ -203,7 +201,7 @@ impl Map {
         found
     }
 
-    /// Circles of events with no way out: whatever handler there is always emits one that goes on.
+    /// Finds cycles without an exit, in which every handler always emits an event that continues the cycle.
     fn endless(&self) -> Vec<Fault> {
         let routes = self.flow.services.iter().flat_map(|service| service.routes.iter().map(move |r| (service, r)));
         let certain = |service: &ServiceFlow, event: &str| self.contract(&service.name, event).always_followed;
@@ -221,24 +219,24 @@ impl Map {
             .iter()
             .map(|(service, route)| (&route.consumes.name, (&service.name, &route.emits[0].name)))
             .collect();
-        let mut told = BTreeSet::new();
+        let mut visited = BTreeSet::new();
         let mut found = Vec::new();
         for start in next.keys() {
             let (mut path, mut event) = (Vec::new(), *start);
-            while told.insert(event) {
+            while visited.insert(event) {
                 path.push(event);
                 event = next[event].1;
             }
             // a path into a cycle that was already reported is not a new cycle
             let Some(begin) = path.iter().position(|passed| *passed == event) else { continue };
-            let circle = path[begin..].iter().flat_map(|event| [(*event).clone(), next[event].0.clone()]);
-            found.push(Fault::Endless(circle.chain([event.clone()]).collect()));
+            let cycle = path[begin..].iter().flat_map(|event| [(*event).clone(), next[event].0.clone()]);
+            found.push(Fault::Endless(cycle.chain([event.clone()]).collect()));
         }
         found
     }
 }
 
-/// What a service's sagas ask of others: by saga and step.
+/// The non-local commands of a service's sagas, each with its saga and step.
 fn commands(service: &ServiceFlow) -> impl Iterator<Item = (&Outline, &str, &CommandType)> {
     service.sagas.iter().flat_map(|saga| {
         saga.steps.iter().flat_map(move |step| {

@@ -16,7 +16,7 @@ pub struct Contract {
     /// The JSON schema of its data; see [`Event::payload_schema`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<Value>,
-    /// Whether the service always emits something in turn.
+    /// Whether handling it always emits an event.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub always_followed: bool,
     /// Whether the service never has to refuse it.
@@ -129,7 +129,7 @@ impl Map {
         self.contracts.get(service).and_then(|known| known.get(event)).cloned().unwrap_or_default()
     }
 
-    /// The document, as JSON.
+    /// Serializes the map as the JSON that `malote map` reads.
     pub fn json(&self) -> String {
         serde_json::to_string_pretty(self).expect("all of it is text, lists and names") + "\n"
     }

@@ -10,7 +10,7 @@ use std::{
 impl Flow {
     /// The flow as lines of text: consumes → service → emits.
     pub fn text(&self) -> String {
-        let rows: Vec<[String; 3]> = self.rows().map(|(from, service, to)| [from, service, to]).collect();
+        let rows: Vec<[String; 3]> = self.rows().collect();
         let width = |column: usize| rows.iter().map(|r| r[column].chars().count()).max().unwrap_or(0);
         let (first, second) = (width(0), width(1));
         rows.iter().fold(String::new(), |mut out, [from, service, to]| {
@@ -19,21 +19,17 @@ impl Flow {
         })
     }
 
-    fn rows(&self) -> impl Iterator<Item = (String, String, String)> + '_ {
+    fn rows(&self) -> impl Iterator<Item = [String; 3]> + '_ {
         self.services.iter().flat_map(|service| {
             let names = |events: &[EventType]| match events {
                 [] => "(nothing)".to_owned(),
                 some => some.iter().map(|e| e.name.as_str()).collect::<Vec<_>>().join(" | "),
             };
             let edge =
-                (!service.emits.is_empty()).then(|| ("(edge)".to_owned(), service.name.clone(), names(&service.emits)));
+                (!service.emits.is_empty()).then(|| ["(edge)".to_owned(), service.name.clone(), names(&service.emits)]);
             let routes = service.routes.iter().map(move |route| {
-                let by = if route.by == Reaction::Effect {
-                    format!("{} (effect)", service.name)
-                } else {
-                    service.name.clone()
-                };
-                (route.consumes.name.clone(), by, names(&route.emits))
+                let effect = if route.by == Reaction::Effect { " (effect)" } else { "" };
+                [route.consumes.name.clone(), format!("{}{effect}", service.name), names(&route.emits)]
             });
             edge.into_iter().chain(routes)
         })
@@ -44,9 +40,9 @@ impl Flow {
         let mut arrows = Arrows::new();
         for (from, service) in self.services.iter().enumerate() {
             for event in service.all_emitted() {
-                let hears =
+                let consumes =
                     |service: &ServiceFlow| service.routes.iter().any(|route| route.consumes.name == event.name);
-                let to = (0..self.services.len()).filter(|to| hears(&self.services[*to])).map(Some);
+                let to = (0..self.services.len()).filter(|to| consumes(&self.services[*to])).map(Some);
                 let to: Vec<_> = to.collect();
                 for to in if to.is_empty() { vec![None] } else { to } {
                     arrows.entry((from, to)).or_default().insert(&event.name);
@@ -64,10 +60,10 @@ impl Flow {
             let _ = writeln!(out, "  {node}[\"{}\"]", label(&service.name));
         }
         for ((from, to), events) in self.arrows() {
-            let (from_node, said) = (&nodes[from], lines(&events, "<br/>"));
+            let (from_node, text) = (&nodes[from], lines(&events, "<br/>"));
             let _ = match to {
-                Some(to) => writeln!(out, "  {from_node} -->|\"{said}\"| {}", nodes[to]),
-                None => writeln!(out, "  {from_node} -.->|\"{said}\"| nobody{from}([nobody])"),
+                Some(to) => writeln!(out, "  {from_node} -->|\"{text}\"| {}", nodes[to]),
+                None => writeln!(out, "  {from_node} -.->|\"{text}\"| nobody{from}([nobody])"),
             };
         }
         out
@@ -80,14 +76,14 @@ impl Flow {
             let _ = writeln!(out, "  \"{}\";", label(&service.name));
         }
         for ((from, to), events) in self.arrows() {
-            let (from_name, said) = (label(&self.services[from].name), lines(&events, "\\n"));
+            let (from_name, text) = (label(&self.services[from].name), lines(&events, "\\n"));
             let _ = match to {
                 Some(to) => {
-                    writeln!(out, "  \"{from_name}\" -> \"{}\" [label=\"{said}\"];", label(&self.services[to].name))
+                    writeln!(out, "  \"{from_name}\" -> \"{}\" [label=\"{text}\"];", label(&self.services[to].name))
                 }
                 None => writeln!(
                     out,
-                    "  nobody{from} [label=nobody, shape=plaintext];\n  \"{from_name}\" -> nobody{from} [label=\"{said}\", style=dashed];"
+                    "  nobody{from} [label=nobody, shape=plaintext];\n  \"{from_name}\" -> nobody{from} [label=\"{text}\", style=dashed];"
                 ),
             };
         }
@@ -95,24 +91,24 @@ impl Flow {
     }
 }
 
-/// The events on each arrow, by the places of the services at its ends.
+/// The events on each arrow, by the indexes of the services at its ends.
 type Arrows<'f> = BTreeMap<(usize, Option<usize>), BTreeSet<&'f str>>;
 
-/// A service's name as an identifier that Mermaid takes, which some words are not; `at` tells apart what looks alike then.
+/// A Mermaid identifier for a service. Keywords and names that had to be changed get the suffix `at`, to stay unique.
 fn node(name: &str, at: usize) -> String {
-    const TAKEN: [&str; 9] =
+    const KEYWORDS: [&str; 9] =
         ["end", "graph", "subgraph", "flowchart", "style", "class", "click", "default", "direction"];
     let plain: String = name.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '_' }).collect();
-    let is_free = plain == name && !TAKEN.contains(&name);
+    let is_free = plain == name && !KEYWORDS.contains(&name);
     if is_free { plain } else { format!("{plain}_{at}") }
 }
 
-/// Names beneath each other.
+/// Joins names with the line break `next`.
 fn lines(names: &BTreeSet<&str>, next: &str) -> String {
     names.iter().map(|name| label(name)).collect::<Vec<_>>().join(next)
 }
 
-/// A name inside quotes, where it is text and nothing else.
+/// Makes a name safe inside a quoted label.
 fn label(name: &str) -> String {
     name.chars().filter(|c| !c.is_control() && !matches!(c, '"' | '\\' | '<' | '>' | '`')).collect()
 }

@@ -16,7 +16,7 @@ use crate::{EventType, saga::Outline};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Several services and what passes between them.
+/// A set of services, with the events that each consumes and emits.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flow {
     /// The services, in the order in which they were named.
@@ -28,7 +28,7 @@ pub struct Flow {
 pub struct ServiceFlow {
     /// The service's name, which is also its consumer group.
     pub name: String,
-    /// What it reacts to.
+    /// The events it consumes.
     #[serde(default)]
     pub routes: Vec<Route>,
     /// The events it publishes outside of handlers.
@@ -45,12 +45,12 @@ pub struct ServiceFlow {
     pub mistakes: Vec<String>,
 }
 
-/// One reaction.
+/// An event that a service consumes, and what it may emit in response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Route {
     /// The event it reacts to.
     pub consumes: EventType,
-    /// How.
+    /// The kind of reaction.
     pub by: Reaction,
     /// What it may emit.
     #[serde(default)]
@@ -63,7 +63,7 @@ pub struct Route {
 pub enum Reaction {
     /// In its own database, in one transaction.
     Handler,
-    /// By a call to the outside.
+    /// By calling an external service.
     Effect,
     /// By advancing a saga.
     Saga,
@@ -75,13 +75,13 @@ impl ServiceFlow {
         self.routes.iter().flat_map(|r| &r.emits).chain(&self.emits)
     }
 
-    /// The topics it listens to, sorted, each once.
+    /// The topics it consumes, sorted and without duplicates.
     pub fn topics(&self) -> Vec<String> {
         let topics: BTreeSet<_> = self.routes.iter().map(|r| r.consumes.topic.clone()).collect();
         topics.into_iter().collect()
     }
 
-    /// The topics it writes to, sorted, each once.
+    /// The topics it publishes to, sorted and without duplicates.
     pub fn emitted_topics(&self) -> Vec<String> {
         let topics: BTreeSet<_> = self.all_emitted().map(|e| e.topic.clone()).collect();
         topics.into_iter().collect()

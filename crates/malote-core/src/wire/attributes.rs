@@ -1,4 +1,4 @@
-//! What both modes have in common: attributes by name, and the envelope that they make.
+//! Builds an envelope from CloudEvents attributes, for both binary and structured mode.
 
 use super::{Malformed, key, time};
 use crate::{Envelope, RawRecord, TraceContext};
@@ -7,14 +7,13 @@ use chrono::{DateTime, Utc};
 use std::borrow::Cow;
 use uuid::Uuid;
 
-/// The longest value that is taken on into what is published because of an event, in bytes. A longer one would decide
-/// over the size of those events.
-const HANDED_ON: usize = 4096;
+/// The longest value that is propagated to the events that this one causes. A longer one could make them too large.
+const MAX_PROPAGATED_BYTES: usize = 4096;
 
 /// The CloudEvents attributes of a record. One without a value is not set.
 pub(super) struct RecordAttributes<'r> {
     list: Vec<(Cow<'r, str>, Cow<'r, [u8]>)>,
-    /// Whether they are headers: so are they called when something is wrong with them.
+    /// Whether they came as headers, which decides how errors name them.
     are_headers: bool,
 }
 
@@ -27,7 +26,7 @@ impl<'r> RecordAttributes<'r> {
         self.list.iter().any(|(known, value)| known == name && !value.is_empty())
     }
 
-    /// Takes an attribute out. Of several with one name the last counts.
+    /// Removes and returns an attribute. Of several with one name, the last counts.
     fn take(&mut self, name: &str) -> Option<Cow<'r, [u8]>> {
         let mut last = None;
         self.list.retain_mut(|(known, value)| {
@@ -40,32 +39,32 @@ impl<'r> RecordAttributes<'r> {
         last.filter(|value| !value.is_empty())
     }
 
-    /// One that every event has, by the name of its header.
+    /// Takes a required attribute, given by its header's name.
     fn required(&mut self, header: &'static str) -> Result<String, Malformed> {
         let name = &header["ce_".len()..];
-        let told = if self.are_headers { header } else { name };
-        let value = self.take(name).ok_or(Malformed::Missing(told))?;
-        let text = String::from_utf8(value.into_owned()).map_err(|_| Malformed::NotText(told))?;
+        let shown_as = if self.are_headers { header } else { name };
+        let value = self.take(name).ok_or(Malformed::Missing(shown_as))?;
+        let text = String::from_utf8(value.into_owned()).map_err(|_| Malformed::NotText(shown_as))?;
         // all events with a blank id would be one, and only the first would be handled
         let blank = text.trim().is_empty();
-        if blank { Err(Malformed::Missing(told)) } else { Ok(text) }
+        if blank { Err(Malformed::Missing(shown_as)) } else { Ok(text) }
     }
 
     pub(super) fn text(&mut self, name: &str) -> Option<String> {
         self.take(name).and_then(|value| String::from_utf8(value.into_owned()).ok())
     }
 
-    /// One whose value has a form. Where it has another, it stays among the further attributes, as text.
-    fn formed<T>(&mut self, name: &'static str, read: impl Fn(&str) -> Option<T>) -> Option<T> {
+    /// Takes and parses an attribute. If that fails, it stays among the further attributes, as text.
+    fn parsed<T>(&mut self, name: &'static str, read: impl Fn(&str) -> Option<T>) -> Option<T> {
         let value = self.take(name)?;
-        let formed = str::from_utf8(&value).ok().and_then(read);
-        if formed.is_none() {
+        let parsed = str::from_utf8(&value).ok().and_then(read);
+        if parsed.is_none() {
             self.list.push((name.into(), value));
         }
-        formed
+        parsed
     }
 
-    /// Makes the envelope. What is optional never decides over the event.
+    /// Builds the envelope. An invalid optional attribute never fails it.
     pub(super) fn envelope(
         mut self,
         topic: &str,
@@ -75,7 +74,7 @@ impl<'r> RecordAttributes<'r> {
     ) -> Result<Envelope, Malformed> {
         let source = self.required("ce_source")?;
         let id = event_id(&self.required("ce_id")?, &source);
-        let header = |name: &str| super::header(record, name).and_then(handed_on);
+        let header = |name: &str| super::header(record, name).and_then(propagated);
         Ok(Envelope {
             id,
             kind: self.required("ce_type")?,
@@ -84,15 +83,15 @@ impl<'r> RecordAttributes<'r> {
             source,
             time: self.text("time").and_then(|text| time::read(&text)).unwrap_or(DateTime::<Utc>::UNIX_EPOCH),
             content_type,
-            correlation_id: self.take("correlationid").as_deref().and_then(handed_on),
-            causation_id: self.formed("causationid", |id| id.parse().ok()),
+            correlation_id: self.take("correlationid").as_deref().and_then(propagated),
+            causation_id: self.parsed("causationid", |id| id.parse().ok()),
             trace: self
                 .take("traceparent")
                 .as_deref()
-                .and_then(handed_on)
+                .and_then(propagated)
                 .map(|parent| TraceContext { parent, state: None }),
             hop: header("traceparent").map(|parent| TraceContext { parent, state: header("tracestate") }),
-            sequence: self.formed("sequence", |number| number.parse().ok()),
+            sequence: self.parsed("sequence", |number| number.parse().ok()),
             headers: self.rest(),
             payload,
         })
@@ -104,12 +103,12 @@ impl<'r> RecordAttributes<'r> {
     }
 }
 
-fn handed_on(value: &[u8]) -> Option<String> {
-    let fits = value.len() <= HANDED_ON;
+fn propagated(value: &[u8]) -> Option<String> {
+    let fits = value.len() <= MAX_PROPAGATED_BYTES;
     str::from_utf8(value).ok().filter(|text| fits && !text.is_empty()).map(str::to_owned)
 }
 
-/// Ids need not be UUIDs elsewhere; one that is not is mapped to one, always the same, per source.
+/// Parses an event's id. One that is not a UUID is hashed to one, together with its source.
 pub(super) fn event_id(id: &str, source: &str) -> Uuid {
     id.parse().unwrap_or_else(|_| Uuid::new_v5(&Uuid::NAMESPACE_URL, format!("{source}\n{id}").as_bytes()))
 }

@@ -14,9 +14,9 @@
 //! | media type of the payload | `content-type` |
 //! | id in an outbox table that malote took over | `id` |
 //!
-//! What others write is read as generously as it can be: id, source and type have to be there, and no other attribute
-//! decides over the event. Headers may begin with `ce-`, too. A record without attributes in its headers is taken for
-//! structured mode if its payload is such an event, whatever media type it has. Data of which there are none are no bytes.
+//! Foreign records are read leniently: only id, source and type are required, and no other attribute can make an event
+//! invalid. Headers may also begin with `ce-`. A record without attribute headers is read in structured mode if its
+//! payload is such an event, whatever its media type. Missing data becomes an empty payload.
 
 mod attributes;
 mod key;
@@ -31,11 +31,11 @@ use crate::{Envelope, RawRecord};
 use attributes::RecordAttributes;
 use std::borrow::Cow;
 
-/// A header by which a transport marks a record that lies damaged in it: what it could read of the
-/// record's headers is the value, and the record is no event.
+/// The header with which a transport marks a record that is damaged in storage. Its value is what could be read of the
+/// original headers, and [`decode`] rejects the record.
 pub const DAMAGED: &str = "malote-damaged";
 
-/// Reads a record as an envelope, or says what is wrong with it.
+/// Decodes a record as an envelope.
 pub fn decode(topic: &str, record: &RawRecord) -> Result<Envelope, Malformed> {
     if record.headers.iter().any(|(name, _)| name == DAMAGED) {
         return Err(Malformed::Damaged);
@@ -86,20 +86,20 @@ fn media_type(content_type: &str) -> String {
     bare.trim_matches(|c: char| c == '"' || c.is_whitespace()).to_ascii_lowercase()
 }
 
-/// A record that is not an envelope.
+/// Why a record cannot be decoded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Malformed {
     /// The transport could not read it back.
     #[error("the record is damaged where it lies")]
     Damaged,
-    /// Something that every CloudEvent has is not there, or blank.
+    /// A required attribute is missing or blank.
     #[error("not a CloudEvent: {0} is missing or blank")]
     Missing(&'static str),
     /// A header that is not UTF-8.
     #[error("not a CloudEvent: {0} is not UTF-8")]
     NotText(&'static str),
-    /// A time that is none.
+    /// An invalid time. Never returned.
     #[deprecated(note = "an event whose time cannot be read is an event without a time")]
     #[error("not a CloudEvent: {0} is not an RFC 3339 time: {1}")]
     Time(&'static str, String),

@@ -1,7 +1,7 @@
-//! Reading structured mode: the whole event is one JSON object. What its data hold is kept as it came.
+//! Decodes structured mode, in which the whole event is one JSON object. Its data is kept byte for byte.
 
 use super::{Malformed, attributes::RecordAttributes, header, media_type};
-use crate::{Envelope, RawRecord, event::without_mark, json_error};
+use crate::{Envelope, RawRecord, event::strip_bom, json_error};
 use bytes::Bytes;
 use serde_json::value::RawValue;
 use std::{borrow::Cow, collections::BTreeMap};
@@ -11,7 +11,7 @@ pub(super) type RawMembers<'r> = BTreeMap<String, &'r RawValue>;
 
 pub(super) fn members(record: &RawRecord) -> Result<RawMembers<'_>, Malformed> {
     let payload = record.payload.as_ref().ok_or(Malformed::Missing("the payload"))?;
-    serde_json::from_slice(without_mark(payload)).map_err(|error| Malformed::Structured(json_error(&error)))
+    serde_json::from_slice(strip_bom(payload)).map_err(|error| Malformed::Structured(json_error(&error)))
 }
 
 pub(super) fn read(topic: &str, record: &RawRecord, mut members: RawMembers<'_>) -> Result<Envelope, Malformed> {
@@ -35,11 +35,11 @@ pub(super) fn read(topic: &str, record: &RawRecord, mut members: RawMembers<'_>)
         {
             binary(plain)?
         }
-        (Some(plain), None) => written(plain, content_type.as_deref()),
+        (Some(plain), None) => data_bytes(plain, content_type.as_deref()),
         (None, None) => Bytes::new(),
     };
-    let unsaid = if encoded.is_some() { "application/octet-stream" } else { "application/json" };
-    attributes.envelope(topic, record, content_type.unwrap_or_else(|| unsaid.into()), payload)
+    let default_type = if encoded.is_some() { "application/octet-stream" } else { "application/json" };
+    attributes.envelope(topic, record, content_type.unwrap_or_else(|| default_type.into()), payload)
 }
 
 fn is_null(value: &RawValue) -> bool {
@@ -59,8 +59,8 @@ fn attribute(value: &RawValue) -> Option<Cow<'_, [u8]>> {
     })
 }
 
-/// The bytes of `data`. A string is itself the content where that is no JSON; what is neither stays JSON.
-fn written(data: &RawValue, content_type: Option<&str>) -> Bytes {
+/// The bytes of `data`: a string's content if the media type is not JSON, and otherwise the JSON text.
+fn data_bytes(data: &RawValue, content_type: Option<&str>) -> Bytes {
     let as_it_is = || Bytes::copy_from_slice(data.get().as_bytes());
     match content_type.is_none_or(is_json) {
         true => as_it_is(),

@@ -1,4 +1,4 @@
-//! Times as they are written: RFC 3339 by the specification, and what its libraries make of that.
+//! Parses event times: RFC 3339, and the variants that CloudEvents libraries write.
 
 use chrono::{DateTime, NaiveDateTime, Utc};
 

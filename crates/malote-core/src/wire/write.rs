@@ -1,4 +1,4 @@
-//! Writing: always in binary mode.
+//! Encodes envelopes as records, always in binary mode.
 
 use crate::{Envelope, RawRecord};
 use bytes::Bytes;
@@ -17,7 +17,7 @@ pub fn encode(envelope: &Envelope) -> RawRecord {
     }
 }
 
-/// The key of an envelope's record. A blank one is none, as it may stand in a table that another program writes.
+/// Returns the record key of an envelope. `None` for a blank key, which an adopted table may hold.
 pub fn record_key(envelope: &Envelope) -> Option<&str> {
     Some(&*envelope.key).filter(|key| !key.trim().is_empty())
 }
@@ -25,7 +25,7 @@ pub fn record_key(envelope: &Envelope) -> Option<&str> {
 /// The most headers that an envelope has without further attributes.
 pub const OWN: usize = 13;
 
-/// Tells the headers of an envelope's record, in order: each name and its value.
+/// Calls `put` with the name and value of each header of an envelope's record, in order.
 pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
     let (mut names, mut count) = ([""; OWN], 0);
     let mut own = |name, value: &str| {
@@ -50,7 +50,7 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
     }
     if let Some(sequence) = envelope.sequence {
         let mut text = String::with_capacity(20);
-        // a string takes whatever is written
+        // writing to a String cannot fail
         let _ = write!(text, "{sequence:020}");
         own("ce_sequence", &text);
     }
@@ -64,12 +64,12 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
         }
     }
     for (name, value) in &envelope.headers {
-        // whoever writes rows by hand may repeat an attribute among the others: the last would count, an `id` above all
+        // a foreign row may repeat an attribute such as `id`, and the repeat would override it
         if let Some(header) = header(name).filter(|header| !names.contains(&&**header)) {
             put(&header, value);
         }
     }
-    // the id that a table has for it, under the name that Debezium's readers look for; the event's own is `ce_id`
+    // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
     if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id") {
         put("id", id);
     }
@@ -84,6 +84,6 @@ fn hyphenated<'b>(id: &Uuid, buffer: &'b mut [u8]) -> &'b str {
 fn header(name: &str) -> Option<String> {
     let fitting = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase());
     let header: String = "ce_".chars().chain(fitting).collect();
-    // what an event says, and of which type, has its own place
+    // the data and its media type are not attributes
     (!matches!(&*header, "ce_" | "ce_data" | "ce_datacontenttype")).then_some(header)
 }

@@ -16,18 +16,18 @@ fn topic(seq: i64) -> &'static str {
 /// A relay without I/O, and the topics that it sends to.
 struct Relay {
     scheduler: SendScheduler,
-    most: usize,
+    max_senders: usize,
     /// What was handed over and has no report, by sender.
-    under_way: BTreeMap<usize, VecDeque<i64>>,
+    in_flight: BTreeMap<usize, VecDeque<i64>>,
     /// What is on the topics, with repetitions.
     log: Vec<i64>,
     stored: Cursor,
 }
 
 impl Relay {
-    fn new(most: usize, share: usize) -> Self {
-        let scheduler = SendScheduler::resume(Cursor::default(), most, share);
-        Self { scheduler, most, under_way: BTreeMap::new(), log: Vec::new(), stored: Cursor::default() }
+    fn new(max_senders: usize, share: usize) -> Self {
+        let scheduler = SendScheduler::resume(Cursor::default(), max_senders, share);
+        Self { scheduler, max_senders, in_flight: BTreeMap::new(), log: Vec::new(), stored: Cursor::default() }
     }
 
     fn read(&mut self, db: &Model, limit: usize, tail: bool, again: usize) -> usize {
@@ -38,36 +38,30 @@ impl Relay {
         let sorted = self.scheduler.observe(db.ended_below(), &rows, &window);
         assert!(sorted.again <= again, "{} rows go again, {again} may", sorted.again);
         for ((at, sender), _) in rows.iter().zip(&sorted.go).filter(|row| *row.1) {
-            self.under_way.entry(sender.expect("a lane")).or_default().push_back(*at);
+            self.in_flight.entry(sender.expect("a lane")).or_default().push_back(*at);
         }
-        for sender in self.under_way.values() {
+        for sender in self.in_flight.values() {
             assert!(sender.len() <= SHARE.max(self.share()), "more than its share: {sender:?}");
         }
         sorted.go.iter().filter(|go| **go).count()
     }
 
     fn share(&self) -> usize {
-        if self.most == 1 { 100_000 } else { SHARE }
+        if self.max_senders == 1 { 100_000 } else { SHARE }
     }
 
     fn report(&mut self, sender: usize, count: usize) {
-        let Some(queue) = self.under_way.get_mut(&sender) else { return };
+        let Some(queue) = self.in_flight.get_mut(&sender) else { return };
         let done: Vec<i64> = queue.drain(..count.min(queue.len())).collect();
         self.log.extend(&done);
         self.scheduler.stored(sender, &done);
     }
 
-    /// So many are on the topic all the same.
+    /// Leaves a sender's rows unconfirmed, although `count` of them have reached the topic.
     fn doubt(&mut self, sender: usize, count: usize) {
-        let Some(queue) = self.under_way.remove(&sender) else { return };
+        let Some(queue) = self.in_flight.remove(&sender) else { return };
         self.log.extend(queue.iter().take(count));
         self.scheduler.doubt(sender);
-    }
-
-    fn open(&mut self, sender: usize) {
-        if self.under_way.contains_key(&sender) || !self.log.is_empty() {
-            self.scheduler.open(sender);
-        }
     }
 
     fn save(&mut self, db: &mut Model) {
@@ -78,22 +72,22 @@ impl Relay {
     }
 
     fn crash(&mut self, count: usize) {
-        for queue in std::mem::take(&mut self.under_way).values() {
+        for queue in std::mem::take(&mut self.in_flight).values() {
             self.log.extend(queue.iter().take(count));
         }
-        self.scheduler = SendScheduler::resume(self.stored.clone(), self.most, SHARE);
+        self.scheduler = SendScheduler::resume(self.stored.clone(), self.max_senders, SHARE);
     }
 
     /// Reads and reports until nothing moves, except in this topic.
-    fn drain(&mut self, db: &mut Model, silent: Option<&str>) {
+    fn drain(&mut self, db: &mut Model, stalled: Option<&str>) {
         for _ in 0..6 {
             loop {
                 let mut moved = self.read(db, 50, true, 1_000);
-                let silent = silent.map(|topic| self.scheduler.sender(topic));
-                for sender in self.under_way.keys().copied().collect::<Vec<_>>() {
-                    if Some(sender) != silent {
+                let stalled = stalled.map(|topic| self.scheduler.sender(topic));
+                for sender in self.in_flight.keys().copied().collect::<Vec<_>>() {
+                    if Some(sender) != stalled {
                         self.scheduler.open(sender);
-                        moved += self.under_way[&sender].len();
+                        moved += self.in_flight[&sender].len();
                         self.report(sender, usize::MAX);
                     }
                 }
@@ -105,7 +99,7 @@ impl Relay {
         }
     }
 
-    /// The place at which each row came first.
+    /// The index of each row's first occurrence in the log.
     fn first(&self) -> BTreeMap<i64, usize> {
         let mut first = BTreeMap::new();
         for (place, at) in self.log.iter().enumerate() {
@@ -144,8 +138,8 @@ fn act() -> impl Strategy<Value = Act> {
     ]
 }
 
-fn run(acts: Vec<Act>, most: usize, silent: Option<&str>) -> (Model, Relay) {
-    let (mut db, mut relay) = (Model::default(), Relay::new(most, SHARE));
+fn run(acts: Vec<Act>, max_senders: usize, stalled: Option<&str>) -> (Model, Relay) {
+    let (mut db, mut relay) = (Model::default(), Relay::new(max_senders, SHARE));
     for act in acts {
         match act {
             Act::Begin => db.begin(),
@@ -153,13 +147,13 @@ fn run(acts: Vec<Act>, most: usize, silent: Option<&str>) -> (Model, Relay) {
             Act::End(i, commit) => db.end(i, commit),
             Act::Read(limit, tail, again) => drop(relay.read(&db, limit, tail, again)),
             Act::Save => relay.save(&mut db),
-            Act::Report(sender, n) if silent.is_none_or(|topic| relay.scheduler.sender(topic) != sender) => {
+            Act::Report(sender, n) if stalled.is_none_or(|topic| relay.scheduler.sender(topic) != sender) => {
                 relay.report(sender, n)
             }
             Act::Report(..) => {}
             Act::Doubt(sender, n) => relay.doubt(sender, n),
-            Act::Open(sender) if relay.under_way.contains_key(&sender) => relay.open(sender),
-            Act::Slow(sender) if relay.under_way.contains_key(&sender) => relay.scheduler.is_slow(sender),
+            Act::Open(sender) if relay.in_flight.contains_key(&sender) => relay.scheduler.open(sender),
+            Act::Slow(sender) if relay.in_flight.contains_key(&sender) => relay.scheduler.is_slow(sender),
             Act::Open(_) | Act::Slow(_) => {}
             Act::Crash(n) => relay.crash(n),
         }
@@ -189,9 +183,9 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1000))]
     #[test]
     fn every_row_comes_in_the_order_of_its_topic(
-        acts in proptest::collection::vec(act(), 0..150), most in 1usize..4,
+        acts in proptest::collection::vec(act(), 0..150), max_senders in 1usize..4,
     ) {
-        let (mut db, mut relay) = run(acts, most, None);
+        let (mut db, mut relay) = run(acts, max_senders, None);
         (0..3).map(|n| relay.scheduler.sender(TOPICS[n])).collect::<BTreeSet<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
         relay.drain(&mut db, None);
         let first = relay.first();

@@ -97,7 +97,7 @@ fn header() -> impl Strategy<Value = (String, Bytes)> {
 }
 
 /// A structured event in which some bytes were changed.
-fn bent() -> impl Strategy<Value = Vec<u8>> {
+fn corrupted() -> impl Strategy<Value = Vec<u8>> {
     let whole =
         br#"{"specversion":"1.0","id":"a","source":"b","type":"c","time":"2026-05-04T10:11Z","data_base64":"YWI="}"#;
     vec((any::<Index>(), any::<u8>()), 0..4).prop_map(move |changes| {
@@ -124,7 +124,7 @@ proptest! {
     fn reading_never_panics(
         headers in vec(header(), 0..9),
         key in option::of(vec(any::<u8>(), 0..9)),
-        payload in option::of(prop_oneof![vec(any::<u8>(), 0..40), bent()]),
+        payload in option::of(prop_oneof![vec(any::<u8>(), 0..40), corrupted()]),
     ) {
         let record = RawRecord { key: key.map(Bytes::from), headers, payload: payload.map(Bytes::from) };
         if let Ok(envelope) = wire::decode("t", &record) {

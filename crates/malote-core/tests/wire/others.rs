@@ -5,7 +5,7 @@ use malote_core::{Envelope, InvalidEvent, RawRecord, wire};
 use serde::{Deserialize, Serialize};
 
 const JSON: &str = "application/json";
-const WHOLE: &str = "application/cloudevents+json";
+const CE_JSON: &str = "application/cloudevents+json";
 
 fn read(record: &RawRecord) -> Envelope {
     wire::decode("order.placed.v1", record).unwrap_or_else(|error| panic!("{error}: {record:?}"))
@@ -27,71 +27,43 @@ fn structured(content_type: Option<&str>, more: &str) -> RawRecord {
 
 #[test]
 fn structured_events_as_others_write_them() {
-    let cases = [
-        // who writes so, the header, the members beside the needed ones, the type and the bytes of the data
+    // the members beside the required ones; the media type and the bytes of the data
+    let with_the_header = [
+        // JSON stays as it came
+        (r#","data": {"n":9007199254740993,  "s":"\u0000"}"#, JSON, r#"{"n":9007199254740993,  "s":"\u0000"}"#),
+        (r#","datacontenttype":"application/json","data":1.50"#, JSON, "1.50"),
+        (r#","data":"a \"b\"""#, JSON, r#""a \"b\"""#),
+        (r#","data":null"#, JSON, "null"),
         (
-            "JSON, as it came",
-            Some(WHOLE),
-            r#","data": {"n":9007199254740993,  "s":"\u0000"}"#,
-            JSON,
-            r#"{"n":9007199254740993,  "s":"\u0000"}"#,
-        ),
-        ("a number", Some(WHOLE), r#","datacontenttype":"application/json","data":1.50"#, JSON, "1.50"),
-        ("a JSON string", Some(WHOLE), r#","data":"a \"b\"""#, JSON, r#""a \"b\"""#),
-        ("null is a value", Some(WHOLE), r#","data":null"#, JSON, "null"),
-        ("no data", Some(WHOLE), "", JSON, ""),
-        (
-            "text that is no JSON",
-            Some(WHOLE),
-            r#","datacontenttype":"application/xml","data":"<a b=\"c\"/>""#,
-            "application/xml",
-            r#"<a b="c"/>"#,
-        ),
-        ("no text either", Some(WHOLE), r#","datacontenttype":"text/plain","data":null"#, "text/plain", ""),
-        (
-            "a JSON type of one's own",
-            Some(WHOLE),
             r#","datacontenttype":"Application/Vnd.Shop+JSON; v=1","data":"a""#,
             "Application/Vnd.Shop+JSON; v=1",
             r#""a""#,
         ),
-        (
-            "binary data",
-            Some(WHOLE),
-            r#","datacontenttype":"application/json","data_base64":"eyJpZCI6ICJvMiJ9""#,
-            JSON,
-            r#"{"id": "o2"}"#,
-        ),
-        ("binary data of no said type", Some(WHOLE), r#","data_base64":"YWI=""#, "application/octet-stream", "ab"),
-        (
-            "version 0.3",
-            Some(WHOLE),
-            r#","datacontenttype":"text/plain","datacontentencoding":"Base64","data":"YWI=""#,
-            "text/plain",
-            "ab",
-        ),
-        (
-            "unset members as null",
-            Some(WHOLE),
-            r#","data_base64":null,"time":null,"data":{"id":"o2"}"#,
-            JSON,
-            r#"{"id":"o2"}"#,
-        ),
-        (
-            "capitals and parameters (.NET)",
-            Some("Application/CloudEvents+JSON; charset=UTF-8"),
-            r#","data":1"#,
-            JSON,
-            "1",
-        ),
-        ("no headers (Dapr)", None, r#","datacontenttype":"application/json","data":1"#, JSON, "1"),
-        ("the data's type as header (Python)", Some("text/xml"), r#","data":"<a/>""#, "text/xml", "<a/>"),
-        ("the same, binary", Some(JSON), r#","data_base64":"MQ==""#, JSON, "1"),
+        // no data, and unset members as null
+        ("", JSON, ""),
+        (r#","data_base64":null,"time":null,"data":{"id":"o2"}"#, JSON, r#"{"id":"o2"}"#),
+        // text that is not JSON
+        (r#","datacontenttype":"application/xml","data":"<a b=\"c\"/>""#, "application/xml", r#"<a b="c"/>"#),
+        (r#","datacontenttype":"text/plain","data":null"#, "text/plain", ""),
+        // binary data, also as in version 0.3
+        (r#","datacontenttype":"application/json","data_base64":"eyJpZCI6ICJvMiJ9""#, JSON, r#"{"id": "o2"}"#),
+        (r#","data_base64":"YWI=""#, "application/octet-stream", "ab"),
+        (r#","datacontenttype":"text/plain","datacontentencoding":"Base64","data":"YWI=""#, "text/plain", "ab"),
     ];
-    for (who, header, members, content_type, data) in cases {
+    let with_other_headers = [
+        // .NET: capitals and parameters
+        (Some("Application/CloudEvents+JSON; charset=UTF-8"), (r#","data":1"#, JSON, "1")),
+        // Dapr: no header
+        (None, (r#","datacontenttype":"application/json","data":1"#, JSON, "1")),
+        // Python: the data's type as the header
+        (Some("text/xml"), (r#","data":"<a/>""#, "text/xml", "<a/>")),
+        (Some(JSON), (r#","data_base64":"MQ==""#, JSON, "1")),
+    ];
+    let cases = with_the_header.into_iter().map(|case| (Some(CE_JSON), case)).chain(with_other_headers);
+    for (header, (members, content_type, data)) in cases {
         let event = read(&structured(header, members));
         let found = (event.content_type.as_str(), str::from_utf8(&event.payload).unwrap(), event.key.as_str());
-        assert_eq!(found, (content_type, data, "o1"), "{who}");
+        assert_eq!(found, (content_type, data, "o1"), "{header:?}: {members}");
     }
 }
 
@@ -138,7 +110,7 @@ fn binary_events_as_others_write_them() {
 #[test]
 fn attributes_need_not_be_text() {
     let more = r#","count":5,"ratio":1.50,"big":9007199254740993,"done":true,"unset":null,"Tenant":"a\n","parts":[1, 2],"half":"\ud800""#;
-    let event = read(&structured(Some(WHOLE), more));
+    let event = read(&structured(Some(CE_JSON), more));
     let found: Vec<_> = event.headers.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
     let expected = [
         ("tenant", "a\n"),
@@ -150,7 +122,7 @@ fn attributes_need_not_be_text() {
         ("ratio", "1.50"),
     ];
     assert_eq!(found, expected);
-    assert_eq!(read(&structured(Some(WHOLE), r#","partitionkey":12"#)).key, "12");
+    assert_eq!(read(&structured(Some(CE_JSON), r#","partitionkey":12"#)).key, "12");
 }
 
 #[test]
@@ -177,7 +149,7 @@ fn times_as_others_write_them() {
         let event = read(&binary(&[("ce_time", written.as_bytes())], None, None));
         assert_eq!((event.time.to_rfc3339().as_str(), event.headers.len()), (time, 0), "{written}");
         let quoted = written.replace('"', "\\\"");
-        assert_eq!(read(&structured(Some(WHOLE), &format!(r#","time":"{quoted}""#))).time, event.time, "{written}");
+        assert_eq!(read(&structured(Some(CE_JSON), &format!(r#","time":"{quoted}""#))).time, event.time, "{written}");
     }
     assert_eq!(read(&structured(None, r#","time":1777889472"#)).time.timestamp(), 1_777_889_472);
 }
@@ -253,7 +225,7 @@ fn a_blank_id_is_no_identity() {
         in_headers.headers.push(("ce_id".into(), blank.to_owned().into()));
         assert_eq!(wire::decode("t", &in_headers), Err(wire::Malformed::Missing("ce_id")), "{blank:?}");
         let whole = serde_json::json!({"specversion": "1.0", "id": blank, "source": "/shop", "type": "t", "data": 1});
-        let in_payload = record(&[("content-type", WHOLE.as_bytes())], None, Some(whole.to_string().as_bytes()));
+        let in_payload = record(&[("content-type", CE_JSON.as_bytes())], None, Some(whole.to_string().as_bytes()));
         assert_eq!(wire::decode("t", &in_payload), Err(wire::Malformed::Missing("id")), "{blank:?}");
     }
 }
@@ -268,22 +240,22 @@ fn what_cannot_be_read_names_the_cause() {
         ("application/cloudevents-batch+json", "[]", "a batch of CloudEvents"),
         ("Application/CloudEvents+Avro", "{}", "Application/CloudEvents+Avro: only JSON"),
         ("application/cloudevents+protobuf", "", "only JSON"),
-        (WHOLE, "", "EOF"),
-        (WHOLE, "[1]", "expected a map"),
-        (WHOLE, "{}", "source is missing"),
+        (CE_JSON, "", "EOF"),
+        (CE_JSON, "[1]", "expected a map"),
+        (CE_JSON, "{}", "source is missing"),
         (
-            WHOLE,
+            CE_JSON,
             r#"{"id":"a1","source":"/shop","type":"t","data":1,"data_base64":"MQ=="}"#,
             "both data and data_base64",
         ),
-        (WHOLE, r#"{"id":"a1","source":"/shop","type":"t","data_base64":"M"}"#, "not Base64"),
-        (WHOLE, r#"{"id":"a1","source":"/shop","type":"t","data_base64":{}}"#, "not Base64"),
+        (CE_JSON, r#"{"id":"a1","source":"/shop","type":"t","data_base64":"M"}"#, "not Base64"),
+        (CE_JSON, r#"{"id":"a1","source":"/shop","type":"t","data_base64":{}}"#, "not Base64"),
         (JSON, r#"{"id":"o1"}"#, "ce_specversion is missing"),
         ("text/plain", "hello", "ce_specversion is missing"),
     ];
     for (content_type, payload, cause) in cases {
-        let told = of(content_type, payload.as_bytes());
-        assert!(told.contains(cause), "{payload}: {told}");
+        let error = of(content_type, payload.as_bytes());
+        assert!(error.contains(cause), "{payload}: {error}");
     }
 }
 
@@ -306,7 +278,7 @@ fn a_handler_reads_data_behind_a_byte_order_mark() {
         |record: RawRecord| RawRecord { payload: Some([MARK, &record.payload.unwrap()].concat().into()), ..record };
     let order = OrderPlaced { id: "o1".into() };
     assert_eq!(read(&marked(binary(&[], None, Some(br#"{"id":"o1"}"#)))).open::<OrderPlaced>().unwrap(), order);
-    for header in [Some(WHOLE), None] {
+    for header in [Some(CE_JSON), None] {
         let event = read(&marked(structured(header, r#","data":{"id":"o1"}"#)));
         assert_eq!(event.open::<OrderPlaced>().unwrap(), order);
     }
