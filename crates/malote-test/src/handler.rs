@@ -38,7 +38,7 @@ pub async fn handle_envelope<S: Store, M>(
     .await
 }
 
-/// Runs a handler of batches once, with all of these events.
+/// Runs a batch handler once, with all of these events.
 pub async fn handle_batch<S: Store, M>(
     store: &S,
     handler: impl BatchHandler<S, M>,
@@ -74,7 +74,7 @@ pub async fn record<S: Store, Y, O: Events>(
     .await
 }
 
-/// The event as a service called `test` would publish it now.
+/// Seals an event as if a service called `test` published it now.
 ///
 /// # Panics
 /// When it could not be published, for a blank key, say.
@@ -143,7 +143,7 @@ async fn transact<S: Store>(
     Ok(Published(outbox.into_iter().filter(|envelope| ids.contains(&envelope.id)).collect()))
 }
 
-/// Tells the events of one transaction from others in the same outbox.
+/// Collects the ids that one transaction seals, to find its events in the outbox.
 #[derive(Default)]
 struct SealedIds(Mutex<HashSet<Uuid>>);
 

@@ -1,4 +1,4 @@
-//! Faults that people met in sagas, against the one function that decides.
+//! Known faults of sagas, tested against `Saga::advance`.
 #![allow(missing_docs)]
 
 mod purchase;
@@ -14,15 +14,6 @@ use purchase::*;
 use std::{collections::BTreeSet, time::Duration};
 use uuid::Uuid;
 
-fn order() -> String {
-    "o1".into()
-}
-
-fn why() -> String {
-    "cannot be".into()
-}
-
-const SECOND: Duration = Duration::from_secs(1);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 fn reply(operation: OperationId, answer: &impl Event) -> Input {
@@ -30,72 +21,53 @@ fn reply(operation: OperationId, answer: &impl Event) -> Input {
     Input::Reply(Reply { operation, kind, payload, envelope: None })
 }
 
-fn operation(it: &Instance<Purchase>, leg: &str, direction: Direction) -> OperationId {
-    let leg = it.leg(&LegId::from(leg.to_owned())).unwrap();
-    it.operation(leg, direction)
+fn operation(instance: &Instance<Purchase>, leg: &str, direction: Direction) -> OperationId {
+    let leg = instance.leg(&LegId::from(leg.to_owned())).unwrap();
+    instance.operation(leg, direction)
 }
 
 fn reserved(saga: &Saga<Purchase>) -> Scenario<'_, Purchase> {
-    let mut story = given(saga, purchase());
+    let mut story = created(saga, purchase());
     story
-        .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
         .when::<ReserveStock>(Ok(StockReserved { order: order(), reservation: "r".into() }))
-        .then_asks::<CreateOrder>()
         .then_asks::<ReserveStock>()
         .then_asks::<AuthorisePayment>();
     story
 }
 
-/// A row with a revision: whoever read an older one writes nothing, and looks again.
-struct Table(Instance<Purchase>);
-
-impl Table {
-    fn save(&mut self, read: u64, mut changed: Instance<Purchase>) -> bool {
-        let current = self.0.revision == read;
-        if current {
-            changed.revision += 1;
-            self.0 = changed;
+/// Refuses to release a warehouse's stock, for as long as the saga retries and at most `max` times. Returns how often.
+fn refuse_release(story: &mut Scenario<'_, Purchase>, warehouse: &str, max: u32) -> u32 {
+    let is_pending = |story: &Scenario<'_, Purchase>| story.instance().pending().any(|leg| leg.id.part() == warehouse);
+    let mut refusals = 0;
+    while refusals < max && is_pending(story) {
+        story.when_part::<ReleaseStock>(warehouse, Err(ReleaseRefused { order: order(), why: why() }));
+        refusals += 1;
+        if is_pending(story) {
+            story.when_the_next_timer_fires();
         }
-        current
     }
+    refusals
 }
 
+/// The store's revision check makes the later of two inputs decide anew, so they apply in one order or the other.
 #[test]
 fn ac_053_a_saga_is_not_finished_from_a_state_that_it_has_left() {
     let saga = buy();
-    for round in 0..10_000 {
-        let mut story = saga.begin(Uuid::from_u128(round), purchase());
-        saga.advance(&mut story, Input::Started);
-        let create = operation(&story, "create order", Direction::Do);
-        saga.advance(&mut story, reply(create, &OrderCreated { order: order() }));
-        let mut table = Table(story);
-        let answer = reply(
-            operation(&table.0, "reserve stock#porto", Direction::Do),
-            &StockReserved { order: order(), reservation: "r".into() },
+    let start = created(&saga, purchase()).instance().clone();
+    let stock = StockReserved { order: order(), reservation: "r".into() };
+    let answer = reply(operation(&start, "reserve stock#porto", Direction::Do), &stock);
+    let act = malote_core::inspect::Act { actor: "ana".into(), reason: "enough".into() };
+    let abandon = Input::Act(act, SagaAction::Abandon);
+    for (inputs, sent) in [([answer.clone(), abandon.clone()], 1), ([abandon, answer], 0)] {
+        let mut instance = start.clone();
+        let decisions = inputs.map(|input| saga.advance(&mut instance, input));
+        assert_eq!(instance.status, Status::Abandoned);
+        assert_eq!(decisions.iter().filter(|decision| decision.ended.is_some()).count(), 1, "it ends once");
+        assert_eq!(
+            decisions.iter().flat_map(|decision| &decision.sends).count(),
+            sent,
+            "nothing is sent after the end"
         );
-        let act = malote_core::inspect::Act { actor: "ana".into(), reason: "enough".into() };
-        let abandon = Input::Act(act, SagaAction::Abandon);
-        let mut both = [answer, abandon];
-        if round % 2 == 0 {
-            both.reverse();
-        }
-        // Both read the same row; the second one to write is refused, and decides anew.
-        let read = table.0.clone();
-        let ends = both.map(|input| {
-            let (mut mine, before) = (read.clone(), read.revision);
-            let decision = saga.advance(&mut mine, input.clone());
-            if table.save(before, mine) {
-                return (decision.sends.len(), decision.ended);
-            }
-            let (mut mine, before) = (table.0.clone(), table.0.revision);
-            let decision = saga.advance(&mut mine, input);
-            assert!(table.save(before, mine));
-            (decision.sends.len(), decision.ended)
-        });
-        assert_eq!(table.0.status, Status::Abandoned);
-        assert_eq!(ends.iter().filter(|(_, ended)| ended.is_some()).count(), 1, "it ends once");
-        let sent = usize::from(round % 2 == 1);
-        assert_eq!(ends.iter().map(|(sends, _)| sends).sum::<usize>(), sent, "nothing is sent after the end");
     }
 }
 
@@ -104,11 +76,9 @@ fn ac_054_success_after_the_abort_is_undone_once() {
     let saga = buy();
     let late = StockReserved { order: order(), reservation: "late".into() };
     for when in 0..4 {
-        let mut story = given(&saga, gift());
+        let mut story = created(&saga, gift());
         story
-            .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
             .when_part::<ReserveStock>("porto", Err(StockRefused { order: order(), why: why() }))
-            .then_asks::<CreateOrder>()
             .then_asks::<ReserveStock>()
             .then_asks::<ReserveStock>()
             .then_asks::<WrapGift>()
@@ -134,32 +104,25 @@ fn ac_054_success_after_the_abort_is_undone_once() {
 fn ac_055_a_failing_compensation_does_not_stop_the_earlier_ones_and_the_end_tells_the_truth() {
     let saga = buy();
     // The card is declined, and the stock of one of two warehouses cannot be released.
-    let mut story = given(&saga, gift());
-    story.when::<CreateOrder>(Ok(OrderCreated { order: order() })).when::<WrapGift>(Ok(GiftWrapped { order: order() }));
+    let mut story = created(&saga, gift());
+    story.when::<WrapGift>(Ok(GiftWrapped { order: order() }));
     for part in ["braga", "porto"] {
         story.when_part::<ReserveStock>(part, Ok(StockReserved { order: order(), reservation: part.into() }));
     }
     story
         .when::<AuthorisePayment>(Err(PaymentDeclined { order: order(), why: "declined".into() }))
         .when_part::<ReleaseStock>("porto", Ok(StockReleased { order: order() }));
-    while story.instance().status == Status::Compensating
-        && story.instance().pending().any(|leg| leg.id.to_string() == "reserve stock#braga")
-    {
-        story.when_part::<ReleaseStock>("braga", Err(ReleaseRefused { order: order(), why: why() }));
-        if story.instance().pending().any(|leg| leg.id.to_string() == "reserve stock#braga") {
-            story.when_the_next_timer_fires();
-        }
-    }
+    refuse_release(&mut story, "braga", u32::MAX);
     story
         .then_step("reserve stock#porto", "undone")
         .then_step("reserve stock#braga", "undo failed")
         .when::<CancelOrder>(Ok(OrderCancelled { order: order() }))
         .then_step("create order", "undone");
-    let it = story.instance();
-    assert_eq!(it.status, Status::Stuck);
-    assert_eq!(it.open().map(|leg| leg.id.to_string()).collect::<Vec<_>>(), ["reserve stock#braga"]);
+    let instance = story.instance();
+    assert_eq!(instance.status, Status::Stuck);
+    assert_eq!(instance.open().map(|leg| leg.id.to_string()).collect::<Vec<_>>(), ["reserve stock#braga"]);
     assert!(story.show().contains("stuck"), "{}", story.show());
-    assert_eq!(it.reason.as_deref(), Some("authorise payment: declined"));
+    assert_eq!(instance.reason.as_deref(), Some("authorise payment: declined"));
 }
 
 #[test]
@@ -175,10 +138,8 @@ fn ac_057_of_a_deadline_and_a_reply_in_one_instant_exactly_one_wins() {
         .then_ignored(IgnoredReason::NotSet)
         .then(Status::Running);
     // The deadline first: the reply is late, and what it reserved is released.
-    let mut story = given(&saga, purchase());
+    let mut story = created(&saga, purchase());
     story
-        .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
-        .then_asks::<CreateOrder>()
         .then_asks::<ReserveStock>()
         .when_time_passes(30 * SECOND)
         .then_asks::<ReleaseStock>()
@@ -189,8 +150,7 @@ fn ac_057_of_a_deadline_and_a_reply_in_one_instant_exactly_one_wins() {
 
 /// Three timers at once: two warehouses and the gift.
 fn three_timers(saga: &Saga<Purchase>) -> Scenario<'_, Purchase> {
-    let mut story = given(saga, gift());
-    story.when::<CreateOrder>(Ok(OrderCreated { order: order() }));
+    let story = created(saga, gift());
     assert_eq!(story.timers().len(), 3);
     story
 }
@@ -200,9 +160,9 @@ fn ac_058_an_answer_takes_back_its_own_timer_and_no_other() {
     let saga = buy();
     let mut story = three_timers(&saga);
     let braga = StockReserved { order: order(), reservation: "r".into() };
-    let mut it = story.instance().clone();
-    let answer = reply(operation(&it, "reserve stock#braga", Direction::Do), &braga);
-    let decision = saga.advance(&mut it, answer);
+    let mut instance = story.instance().clone();
+    let answer = reply(operation(&instance, "reserve stock#braga", Direction::Do), &braga);
+    let decision = saga.advance(&mut instance, answer);
     let cancelled: Vec<_> = decision.timers.iter().filter(|timer| matches!(timer, Timer::Cancel { .. })).collect();
     assert_eq!(cancelled, [&Timer::Cancel { name: "do:1:deadline:reserve stock#braga".into() }]);
     story.when_part::<ReserveStock>("braga", Ok(braga));
@@ -210,9 +170,9 @@ fn ac_058_an_answer_takes_back_its_own_timer_and_no_other() {
     assert_eq!(names, ["do:1:deadline:reserve stock#porto", "do:1:deadline:wrap gift"]);
     // Each of the two fires: one turns the saga back, or both would have if there were one more.
     for name in names {
-        let mut it = story.instance().clone();
-        assert_eq!(saga.advance(&mut it, Input::Deadline(name)).verdict, Verdict::Acted);
-        assert_eq!(it.status, Status::Compensating);
+        let mut instance = story.instance().clone();
+        assert_eq!(saga.advance(&mut instance, Input::Deadline(name)).verdict, Verdict::Acted);
+        assert_eq!(instance.status, Status::Compensating);
     }
 }
 
@@ -226,19 +186,19 @@ fn ac_059_a_deadline_that_is_short_fires_once() {
                 .retry(twice)
                 .nothing_to_undo(),
         );
-        let mut it = saga.begin(Uuid::from_u128(1), purchase());
-        let mut set = saga.advance(&mut it, Input::Started).timers;
+        let mut instance = saga.begin(Uuid::from_u128(1), purchase());
+        let mut set = saga.advance(&mut instance, Input::Started).timers;
         let mut names = BTreeSet::new();
         while let Some(Timer::Set { name, .. }) = set.pop() {
             assert!(names.insert(name.clone()), "{name} was set twice");
             // The process dies after the commit, and the timer is delivered again.
-            set = saga.advance(&mut it, Input::Deadline(name.clone())).timers;
-            let mut restarted: Stored = it.clone().into_stored().unwrap();
+            set = saga.advance(&mut instance, Input::Deadline(name.clone())).timers;
+            let mut restarted: Stored = instance.clone().into_stored().unwrap();
             let again = saga.advance_stored(&mut restarted, Input::Deadline(name)).unwrap();
             assert_eq!((again.verdict, again.timers), (Verdict::Ignored(IgnoredReason::NotSet), vec![]));
         }
         assert_eq!(names.len(), 3, "asked, again, asked: {names:?}");
-        assert_eq!(it.status, Status::Compensated);
+        assert_eq!(instance.status, Status::Compensated);
     }
 }
 
@@ -250,17 +210,7 @@ fn ac_060_a_compensation_that_is_refused_is_tried_again_and_in_the_end_a_person_
         story
             .when::<AuthorisePayment>(Err(PaymentDeclined { order: order(), why: "declined".into() }))
             .then_asks::<ReleaseStock>();
-        let mut failed = 0;
-        while failed < failures && story.instance().status == Status::Compensating {
-            if !story.instance().pending().any(|leg| leg.id.step == "reserve stock") {
-                break;
-            }
-            story.when::<ReleaseStock>(Err(ReleaseRefused { order: order(), why: why() }));
-            failed += 1;
-            if story.instance().pending().any(|leg| leg.id.step == "reserve stock") {
-                story.when_the_next_timer_fires();
-            }
-        }
+        let failed = refuse_release(&mut story, "porto", failures);
         if failures < 20 {
             assert_eq!(story.operation::<ReleaseStock>(None).attempt, failures + 1, "each refusal ends an attempt");
             story.when::<ReleaseStock>(Ok(StockReleased { order: order() }));
@@ -300,38 +250,39 @@ fn ac_062_an_answer_counts_for_the_operation_that_it_answers_and_for_nothing_els
 
 /// The same purchase, a version later: a step is new, one is gone, one has another name.
 fn buy_newer() -> Saga<Purchase> {
+    let reserve = |_: &Purchase| ReserveStock { order: order(), warehouse: "porto".into(), quantity: 1 };
+    let release = |_: &Purchase| ReleaseStock { order: order(), warehouse: "porto".into() };
+    let capture = |_: &Purchase| CapturePayment { order: order(), authorisation: None };
     Saga::named("purchase", 2)
-        .step(
-            step("check address", |p: &Purchase| WrapGift { order: p.order.clone(), card: String::new() })
-                .nothing_to_undo(),
-        )
-        .step(
-            step("reserve everything", |p: &Purchase| ReserveStock {
-                order: p.order.clone(),
-                warehouse: "porto".into(),
-                quantity: 1,
-            })
-            .compensate(|p| ReleaseStock { order: p.order.clone(), warehouse: "porto".into() }),
-        )
-        .step(
-            step("capture payment", |p: &Purchase| CapturePayment { order: p.order.clone(), authorisation: None })
-                .pivot(),
-        )
+        .step(step("check address", wrap).nothing_to_undo())
+        .step(step("reserve everything", reserve).compensate(release))
+        .step(step("capture payment", capture).pivot())
 }
 
-/// What the participants say, for as long as there is something to say.
-fn go_on(machines: &[Box<dyn Machine>], it: &mut Stored, sends: &mut Vec<malote_core::saga::Send>, most: usize) {
-    for _ in 0..most {
+fn wrap(_: &Purchase) -> WrapGift {
+    WrapGift { order: order(), card: String::new() }
+}
+
+/// Answers pending commands with success, at most `max_answers` of them.
+fn answer_all(
+    machines: &[Box<dyn Machine>],
+    instance: &mut Stored,
+    sends: &mut Vec<malote_core::saga::Send>,
+    max_answers: usize,
+) {
+    for _ in 0..max_answers {
         let Some(send) = sends.pop() else { return };
         let answer = answers().done(&send);
         let operation = send.address.operation;
         let input = Input::Reply(Reply { operation, kind: answer.kind, payload: answer.payload, envelope: None });
         for machine in machines {
-            let before = it.clone();
-            let decision = machine.advance_stored(it, input.clone()).unwrap();
-            match machine.outline().version == it.version {
+            let before = instance.clone();
+            let decision = machine.advance_stored(instance, input.clone()).unwrap();
+            match machine.outline().version == instance.version {
                 true => sends.extend(decision.sends),
-                false => assert_eq!((decision.verdict, &before), (Verdict::Ignored(IgnoredReason::NotOurs), &*it)),
+                false => {
+                    assert_eq!((decision.verdict, &before), (Verdict::Ignored(IgnoredReason::NotOurs), &*instance))
+                }
             }
         }
     }
@@ -344,25 +295,16 @@ fn ac_063_an_instance_ends_under_the_version_under_which_it_began() {
     both.iter().for_each(|machine| machine.check().unwrap());
     for n in 0..1_000 {
         let state = serde_json::to_string(&if n % 2 == 0 { purchase() } else { gift() }).unwrap();
-        let mut it = old[0].begin_stored(Uuid::from_u128(n), state).unwrap();
-        let mut sends = old[0].advance_stored(&mut it, Input::Started).unwrap().sends;
-        go_on(&old, &mut it, &mut sends, (n % 8) as usize);
-        assert!(both[0].can_take(&it).is_err(), "what to ask before a deploy");
-        assert_eq!(both[1].can_take(&it), Ok(()));
-        go_on(&both, &mut it, &mut sends, usize::MAX);
-        assert_eq!((it.status, it.version), (Status::Completed, 1));
+        let mut instance = old[0].begin_stored(Uuid::from_u128(n), state).unwrap();
+        let mut sends = old[0].advance_stored(&mut instance, Input::Started).unwrap().sends;
+        answer_all(&old, &mut instance, &mut sends, (n % 8) as usize);
+        assert!(both[0].can_take(&instance).is_err(), "what to ask before a deploy");
+        assert_eq!(both[1].can_take(&instance), Ok(()));
+        answer_all(&both, &mut instance, &mut sends, usize::MAX);
+        assert_eq!((instance.status, instance.version), (Status::Completed, 1));
     }
-    let address = Address {
-        definition: "purchase".into(),
-        version: 1,
-        operation: OperationId {
-            saga: Uuid::from_u128(1),
-            leg: LegId::of("capture payment"),
-            direction: Direction::Do,
-            attempt: 1,
-        },
-        undoes: None,
-    };
+    let operation = reserved(&buy()).operation::<AuthorisePayment>(None);
+    let address = Address { definition: "purchase".into(), version: 1, operation, undoes: None };
     assert_eq!(address.receive(&[2], Presence::Present), Reception::Lacking, "a process without the version waits");
     assert_eq!(address.receive(&[1, 2], Presence::Absent), Reception::Early);
     assert_eq!(address.receive(&[1, 2], Presence::Present), Reception::Advance);
@@ -372,31 +314,28 @@ fn ac_063_an_instance_ends_under_the_version_under_which_it_began() {
 }
 
 /// Steps that are done one after the other.
-fn row(names: [&str; 3]) -> Saga<Purchase> {
-    let wrap = |p: &Purchase| WrapGift { order: p.order.clone(), card: String::new() };
+fn in_sequence(names: [&str; 3]) -> Saga<Purchase> {
     names.iter().fold(Saga::named("purchase", 1), |saga, name| saga.step(step(name, wrap).nothing_to_undo()))
 }
 
-/// What was reached says nothing of a step that has changed its place: it would be passed over.
+/// Otherwise a step that has moved to an earlier stage would be skipped.
 #[test]
 fn ac_063_steps_in_another_order_without_a_new_version_are_not_gone_on_with() {
-    let saga = row(["check", "pay", "send"]);
-    let mut it = saga.begin(Uuid::from_u128(1), purchase());
-    saga.advance(&mut it, Input::Started);
-    let checked = reply(operation(&it, "check", Direction::Do), &GiftWrapped { order: order() });
-    saga.advance(&mut it, checked);
-    let it = it.into_stored().unwrap();
-    assert_eq!(saga.can_take(&it), Ok(()));
+    let saga = in_sequence(["check", "pay", "send"]);
+    let mut instance = saga.begin(Uuid::from_u128(1), purchase());
+    saga.advance(&mut instance, Input::Started);
+    let checked = reply(operation(&instance, "check", Direction::Do), &GiftWrapped { order: order() });
+    saga.advance(&mut instance, checked);
+    let instance = instance.into_stored().unwrap();
+    assert_eq!(saga.can_take(&instance), Ok(()));
     for other in [["check", "send", "pay"], ["pay", "check", "send"], ["send", "check", "pay"]] {
-        assert!(row(other).can_take(&it).is_err(), "{other:?}");
+        assert!(in_sequence(other).can_take(&instance).is_err(), "{other:?}");
     }
 }
 
-/// The time in which a step is asked again begins when it has been asked in vain, so a long wait for the answer does
-/// not use it up.
+/// The policy's time limit counts from the first timeout, so a long wait for the answer does not use it up.
 #[test]
 fn what_is_awaited_for_long_is_asked_again_as_often_as_said() {
-    let wrap = |p: &Purchase| WrapGift { order: p.order.clone(), card: String::new() };
     let policy = Policy::default().attempts(2).within(DAY);
     let saga = Saga::named("purchase", 1).step(step("wrap", wrap).pivot().retry(policy).within(2 * DAY));
     let mut story = given(&saga, purchase());

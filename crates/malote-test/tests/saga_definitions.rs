@@ -8,7 +8,7 @@ use malote_core::saga::{
     Address, Command, CommandType, Mistake, OperationId, Outline, Saga, Status, compensation, each, step,
 };
 use malote_core::topology::{Flow, Reaction, Route, ServiceFlow};
-use malote_test::saga::given;
+
 use purchase::*;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -45,41 +45,28 @@ fn a_definition_that_cannot_be_meant_is_refused_with_a_text_that_helps() {
     let saga = || Saga::named("s", 1);
     let text = |name: &str| name.to_owned();
     assert_eq!(mistakes(buy()), []);
-    assert_eq!(mistakes(saga()), [Mistake::Empty]);
-    assert_eq!(mistakes(saga().step(reserve("a").pivot()).parallel(|none| none)), [Mistake::EmptyStage(2)]);
-    assert_eq!(mistakes(saga().step(reserve("a"))), [Mistake::NoCompensation(text("a"))]);
     assert_eq!(mistakes(saga().step(reserve("a").nothing_to_undo())), []);
-    assert_eq!(mistakes(saga().step(reserve("a#1").pivot())), [Mistake::Name(text("a#1"))]);
-    assert_eq!(
-        mistakes(saga().step(reserve("a").pivot()).step(reserve("b").pivot())),
-        [Mistake::TwoPivots(text("a"), text("b"))]
-    );
-    assert_eq!(
-        mistakes(saga().step(reserve("a").pivot()).step(reserve("b").undone_by(undo()))),
-        [Mistake::CompensationAfterPivot(text("b"))]
-    );
-    assert_eq!(mistakes(saga().step(reserve("a").pivot()).step(reserve("a"))), [Mistake::TwoSteps(text("a"))]);
-    assert_eq!(
-        mistakes(saga().step(reserve("a").undone_by(undo().on_request())).step(reserve("b").pivot())),
-        [Mistake::OnRequestOnly(text("a"))]
-    );
-    assert_eq!(
-        mistakes(saga().step(reserve("a").undone_by(undo().when(|p| p.dispatched)))),
-        [Mistake::NoOtherwise(text("a"))]
-    );
-    assert_eq!(
-        mistakes(saga().step(reserve("a").undone_by(undo()).nothing_to_undo())),
-        [Mistake::Contradiction(text("a"))]
-    );
-    assert_eq!(
-        mistakes(saga().step(step("a", |_: &Purchase| Ask).nothing_to_undo())),
-        [Mistake::OneAnswer(text("a"), text("answer.v1"))]
-    );
-    assert_eq!(
-        mistakes(saga().step(reserve("a").undone_by(undo()).undone_by(undo()))),
-        [Mistake::TwoUndos(text("a"), text("order.cancel.v1"))]
-    );
-    assert_eq!(mistakes(saga().step(reserve("a").pivot().within(Duration::ZERO))), [Mistake::NoTime(text("a"))]);
+    let (a, b) = (|| reserve("a"), || reserve("b"));
+    for (definition, mistake) in [
+        (saga(), Mistake::Empty),
+        (saga().step(a().pivot()).parallel(|none| none), Mistake::EmptyStage(2)),
+        (saga().step(a()), Mistake::NoCompensation(text("a"))),
+        (saga().step(reserve("a#1").pivot()), Mistake::Name(text("a#1"))),
+        (saga().step(a().pivot()).step(b().pivot()), Mistake::TwoPivots(text("a"), text("b"))),
+        (saga().step(a().pivot()).step(b().undone_by(undo())), Mistake::CompensationAfterPivot(text("b"))),
+        (saga().step(a().pivot()).step(a()), Mistake::TwoSteps(text("a"))),
+        (saga().step(a().undone_by(undo().on_request())).step(b().pivot()), Mistake::OnRequestOnly(text("a"))),
+        (saga().step(a().undone_by(undo().when(|p| p.dispatched))), Mistake::NoOtherwise(text("a"))),
+        (saga().step(a().undone_by(undo()).nothing_to_undo()), Mistake::Contradiction(text("a"))),
+        (
+            saga().step(step("a", |_: &Purchase| Ask).nothing_to_undo()),
+            Mistake::OneAnswer(text("a"), text("answer.v1")),
+        ),
+        (saga().step(a().undone_by(undo()).undone_by(undo())), Mistake::TwoUndos(text("a"), text("order.cancel.v1"))),
+        (saga().step(a().pivot().within(Duration::ZERO)), Mistake::NoTime(text("a"))),
+    ] {
+        assert_eq!(mistakes(definition), [mistake]);
+    }
     assert!(matches!(mistakes(saga().step(reserve("a").pivot().when(|_| true)))[..], [Mistake::PivotNotOne(..)]));
     let parts = each("a", |_: &Purchase| vec![], |p, _| CreateOrder { order: p.order.clone() });
     assert!(matches!(mistakes(saga().step(parts.pivot()))[..], [Mistake::PivotNotOne(..)]));
@@ -115,8 +102,7 @@ fn the_step_table_says_of_each_step_what_ends_it_and_what_happens_when_it_cannot
 #[test]
 fn a_run_is_drawn_with_the_steps_to_come() {
     let saga = buy();
-    let mut story = given(&saga, gift());
-    story.when::<CreateOrder>(Ok(OrderCreated { order: "o1".into() }));
+    let mut story = created(&saga, gift());
     story.when_part::<ReserveStock>("porto", Ok(StockReserved { order: "o1".into(), reservation: "r".into() }));
     let text = saga.outline().text_of(story.instance());
     let expected = "\
@@ -159,21 +145,12 @@ fn a_saga_is_on_the_map_and_a_command_that_nobody_handles_is_found() {
         ServiceFlow { name: "order".into(), routes: saga.routes(), emits: saga.first(), ..ServiceFlow::default() };
     let names = |types: &[EventType]| types.iter().map(|t| t.name.clone()).collect::<Vec<_>>();
     assert_eq!(names(&saga.first()), ["stock.reserve.v1", "gift.wrap.v1", "payment.authorise.v1"]);
+    let inventory = participant("inventory", vec![of::<ReserveStock>(), of::<ReleaseStock>(), of::<WrapGift>()]);
+    let billing =
+        vec![of::<AuthorisePayment>(), of::<VoidAuthorisation>(), of::<CapturePayment>(), of::<RefundPayment>()];
+    let billing = participant("billing", billing);
     let whole = |shipping: Vec<CommandType>| Flow {
-        services: vec![
-            order.clone(),
-            participant("inventory", vec![of::<ReserveStock>(), of::<ReleaseStock>(), of::<WrapGift>()]),
-            participant(
-                "billing",
-                vec![
-                    of::<AuthorisePayment>(),
-                    of::<VoidAuthorisation>(),
-                    of::<CapturePayment>(),
-                    of::<RefundPayment>(),
-                ],
-            ),
-            participant("shipping", shipping),
-        ],
+        services: vec![order.clone(), inventory.clone(), billing.clone(), participant("shipping", shipping)],
     };
     let flow = whole(vec![of::<RequestShipment>(), of::<CancelShipment>(), of::<RequestReturn>()]);
     assert_eq!(flow.check(), [], "{}", flow.text());
@@ -184,21 +161,10 @@ fn a_saga_is_on_the_map_and_a_command_that_nobody_handles_is_found() {
 
 #[test]
 fn an_address_travels_in_the_attributes_of_an_envelope() {
-    use malote_core::{Clock, Sealer};
-    struct Still;
-    impl Clock for Still {
-        fn now(&self) -> chrono::DateTime<chrono::Utc> {
-            chrono::DateTime::UNIX_EPOCH
-        }
-        fn new_id(&self) -> uuid::Uuid {
-            uuid::Uuid::nil()
-        }
-    }
     let operation: OperationId = format!("{}:undo:2:reserve stock#porto", uuid::Uuid::from_u128(9)).parse().unwrap();
     let undoes = Some(OperationId { direction: malote_core::saga::Direction::Do, ..operation.clone() });
     let address = Address { definition: "purchase".into(), version: 3, operation, undoes };
-    let message = malote_core::Message::of(&ReleaseStock { order: "o1".into(), warehouse: "porto".into() }).unwrap();
-    let mut envelope = Sealer::new("order", std::sync::Arc::new(Still)).seal(message).unwrap();
+    let mut envelope = malote_test::handler::envelope(ReleaseStock { order: order(), warehouse: "porto".into() });
     assert_eq!(Address::of(&envelope), Ok(None));
     envelope.headers = address.headers();
     assert_eq!(Address::of(&envelope), Ok(Some(address)));

@@ -1,15 +1,11 @@
-//! The purchase keeps the laws of all sagas, and tells its own stories.
+//! The purchase keeps the laws of all sagas, and accepts operator actions where they make sense.
 #![allow(missing_docs)]
 
 mod purchase;
 
 use malote_core::saga::{Direction, SagaAction, Status};
-use malote_test::saga::{given, laws};
+use malote_test::saga::laws;
 use purchase::*;
-
-fn order() -> String {
-    "o1".into()
-}
 
 #[test]
 fn the_purchase_keeps_the_laws_of_all_sagas() {
@@ -19,9 +15,8 @@ fn the_purchase_keeps_the_laws_of_all_sagas() {
 #[test]
 fn a_person_may_retry_skip_compensate_and_abandon_where_that_makes_sense() {
     let saga = buy();
-    let mut story = given(&saga, purchase());
+    let mut story = created(&saga, purchase());
     story
-        .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
         .when_person(SagaAction::Skip { step: "authorise payment".into(), answer: None })
         .then_denied("neither waits nor stands still")
         .when_person(SagaAction::Skip { step: "reserve stock#porto".into(), answer: None })
@@ -46,9 +41,8 @@ fn a_person_may_retry_skip_compensate_and_abandon_where_that_makes_sense() {
 #[test]
 fn whoever_calls_it_off_does_so_up_to_the_pivot_only() {
     let saga = buy();
-    let mut story = given(&saga, purchase());
+    let mut story = created(&saga, purchase());
     story
-        .when::<CreateOrder>(Ok(OrderCreated { order: order() }))
         .when::<ReserveStock>(Ok(StockReserved { order: order(), reservation: "r".into() }))
         .when::<AuthorisePayment>(Ok(PaymentAuthorised { order: order(), authorisation: "a".into() }))
         .then_step("capture payment", "asked")

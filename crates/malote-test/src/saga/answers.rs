@@ -4,57 +4,57 @@ use malote_core::saga::{Command, Never, Send};
 use malote_core::{Event, Message};
 use std::collections::BTreeMap;
 
-type Say = Box<dyn Fn(&Message) -> Message>;
+type AnswerFn = Box<dyn Fn(&Message) -> Message>;
 
-/// For each command of a saga, and of its compensations, an answer of either kind.
+/// The success and refusal answers to each command of a saga, including its compensations.
 #[derive(Default)]
-pub struct Answers(BTreeMap<&'static str, (Say, Option<Say>)>);
+pub struct Answers(BTreeMap<&'static str, (AnswerFn, Option<AnswerFn>)>);
 
 impl Answers {
-    /// None yet.
+    /// Creates an empty set.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// How `C` is answered when it is done, and when it is refused.
+    /// Sets the answers to `C` on success and on refusal.
     pub fn to<C: Command>(
         mut self,
         done: impl Fn(C) -> C::Done + 'static,
         refused: impl Fn(C) -> C::Refused + 'static,
     ) -> Self {
-        self.0.insert(C::TYPE, (say(done), Some(say(refused))));
+        self.0.insert(C::TYPE, (answer_fn(done), Some(answer_fn(refused))));
         self
     }
 
-    /// How `C` is answered that cannot be refused.
+    /// Sets the answer to a command that cannot be refused.
     pub fn always<C: Command<Refused = Never>>(mut self, done: impl Fn(C) -> C::Done + 'static) -> Self {
-        self.0.insert(C::TYPE, (say(done), None));
+        self.0.insert(C::TYPE, (answer_fn(done), None));
         self
     }
 
-    /// The answer to a command that is done.
+    /// Returns the success answer to a command.
     ///
     /// # Panics
-    /// If nobody answers such commands.
+    /// If no answer is set for the type of the command.
     pub fn done(&self, send: &Send) -> Message {
         (self.find(send).0)(&send.message)
     }
 
-    /// The answer to a command that is refused; none where it cannot be.
+    /// Returns the refusal of a command; `None` if it cannot be refused.
     ///
     /// # Panics
-    /// If nobody answers such commands.
+    /// If no answer is set for the type of the command.
     pub fn refused(&self, send: &Send) -> Option<Message> {
-        self.find(send).1.as_ref().map(|say| say(&send.message))
+        self.find(send).1.as_ref().map(|answer_fn| answer_fn(&send.message))
     }
 
-    fn find(&self, send: &Send) -> &(Say, Option<Say>) {
+    fn find(&self, send: &Send) -> &(AnswerFn, Option<AnswerFn>) {
         let kind = send.message.kind.as_str();
         self.0.get(kind).unwrap_or_else(|| panic!("nobody answers {kind}: add .to::<…>(…, …) to the answers"))
     }
 }
 
-fn say<C: Event, A: Event>(answer: impl Fn(C) -> A + 'static) -> Say {
+fn answer_fn<C: Event, A: Event>(answer: impl Fn(C) -> A + 'static) -> AnswerFn {
     Box::new(move |command| {
         let command: C = serde_json::from_slice(&command.payload)
             .unwrap_or_else(|error| panic!("the command {} cannot be read back: {error}", command.kind));

@@ -15,7 +15,7 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Reads further entries of an instance, with the sends that belong to them.
+    /// Checks an instance's new entries against the commands that were sent with them.
     pub fn read(&mut self, saga: Uuid, entries: &[Entry], sends: &[Send]) -> Result<(), String> {
         let mut sends = sends.iter();
         for entry in entries {
@@ -71,8 +71,7 @@ impl History {
         self.answered.get(operation).copied()
     }
 
-    /// Whether there was definitely nothing to undo when the undoing of a leg was asked; a refusal that
-    /// comes later is too late for that, and does no harm.
+    /// Whether the operation was refused before its compensation was sent. A later refusal is harmless.
     pub fn was_refused(&self, operation: &OperationId) -> bool {
         self.definite(operation) == Some(Answered::Refused) && self.refused.contains(&operation.leg)
     }

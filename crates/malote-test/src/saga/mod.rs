@@ -1,9 +1,8 @@
-//! How a saga is tested: without servers, on a clock that stands still until it is told.
+//! Tests a saga without servers, on a virtual clock.
 //!
-//! Two ways, for two questions. [`given`] tells one story and says what is asked of whom in it; it is
-//! how the intent of a saga is written down. [`laws`] asks whether the saga keeps what every saga has
-//! to keep: each step refused, silent, repeated, late, each compensation refused, and thousands of
-//! stories that nobody would write. A saga has both.
+//! [`given`] plays one scenario and checks the commands that it sends, which documents what the saga is meant to do.
+//! [`laws`] checks the invariants of all sagas: with each step refused, timed out, repeated and late, with each
+//! compensation refused, and in hundreds of random scenarios. Use both.
 //!
 //! ```
 //! use malote_core::saga::{SagaAction, Saga, Status, step};
@@ -55,12 +54,12 @@
 
 mod answers;
 mod history;
+mod invariants;
 mod laws;
 mod random;
 mod run;
 mod scenario;
-mod watch;
-mod world;
+mod simulation;
 
 pub use answers::Answers;
 pub use laws::laws;

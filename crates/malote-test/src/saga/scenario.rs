@@ -1,6 +1,6 @@
-//! One story of a saga, told in order.
+//! Given-when-then scenarios for a saga.
 
-use super::world::{Kept, World, reply};
+use super::simulation::{SagaState, Simulation, reply};
 use malote_core::Message;
 use malote_core::saga::{
     Answer, Command, Decision, Direction, IgnoredReason, Input, Instance, LegId, OperationId, Saga, SagaAction, Send,
@@ -8,29 +8,30 @@ use malote_core::saga::{
 };
 use std::{collections::VecDeque, time::Duration};
 
-/// A saga that has just been started, on a clock at zero.
+/// Starts a saga in this state, with the clock at zero.
 #[track_caller]
-pub fn given<S: Kept>(saga: &Saga<S>, state: S) -> Scenario<'_, S> {
-    let mut story = Scenario { world: World::new(saga, state), unseen: VecDeque::new(), said: Vec::new(), last: None };
+pub fn given<S: SagaState>(saga: &Saga<S>, state: S) -> Scenario<'_, S> {
+    let mut story =
+        Scenario { sim: Simulation::new(saga, state), unchecked: VecDeque::new(), answers: Vec::new(), last: None };
     story.when_input(Input::Started);
     story
 }
 
-/// A story under way: `when_…` lets something happen, `then_…` says what follows. What does not follow
-/// fails the test, with the picture of the saga and its history.
+/// A running scenario: `when_…` applies an input, and `then_…` asserts what follows. A failed assertion panics with the
+/// saga's steps and history.
 pub struct Scenario<'s, S> {
-    world: World<'s, S>,
-    /// What was sent and not looked at.
-    unseen: VecDeque<Send>,
+    sim: Simulation<'s, S>,
+    /// The commands that no assertion has matched yet.
+    unchecked: VecDeque<Send>,
     /// The answers that were given.
-    said: Vec<Input>,
+    answers: Vec<Input>,
     last: Option<Decision>,
 }
 
-/// A timer whose time has come.
+/// A timer that has fired.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Due {
-    /// When, from the start of the story.
+    /// When it fired, from the start of the scenario.
     pub at: Duration,
     /// Its name.
     pub timer: String,
@@ -38,196 +39,193 @@ pub struct Due {
     pub decision: Decision,
 }
 
-impl<S: Kept> Scenario<'_, S> {
-    /// Any input of a saga happens.
+impl<S: SagaState> Scenario<'_, S> {
+    /// Applies any input.
     #[track_caller]
     pub fn when_input(&mut self, input: Input) -> &mut Self {
-        let decision = self.world.feed(input);
-        self.note(decision);
+        let decision = self.sim.feed(input);
+        self.record(decision);
         self
     }
 
-    /// The participant answers the last command of type `C` that is sent.
+    /// Answers the last command of type `C`.
     #[track_caller]
     pub fn when<C: Command>(&mut self, answer: Answer<C>) -> &mut Self {
         let operation = self.operation::<C>(None);
         self.when_answer::<C>(operation, answer)
     }
 
-    /// The participant answers the command of type `C` for one part of a step.
+    /// Answers the command of type `C` for one part of a step.
     #[track_caller]
     pub fn when_part<C: Command>(&mut self, part: &str, answer: Answer<C>) -> &mut Self {
         let operation = self.operation::<C>(Some(part));
         self.when_answer::<C>(operation, answer)
     }
 
-    /// The participant answers an operation.
+    /// Answers a specific operation.
     #[track_caller]
     pub fn when_answer<C: Command>(&mut self, operation: OperationId, answer: Answer<C>) -> &mut Self {
-        let message = match &answer {
-            Ok(done) => Message::of(done),
-            Err(refused) => Message::of(refused),
-        };
+        let message = answer.as_ref().map_or_else(Message::of, Message::of);
         let message = message.unwrap_or_else(|invalid| panic!("the answer cannot be sent: {invalid}"));
         let input = reply(&operation, &message);
-        self.said.push(input.clone());
+        self.answers.push(input.clone());
         self.when_input(input)
     }
 
-    /// The last answer comes once more.
+    /// Delivers the last answer again.
     #[track_caller]
     pub fn when_it_comes_again(&mut self) -> &mut Self {
-        let input = self.said.last().cloned().expect("no answer has been given yet");
+        let input = self.answers.last().cloned().expect("no answer has been given yet");
         self.when_input(input)
     }
 
-    /// An operator acts.
+    /// Applies an operator's action.
     #[track_caller]
-    pub fn when_person(&mut self, deed: SagaAction) -> &mut Self {
-        let decision = self.world.act(deed);
-        self.note(decision);
+    pub fn when_person(&mut self, action: SagaAction) -> &mut Self {
+        let decision = self.sim.act(action);
+        self.record(decision);
         self
     }
 
-    /// Time passes, and every timer that comes due in it fires at its time.
+    /// Advances the clock, firing every timer that comes due.
     #[track_caller]
     pub fn when_time_passes(&mut self, time: Duration) -> &mut Self {
         self.pass(time);
         self
     }
 
-    /// As [`when_time_passes`](Self::when_time_passes), and returns everything that came due.
+    /// Like [`when_time_passes`](Self::when_time_passes), and returns the timers that fired.
     #[track_caller]
     pub fn pass(&mut self, time: Duration) -> Vec<Due> {
-        let until = self.world.now + time;
+        let until = self.sim.now + time;
         let mut due = Vec::new();
-        while self.world.timers.values().any(|at| *at <= until) {
-            let Some((timer, decision)) = self.world.fire_next() else { break };
-            self.note(decision.clone());
-            due.push(Due { at: self.world.now, timer, decision });
+        while self.sim.timers.values().any(|at| *at <= until) {
+            let Some((timer, decision)) = self.sim.fire_next() else { break };
+            self.record(decision.clone());
+            due.push(Due { at: self.sim.now, timer, decision });
         }
-        self.world.now = until;
+        self.sim.now = until;
         due
     }
 
-    /// Time passes until the next timer comes due, and it fires.
+    /// Advances the clock to the next timer, and fires it.
     #[track_caller]
     pub fn when_the_next_timer_fires(&mut self) -> &mut Self {
-        match self.world.fire_next() {
-            Some((_, decision)) => self.note(decision),
-            None => self.wrong("no timer is set"),
+        match self.sim.fire_next() {
+            Some((_, decision)) => self.record(decision),
+            None => self.fail("no timer is set"),
         }
         self
     }
 
-    /// A command of type `C` was sent, among those that are not checked yet.
+    /// Asserts that a command of type `C` was sent. Each command satisfies one assertion.
     #[track_caller]
     pub fn then_asks<C: Command>(&mut self) -> &mut Self {
         self.then_asks_that::<C>(|_| true)
     }
 
-    /// A command of type `C` was sent of which this holds.
+    /// Like [`then_asks`](Self::then_asks), for a command that satisfies `holds`.
     #[track_caller]
     pub fn then_asks_that<C: Command>(&mut self, holds: impl Fn(&C) -> bool) -> &mut Self {
-        let found = self.unseen.iter().position(|send| {
+        let found = self.unchecked.iter().position(|send| {
             send.message.kind == C::TYPE && serde_json::from_slice(&send.message.payload).is_ok_and(|c| holds(&c))
         });
         match found {
-            Some(at) => drop(self.unseen.remove(at)),
-            None => self.wrong(&format!("{} was not asked as expected, but {:?}", C::TYPE, self.kinds())),
+            Some(at) => drop(self.unchecked.remove(at)),
+            None => self.fail(&format!("{} was not asked as expected, but {:?}", C::TYPE, self.kinds())),
         }
         self
     }
 
-    /// Nothing else was sent.
+    /// Asserts that every command sent so far has been matched.
     #[track_caller]
     pub fn then_asks_nothing(&mut self) -> &mut Self {
-        if !self.unseen.is_empty() {
-            self.wrong(&format!("nothing more was to be asked, but {:?} was", self.kinds()));
+        if !self.unchecked.is_empty() {
+            self.fail(&format!("nothing more was to be asked, but {:?} was", self.kinds()));
         }
         self
     }
 
-    /// The saga has this status, and every command that was sent has been checked.
+    /// Asserts the saga's status, and that every command sent so far has been matched.
     #[track_caller]
     pub fn then(&mut self, status: Status) -> &mut Self {
-        if self.world.instance.status != status {
-            self.wrong(&format!("the saga was to be {}", status.as_str()));
+        if self.sim.instance.status != status {
+            self.fail(&format!("the saga was to be {}", status.as_str()));
         }
         self.then_asks_nothing()
     }
 
-    /// A step, or a part of one (`reserve stock#porto`), stands so: by the name of its
-    /// [`StepState`](malote_core::saga::StepState).
+    /// Asserts the state of a step or a part (`reserve stock#porto`), by the name of its
+    /// [`StepState`](malote_core::saga::StepState). A step that was not reached is `waiting`.
     #[track_caller]
     pub fn then_step(&mut self, leg: &str, state: &str) -> &mut Self {
-        let stands = self.world.instance.leg(&LegId::from(leg.to_owned())).map_or("waiting", |leg| leg.state.as_str());
-        if stands != state {
-            self.wrong(&format!("the step {leg:?} was to be {state}, and is {stands}"));
+        let actual = self.sim.instance.leg(&LegId::from(leg.to_owned())).map_or("waiting", |leg| leg.state.as_str());
+        if actual != state {
+            self.fail(&format!("the step {leg:?} was to be {state}, and is {actual}"));
         }
         self
     }
 
-    /// What happened last changed nothing, for this reason.
+    /// Asserts that the last input was ignored for this reason.
     #[track_caller]
     pub fn then_ignored(&mut self, why: IgnoredReason) -> &mut Self {
         let verdict = self.last.as_ref().map(|decision| decision.verdict.clone());
         if verdict != Some(Verdict::Ignored(why)) {
-            self.wrong(&format!("the last input was to be ignored because {why}, but was {verdict:?}"));
+            self.fail(&format!("the last input was to be ignored because {why}, but was {verdict:?}"));
         }
         self
     }
 
-    /// The person's act was refused, with an explanation that holds this.
+    /// Asserts that the last action was denied, with an explanation that contains `holds`.
     #[track_caller]
     pub fn then_denied(&mut self, holds: &str) -> &mut Self {
         match self.last.as_ref().map(|decision| decision.verdict.clone()) {
             Some(Verdict::Denied(why)) if why.contains(holds) => {}
-            verdict => self.wrong(&format!("the act was to be denied with {holds:?}, but was {verdict:?}")),
+            verdict => self.fail(&format!("the act was to be denied with {holds:?}, but was {verdict:?}")),
         }
         self
     }
 
-    /// The instance as it stands.
+    /// Returns the current instance.
     pub fn instance(&self) -> &Instance<S> {
-        &self.world.instance
+        &self.sim.instance
     }
 
-    /// The operation of the last command of type `C`, of a part where one is given.
+    /// Returns the operation of the last command of type `C`, optionally of one part.
     #[track_caller]
     pub fn operation<C: Command>(&self, part: Option<&str>) -> OperationId {
-        let mut sends = self.world.sends.iter().rev().filter(|send| send.message.kind == C::TYPE);
+        let mut sends = self.sim.sends.iter().rev().filter(|send| send.message.kind == C::TYPE);
         let send = sends.find(|send| part.is_none_or(|part| send.address.operation.leg.part() == part));
-        let Some(send) = send else { panic!("{} was never asked\n{}", C::TYPE, self.world.show()) };
+        let Some(send) = send else { panic!("{} was never asked\n{}", C::TYPE, self.sim.show()) };
         send.address.operation.clone()
     }
 
-    /// The picture of the saga, and its history.
+    /// Renders the saga's steps and history as text.
     pub fn show(&self) -> String {
-        self.world.show()
+        self.sim.show()
     }
 
     /// How many commands were sent in a direction.
     pub fn asked(&self, direction: Direction) -> usize {
-        self.world.sends.iter().filter(|send| send.address.operation.direction == direction).count()
+        self.sim.sends.iter().filter(|send| send.address.operation.direction == direction).count()
     }
 
-    /// The timers that are set, with the time at which they fire.
+    /// Returns the pending timers, each with its due time.
     pub fn timers(&self) -> Vec<(String, Duration)> {
-        self.world.timers.iter().map(|(name, at)| (name.clone(), *at)).collect()
+        self.sim.timers.iter().map(|(name, at)| (name.clone(), *at)).collect()
     }
 
-    fn note(&mut self, decision: Decision) {
-        self.unseen.extend(decision.sends.iter().cloned());
+    fn record(&mut self, decision: Decision) {
+        self.unchecked.extend(decision.sends.iter().cloned());
         self.last = Some(decision);
     }
 
     fn kinds(&self) -> Vec<&str> {
-        self.unseen.iter().map(|send| send.message.kind.as_str()).collect()
+        self.unchecked.iter().map(|send| send.message.kind.as_str()).collect()
     }
 
     #[track_caller]
-    fn wrong(&self, what: &str) -> ! {
-        panic!("{what}\n{}", self.world.show())
+    fn fail(&self, what: &str) -> ! {
+        panic!("{what}\n{}", self.sim.show())
     }
 }

@@ -4,7 +4,7 @@
 use malote_core::retry::Policy;
 use malote_core::saga::{Never, Saga, compensation, each, step};
 use malote_core::{Event, Message};
-use malote_test::saga::Answers;
+use malote_test::saga::{Answers, Scenario, given};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, time::Duration};
 
@@ -77,18 +77,10 @@ messages! {
     }
 }
 
-refusals!(
-    StockRefused,
-    ReleaseRefused,
-    GiftRefused,
-    PaymentDeclined,
-    VoidRefused,
-    CaptureRefused,
-    RefundRefused,
-    ShipmentRefused,
-    AlreadyDispatched,
-    ReturnRefused
-);
+refusals! {
+    StockRefused, ReleaseRefused, GiftRefused, PaymentDeclined, VoidRefused,
+    CaptureRefused, RefundRefused, ShipmentRefused, AlreadyDispatched, ReturnRefused
+}
 
 malote_core::command! {
     CreateOrder => OrderCreated | Never,
@@ -129,7 +121,7 @@ pub struct Purchase {
 /// One warehouse.
 pub fn purchase() -> Purchase {
     Purchase {
-        order: "o1".into(),
+        order: order(),
         cents: 1_500,
         card: "tok_ok".into(),
         address: "Rua das Flores 1, Porto".into(),
@@ -144,7 +136,7 @@ pub fn gift() -> Purchase {
     Purchase { from, gift: Some("Parabéns".into()), ..purchase() }
 }
 
-const SECOND: Duration = Duration::from_secs(1);
+pub const SECOND: Duration = Duration::from_secs(1);
 
 /// The saga.
 pub fn buy() -> Saga<Purchase> {
@@ -233,11 +225,24 @@ pub fn buy_as(version: u32) -> Saga<Purchase> {
         )
 }
 
-fn why() -> String {
+/// The id of the order in every purchase.
+pub fn order() -> String {
+    "o1".into()
+}
+
+/// The reason of a refusal.
+pub fn why() -> String {
     "the test says so".into()
 }
 
-/// What the services say.
+/// A scenario in which the order has been created.
+pub fn created(saga: &Saga<Purchase>, state: Purchase) -> Scenario<'_, Purchase> {
+    let mut story = given(saga, state);
+    story.then_asks::<CreateOrder>().when::<CreateOrder>(Ok(OrderCreated { order: order() }));
+    story
+}
+
+/// How the participants answer.
 pub fn answers() -> Answers {
     Answers::new()
         .always::<CreateOrder>(|c| OrderCreated { order: c.order })

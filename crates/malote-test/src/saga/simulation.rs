@@ -1,25 +1,28 @@
-//! One instance, its timers on a virtual clock, and everything that was said so far.
+//! Simulates a coordinator for one instance, with timers on a virtual clock and a record of all that was sent.
 
-use super::{history::History, watch};
+use super::{history::History, invariants};
 use malote_core::Message;
 use malote_core::inspect::Act;
-use malote_core::saga::{Decision, Entry, Input, Instance, OperationId, Outline, Reply, Saga, SagaAction, Send, Timer};
+use malote_core::saga::{
+    Decision, Entry, Input, Instance, LegId, OperationId, Outline, Reply, Saga, SagaAction, Send, StepKind,
+    StepOutline, Timer,
+};
 use serde::{Serialize, de::DeserializeOwned};
 use std::{collections::BTreeMap, time::Duration};
 use uuid::Uuid;
 
-/// A state that can be kept.
-pub trait Kept: Serialize + DeserializeOwned + 'static {}
-impl<S: Serialize + DeserializeOwned + 'static> Kept for S {}
+/// A saga's state that can be stored.
+pub trait SagaState: Serialize + DeserializeOwned + 'static {}
+impl<S: Serialize + DeserializeOwned + 'static> SagaState for S {}
 
-pub(super) struct World<'s, S> {
+pub(super) struct Simulation<'s, S> {
     pub saga: &'s Saga<S>,
     pub outline: Outline,
     pub instance: Instance<S>,
     /// The instance as a store would keep it.
-    kept: String,
+    stored: String,
     pub now: Duration,
-    /// What is set, with the time at which it fires.
+    /// The pending timers, each with its due time.
     pub timers: BTreeMap<String, Duration>,
     /// Every timer that was ever set.
     pub timers_ever: Vec<String>,
@@ -29,8 +32,8 @@ pub(super) struct World<'s, S> {
     pub history: History,
 }
 
-impl<'s, S: Kept> World<'s, S> {
-    /// With an instance that has not begun.
+impl<'s, S: SagaState> Simulation<'s, S> {
+    /// Creates an instance that has not started.
     pub fn new(saga: &'s Saga<S>, state: S) -> Self {
         if let Err(bad) = saga.check() {
             panic!("{bad}");
@@ -39,7 +42,7 @@ impl<'s, S: Kept> World<'s, S> {
             saga,
             outline: saga.outline(),
             instance: saga.begin(Uuid::from_u128(0x5a6a), state),
-            kept: String::new(),
+            stored: String::new(),
             now: Duration::ZERO,
             timers: BTreeMap::new(),
             timers_ever: Vec::new(),
@@ -49,16 +52,16 @@ impl<'s, S: Kept> World<'s, S> {
         }
     }
 
-    /// Gives the instance an input, as a coordinator would: written to a store afterwards, and read back.
+    /// Applies an input, round-trips the instance through JSON as a store would, and checks the invariants.
     #[track_caller]
     pub fn feed(&mut self, input: Input) -> Decision {
-        let said = input.clone();
+        let applied = input.clone();
         let possible = self.outline.possible(&self.instance);
         let decision = self.saga.advance(&mut self.instance, input);
-        let kept = serde_json::to_string(&self.instance).expect("an instance can be written");
-        self.instance = serde_json::from_str(&kept).expect("an instance is read as it was written");
-        let unchanged = kept == self.kept;
-        self.kept = kept;
+        let stored = serde_json::to_string(&self.instance).expect("an instance can be written");
+        self.instance = serde_json::from_str(&stored).expect("an instance is read as it was written");
+        let unchanged = stored == self.stored;
+        self.stored = stored;
         for timer in &decision.timers {
             match timer {
                 Timer::Set { name, after } => {
@@ -72,25 +75,20 @@ impl<'s, S: Kept> World<'s, S> {
         self.sends.extend(decision.sends.iter().cloned());
         self.log.extend(decision.log.iter().cloned());
         let path = self.history.read(self.instance.id, &decision.log, &decision.sends);
-        let law = path.and_then(|()| watch::after(self, known, &decision, unchanged));
-        if let Err(broken) = law.and_then(|()| watch::what_may_be_done(&possible, &said, &decision)) {
-            panic!("{broken}\nafter {said:?}\n{}", self.show());
+        let law = path.and_then(|()| invariants::check(self, known, &decision, unchanged));
+        if let Err(broken) = law.and_then(|()| invariants::check_offered(&possible, &applied, &decision)) {
+            panic!("{broken}\nafter {applied:?}\n{}", self.show());
         }
         decision
     }
 
     #[track_caller]
-    pub fn reply(&mut self, to: &OperationId, answer: &Message) -> Decision {
-        self.feed(reply(to, answer))
-    }
-
-    #[track_caller]
-    pub fn act(&mut self, deed: SagaAction) -> Decision {
+    pub fn act(&mut self, action: SagaAction) -> Decision {
         let act = Act { actor: "tester".into(), reason: "the test says so".into() };
-        self.feed(Input::Act(act, deed))
+        self.feed(Input::Act(act, action))
     }
 
-    /// Fires the timer that is due first; its time has come by then.
+    /// Advances the clock to the next timer, and fires it.
     #[track_caller]
     pub fn fire_next(&mut self) -> Option<(String, Decision)> {
         let (name, at) = self.timers.iter().min_by_key(|(_, at)| **at).map(|(name, at)| (name.clone(), *at))?;
@@ -100,11 +98,24 @@ impl<'s, S: Kept> World<'s, S> {
         Some((name, decision))
     }
 
+    /// The operation of each command that was sent, in order.
+    pub fn operations(&self) -> impl DoubleEndedIterator<Item = &OperationId> {
+        self.sends.iter().map(|send| &send.address.operation)
+    }
+
+    pub fn step(&self, leg: &LegId) -> Option<&StepOutline> {
+        self.outline.steps.iter().find(|step| step.name == leg.step)
+    }
+
+    pub fn kind(&self, leg: &LegId) -> StepKind {
+        self.step(leg).map_or(StepKind::Compensatable, |step| step.kind)
+    }
+
     pub fn state(&self) -> String {
         serde_json::to_string(&self.instance.state).expect("a state can be written")
     }
 
-    /// The picture of the instance, and its history.
+    /// Renders the instance's steps and history.
     pub fn show(&self) -> String {
         let log = self.log.iter().map(|entry| {
             let leg = entry.leg.as_ref().map(ToString::to_string).unwrap_or_default();
