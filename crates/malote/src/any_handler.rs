@@ -6,10 +6,10 @@ use crate::{
     telemetry,
 };
 use malote_core::{
-    BatchHandler, BoxFuture, Cause, Effect, Envelope, Event, Events, Failure, Handler, IdempotencyKey, InvalidEvent,
-    Message, Outcome, Record, Store, Transaction,
+    BatchHandler, BoxFuture, Cause, Effect, Envelope, Event, Events, Failure, Handler, IdempotencyKey, Message,
+    Outcome, Record, Store, Transaction,
 };
-use std::{marker::PhantomData, sync::Arc};
+use std::{fmt::Display, marker::PhantomData, sync::Arc};
 
 /// A handler or an effect.
 pub(crate) enum AnyHandler<S: Store> {
@@ -51,7 +51,7 @@ pub(crate) trait Call<S: Store>: Send + Sync {
     fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>>;
 }
 
-/// A function of a service's, with markers that stand for its types.
+/// A user's function, with a marker for its types.
 struct Typed<M, F>(F, PhantomData<fn(M)>);
 
 pub(crate) fn handler<S: Store, M: 'static, H: Handler<S, M>>(handler: H) -> AnyHandler<S> {
@@ -80,13 +80,11 @@ impl<S: Store, M: 'static, H: Handler<S, M>> Handle<S> for Typed<M, H> {
         tx: &'t mut S::Tx,
         _: &'t mut UnitOfWork<'_, S>,
     ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
-        match decode_event::<H::Consumes>(envelope) {
-            Ok(event) => Box::pin(async move {
-                let events = self.0.handle(event, tx).await?;
-                seal_events(tx, events)
-            }),
-            Err(invalid) => Box::pin(std::future::ready(Err(invalid))),
-        }
+        let event = decode_event::<H::Consumes>(envelope);
+        Box::pin(async move {
+            let events = self.0.handle(event?, tx).await?;
+            seal_events(tx, events)
+        })
     }
 }
 
@@ -122,13 +120,10 @@ where
     O: Events,
 {
     fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
-        let event = match decode_event::<E::Consumes>(envelope) {
-            Ok(event) => event,
-            Err(invalid) => return Box::pin(std::future::ready(Err(invalid))),
-        };
+        let event = decode_event::<E::Consumes>(envelope);
         let (effect, record) = &self.0;
         Box::pin(async move {
-            let yielded = effect.call(event, key).await?;
+            let yielded = effect.call(event?, key).await?;
             let record = record.clone();
             let record_result: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
@@ -147,17 +142,19 @@ pub(crate) fn cause_of(envelope: &Envelope) -> Cause {
     Cause { trace: telemetry::current().or(cause.trace), ..cause }
 }
 
-/// Decodes the event. A failure is permanent.
-fn decode_event<E: Event>(envelope: &Envelope) -> Outcome<E> {
-    envelope.open().map_err(|invalid| Failure::reject(invalid.to_string()))
+/// A permanent failure, for a message that cannot be read or written: no retry would change that.
+pub(crate) fn rejected(invalid: impl Display) -> Failure {
+    Failure::reject(invalid.to_string())
 }
 
-/// Seals what a handler returns.
+pub(crate) fn decode_event<E: Event>(envelope: &Envelope) -> Outcome<E> {
+    envelope.open().map_err(rejected)
+}
+
+/// Seals the events that a handler returns.
 fn seal_events<T: Transaction>(tx: &mut T, events: impl Events) -> Outcome<Vec<Envelope>> {
     let mut messages: Vec<Message> = Vec::new();
-    // an event that cannot be written as JSON, or is too large, will not be any better tomorrow
-    let invalid = |invalid: InvalidEvent| Failure::reject(invalid.to_string());
-    events.write(&mut messages).map_err(invalid)?;
+    events.write(&mut messages).map_err(rejected)?;
     let sealer = tx.sealer();
-    messages.into_iter().map(|message| sealer.seal(message).map_err(invalid)).collect()
+    messages.into_iter().map(|message| sealer.seal(message).map_err(rejected)).collect()
 }

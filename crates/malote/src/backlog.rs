@@ -13,8 +13,8 @@ use std::{
 use tokio_util::sync::CancellationToken;
 
 /// The check interval, unless the limit is short.
-const EVERY: Duration = Duration::from_secs(15);
-const OFTEN: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(15);
+const TICK: Duration = Duration::from_secs(1);
 
 /// Monitors the backlog of one service.
 pub(crate) struct BacklogMonitor<S: ServiceStore> {
@@ -27,27 +27,28 @@ type PartitionHeads = HashMap<(String, i32), PartitionHead>;
 
 struct PartitionHead {
     offset: i64,
-    /// For how long it was seen to be the first.
-    stood: Duration,
+    /// How long it has been observed at the head.
+    stalled_for: Duration,
     /// How long it may stay first. Based on the largest backlog seen with it, since those messages may run before it.
     limit: Duration,
 }
 
 /// Awaits the transport while calling `heartbeat`, because many brokers, or an unavailable one, can be slow.
-pub(crate) async fn answer<T>(mut asked: BoxFuture<'_, T>, heartbeat: impl Fn()) -> T {
+pub(crate) async fn with_heartbeat<T>(mut query: BoxFuture<'_, T>, heartbeat: impl Fn()) -> T {
     loop {
         heartbeat();
-        if let Ok(told) = tokio::time::timeout(OFTEN, &mut asked).await {
-            return told;
+        if let Ok(result) = tokio::time::timeout(TICK, &mut query).await {
+            return result;
         }
     }
 }
 
 /// The age of the oldest record or, without a timestamp, how long it has been observed.
-fn oldest(waiting: &[PartitionBacklog], seen: &PartitionHeads) -> Duration {
-    let stood =
-        |PartitionLag { topic, partition, .. }: &PartitionLag| Some(seen.get(&(topic.clone(), *partition))?.stood);
-    waiting.iter().filter_map(|first| first.age.or_else(|| stood(&first.unread))).max().unwrap_or_default()
+fn oldest(waiting: &[PartitionBacklog], heads: &PartitionHeads) -> Duration {
+    let stalled_for = |PartitionLag { topic, partition, .. }: &PartitionLag| {
+        Some(heads.get(&(topic.clone(), *partition))?.stalled_for)
+    };
+    waiting.iter().filter_map(|first| first.age.or_else(|| stalled_for(&first.unread))).max().unwrap_or_default()
 }
 
 /// Check intervals that start short and grow. A backlog at startup often clears at once, but is reported until the next
@@ -55,21 +56,21 @@ fn oldest(waiting: &[PartitionBacklog], seen: &PartitionHeads) -> Duration {
 struct CheckIntervals {
     next: Duration,
     every: Duration,
-    waited: bool,
+    had_backlog: bool,
 }
 
 impl CheckIntervals {
     fn new(every: Duration) -> Self {
-        Self { next: every, every, waited: false }
+        Self { next: every, every, had_backlog: false }
     }
 
-    fn looked(&mut self, waits: bool) {
-        self.next = match (waits, self.waited) {
+    fn update(&mut self, has_backlog: bool) {
+        self.next = match (has_backlog, self.had_backlog) {
             (true, true) => (self.next * 2).min(self.every),
-            (true, false) => OFTEN,
+            (true, false) => TICK,
             (false, _) => self.every,
         };
-        self.waited = waits;
+        self.had_backlog = has_backlog;
     }
 }
 
@@ -78,55 +79,55 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         Self { service, stop }
     }
 
-    /// Runs until stopped. `heartbeat` is called all the time, and `stands` when the transport has answered: with the reason,
-    /// if something does not move.
-    pub(crate) async fn run(&self, heartbeat: impl Fn(), stands: impl Fn(Option<&str>)) {
+    /// Runs until stopped. Calls `heartbeat` regularly, and `report` after each check: with the reason, if a partition
+    /// is stalled.
+    pub(crate) async fn run(&self, heartbeat: impl Fn(), report: impl Fn(Option<&str>)) {
         let Service { name, settings, .. } = &*self.service;
-        // a message may have all its time, and so may what its end has to wait for
+        // a handler may use its whole deadline, and so may the commit after it
         let limit = settings.retention.lag.saturating_add(self.service.longest() * 2);
-        let limit = |unread: &[PartitionLag]| limit.saturating_add(self.queues_for(unread));
+        let limit = |unread: &[PartitionLag]| limit.saturating_add(self.effect_queue_time(unread));
         let topics = self.service.flow().topics();
-        let every = (limit(&[]) / 4).clamp(OFTEN, EVERY);
-        let (mut seen, mut away, mut looked) = (PartitionHeads::new(), false, Instant::now());
-        let mut pauses = CheckIntervals::new(every);
-        // what a process left there that was killed is not known
-        let mut waited = u64::MAX;
+        let every = (limit(&[]) / 4).clamp(TICK, CHECK_INTERVAL);
+        let (mut heads, mut was_unavailable, mut last_check) = (PartitionHeads::new(), false, Instant::now());
+        let mut intervals = CheckIntervals::new(every);
+        // a killed process may have left any value in the store
+        let mut last_backlog = u64::MAX;
         while !self.stop.is_cancelled() {
-            let asked = answer(self.service.transport.waiting(name, &topics), &heartbeat);
-            let Some(told) = self.stop.run_until_cancelled(asked).await else { return };
-            match &told {
-                Ok(None) => stands(None),
+            let query = with_heartbeat(self.service.transport.waiting(name, &topics), &heartbeat);
+            let Some(result) = self.stop.run_until_cancelled(query).await else { return };
+            match &result {
+                Ok(None) => report(None),
                 Ok(Some(waiting)) => {
                     let unread = &PartitionBacklog::unread(waiting.clone());
                     // time in which the transport was down or this process was suspended does not count
-                    let since = std::mem::replace(&mut looked, Instant::now()).elapsed().min(every * 2);
-                    stands(self.note(unread, &mut seen, since, limit(unread)).as_deref());
-                    let oldest = oldest(waiting, &seen);
+                    let since = std::mem::replace(&mut last_check, Instant::now()).elapsed().min(every * 2);
+                    report(self.find_stalled(unread, &mut heads, since, limit(unread)).as_deref());
+                    let oldest = oldest(waiting, &heads);
                     self.gauge("malote_backlog_oldest_age_seconds", oldest.as_secs_f64());
-                    let waits = unread.iter().map(|first| first.records).sum::<u64>();
-                    pauses.looked(waits > 0);
-                    if (waits, waited) != (0, 0) {
+                    let backlog = unread.iter().map(|first| first.records).sum::<u64>();
+                    intervals.update(backlog > 0);
+                    if (backlog, last_backlog) != (0, 0) {
                         // informational: if it fails, operators see the previous value
-                        let kept = self.service.store.keep_backlog(name, waits, oldest);
-                        let _ = tokio::time::timeout(OFTEN, kept).await;
+                        let kept = self.service.store.keep_backlog(name, backlog, oldest);
+                        let _ = tokio::time::timeout(TICK, kept).await;
                     }
-                    waited = waits;
+                    last_backlog = backlog;
                 }
-                Err(error) if !away => tracing::warn!(service = %name, "{}", malote_core::chain(error)),
+                Err(error) if !was_unavailable => tracing::warn!(service = %name, "{}", malote_core::chain(error)),
                 Err(_) => {}
             }
-            away = told.is_err();
-            let end = Instant::now() + pauses.next;
+            was_unavailable = result.is_err();
+            let end = Instant::now() + intervals.next;
             while Instant::now() < end && !self.stop.is_cancelled() {
-                self.stop.run_until_cancelled(tokio::time::sleep(OFTEN)).await;
+                self.stop.run_until_cancelled(tokio::time::sleep(TICK)).await;
                 heartbeat();
             }
         }
     }
 
     /// How long an effect may queue, if every earlier one uses its whole deadline.
-    fn queues_for(&self, unread: &[PartitionLag]) -> Duration {
-        if !self.service.calls() {
+    fn effect_queue_time(&self, unread: &[PartitionLag]) -> Duration {
+        if !self.service.has_effects() {
             return Duration::ZERO;
         }
         let settings = &self.service.settings;
@@ -138,24 +139,23 @@ impl<S: ServiceStore> BacklogMonitor<S> {
 
     /// Compares the backlog with the last check, `since` ago. Describes the longest-stalled partition, if any exceeds
     /// its limit.
-    #[allow(clippy::cast_precision_loss)]
-    fn note(
+    fn find_stalled(
         &self,
         unread: &[PartitionLag],
-        seen: &mut PartitionHeads,
+        heads: &mut PartitionHeads,
         since: Duration,
         limit: Duration,
     ) -> Option<String> {
-        let before = std::mem::take(seen);
+        let before = std::mem::take(heads);
         let mut longest: Option<(&PartitionLag, Duration)> = None;
         for first in unread {
             let at = (first.topic.clone(), first.partition);
             let same = before.get(&at).filter(|same| same.offset == first.offset);
-            let (stood, limit) =
-                same.map_or((Duration::ZERO, limit), |same| (same.stood + since, limit.max(same.limit)));
-            seen.insert(at, PartitionHead { offset: first.offset, stood, limit });
-            if stood > limit && longest.is_none_or(|(_, time)| time < stood) {
-                longest = Some((first, stood));
+            let (stalled_for, limit) =
+                same.map_or((Duration::ZERO, limit), |same| (same.stalled_for + since, limit.max(same.limit)));
+            heads.insert(at, PartitionHead { offset: first.offset, stalled_for, limit });
+            if stalled_for > limit && longest.is_none_or(|(_, time)| time < stalled_for) {
+                longest = Some((first, stalled_for));
             }
         }
         self.gauge("malote_backlog", unread.iter().map(|first| first.records).sum::<u64>() as f64);
@@ -179,27 +179,28 @@ mod tests {
 
     #[test]
     fn what_waits_at_the_start_is_looked_at_again_soon() {
-        let mut pauses = CheckIntervals::new(EVERY);
-        let looks = [true, true, true, true, true, true, false, false, true].map(|waits| {
-            pauses.looked(waits);
-            pauses.next.as_secs()
+        let mut intervals = CheckIntervals::new(CHECK_INTERVAL);
+        let seconds = [true, true, true, true, true, true, false, false, true].map(|backlog| {
+            intervals.update(backlog);
+            intervals.next.as_secs()
         });
-        assert_eq!(looks, [1, 2, 4, 8, 15, 15, 15, 15, 1]);
+        assert_eq!(seconds, [1, 2, 4, 8, 15, 15, 15, 15, 1]);
     }
 
     #[test]
     fn what_has_no_time_is_as_old_as_it_was_seen_to_wait() {
         let unread = |partition| PartitionLag { topic: "t".into(), partition, offset: 7, records: 1 };
-        let first = |seconds| PartitionHead { offset: 7, stood: Duration::from_secs(seconds), limit: EVERY };
-        let seen = PartitionHeads::from([(("t".into(), 0), first(30)), (("t".into(), 1), first(90))]);
+        let first =
+            |seconds| PartitionHead { offset: 7, stalled_for: Duration::from_secs(seconds), limit: CHECK_INTERVAL };
+        let heads = PartitionHeads::from([(("t".into(), 0), first(30)), (("t".into(), 1), first(90))]);
         let waiting = |partition, age: Option<u64>| PartitionBacklog {
             unread: unread(partition),
             age: age.map(Duration::from_secs),
         };
         for (ages, expected) in [([None, None], 90), ([Some(100), None], 100), ([None, Some(5)], 30)] {
             let waiting = [waiting(0, ages[0]), waiting(1, ages[1])];
-            assert_eq!(oldest(&waiting, &seen).as_secs(), expected, "{ages:?}");
+            assert_eq!(oldest(&waiting, &heads).as_secs(), expected, "{ages:?}");
         }
-        assert_eq!(oldest(&[], &seen), Duration::ZERO);
+        assert_eq!(oldest(&[], &heads), Duration::ZERO);
     }
 }

@@ -4,21 +4,20 @@
 //! period, so that a task in a crash loop never looks healthy.
 //!
 //! ```text
-//!   Starting ──▶ Working ──fails──▶ Failing ──works──▶ still shown as Failing ──calm──▶ Working
+//!   Starting ──▶ Working ──fails──▶ Failing ──works──▶ on probation, shown as Failing ──period ends──▶ Working
 //!                                      ▲                         │
-//!                                      └────────── fails ────────┘  (the calm asked for doubles)
+//!                                      └────────── fails ────────┘  (the period doubles)
 //! ```
 
 use malote_core::retry::Backoff;
 use std::{
     collections::BTreeMap,
-    future::pending,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 use tokio::{
     sync::watch,
-    time::{Instant, sleep},
+    time::{Instant, timeout},
 };
 
 /// The state of a part of the runtime.
@@ -79,7 +78,7 @@ impl Health {
         let before = {
             let mut parts = self.lock();
             let known = parts.entry(part.to_owned()).or_insert(PartHealth { reported: State::Starting, failure: None });
-            known.take(&state, backoff, Instant::now());
+            known.record(&state, backoff, Instant::now());
             std::mem::replace(&mut known.reported, state.clone())
         };
         self.notify(before != state);
@@ -109,16 +108,9 @@ impl Health {
     pub async fn ready(&self) {
         let mut changes = self.changed.subscribe();
         while !self.is_ready() {
-            let probation = self.next_recovery();
-            let probation = async {
-                match probation {
-                    Some(left) => sleep(left).await,
-                    None => pending().await,
-                }
-            };
-            tokio::select! {
-                changed = changes.changed() => if changed.is_err() { return },
-                () = probation => {}
+            match self.next_recovery() {
+                Some(left) => _ = timeout(left, changes.changed()).await,
+                None => _ = changes.changed().await,
             }
         }
     }
@@ -145,17 +137,17 @@ fn log(part: &str, before: Option<State>, now: &State) {
 }
 
 impl PartHealth {
-    fn take(&mut self, state: &State, backoff: Backoff, now: Instant) {
+    fn record(&mut self, state: &State, backoff: Backoff, now: Instant) {
         self.failure = self.failure.take().filter(|failure| !failure.is_forgotten(now));
         match (state, &mut self.failure) {
             (State::Failing(why), failure) => {
                 // without a recovery in between, it is still the same failure
-                let again = failure.as_ref().map_or(1, |t| t.times.saturating_add(t.healthy_since.is_some().into()));
+                let times = failure.as_ref().map_or(1, |t| t.times.saturating_add(t.healthy_since.is_some().into()));
                 *failure = Some(RecentFailure {
                     why: why.clone(),
-                    times: again,
+                    times,
                     healthy_since: None,
-                    probation: backoff.wait(again, 1.0),
+                    probation: backoff.wait(times, 1.0),
                     forgotten_after: backoff.most,
                 });
             }
@@ -195,18 +187,18 @@ mod tests {
 
     const BACKOFF: Backoff = Backoff { first: Duration::from_secs(1), most: Duration::from_secs(8) };
 
-    /// A part and a clock that is turned by hand.
-    struct Hand(PartHealth, Instant);
+    /// A part with a manual clock.
+    struct TestPart(PartHealth, Instant);
 
-    impl Hand {
+    impl TestPart {
         fn new() -> Self {
             Self(PartHealth { reported: State::Starting, failure: None }, Instant::now())
         }
         fn reported(&mut self, state: State) {
-            self.0.take(&state, BACKOFF, self.1);
+            self.0.record(&state, BACKOFF, self.1);
             self.0.reported = state;
         }
-        fn fails_and_comes_up(&mut self) {
+        fn fails_and_recovers(&mut self) {
             self.reported(State::Failing("it panicked".into()));
             self.reported(State::Working);
         }
@@ -218,40 +210,39 @@ mod tests {
 
     #[test]
     fn what_failed_is_ready_after_it_was_well_for_a_while() {
-        let mut part = Hand::new();
+        let mut part = TestPart::new();
         part.reported(State::Working);
         assert!(part.after(0), "nothing is held against one that never failed");
-        part.fails_and_comes_up();
+        part.fails_and_recovers();
         assert!(!part.after(0) && !part.after(999) && part.after(1));
     }
 
     #[test]
     fn ac_015_one_that_fails_whenever_it_has_come_up_never_looks_healthy() {
-        let mut part = Hand::new();
+        let mut part = TestPart::new();
         for time in 0..10 {
-            part.fails_and_comes_up();
+            part.fails_and_recovers();
             // each time it keeps up a little longer
             assert!(!part.after(900 * (1 << time.min(3))), "time {time}");
         }
     }
 
     #[test]
-    fn a_long_calm_makes_a_clean_record() {
-        let mut part = Hand::new();
-        (0..10).for_each(|_| part.fails_and_comes_up());
+    fn a_long_healthy_period_resets_the_probation() {
+        let mut part = TestPart::new();
+        (0..10).for_each(|_| part.fails_and_recovers());
         assert!(!part.after(7_000) && part.after(2_000));
         part.reported(State::Failing("the broker is away".into()));
         part.reported(State::Standby);
         assert!(!part.after(900) && part.after(100));
     }
 
-    /// What is said of each text that a part fails with: it grows older from one look to the next.
+    /// A failure's reason changes with each poll, here by its age.
     #[test]
     fn the_log_says_once_why_a_part_is_not_at_work_and_once_that_it_is_again() {
-        let lines = Lines::default();
-        let writer = lines.clone();
+        let file = tempfile::NamedTempFile::new().unwrap();
         let log =
-            tracing_subscriber::fmt().without_time().with_ansi(false).with_writer(move || writer.clone()).finish();
+            tracing_subscriber::fmt().without_time().with_ansi(false).with_writer(file.reopen().unwrap()).finish();
         tracing::subscriber::with_default(log, || {
             let health = Health::default();
             let fact = |state| health.set("bank outbox", state);
@@ -265,30 +256,17 @@ mod tests {
                 notify(State::Working);
             }
         });
-        let said = String::from_utf8(lines.0.lock().unwrap().clone()).unwrap();
-        let said: Vec<_> = said.lines().collect();
-        assert_eq!(said.len(), 4, "{said:#?}");
-        for (part, said) in ["bank outbox", "bank backlog"].into_iter().zip(said.chunks(2)) {
-            assert!(said.iter().all(|line| line.contains(part)), "{said:?}");
-            assert!(said[0].contains("waits for 61 s") && said[1].contains("again"), "{said:?}");
-        }
-    }
-
-    #[derive(Clone, Default)]
-    struct Lines(Arc<Mutex<Vec<u8>>>);
-
-    impl std::io::Write for Lines {
-        fn write(&mut self, more: &[u8]) -> std::io::Result<usize> {
-            self.0.lock().unwrap().extend(more);
-            Ok(more.len())
-        }
-        fn flush(&mut self) -> std::io::Result<()> {
-            Ok(())
+        let lines = std::fs::read_to_string(&file).unwrap();
+        let lines: Vec<_> = lines.lines().collect();
+        assert_eq!(lines.len(), 4, "{lines:#?}");
+        for (part, lines) in ["bank outbox", "bank backlog"].into_iter().zip(lines.chunks(2)) {
+            assert!(lines.iter().all(|line| line.contains(part)), "{lines:?}");
+            assert!(lines[0].contains("waits for 61 s") && lines[1].contains("again"), "{lines:?}");
         }
     }
 
     #[tokio::test]
-    async fn a_fact_counts_as_it_is() {
+    async fn a_state_that_is_set_has_no_probation() {
         let health = Health::default();
         health.set("outbox", State::Failing("the oldest row waits since an hour".into()));
         assert!(!health.is_ready());

@@ -1,4 +1,4 @@
-//! Deletes old rows, regardless of load.
+//! The janitor: deletes rows that are past their retention, regardless of load.
 //!
 //! ```text
 //!   now and then ──▶ lease `janitor NAME` ──▶ each kind: small steps, a pause after each ──▶ lease back
@@ -14,36 +14,35 @@ use std::{sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 /// The interval between rounds. It doubles, up to a maximum, while nothing is deleted.
-const EVERY: Duration = Duration::from_secs(60);
-const LONGEST: Duration = Duration::from_secs(600);
-/// Rows removed in one step.
-const STEP: u32 = 1_000;
-/// Steps of one kind in one round.
-const STEPS: u32 = 200;
-/// After each step, so that others get their turn.
+const MIN_INTERVAL: Duration = Duration::from_secs(60);
+const MAX_INTERVAL: Duration = Duration::from_secs(600);
+const ROWS_PER_STEP: u32 = 1_000;
+/// Per kind of row, in one round.
+const MAX_STEPS: u32 = 200;
+/// The pause after each step, so that other transactions get their turn.
 const PAUSE: Duration = Duration::from_millis(20);
 const LEASE: Duration = Duration::from_secs(30);
 
 /// Cleans up for one service in one process.
 pub(crate) struct Janitor<S: ServiceStore> {
     service: Arc<Service<S>>,
-    who: ProcessId,
+    process_id: ProcessId,
     stop: CancellationToken,
 }
 
 impl<S: ServiceStore> Janitor<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, who: ProcessId, stop: CancellationToken) -> Self {
-        Self { service, who, stop }
+    pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, stop: CancellationToken) -> Self {
+        Self { service, process_id, stop }
     }
 
-    /// Runs until stopped; an error of the store ends it. `heartbeat` is called between the steps, and, once a round, when
-    /// the store has answered, `refused` with the reason for which the inbox is not cleaned up, or none.
+    /// Runs until stopped, or until the store fails. Calls `heartbeat` between steps, and `refused` once a round: with
+    /// the reason, if the inbox must not be pruned.
     pub(crate) async fn run(&self, heartbeat: impl Fn(), refused: impl Fn(Option<&str>)) -> Result<(), StoreError> {
-        let (name, mut every) = (format!("janitor {}", self.service.name), EVERY);
+        let (name, mut interval) = (format!("janitor {}", self.service.name), MIN_INTERVAL);
         while !self.stop.is_cancelled() {
             heartbeat();
             let replayable = self.replayable().await;
-            let taken = self.service.store.take_lease(&name, self.who, LEASE).await?;
+            let taken = self.service.store.take_lease(&name, self.process_id, LEASE).await?;
             refused(replayable.as_ref().err().map(String::as_str));
             metrics::gauge!("malote_janitor_refused", "service" => self.service.name.to_string())
                 .set(if replayable.is_err() { 1.0 } else { 0.0 });
@@ -53,28 +52,28 @@ impl<S: ServiceStore> Janitor<S> {
                 self.service.store.release_lease(&lease).await?;
                 removed += done?;
             }
-            every = if removed > 0 { EVERY } else { (every * 2).min(LONGEST) };
-            // not all of a service's processes at the same moment
-            let wait = every.mul_f64(0.75 + fastrand::f64() / 2.0);
-            let resting = async {
+            interval = if removed > 0 { MIN_INTERVAL } else { (interval * 2).min(MAX_INTERVAL) };
+            // jitter, so that the processes of a service do not all come at once
+            let wait = interval.mul_f64(0.75 + fastrand::f64() / 2.0);
+            let pause = async {
                 for _ in 0..wait.as_secs() {
                     tokio::time::sleep(Duration::from_secs(1)).await;
                     heartbeat();
                 }
             };
-            self.stop.run_until_cancelled(resting).await;
+            self.stop.run_until_cancelled(pause).await;
         }
         Ok(())
     }
 
-    /// How old an event may be that is replayed; or why the inbox may not be cleaned up.
+    /// The maximum age of a replayed event, or why the inbox must not be pruned.
     async fn replayable(&self) -> Result<Duration, String> {
         let service = &self.service;
         let retries = service.routes.values().map(|entry| entry.policy.unwrap_or(service.settings.retry).within).max();
         let topics = service.flow().topics();
         match service.transport.keeps(&topics).await {
             Ok(keeps) => service.settings.retention.check(keeps, retries.unwrap_or_default()),
-            Err(away) => Err(format!("nobody can say how long records are kept: {}", malote_core::chain(&away))),
+            Err(error) => Err(format!("nobody can say how long records are kept: {}", malote_core::chain(&error))),
         }
     }
 
@@ -86,8 +85,8 @@ impl<S: ServiceStore> Janitor<S> {
         heartbeat: &impl Fn(),
     ) -> Result<u64, StoreError> {
         let mut all = 0;
-        if let Some(young) = replayable {
-            self.service.store.keep_replayable(young).await?;
+        if let Some(max_age) = replayable {
+            self.service.store.keep_replayable(max_age).await?;
         }
         for kind in self.service.settings.retention.prunes(replayable.is_some()) {
             let Some(removed) = self.prune(lease, kind, heartbeat).await? else { return Ok(all) };
@@ -97,9 +96,9 @@ impl<S: ServiceStore> Janitor<S> {
             }
         }
         if !self.service.settings.relay {
-            // nothing counts as published, so nothing goes
-            let did = self.service.store.upkeep(&Cursor::default()).await?;
-            tracing::debug!(service = %self.service.name, "upkeep: {did}");
+            // with an empty cursor, no outbox row is deleted
+            let summary = self.service.store.upkeep(&Cursor::default()).await?;
+            tracing::debug!(service = %self.service.name, "upkeep: {summary}");
         }
         metrics::counter!("malote_janitor_rounds_total", "service" => self.service.name.to_string()).increment(1);
         Ok(all)
@@ -108,12 +107,12 @@ impl<S: ServiceStore> Janitor<S> {
     /// Returns the number of deleted rows, or `None` if the lease was lost.
     async fn prune(&self, lease: &Lease, kind: Prune, heartbeat: &impl Fn()) -> Result<Option<u64>, StoreError> {
         let mut removed = 0;
-        for _ in 0..STEPS {
+        for _ in 0..MAX_STEPS {
             heartbeat();
-            if !self.is_ours(lease).await? {
+            if !self.renew(lease).await? {
                 return Ok(None);
             }
-            let pruned = self.service.store.prune(kind, STEP, false).await?;
+            let pruned = self.service.store.prune(kind, ROWS_PER_STEP, false).await?;
             removed += pruned.rows;
             metrics::counter!("malote_janitor_removed_total", "service" => self.service.name.to_string(), "kind" => kind.name())
                 .increment(pruned.rows);
@@ -126,8 +125,8 @@ impl<S: ServiceStore> Janitor<S> {
     }
 
     /// Renews the lease. It counts as lost if another process held it in between.
-    async fn is_ours(&self, lease: &Lease) -> Result<bool, StoreError> {
-        let taken = self.service.store.take_lease(&lease.name, self.who, LEASE).await?;
+    async fn renew(&self, lease: &Lease) -> Result<bool, StoreError> {
+        let taken = self.service.store.take_lease(&lease.name, self.process_id, LEASE).await?;
         Ok(matches!(taken, LeaseOutcome::Mine { lease: now, .. } if now.epoch == lease.epoch))
     }
 }
@@ -139,7 +138,7 @@ mod tests {
     use malote_sqlite::{Embedded, Sqlite};
     use uuid::Uuid;
 
-    /// Another process takes the lease while the first of old things goes: what comes after is left to it.
+    /// Another process takes the lease during the first step, and the rest of the round is left to it.
     #[tokio::test]
     async fn a_round_ends_with_its_lease() {
         let folder = tempfile::tempdir().expect("a folder");
@@ -158,7 +157,7 @@ mod tests {
         let log = Embedded::open(&path("log.db")).await.expect("opened");
         let service = Service::new("asker", store.clone(), Arc::new(log));
         let janitor = Janitor::new(Arc::new(service), ProcessId(Uuid::now_v7()), CancellationToken::new());
-        let taken = store.take_lease("janitor asker", janitor.who, LEASE).await.expect("asked");
+        let taken = store.take_lease("janitor asker", janitor.process_id, LEASE).await.expect("asked");
         let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
         janitor.round(&lease, None, &|| ()).await.expect("a round");
         let left = store.audit(10).await.expect("listed");

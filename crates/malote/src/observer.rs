@@ -15,7 +15,7 @@ use std::{
 };
 use tokio_util::sync::CancellationToken;
 
-const EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Watches one service's store in one process.
 pub(crate) struct Observer<S: Store> {
@@ -28,8 +28,7 @@ impl<S: ServiceStore> Observer<S> {
         Self { service, stop }
     }
 
-    /// Runs until stopped; an error of the store ends it. `heartbeat` is called once a round, when the
-    /// store has answered.
+    /// Runs until stopped, or until the store fails. Calls `heartbeat` after each successful poll, and while it pauses.
     pub(crate) async fn run(&self, health: &Health, heartbeat: impl Fn()) -> Result<(), StoreError> {
         telemetry::metrics::begin(&self.service.name);
         let mut known = BTreeSet::from([self.service.name.to_string()]);
@@ -39,27 +38,27 @@ impl<S: ServiceStore> Observer<S> {
             let unhandled = self.service.store.unhandled().await?;
             heartbeat();
             known.extend(status.consumers.iter().map(|consumer| consumer.name.clone()));
-            sagas.extend(status.saga_versions.iter().map(|of| of.definition.clone()));
-            sagas.extend(status.sagas.iter().map(|of| of.definition.clone()));
+            sagas.extend(status.saga_versions.iter().map(|row| row.definition.clone()));
+            sagas.extend(status.sagas.iter().map(|row| row.definition.clone()));
             self.record_status(&status, &known);
             record_unhandled(&unhandled, &mut types);
             self.record_sagas(&status, &sagas);
             self.record_flows().await?;
-            health.set(&format!("{} outbox", self.service.name), self.progress(&status));
+            health.set(&format!("{} outbox", self.service.name), self.outbox_state(&status));
             // the stall limit may be as short as a second
-            let resting = async {
+            let pause = async {
                 for _ in 0..10 {
-                    tokio::time::sleep(EVERY / 10).await;
+                    tokio::time::sleep(POLL_INTERVAL / 10).await;
                     heartbeat();
                 }
             };
-            self.stop.run_until_cancelled(resting).await;
+            self.stop.run_until_cancelled(pause).await;
         }
         Ok(())
     }
 
-    /// Whether what was written is being published.
-    fn progress(&self, status: &Status) -> State {
+    /// Failing if the oldest unpublished row is older than the limit.
+    fn outbox_state(&self, status: &Status) -> State {
         let lag = self.service.settings.retention.lag;
         match status.outbox.oldest_seconds {
             Some(age) if age > lag.as_secs_f64() => {
@@ -74,7 +73,6 @@ impl<S: ServiceStore> Observer<S> {
         }
     }
 
-    #[allow(clippy::cast_precision_loss)]
     fn record_status(&self, status: &Status, known: &BTreeSet<String>) {
         let name = self.service.name.to_string();
         metrics::counter!("malote_observations_total", "service" => name.clone()).increment(1);
@@ -90,7 +88,7 @@ impl<S: ServiceStore> Observer<S> {
             gauge("malote_sqlite_wal_bytes", bytes as f64);
         }
         metrics::gauge!("malote_dead_letters", "by" => format!("relay {name}")).set(status.relay_dead as f64);
-        // a consumer of which nothing waits any more is none in the store: that is a zero, not a silence
+        // the store omits a consumer with nothing parked, but its gauges must return to zero
         let none = malote_core::inspect::ConsumerStatus::default();
         for consumer in known {
             let found = status.consumers.iter().find(|c| c.name == *consumer).unwrap_or(&none);
@@ -106,22 +104,21 @@ impl<S: ServiceStore> Observer<S> {
     }
 
     /// Records every status of every known definition, so that an empty status reports zero.
-    #[allow(clippy::cast_precision_loss)]
     fn record_sagas(&self, status: &Status, known: &BTreeSet<String>) {
         let name = self.service.name.to_string();
         metrics::gauge!("malote_saga_open_acts", "service" => name.clone()).set(status.open_acts as f64);
         for definition in known {
             let mut counts: BTreeMap<Stage, u64> = Stage::ALL.into_iter().map(|stage| (stage, 0)).collect();
             let mut oldest = 0.0_f64;
-            for of in status.sagas.iter().filter(|of| of.definition == *definition) {
-                *counts.entry(of.status).or_default() += of.count;
-                if !of.status.is_final() {
-                    oldest = oldest.max(of.oldest_seconds);
+            for row in status.sagas.iter().filter(|row| row.definition == *definition) {
+                *counts.entry(row.status).or_default() += row.count;
+                if !row.status.is_final() {
+                    oldest = oldest.max(row.oldest_seconds);
                 }
             }
             for (stage, count) in counts {
-                let labels = [("service", name.clone()), ("definition", definition.clone())];
-                let labels = labels.into_iter().chain([("status", stage.as_str().to_owned())]).collect::<Vec<_>>();
+                let labels =
+                    [("service", name.clone()), ("definition", definition.clone()), ("status", stage.as_str().into())];
                 metrics::gauge!("malote_sagas", &labels).set(count as f64);
             }
             let labels = [("service", name.clone()), ("definition", definition.clone())];
@@ -130,16 +127,15 @@ impl<S: ServiceStore> Observer<S> {
     }
 
     /// Records every expected flow, with zero if none is overdue.
-    #[allow(clippy::cast_precision_loss)]
     async fn record_flows(&self) -> Result<(), StoreError> {
         if self.service.expectations.is_empty() {
             return Ok(());
         }
         let all = self.service.store.flows().await?;
-        for of in &self.service.expectations {
-            let found = all.iter().find(|flow| (&flow.consumer, &flow.kind) == (&of.consumer, &of.begins));
+        for expected in &self.service.expectations {
+            let found = all.iter().find(|flow| (&flow.consumer, &flow.kind) == (&expected.consumer, &expected.begins));
             let found = found.cloned().unwrap_or_default();
-            let labels = [("service", of.consumer.clone()), ("type", of.begins.clone())];
+            let labels = [("service", expected.consumer.clone()), ("type", expected.begins.clone())];
             let gauge = |metric: &'static str, value: f64| metrics::gauge!(metric, &labels).set(value);
             gauge("malote_stuck_flows", found.stuck as f64);
             gauge("malote_stuck_flow_oldest_age_seconds", found.oldest_seconds.unwrap_or(0.0));
@@ -151,10 +147,11 @@ impl<S: ServiceStore> Observer<S> {
 
 /// Records every type that was ever unhandled, with zero once it no longer is.
 fn record_unhandled(unhandled: &[UnhandledType], known: &mut BTreeSet<(String, String)>) {
-    known.extend(unhandled.iter().map(|of| (of.consumer.clone(), of.kind.clone())));
+    known.extend(unhandled.iter().map(|row| (row.consumer.clone(), row.kind.clone())));
     for (consumer, kind) in known.iter() {
-        let waits = unhandled.iter().find(|of| of.consumer == *consumer && of.kind == *kind);
+        let found = unhandled.iter().find(|row| row.consumer == *consumer && row.kind == *kind);
+        let age = found.map_or(0.0, |row| row.oldest_seconds);
         let labels = [("consumer", consumer.clone()), ("type", kind.clone())];
-        metrics::gauge!("malote_unhandled_oldest_age_seconds", &labels).set(waits.map_or(0.0, |of| of.oldest_seconds));
+        metrics::gauge!("malote_unhandled_oldest_age_seconds", &labels).set(age);
     }
 }

@@ -1,4 +1,4 @@
-//! How long data is kept.
+//! How long each kind of row is kept, and when it is safe to prune the inbox.
 //!
 //! The inbox must remember an event for longer than a duplicate can take to arrive: topic retention, plus the longest
 //! retries, plus a day. The remaining margin is the maximum age of a replayed event. The stored answers of saga
@@ -48,12 +48,12 @@ impl Retention {
     /// long as the inbox.
     pub(crate) fn prunes(&self, inbox_is_safe: bool) -> Vec<Prune> {
         let tombstones = Prune::Tombstones(self.tombstones.max(self.inbox));
-        let memory = [Prune::Inbox(self.inbox), Prune::Operations(self.inbox.max(self.sagas)), tombstones];
-        let memory = memory.into_iter().filter(|_| inbox_is_safe);
+        let deduplication = [Prune::Inbox(self.inbox), Prune::Operations(self.inbox.max(self.sagas)), tombstones];
+        let deduplication = deduplication.into_iter().filter(|_| inbox_is_safe);
         let sagas = [Prune::Sagas(self.sagas), Prune::Flows(self.sagas)];
-        let people = [Prune::Audit(self.audit), Prune::Recovered(self.inbox)];
-        let rest = iter::once(Prune::Answers(self.answers)).chain(people).chain(sagas);
-        memory.chain(rest).chain(self.dead.map(Prune::Dead)).collect()
+        let for_operators = [Prune::Audit(self.audit), Prune::Recovered(self.inbox)];
+        let rest = iter::once(Prune::Answers(self.answers)).chain(for_operators).chain(sagas);
+        deduplication.chain(rest).chain(self.dead.map(Prune::Dead)).collect()
     }
 
     /// Returns the maximum age of a replayed event, or why pruning the inbox is unsafe with these settings. `retries`
@@ -66,9 +66,9 @@ impl Retention {
         };
         // rows are kept by whole days of the event's own time
         let longest = records.saturating_add(retries).saturating_add(DAY);
-        let young = self.inbox.saturating_sub(longest);
-        if !young.is_zero() || keeps == TopicRetention::Always {
-            return Ok(young);
+        let max_age = self.inbox.saturating_sub(longest);
+        if !max_age.is_zero() || keeps == TopicRetention::Always {
+            return Ok(max_age);
         }
         Err(format!(
             "the inbox is kept for {}, but a message may come back for {}: its topics keep records for {}, it may be \
@@ -105,9 +105,9 @@ mod tests {
             retention.check(TopicRetention::For(DAY), Duration::MAX).is_err(),
             "tried again for ever, kept for ever"
         );
-        let memory = |p: &Prune| matches!(p, Prune::Inbox(_) | Prune::Operations(_) | Prune::Tombstones(_));
-        assert!(!short.prunes(false).iter().any(memory));
-        assert_eq!(short.prunes(true).iter().filter(|p| memory(p)).count(), 3);
+        let deduplication = |p: &Prune| matches!(p, Prune::Inbox(_) | Prune::Operations(_) | Prune::Tombstones(_));
+        assert!(!short.prunes(false).iter().any(deduplication));
+        assert_eq!(short.prunes(true).iter().filter(|p| deduplication(p)).count(), 3);
     }
 
     #[test]

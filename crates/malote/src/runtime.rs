@@ -1,4 +1,4 @@
-//! Runs services until shutdown.
+//! The [`Runtime`]: checks the definitions of its services, starts their background tasks, and stops them gracefully.
 
 use crate::{
     ClaimRelay, Health,
@@ -23,8 +23,8 @@ use uuid::Uuid;
 type Start = Box<dyn FnOnce(&mut Supervisor, &TaskContext) + Send>;
 
 /// A task without a heartbeat for this long is restarted.
-const STALL: Duration = Duration::from_secs(30);
-const GRACE: Duration = Duration::from_secs(5);
+const DEFAULT_STALL: Duration = Duration::from_secs(30);
+const DEFAULT_GRACE: Duration = Duration::from_secs(5);
 /// The retry interval for a database that is unreachable at startup.
 const STARTUP_RETRY: Duration = Duration::from_secs(1);
 
@@ -32,8 +32,8 @@ const STARTUP_RETRY: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub struct Runtime {
     starts: Vec<Start>,
-    /// Each resolves when its service cannot run here.
-    refusals: FuturesUnordered<BoxFuture<'static, RuntimeError>>,
+    /// Each resolves if its service's database is read-only.
+    read_only_checks: FuturesUnordered<BoxFuture<'static, RuntimeError>>,
     map: Map,
     faults: Vec<String>,
     health: Health,
@@ -74,7 +74,7 @@ impl Runtime {
     pub fn with<S: ServiceStore>(mut self, service: Service<S>) -> Self {
         self.map.add(service.flow().clone(), service.contracts.clone());
         self.faults.extend(service.mistakes());
-        self.refusals.push(Box::pin(refusal(service.name.clone(), service.store.clone())));
+        self.read_only_checks.push(Box::pin(fail_if_read_only(service.name.clone(), service.store.clone())));
         self.starts.push(Box::new(move |tasks, context| start(&Arc::new(service), tasks, *context)));
         self
     }
@@ -152,15 +152,15 @@ impl Runtime {
             tracing::warn!(service = %service.name, "a service's name is the source of its events, and with a blank in it \
                 CloudEvents' libraries for Java refuse them");
         }
-        let grace = self.grace.unwrap_or(GRACE);
-        let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(STALL) };
+        let grace = self.grace.unwrap_or(DEFAULT_GRACE);
+        let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(DEFAULT_STALL) };
         let mut tasks = Supervisor::new(self.health, grace);
         for start in self.starts {
             start(&mut tasks, &context);
         }
         let ended = tokio::select! {
             _ = stop => Ok(()),
-            Some(refusal) = self.refusals.next() => Err(refusal),
+            Some(error) = self.read_only_checks.next() => Err(error),
         };
         if !tasks.stop().await {
             tracing::warn!("not everything was finished within {grace:?}; the rest is done again at the next start");
@@ -170,7 +170,7 @@ impl Runtime {
 }
 
 /// Resolves if the database turns out to be read-only when it is first reached.
-async fn refusal<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
+async fn fail_if_read_only<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
     loop {
         match store.takes_writes().await {
             Err(error) if error.class == Class::Final => {

@@ -1,11 +1,10 @@
-//! A service: its database, its transport, and the handlers of its messages.
+//! The builder of a [`Service`]: its handlers, its declarations and its settings. It only describes; a runtime runs it.
 
 use crate::{
     Outbox, Retention,
     any_handler::{self, AnyHandler},
     saga::{
-        self, CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, HandleCommand, ReplyTo, Sagas,
-        timer_type,
+        self, CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type,
     },
 };
 use malote_core::{
@@ -16,7 +15,7 @@ use malote_core::{
     saga::{Answer, Command, CommandType},
     topology::{Contract, Contracts, Reaction, Route, ServiceFlow},
 };
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use std::{collections::HashMap, marker::PhantomData, sync::Arc, time::Duration};
 
 /// A service: its database, its transport, and the handlers of its messages.
 ///
@@ -45,7 +44,7 @@ pub(crate) struct Registration<S: Store> {
     pub handler: AnyHandler<S>,
     pub policy: Option<Policy>,
     /// Where to notify the saga when a message of this type is dead-lettered.
-    pub answers: Option<Box<ReplyTo>>,
+    pub reply_to: Option<Box<ReplyTo>>,
 }
 
 /// How a service is run.
@@ -69,7 +68,7 @@ pub(crate) struct Settings {
     pub effects: usize,
     /// Whether this process runs a relay.
     pub relay: bool,
-    /// Whether it does nothing else.
+    /// Whether this process runs only the relay.
     pub only_relay: bool,
     /// The relay's settings.
     pub sending: crate::relay::RelaySettings,
@@ -146,16 +145,16 @@ impl<S: Store> Service<S> {
         contract.always_followed = O::is_certain();
         self.contracts.declare(E::TYPE, contract);
         let route = Route { consumes: EventType::of::<E>(), by, emits };
-        self.routed(route, Registration { handler, policy, answers: None })
+        self.add_route(route, Registration { handler, policy, reply_to: None })
     }
 
-    fn routed(mut self, route: Route, entry: Registration<S>) -> Self {
-        self.react_to(&route.consumes.name, entry);
+    fn add_route(mut self, route: Route, entry: Registration<S>) -> Self {
+        self.register(&route.consumes.name, entry);
         self.flow.routes.push(route);
         self
     }
 
-    fn react_to(&mut self, kind: &str, entry: Registration<S>) {
+    fn register(&mut self, kind: &str, entry: Registration<S>) {
         if self.routes.insert(kind.to_owned(), entry).is_some() {
             self.faults.push(format!("service {} has two handlers for {kind}: one must do", self.name));
         }
@@ -215,10 +214,10 @@ impl<S: Store> Service<S> {
 
     /// Returns the errors in the service's definition.
     pub(crate) fn mistakes(&self) -> Vec<String> {
-        let notices =
+        let detects =
             |kind: &String| self.routes.contains_key(kind) || self.flow.all_emitted().any(|event| event.name == *kind);
-        let unnoticed = self.expectations.iter().flat_map(|of| of.ends.iter().map(move |end| (&of.begins, end)));
-        let unnoticed = unnoticed.filter(|(_, end)| !notices(end)).map(|(begins, end)| {
+        let unnoticed = self.expectations.iter().flat_map(|flow| flow.ends.iter().map(move |end| (&flow.begins, end)));
+        let unnoticed = unnoticed.filter(|(_, end)| !detects(end)).map(|(begins, end)| {
             format!("service {} would not notice that {begins} has led to {end}: add a handler for {end}", self.name)
         });
         self.faults.iter().cloned().chain(unnoticed).collect()
@@ -231,22 +230,22 @@ impl<S: Store> Service<S> {
 
     /// Sets how long the relay's lease lasts without renewal, which is how long a standby waits for a killed relay.
     /// Defaults to 5 s; the minimum is 500 ms.
-    pub fn lease(mut self, lasts: Duration) -> Self {
-        self.settings.lease = lasts.max(Duration::from_millis(500));
+    pub fn lease(mut self, duration: Duration) -> Self {
+        self.settings.lease = duration.max(Duration::from_millis(500));
         self
     }
 
     /// Sets the maximum number of records in one transaction. Defaults to 500.
-    pub fn batch(mut self, most: usize) -> Self {
-        self.settings.batch = most.max(1);
+    pub fn batch(mut self, max: usize) -> Self {
+        self.settings.batch = max.max(1);
         self
     }
 
     /// Sets how many effects a process runs concurrently; further ones queue in order. Defaults to 16.
     ///
     /// The same number of effect retries, up to 16, may run in addition.
-    pub fn effects_at_once(mut self, most: usize) -> Self {
-        self.settings.effects = most.max(1);
+    pub fn effects_at_once(mut self, max: usize) -> Self {
+        self.settings.effects = max.max(1);
         self
     }
 
@@ -315,8 +314,8 @@ impl<S: Store> Service<S> {
 
     /// The retry limits, as settings for operators to inspect.
     pub(crate) fn retry_limits(&self) -> Vec<(String, i64)> {
-        let of = |kind: &String| RetryLimits::settings(&self.name, kind, &self.policy(Some(kind)));
-        self.routes.keys().flat_map(of).collect()
+        let limits = |kind: &String| RetryLimits::settings(&self.name, kind, &self.policy(Some(kind)));
+        self.routes.keys().flat_map(limits).collect()
     }
 
     /// The key of the lane in which a failed message waits. With [`Then::Hold`] it is always the message's whole key.
@@ -326,7 +325,7 @@ impl<S: Store> Service<S> {
     }
 
     /// Whether the service has effects.
-    pub(crate) fn calls(&self) -> bool {
+    pub(crate) fn has_effects(&self) -> bool {
         self.routes.values().any(|entry| matches!(entry.handler, AnyHandler::Effect(_)))
     }
 
@@ -356,8 +355,7 @@ impl<S: ServiceStore> Service<S> {
         H::Consumes: Command,
     {
         let policy = handler.policy();
-        let handler: Box<dyn HandleCommand<S>> = Box::new(CommandFn(handler, std::marker::PhantomData::<fn(M)>));
-        let handler = CommandHandler(handler);
+        let handler = CommandHandler::<S>(Box::new(CommandFn(handler, PhantomData::<fn(M)>)));
         self.on_command::<H::Consumes>(Reaction::Handler, AnyHandler::Handler(Box::new(handler)), policy)
     }
 
@@ -385,8 +383,8 @@ impl<S: ServiceStore> Service<S> {
         if types.refused.is_none() {
             self = self.cannot_fail::<C>();
         }
-        let answers = Some(Box::new(ReplyTo::Asker(C::Done::topic().to_owned())));
-        self.routed(Route { consumes: EventType::of::<C>(), by, emits }, Registration { handler, policy, answers })
+        let reply_to = Some(Box::new(ReplyTo::Requester(C::Done::topic().to_owned())));
+        self.add_route(Route { consumes: EventType::of::<C>(), by, emits }, Registration { handler, policy, reply_to })
     }
 
     /// Makes this service the coordinator of these sagas: it gets their answers and timers.
@@ -402,13 +400,13 @@ impl<S: ServiceStore> Service<S> {
         let timers = timer_type(&self.name).topic;
         let entry = || {
             let handler = AnyHandler::Handler(Box::new(CoordinatorHandler(coordinator.clone())));
-            Registration { handler, policy: None, answers: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
+            Registration { handler, policy: None, reply_to: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
         };
-        self.react_to(GIVEN_UP, entry());
+        self.register(GIVEN_UP, entry());
         self.flow.emits.extend(coordinator.emits());
         self.contracts.extend(coordinator.contracts());
         for route in coordinator.routes() {
-            self = self.routed(route, entry());
+            self = self.add_route(route, entry());
         }
         self.sagas = Some(sagas);
         self

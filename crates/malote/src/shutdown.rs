@@ -1,4 +1,4 @@
-//! Shutdown signals.
+//! Waits for the operating system's request to shut down.
 
 use std::io;
 

@@ -73,8 +73,7 @@ impl Supervisor {
         self.tasks.spawn(monitor.run(start));
     }
 
-    /// Tells every task to stop and waits for them, for the grace time at most; false if some had
-    /// to be cut off.
+    /// Stops all tasks, and waits for at most the grace period. False if some had to be aborted.
     pub(crate) async fn stop(mut self) -> bool {
         self.stop.cancel();
         let ended = async { while self.tasks.join_next().await.is_some() {} };
@@ -113,7 +112,7 @@ impl TaskMonitor {
             if self.stop.is_cancelled() {
                 return;
             }
-            // what ran well for a while starts counting anew
+            // a long successful run resets the backoff
             let ran_well = started.elapsed() > self.part.backoff.most.max(self.part.limit);
             attempt = if ran_well { 1 } else { attempt.saturating_add(1) };
             let wait = self.part.backoff.wait(attempt, fastrand::f64());
@@ -128,11 +127,11 @@ impl TaskMonitor {
 
 /// Runs a task until it exits or its heartbeat stops, and returns the reason.
 async fn watch(heartbeat: &Heartbeat, task: impl Future<Output = Ended> + Send + 'static) -> String {
-    // a task of its own, so that a panic ends nothing else and standing still can be ended
+    // spawned, so that a panic is contained and a stalled task can be aborted
     let mut task = AbortOnDropHandle::new(tokio::spawn(task));
     tokio::select! {
-        ended = &mut task => how(ended),
-        () = heartbeat.stops() => {
+        ended = &mut task => exit_reason(ended),
+        () = heartbeat.overdue() => {
             let why = format!("it did not advance for {:?}", heartbeat.0.part.limit);
             // log first: a task that blocks its thread cannot be aborted until it yields
             tracing::error!(part = heartbeat.0.name, "{why}: it is being stopped, and starts again once it has ended");
@@ -141,13 +140,13 @@ async fn watch(heartbeat: &Heartbeat, task: impl Future<Output = Ended> + Send +
             // two instances of a task must never overlap
             match (&mut task).await {
                 Err(ended) if ended.is_cancelled() => why,
-                ended => how(ended),
+                ended => exit_reason(ended),
             }
         }
     }
 }
 
-fn how(ended: Result<Ended, JoinError>) -> String {
+fn exit_reason(ended: Result<Ended, JoinError>) -> String {
     match ended {
         Ok(Ok(())) => "it ended by itself".to_owned(),
         Ok(Err(error)) => Failure::Error(error).to_string(),
@@ -177,7 +176,7 @@ struct LastHeartbeat {
 }
 
 impl Heartbeat {
-    /// The task has advanced. To be called in its loop, more often than its limit.
+    /// Reports progress. A task must call it more often than its limit.
     pub(crate) fn advanced(&self) {
         self.last().heartbeat = Instant::now();
     }
@@ -204,7 +203,7 @@ impl Heartbeat {
     }
 
     /// Awaits an event that may never happen, such as a message. No heartbeat is expected meanwhile.
-    pub(crate) async fn idle<T>(&self, coming: impl Future<Output = T>) -> T {
+    pub(crate) async fn idle<T>(&self, event: impl Future<Output = T>) -> T {
         struct ExitGuard<'b>(&'b Heartbeat);
         impl Drop for ExitGuard<'_> {
             fn drop(&mut self) {
@@ -214,7 +213,7 @@ impl Heartbeat {
         }
         self.last().idle += 1;
         let _leave = ExitGuard(self);
-        coming.await
+        event.await
     }
 
     /// A heartbeat without a supervisor, for tests.
@@ -229,20 +228,20 @@ impl Heartbeat {
         &self.0.health
     }
 
-    /// Cancelled when the task is to take nothing new, finish and end.
+    /// Cancelled when the shutdown begins.
     pub(crate) fn stop(&self) -> &CancellationToken {
         &self.0.stop
     }
 
-    /// How long it may take to finish after it was told to stop; half of the runtime's grace time,
-    /// so that there is time to hand back what is not finished by then.
+    /// How long a task may take to finish after the shutdown begins: half of the grace period, which leaves time to
+    /// release unfinished work.
     pub(crate) fn time_to_finish(&self) -> Duration {
         self.0.grace / 2
     }
 
     /// Resolves when the heartbeat is overdue. Checks twice, so that the task gets to run after the whole process was
     /// suspended or starved.
-    async fn stops(&self) {
+    async fn overdue(&self) {
         let limit = self.0.part.limit.min(NO_LIMIT);
         let mut suspect = None;
         loop {
@@ -276,8 +275,8 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(30);
 
-    /// Keeps `task`, which is told the number of its start, until `until` is over.
-    async fn kept<F>(
+    /// Supervises `task`, which gets the number of its start, while `until` runs.
+    async fn supervised<F>(
         task: impl Fn(usize, Heartbeat) -> F + Send + 'static,
         until: impl AsyncFnOnce(Health, &AtomicUsize),
     ) where
@@ -315,7 +314,7 @@ mod tests {
             assert!(start > 1, "the first start");
             work(heartbeat).await
         };
-        kept(panics_once, async |health, starts| {
+        supervised(panics_once, async |health, starts| {
             health.ready().await;
             assert_eq!(starts.load(SeqCst), 2);
         })
@@ -339,7 +338,7 @@ mod tests {
                 }
             }
         };
-        kept(panics, async |health, starts| {
+        supervised(panics, async |health, starts| {
             until_started(2, starts, || (looked.add_permits(1), true).1).await;
             let red = || {
                 let red = !health.is_ready();
@@ -360,7 +359,7 @@ mod tests {
             }
             work(heartbeat).await
         };
-        kept(stands_still, async |health, starts| {
+        supervised(stands_still, async |health, starts| {
             until_started(2, starts, || true).await;
             assert!(format!("{:?}", health.parts()).contains("did not advance"), "{:?}", health.parts());
             health.ready().await;
@@ -384,7 +383,7 @@ mod tests {
                 work(heartbeat).await
             }
         };
-        kept(blocks, async move |health, starts| {
+        supervised(blocks, async move |health, starts| {
             while !format!("{:?}", health.parts()).contains("did not advance") {
                 sleep(Duration::from_millis(1)).await; // between two looks
             }
@@ -403,14 +402,14 @@ mod tests {
             heartbeat.stop().run_until_cancelled(heartbeat.idle(pending::<()>())).await;
             Ok(())
         };
-        // another one, which does not say that it waits, tells how long is too long
-        let tells = async |_: Health, starts: &AtomicUsize| until_started(3, starts, || true).await;
+        // a second task, which stalls, shows that the limit has passed
+        let is_restarted = async |_: Health, starts: &AtomicUsize| until_started(3, starts, || true).await;
         let stands_still = |_, heartbeat: Heartbeat| async move {
             heartbeat.stop().cancelled().await;
             Ok(())
         };
-        let waiting = kept(waits, async |health, starts| {
-            kept(stands_still, tells).await;
+        let waiting = supervised(waits, async |health, starts| {
+            supervised(stands_still, is_restarted).await;
             assert!(health.is_ready());
             assert_eq!(starts.load(SeqCst), 1);
         });

@@ -4,7 +4,7 @@ use futures::FutureExt;
 use malote_core::{Failure, Outcome};
 use std::{any::Any, future::Future, panic::AssertUnwindSafe, time::Duration};
 
-/// The outcome of work that may take `limit`.
+/// Runs `work`; a timeout or a panic becomes a retryable failure.
 pub(crate) async fn with_timeout<T>(limit: Duration, work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
     match tokio::time::timeout(limit, AssertUnwindSafe(work).catch_unwind()).await {
         Ok(Ok(outcome)) => outcome,
@@ -13,7 +13,6 @@ pub(crate) async fn with_timeout<T>(limit: Duration, work: impl Future<Output = 
     }
 }
 
-/// The message of a panic.
 fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<&str>().copied();
     text.or_else(|| panic.downcast_ref::<String>().map(String::as_str)).unwrap_or("nothing")

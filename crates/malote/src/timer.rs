@@ -18,12 +18,12 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Most envelopes that are moved in one transaction.
-const MOST: u32 = 500;
+/// The most envelopes that one transaction moves.
+const MAX_BATCH: u32 = 500;
 /// The maximum poll interval, since timers set elsewhere do not wake this task.
-const IDLE: Duration = Duration::from_secs(1);
+const IDLE_POLL: Duration = Duration::from_secs(1);
 /// The poll interval while a due envelope is held back.
-const HELD: Duration = Duration::from_millis(200);
+const HELD_POLL: Duration = Duration::from_millis(200);
 
 /// Fires one service's timers in one process.
 pub(crate) struct TimerTask<S: Store> {
@@ -42,7 +42,7 @@ impl<S: TimerStore> TimerTask<S> {
     pub(crate) async fn run(&self) {
         let (mut deadlines, mut errors) = (Deadlines::default(), 0);
         while !self.heartbeat.stop().is_cancelled() {
-            let wait = match self.look(&mut deadlines).await {
+            let wait = match self.poll(&mut deadlines).await {
                 Ok(wait) => {
                     errors = 0;
                     wait
@@ -59,49 +59,49 @@ impl<S: TimerStore> TimerTask<S> {
         }
     }
 
-    /// Moves what may fire now. Returns how long to wait before the next look.
-    async fn look(&self, deadlines: &mut Deadlines) -> Result<Duration, StoreError> {
+    /// Fires the envelopes that may fire. Returns the wait until the next poll.
+    async fn poll(&self, deadlines: &mut Deadlines) -> Result<Duration, StoreError> {
         let schedule = self.service.store.due().await?;
         self.heartbeat.working();
-        let asked = async {
+        let lag_query = async {
             match schedule.due {
                 0 => Ok(None),
                 _ if self.topics.is_empty() => Ok(None),
                 _ => {
-                    let asked = self.service.transport.unread(&self.service.name, &self.topics);
-                    backlog::answer(asked, || self.heartbeat.advanced()).await
+                    let lag_query = self.service.transport.unread(&self.service.name, &self.topics);
+                    backlog::with_heartbeat(lag_query, || self.heartbeat.advanced()).await
                 }
             }
         };
-        let Some(unread) = self.heartbeat.stop().run_until_cancelled(asked).await else { return Ok(IDLE) };
+        let Some(unread) = self.heartbeat.stop().run_until_cancelled(lag_query).await else { return Ok(IDLE_POLL) };
         let at = Instant::now();
         deadlines.look(at, &schedule, unread.is_ok() && self.heartbeat.health().is_ready());
         if schedule.due == 0 {
-            return Ok(schedule.next.unwrap_or(IDLE).clamp(Duration::from_millis(1), IDLE));
+            return Ok(schedule.next.unwrap_or(IDLE_POLL).clamp(Duration::from_millis(1), IDLE_POLL));
         }
         // unknown lag does not delay timers
         let unread = unread.ok().flatten().unwrap_or_default();
         match deadlines.firing(at, &schedule, &unread) {
             Some(firing) => self.fire(firing).await,
-            None => Ok(HELD),
+            None => Ok(HELD_POLL),
         }
     }
 
     async fn fire(&self, Firing { until, most }: Firing) -> Result<Duration, StoreError> {
         let mut left = most.unwrap_or(u64::MAX);
         while left > 0 {
-            let most = u32::try_from(left).unwrap_or(MOST).min(MOST);
+            let most = u32::try_from(left).unwrap_or(MAX_BATCH).min(MAX_BATCH);
             let fired = self.service.store.fire_until(until, most).await?;
             self.heartbeat.advanced();
             metrics::counter!("malote_scheduled_fired_total", "service" => self.service.name.to_string())
                 .increment(fired.moved.into());
             if fired.moved < most {
-                let next = fired.next.unwrap_or(IDLE);
-                return Ok(if next.is_zero() { HELD } else { next.min(IDLE) });
+                let next = fired.next.unwrap_or(IDLE_POLL);
+                return Ok(if next.is_zero() { HELD_POLL } else { next.min(IDLE_POLL) });
             }
             left -= u64::from(fired.moved);
         }
-        Ok(IDLE)
+        Ok(IDLE_POLL)
     }
 }
 
@@ -132,7 +132,7 @@ mod tests {
         for (most, left) in [(Some(3), 1197), (Some(700), 497), (None, 0)] {
             let wait = timer.fire(Firing { until: chrono::Utc::now(), most }).await.expect("fired");
             assert_eq!(store.scheduled(2000).await.expect("listed").len(), left);
-            assert_eq!(wait, IDLE);
+            assert_eq!(wait, IDLE_POLL);
         }
     }
 }

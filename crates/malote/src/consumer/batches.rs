@@ -1,11 +1,11 @@
-//! Messages that a [`BatchHandler`](malote_core::BatchHandler) takes together.
+//! Groups the messages that a [`BatchHandler`](malote_core::BatchHandler) takes in one call.
 //!
 //! ```text
 //!   a1 b1 a2 b2 a3      a: handled in batches, b: one by one; numbers: keys
 //!   a1 a2 a3│b1 b2      brought together where that leaves the order of each key
 //! ```
 //!
-//! When a batch fails, halves of it are run until the message is found that cannot be handled.
+//! When a batch fails, it is bisected until the failing message is found.
 
 use super::{
     route::{RoutedMessage, Target},
@@ -14,43 +14,44 @@ use super::{
 use malote_core::Store;
 use std::{collections::HashMap, hash::Hash};
 
-/// The messages of a transaction among which one is looked for that cannot be handled.
+/// The part of a transaction's messages that is being bisected.
 pub(super) struct Suspects {
-    /// It is before this one.
+    /// The failing message is before this index.
     end: usize,
 }
 
 impl Suspects {
-    /// One of all these messages, if any is known to fail.
+    /// Suspects the first `messages`.
     pub(super) fn first(messages: usize) -> Self {
         Self { end: messages }
     }
 
-    /// It is one of these, which failed together.
-    pub(super) fn among(&mut self, end: usize) {
+    /// The messages before `end` have failed together.
+    pub(super) fn narrow_to(&mut self, end: usize) {
         self.end = end;
     }
 
-    /// How many may run together from this one on.
-    fn most(&self, from: usize) -> usize {
+    /// How many messages may run together, starting at `from`.
+    fn max_run(&self, from: usize) -> usize {
         if from < self.end { ((self.end - from) / 2).max(1) } else { usize::MAX }
     }
 }
 
-/// Brings the messages of each type that is handled in batches together. Those of one key keep their order.
+/// Groups the messages of each batched type. Messages of one key keep their order.
 pub(super) fn gather<S: Store>(messages: Vec<RoutedMessage<'_, S>>) -> Vec<RoutedMessage<'_, S>> {
     let is_one_type = messages.windows(2).all(|pair| pair[0].kind() == pair[1].kind());
-    if is_one_type || !messages.iter().any(RoutedMessage::is_in_batches) {
+    if is_one_type || !messages.iter().any(RoutedMessage::is_batched) {
         return messages;
     }
-    let runs = runs(messages.iter().map(|it| (it.kind().filter(|_| it.is_in_batches()), it.ordering_key())));
+    let runs =
+        runs(messages.iter().map(|message| (message.kind().filter(|_| message.is_batched()), message.ordering_key())));
     let mut gathered: Vec<_> = runs.into_iter().zip(messages).collect();
     gathered.sort_by_key(|(run, _)| *run);
     gathered.into_iter().map(|(_, message)| message).collect()
 }
 
-/// In which run each message comes, given its type and its key: the last one of its type, unless something of its key
-/// comes later. What is handled one by one is of no type.
+/// Assigns each message to a run: the last run of its type, unless its key occurs in a later one. Messages that are
+/// handled one by one have no type here.
 fn runs<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) -> Vec<usize> {
     let (mut count, mut of_type, mut of_key) = (0, HashMap::new(), HashMap::new());
     let run = messages.map(|(kind, key)| {
@@ -65,15 +66,15 @@ fn runs<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) 
     run.collect()
 }
 
-/// How many messages from the first one of these on go to their handler together. `at` is its place in the transaction.
-pub(super) fn together<S: Store>(
+/// How many of the leading `members` go to their handler in one call. `at` is the first one's index in the transaction.
+pub(super) fn batch_len<S: Store>(
     members: &[BatchMember<'_, S>],
     at: usize,
     suspects: &Suspects,
     is_run: impl Fn(&BatchMember<'_, S>) -> bool,
 ) -> usize {
     let [BatchMember { message: first, .. }, others @ ..] = members else { return 0 };
-    if !first.is_in_batches() || first.has_failed() {
+    if !first.is_batched() || first.has_failed() {
         return 1;
     }
     let joins = |member: &&BatchMember<'_, S>| {
@@ -83,7 +84,7 @@ pub(super) fn together<S: Store>(
             && !message.has_failed()
             && is_run(member)
     };
-    1 + others.iter().take(suspects.most(at) - 1).take_while(joins).count()
+    1 + others.iter().take(suspects.max_run(at) - 1).take_while(joins).count()
 }
 
 #[cfg(test)]
@@ -101,12 +102,12 @@ mod tests {
     proptest! {
         #[test]
         fn each_key_keeps_its_order(messages in proptest::collection::vec((0usize..4, 0u8..5), 0..60)) {
-            let kind = |of: usize| [None, Some("a"), Some("b"), Some("c")][of];
-            let runs = runs(messages.iter().map(|(of, key)| (kind(*of), *key)));
-            for (at, (run, (of, key))) in runs.iter().zip(&messages).enumerate() {
+            let kind = |index: usize| [None, Some("a"), Some("b"), Some("c")][index];
+            let runs = runs(messages.iter().map(|(index, key)| (kind(*index), *key)));
+            for (at, (run, (index, key))) in runs.iter().zip(&messages).enumerate() {
                 for before in 0..at {
                     prop_assert!(messages[before].1 != *key || runs[before] <= *run, "{:?}", runs);
-                    prop_assert!(messages[before].0 == *of || runs[before] != *run, "{:?}", runs);
+                    prop_assert!(messages[before].0 == *index || runs[before] != *run, "{:?}", runs);
                 }
             }
         }

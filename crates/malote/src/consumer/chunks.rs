@@ -18,8 +18,8 @@ impl<S: ServiceStore> Consumer<S> {
         isolation: &mut Isolation,
     ) -> ControlFlow<(), usize> {
         loop {
-            let most = self.transaction_size().0;
-            let (chunk, isolate) = match isolation.next(most) {
+            let limit = self.transaction_size().0;
+            let (chunk, isolate) = match isolation.next(limit) {
                 NextPart::Done => return ControlFlow::Continue(0),
                 NextPart::Together(range) => (&messages[range], false),
                 NextPart::Apart(range) => (&messages[range], true),

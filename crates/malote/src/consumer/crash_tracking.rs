@@ -36,7 +36,7 @@ struct OwnedPartition {
     assignment: u64,
     /// How many of the records to come are still suspect.
     suspects: usize,
-    /// The last offset that is. Offsets tell nothing of how many records lie before them: a log may have gaps.
+    /// The last suspect offset. It cannot be computed from a count, because a log may have gaps.
     last: i64,
 }
 
@@ -82,13 +82,13 @@ impl<S: ServiceStore> Consumer<S> {
             // waiting for SQLite's write lock is no stall
             self.heartbeat.idle(taking).await.map_err(ExecutionError::from)
         };
-        let died = self.retry_store(|| Box::pin(take())).await?;
-        if died.contains(&true) && !partitions.crash_logged {
+        let crashed = self.retry_store(|| Box::pin(take())).await?;
+        if crashed.contains(&true) && !partitions.crash_logged {
             partitions.crash_logged = true;
             tracing::info!(service = %service.name, "a process had ended without a stop: what it had begun is handled with care");
         }
-        for ((partition, assignment), died) in taken.into_iter().zip(assignments).zip(died) {
-            let suspects = if died { service.settings.batch } else { 0 };
+        for ((partition, assignment), crashed) in taken.into_iter().zip(assignments).zip(crashed) {
+            let suspects = if crashed { service.settings.batch } else { 0 };
             partitions.owned.insert(partition, OwnedPartition { assignment, suspects, last: i64::MIN });
         }
         ControlFlow::Continue(())
@@ -121,7 +121,7 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
-    /// Which of these events another transaction has.
+    /// Which of these events another transaction has locked.
     async fn locked(&self, events: &[&Envelope]) -> ControlFlow<(), Vec<bool>> {
         if events.is_empty() {
             return ControlFlow::Continue(Vec::new());
@@ -156,13 +156,13 @@ impl<S: ServiceStore> Consumer<S> {
             async || self.service.store.runs_begin(&self.service.name, &refs).await.map_err(ExecutionError::from);
         let begun = self.retry_store(|| Box::pin(count())).await?;
         for (message, begun) in suspects.into_iter().zip(begun) {
-            // of one that was not in flight at a death, more than one run only means that an answer was lost
+            // unless it was in flight at a crash, a second run only means that the store's reply was lost
             message.attempt.begun = if message.isolated || message.is_effect() { begun } else { 1 };
         }
         ControlFlow::Continue(())
     }
 
-    /// Writes down that the runs of these have come to an end, whichever.
+    /// Records that the runs of these suspects have ended, whatever their outcome.
     pub(super) async fn record_run_ends<'m>(
         &self,
         tx: &mut S::Tx,

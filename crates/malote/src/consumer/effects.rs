@@ -1,4 +1,4 @@
-//! Effects: calls to the outside, with no transaction open.
+//! Effects: calls to external services, with no transaction open.
 //!
 //! ```text
 //!   known, or behind? ──neither──▶ call(event, key) ──▶ BEGIN · admit · record its result         · COMMIT
@@ -28,11 +28,11 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let key = self.idempotency_key(envelope).await?;
         let called = self.instrumented(envelope, &[], effect.call(envelope, key)).await;
-        *message.call_result() = Some(called.map_err(|error| ExecutionError::Handler(error.of_call()))?);
+        *message.call_result() = Some(called.map_err(|error| ExecutionError::Handler(error.without_conflict()))?);
         Ok(())
     }
 
-    /// Whether an event is new and its lane free. That of a parked message was claimed.
+    /// Whether the event is new and its lane free. A parked message's lane is claimed already.
     async fn is_call_due(&self, message: &RoutedMessage<'_, S>, envelope: &Envelope) -> Result<bool, ExecutionError> {
         if message.is_parked() {
             return Ok(true);
@@ -47,8 +47,8 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(!is_known && lanes.get(&message.lane) != Some(&LaneState::Busy))
     }
 
-    /// The same for every attempt, and another for an event of another source with the same id. Which source has the plain
-    /// id is committed before the call, since the process may die during it.
+    /// The key is the same for every attempt, and differs between sources that use the same event id. Which source owns
+    /// the plain id is committed before the call, since the process may die during it.
     async fn idempotency_key(&self, envelope: &Envelope) -> Result<IdempotencyKey, ExecutionError> {
         let name = &self.service.name;
         let mut id = envelope.id;

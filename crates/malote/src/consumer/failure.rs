@@ -35,9 +35,9 @@ pub(super) enum ExecutionError {
 pub(super) struct HandlerError {
     pub(super) class: Class,
     pub(super) why: String,
-    /// The wait before the next attempt, where the handler asked for one: then this was no attempt.
+    /// The delay that the handler asked for. A deferral does not count as an attempt.
     defer: Option<Duration>,
-    /// Whether only this process cannot handle it.
+    /// Whether this process lacks code that another one has.
     lacking: bool,
 }
 
@@ -93,17 +93,17 @@ impl ExecutionError {
 
 impl From<StoreError> for HandlerError {
     fn from(error: StoreError) -> Self {
-        Self::of_class(error.class, &Failure::from(error).to_string())
+        Self::new(error.class, &Failure::from(error).to_string())
     }
 }
 
 impl HandlerError {
-    pub(super) fn of_class(class: Class, why: &str) -> Self {
+    pub(super) fn new(class: Class, why: &str) -> Self {
         Self { class, why: cut_reason(why), defer: None, lacking: false }
     }
 
-    /// What a handler returned.
-    pub(super) fn of<S: Store>(store: &S, failure: Failure) -> Self {
+    /// Classifies the failure that a handler returned.
+    pub(super) fn from_failure<S: Store>(store: &S, failure: Failure) -> Self {
         let why = cut_reason(&failure.to_string());
         let lacking = matches!(failure, Failure::Lacking { .. });
         let (class, defer) = match failure {
@@ -115,8 +115,8 @@ impl HandlerError {
         Self { class, why, defer, lacking }
     }
 
-    /// The same of a call to the outside: that is not made again at once, whatever it met.
-    pub(super) fn of_call(self) -> Self {
+    /// For an effect's call, which is never repeated at once: a conflict counts as a transient failure.
+    pub(super) fn without_conflict(self) -> Self {
         match self.class {
             Class::Conflict => Self { class: Class::Transient, ..self },
             _ => self,
@@ -125,14 +125,14 @@ impl HandlerError {
 
     /// This process has no handler for the message, and another one of the service has.
     pub(super) fn unhandled(kind: &str) -> Self {
-        let error = Self::of_class(Class::Unhandled, &format!("waits for a process that handles {kind}"));
-        Self { defer: Some(releases::AGAIN), lacking: true, ..error }
+        let error = Self::new(Class::Unhandled, &format!("waits for a process that handles {kind}"));
+        Self { defer: Some(releases::RECHECK_AFTER), lacking: true, ..error }
     }
 
-    /// Why a message is given up, if it is: `begun` runs of it have begun and not ended, the next one included.
+    /// The error for a message past the crash limit. `begun` counts its unfinished runs, including the next one.
     pub(super) fn after_crashes(begun: u32) -> Option<Self> {
         let why = || format!("the process died {} times while it handled this, or stood still", begun - 1);
-        (begun > MAX_CRASHES).then(|| Self::of_class(Class::Final, &why()))
+        (begun > MAX_CRASHES).then(|| Self::new(Class::Final, &why()))
     }
 
     pub(super) fn is_conflict(&self) -> bool {
@@ -141,22 +141,22 @@ impl HandlerError {
 }
 
 impl FailureAction {
-    /// Whether what comes behind the message waits for it.
+    /// Whether later messages of the lane must wait.
     pub(super) fn blocks_lane(&self) -> bool {
         matches!(self, Self::Retry(_) | Self::DeadLetter { hold: true, .. })
     }
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Why a message is not even tried, if so.
+    /// The failure of a message that cannot even be attempted.
     pub(super) fn precondition_failure(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         match &message.target {
-            Target::Unreadable(why) => Some(HandlerError::of_class(Class::Final, why)),
+            Target::Unreadable(why) => Some(HandlerError::new(Class::Final, why)),
             _ => HandlerError::after_crashes(message.attempt.begun).or_else(|| self.lacks_handler(message)),
         }
     }
 
-    /// What becomes of a message after an attempt that failed.
+    /// Decides between a retry and a dead letter, after a failed attempt.
     pub(super) fn decide(
         &self,
         message: &RoutedMessage<'_, S>,
@@ -193,7 +193,7 @@ impl<S: ServiceStore> Consumer<S> {
                 FailureAction::Retry(RetryState { class: error.class, error: why.clone(), attempts, history, wait })
             }
             Next::GiveUp => {
-                // runs that ended with their process count here, though not for the policy
+                // crashed runs count here, though not for the policy
                 let attempts = attempts.max(attempt.begun.saturating_sub(1)).max(1);
                 tracing::warn!(
                     service = %name, event, r#type, key, correlation_id, attempts,
@@ -201,7 +201,7 @@ impl<S: ServiceStore> Consumer<S> {
                 );
                 let dead = message.dead_letter(name, admitted, error, attempts, history);
                 FailureAction::DeadLetter {
-                    // one that was parked has a key, also where this release cannot read it
+                    // a parked message has a key, even if this release cannot read it
                     hold: policy.then == Then::Hold && (dead.key.is_some() || message.is_parked()),
                     dead: Box::new(dead),
                 }
@@ -209,7 +209,7 @@ impl<S: ServiceStore> Consumer<S> {
         }
     }
 
-    /// Tells the saga that sent a command which is given up: no answer will come.
+    /// The notice that tells a saga that its command is a dead letter, so that no answer will come.
     pub(super) fn saga_notice(
         &self,
         tx: &mut S::Tx,
@@ -217,8 +217,8 @@ impl<S: ServiceStore> Consumer<S> {
         dead: &DeadLetter,
     ) -> Option<Envelope> {
         let envelope = message.envelope()?;
-        let answers = self.service.routes.get(&envelope.kind)?.answers.as_deref();
-        let (notice, attributes) = crate::saga::given_up(envelope, answers, dead.class, &dead.reason)?;
+        let reply_to = self.service.routes.get(&envelope.kind)?.reply_to.as_deref();
+        let (notice, attributes) = crate::saga::given_up(envelope, reply_to, dead.class, &dead.reason)?;
         tx.sealer().cause = cause_of(envelope);
         crate::saga::seal(tx, notice, attributes).ok()
     }
@@ -254,7 +254,7 @@ impl<S: ServiceStore> Consumer<S> {
         self.stalled(&unavailable, wait).await.map_continue(|()| None)
     }
 
-    /// Does something with the store until it works; breaks when told to stop before.
+    /// Retries a store operation until it succeeds. Breaks on shutdown.
     pub(super) async fn retry_store<'a, T>(
         &'a self,
         mut work: impl FnMut() -> BoxFuture<'a, Result<T, ExecutionError>>,
@@ -272,7 +272,7 @@ impl<S: ServiceStore> Consumer<S> {
         }
     }
 
-    /// Reports that the store is unavailable, and waits; breaks when told to stop.
+    /// Reports that the store is unavailable, and waits. Breaks on shutdown.
     async fn stalled(&self, unavailable: &ExecutionError, wait: Duration) -> ControlFlow<()> {
         tracing::warn!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", unavailable.why());
         self.heartbeat.failing(unavailable.why());

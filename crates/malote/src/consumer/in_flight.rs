@@ -5,8 +5,8 @@
 //!                   └──▶ effects, and what comes behind one in its lane ──▶ steps, side by side ──▶ done one by one
 //! ```
 //!
-//! A call that takes long holds up its own lane and nothing else. What is done is acknowledged up to the
-//! oldest record that is not, so a process that dies leaves no more behind than one batch of a partition.
+//! A slow call blocks only its own lane. Records are acknowledged up to the oldest unfinished one, so a crash leaves at
+//! most one batch per partition to redeliver.
 
 use super::{
     Consumer, batches,
@@ -24,10 +24,10 @@ use std::{
     time::Instant,
 };
 
-/// How many batches may be open in all partitions together: what is taken is in memory.
+/// How many batches may be unacknowledged over all partitions, which bounds memory.
 pub(crate) const BATCHES: usize = 16;
 
-/// What has been taken and is not acknowledged.
+/// The records that are received and not yet acknowledged.
 pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
     shards: Shards<RoutedMessage<'c, S>>,
@@ -39,7 +39,7 @@ pub(super) struct InFlight<'c, S: Store> {
     has_suspects: bool,
     /// Whether the consumer is ending: no batch begins any more.
     is_closed: bool,
-    /// The keys of which an effect is in flight, with what came since, and waits.
+    /// The keys with an effect in flight, each with the messages queued behind it.
     lanes: HashMap<Lane, Vec<RoutedMessage<'c, S>>>,
     steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
     pub(super) progress: Progress,
@@ -51,11 +51,11 @@ struct Batch<'c, S: Store> {
     handlers: Vec<RoutedMessage<'c, S>>,
     isolation: Isolation,
     committed: usize,
-    /// They start when all handlers are committed: some may be of their keys.
+    /// These start once all handlers have committed, since those may have the same keys.
     lanes: Vec<Lane>,
 }
 
-/// A step has ended, with how many messages it has committed, or because the consumer was told to stop.
+/// A finished step: with the number of messages it committed, or broken off by a shutdown.
 enum FinishedStep<'c, S: Store> {
     Transaction(Batch<'c, S>, ControlFlow<(), usize>),
     /// With the messages that it began with.
@@ -63,7 +63,7 @@ enum FinishedStep<'c, S: Store> {
 }
 
 impl<'c, S: ServiceStore> InFlight<'c, S> {
-    pub(super) fn of(consumer: &'c Consumer<S>) -> Self {
+    pub(super) fn new(consumer: &'c Consumer<S>) -> Self {
         let shards = Shards::new(consumer.service.store.parallel());
         let (unfinished, transactions, has_suspects, is_closed, lanes, steps, progress) = Default::default();
         Self { consumer, shards, unfinished, transactions, has_suspects, is_closed, lanes, steps, progress }
@@ -72,10 +72,10 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     /// Returns the partitions to pause (those with half a batch unacknowledged), and how many records may be fetched of the
     /// others. No partition has more than one batch unacknowledged: that many are suspects after a crash.
     pub(super) fn fetch_limits(&self) -> (Vec<(String, i32)>, usize) {
-        let most = self.consumer.service.settings.batch;
-        let (full, open) = self.progress.full((most / 2).max(1));
-        let all = self.progress.open() >= most * BATCHES;
-        (full, if all { 0 } else { most - open })
+        let limit = self.consumer.service.settings.batch;
+        let (full, open) = self.progress.full((limit / 2).max(1));
+        let all = self.progress.open() >= limit * BATCHES;
+        (full, if all { 0 } else { limit - open })
     }
 
     /// Whether the shards can use more messages. Suspects end first: their runs and locks would pass for the previous owner's.
@@ -131,8 +131,8 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         Some(Batch { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, lanes })
     }
 
-    /// Keeps back effects, what runs alone, what is locked, and what comes behind any of these in its lane. Returns the
-    /// others, which are handled at once, and the lanes that start after them.
+    /// Moves effects, isolated and locked messages, and whatever follows them under the same key, to lanes. Returns the
+    /// other messages, which run at once, and the lanes that start after them.
     fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
         let (mut handlers, mut lanes) = (Vec::with_capacity(batch.len()), Vec::new());
         for message in batch {
@@ -163,8 +163,8 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         }));
     }
 
-    /// What a step has committed is done, and what waited for it goes on. At a stop the rest stays unacknowledged, and is
-    /// delivered again.
+    /// Marks a step's committed messages as done, and starts what waited for it. On shutdown the rest stays
+    /// unacknowledged, and is redelivered.
     fn ended(&mut self, step: FinishedStep<'c, S>) {
         self.transactions -= usize::from(matches!(step, FinishedStep::Transaction(..)));
         match step {
@@ -205,7 +205,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         messages.iter().filter_map(|message| message.place.as_ref()).for_each(|place| self.progress.done(place));
     }
 
-    /// Waits for the end of a step, and takes note of all that have ended; false if none is in flight.
+    /// Waits for a step to finish, and processes all finished ones. False if none is in flight.
     pub(super) async fn next_ended(&mut self) -> bool {
         let Some(step) = self.steps.next().await else { return false };
         self.ended(step);
@@ -223,7 +223,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
 
     /// Awaits `work`, and keeps what is in flight going meanwhile.
     pub(super) async fn poll_during<T>(&mut self, work: impl Future<Output = T>) -> T {
-        // on the heap: a future that is pinned where it was passed to is there twice
+        // boxed: a future pinned on the stack would take its space twice
         let mut work = Box::pin(work);
         loop {
             tokio::select! {

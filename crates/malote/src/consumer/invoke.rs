@@ -55,7 +55,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
             Target::Effect(envelope, _) => self.record_call(tx, message, envelope).await.map(|events| vec![events]),
             Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
-            Target::Unreadable(why) => Err(HandlerError::of_class(Class::Final, why)),
+            Target::Unreadable(why) => Err(HandlerError::new(Class::Final, why)),
         };
         // many slow handlers in one transaction are no stall
         self.heartbeat.advanced();
@@ -70,10 +70,10 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> Result<Vec<Envelope>, HandlerError> {
         tx.sealer().cause = cause_of(envelope);
         let record = message.call_result().take();
-        let record = record.ok_or_else(|| HandlerError::of_class(Class::Conflict, "its call is still to be made"))?;
+        let record = record.ok_or_else(|| HandlerError::new(Class::Conflict, "its call is still to be made"))?;
         // not the effect's own deadline: missing a short one here would repeat the call
         let recorded = with_timeout(self.service.longest().max(MIN_STATEMENT_TIMEOUT), record(tx)).await;
-        recorded.map_err(|failure| HandlerError::of(&self.service.store, failure))
+        recorded.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))
     }
 
     /// Wraps a handler or a call in the service's guard, its deadline, the message's trace, and metrics. `others` are the
@@ -95,7 +95,7 @@ impl<S: ServiceStore> Consumer<S> {
             with_timeout(deadline, work).await
         };
         let outcome = guarded.instrument(span.clone()).await;
-        let outcome = outcome.map_err(|failure| HandlerError::of(&self.service.store, failure));
+        let outcome = outcome.map_err(|failure| HandlerError::from_failure(&self.service.store, failure));
         let error = outcome.as_ref().err().map(|error| error.class);
         if let Some(class) = error {
             span.record("error.type", class.as_str());

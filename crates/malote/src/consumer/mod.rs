@@ -73,7 +73,7 @@ pub(crate) struct Consumer<S: Store> {
     /// Lets one crash suspect run at a time, so that the next crash names its cause.
     suspect_permit: Semaphore,
     transaction_size: Mutex<TransactionSize>,
-    /// Whether transactions have conflicted since a batch ended last.
+    /// Whether transactions have conflicted since the last batch ended.
     had_conflict: AtomicBool,
     releases: Releases,
 }
@@ -135,10 +135,10 @@ impl<S: ServiceStore> Consumer<S> {
         self.begin_within(Duration::MAX).await
     }
 
-    /// Begins a transaction whose statements time out after `most`, or after the longest handler deadline.
-    async fn begin_within(&self, most: Duration) -> Result<S::Tx, StoreError> {
-        let most = self.service.longest().max(MIN_STATEMENT_TIMEOUT).min(most);
-        let begun = self.service.store.begin_bounded(self.outbox.sealer(Cause::default()), most);
+    /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
+    async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
+        let limit = self.service.longest().max(MIN_STATEMENT_TIMEOUT).min(limit);
+        let begun = self.service.store.begin_bounded(self.outbox.sealer(Cause::default()), limit);
         // waiting for SQLite's write lock is no stall
         self.heartbeat.idle(begun).await
     }

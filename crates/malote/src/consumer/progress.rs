@@ -1,9 +1,9 @@
-//! How far each partition is: what may be acknowledged while records before it are still in flight.
+//! Tracks which offsets of each partition may be acknowledged, while records finish out of order.
 
 use malote_core::RecordOffset;
 use std::collections::{HashMap, VecDeque};
 
-/// What was taken of each partition, by topic and number, from the oldest record that is not done.
+/// The received records of each partition, from the oldest unfinished one on.
 #[derive(Default)]
 pub(super) struct Progress(HashMap<(String, i32), PartitionRecords>);
 
@@ -23,58 +23,57 @@ impl Progress {
     pub(super) fn received(&mut self, place: &RecordOffset) {
         let at = (place.topic.clone(), place.partition);
         let assignment = place.assignment;
-        let taken = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
-        let follows = taken.records.back().is_none_or(|last| last.offset < place.offset);
-        if taken.assignment != assignment || !follows {
-            *taken = PartitionRecords { assignment, records: VecDeque::new() };
+        let tracked = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
+        let follows = tracked.records.back().is_none_or(|last| last.offset < place.offset);
+        if tracked.assignment != assignment || !follows {
+            *tracked = PartitionRecords { assignment, records: VecDeque::new() };
         }
-        taken.records.push_back(TrackedRecord { offset: place.offset, done: false });
+        tracked.records.push_back(TrackedRecord { offset: place.offset, done: false });
     }
 
     /// A record is done; one of a former assignment is ignored.
     pub(super) fn done(&mut self, place: &RecordOffset) {
-        let Some(taken) = self.0.get_mut(&(place.topic.clone(), place.partition)) else { return };
-        if taken.assignment == place.assignment
-            && let Ok(at) = taken.records.binary_search_by_key(&place.offset, |record| record.offset)
+        let Some(tracked) = self.0.get_mut(&(place.topic.clone(), place.partition)) else { return };
+        if tracked.assignment == place.assignment
+            && let Ok(at) = tracked.records.binary_search_by_key(&place.offset, |record| record.offset)
         {
-            taken.records[at].done = true;
+            tracked.records[at].done = true;
         }
     }
 
-    /// The last offset of each partition up to which everything is done. From now on these records are not open any more.
+    /// Removes each partition's leading finished records, and returns the last offset of each.
     pub(super) fn take_acknowledgeable(&mut self) -> Vec<RecordOffset> {
-        let settled = self.0.iter().filter_map(|((topic, partition), taken)| {
-            let last = taken.records.iter().take_while(|record| record.done).last();
-            let (topic, assignment) = (topic.clone(), taken.assignment);
+        let settled = self.0.iter().filter_map(|((topic, partition), tracked)| {
+            let last = tracked.records.iter().take_while(|record| record.done).last();
+            let (topic, assignment) = (topic.clone(), tracked.assignment);
             Some(RecordOffset { topic, partition: *partition, offset: last?.offset, assignment })
         });
         let settled = settled.collect();
-        for taken in self.0.values_mut() {
-            while taken.records.pop_front_if(|record| record.done).is_some() {}
+        for tracked in self.0.values_mut() {
+            while tracked.records.pop_front_if(|record| record.done).is_some() {}
         }
-        self.0.retain(|_, taken| !taken.records.is_empty());
+        self.0.retain(|_, tracked| !tracked.records.is_empty());
         settled
     }
 
-    /// The partitions with `from` or more open records, from the oldest that is not done to the last that was
-    /// taken; and the most that are open of any other.
+    /// Returns the partitions with at least `from` unacknowledged records, and the highest count among the others.
     pub(super) fn full(&self, from: usize) -> (Vec<(String, i32)>, usize) {
-        let (full, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|(_, taken)| taken.records.len() >= from);
+        let (full, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|(_, tracked)| tracked.records.len() >= from);
         let mut full: Vec<_> = full.into_iter().map(|(at, _)| at.clone()).collect();
         full.sort_unstable();
-        (full, others.into_iter().map(|(_, taken)| taken.records.len()).max().unwrap_or(0))
+        (full, others.into_iter().map(|(_, tracked)| tracked.records.len()).max().unwrap_or(0))
     }
 
-    /// Whether some partition has `from` or more records open of which the first is done.
+    /// Whether some partition has at least `from` unacknowledged records, the first of them done.
     pub(super) fn has_acknowledgeable(&self, from: usize) -> bool {
         self.0
             .values()
-            .any(|taken| taken.records.len() >= from && taken.records.front().is_some_and(|first| first.done))
+            .any(|tracked| tracked.records.len() >= from && tracked.records.front().is_some_and(|first| first.done))
     }
 
-    /// How many records are open in all.
+    /// The number of unacknowledged records.
     pub(super) fn open(&self) -> usize {
-        self.0.values().map(|taken| taken.records.len()).sum()
+        self.0.values().map(|tracked| tracked.records.len()).sum()
     }
 }
 
@@ -95,7 +94,7 @@ mod tests {
     fn nothing_is_settled_past_the_oldest_that_is_not_done() {
         let mut random = fastrand::Rng::with_seed(7);
         for _ in 0..300 {
-            let (mut progress, mut open, mut told) = (Progress::default(), BTreeSet::new(), BTreeMap::new());
+            let (mut progress, mut open, mut acknowledged) = (Progress::default(), BTreeSet::new(), BTreeMap::new());
             let mut next = [0, 100];
             for _ in 0..200 {
                 let partition = random.i32(0..2);
@@ -108,8 +107,8 @@ mod tests {
                     open.remove(&one);
                     progress.done(&place(one.0, one.1, 1));
                 }
-                told.extend(settled(&mut progress));
-                for (partition, offset) in &told {
+                acknowledged.extend(settled(&mut progress));
+                for (partition, offset) in &acknowledged {
                     let oldest = open.iter().find(|one| one.0 == *partition);
                     assert!(oldest.is_none_or(|oldest| offset < &oldest.1), "{offset} with {oldest:?} in flight");
                 }
@@ -117,8 +116,8 @@ mod tests {
             for one in open {
                 progress.done(&place(one.0, one.1, 1));
             }
-            told.extend(settled(&mut progress));
-            for (partition, last) in told {
+            acknowledged.extend(settled(&mut progress));
+            for (partition, last) in acknowledged {
                 assert_eq!(last, next[partition as usize], "all done, all settled");
             }
             assert_eq!(progress.open(), 0);

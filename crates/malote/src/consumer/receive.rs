@@ -17,7 +17,7 @@ const ACK_INTERVAL: Duration = Duration::from_millis(100);
 impl<S: ServiceStore> Consumer<S> {
     /// Receives until it is stopped or the transport fails, then finishes what is in flight.
     pub(super) async fn receive(&self, subscription: &mut dyn Subscription) -> Result<(), TransportError> {
-        let mut in_flight = InFlight::of(self);
+        let mut in_flight = InFlight::new(self);
         let receiving = async {
             let ended = self.receive_batches(subscription, &mut in_flight).await;
             in_flight.close().await;

@@ -1,4 +1,5 @@
-//! Types that this process has no handler for: another release's, or other services' affair.
+//! Event types that this process has no handler for. They belong to another release of the service, or to other
+//! services.
 //!
 //! ```text
 //!   handled here ──────────────────────────────▶ handled
@@ -6,9 +7,9 @@
 //!   none does ─────────────────────────────────▶ passed over; or given up, if it was parked
 //! ```
 //!
-//! Each process writes down what it handles before it takes its first message. What others handle is looked up when such
-//! a type comes, and is good for a moment: passing over what is not ours costs next to nothing. A release that begins
-//! beside others waits for longer than that.
+//! Each process announces its types before it takes its first message. The types of other releases are looked up when
+//! an unknown one arrives, and cached briefly, so that skipping foreign messages is cheap. A new release waits for
+//! those caches to expire.
 
 use super::{
     Consumer,
@@ -26,45 +27,44 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long what is known of the releases is good.
-const GOOD: Duration = Duration::from_millis(500);
+/// How long the cached releases are valid.
+const CACHE_TTL: Duration = Duration::from_millis(500);
 /// How long it takes until all processes know of a release.
-const KNOWN: Duration = Duration::from_secs(1);
-/// Between two times of saying what this process handles.
-const SAID: Duration = Duration::from_secs(60);
-/// Between two looks for what waits for this process.
-const LOOK: Duration = Duration::from_secs(3);
-/// What waits for another release is looked at by all processes after this: no release may handle it by then.
-pub(super) const AGAIN: Duration = Duration::from_secs(600);
+const PROPAGATION_TIME: Duration = Duration::from_secs(1);
+/// How often this process announces its types.
+const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
+/// How often this process looks for messages that others had no handler for.
+const CLAIM_INTERVAL: Duration = Duration::from_secs(3);
+/// When a message that waits for another release is checked again: that release may be gone by then.
+pub(super) const RECHECK_AFTER: Duration = Duration::from_secs(600);
 
 /// What this process knows of the releases of its service.
 #[derive(Default)]
-pub(super) struct Releases(Mutex<Known>);
+pub(super) struct Releases(Mutex<ReleaseCache>);
 
 #[derive(Default)]
-struct Known {
+struct ReleaseCache {
     releases: Vec<Release>,
-    /// When they were asked for.
-    since: Option<Instant>,
-    /// When this process last said what it handles.
-    said: Option<Instant>,
-    /// When it last looked for what waits for it.
-    looked: Option<Instant>,
+    fetched: Option<Instant>,
+    /// When this process last announced its types.
+    announced: Option<Instant>,
+    /// When it last claimed unhandled messages.
+    claimed: Option<Instant>,
 }
 
 impl Releases {
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, ReleaseCache> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Known {
-    fn is_good(&self) -> bool {
-        self.since.is_some_and(|since| since.elapsed() < GOOD)
+impl ReleaseCache {
+    fn is_fresh(&self) -> bool {
+        self.fetched.is_some_and(|fetched| fetched.elapsed() < CACHE_TTL)
     }
 }
 
-/// Whether it is time again.
+/// Whether `every` has passed since `last`; if so, resets `last`.
 fn is_due(last: &mut Option<Instant>, every: Duration) -> bool {
     let due = last.is_none_or(|last| last.elapsed() >= every);
     if due {
@@ -74,20 +74,20 @@ fn is_due(last: &mut Option<Instant>, every: Duration) -> bool {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Says what this process handles, and waits until those of other releases know. Breaks when told to stop before.
+    /// Announces this process's types, and waits until other releases have seen them. Breaks on shutdown.
     pub(super) async fn announce_release(&self) -> ControlFlow<()> {
         self.retry_store(|| Box::pin(self.record_release())).await?;
-        self.retry_store(|| Box::pin(self.look_for_releases())).await?;
+        self.retry_store(|| Box::pin(self.refresh_releases())).await?;
         self.record_retry_limits().await;
-        let (own, mut age, mut others) = (Release::id(&self.service.types()), KNOWN, false);
+        let (own, mut age, mut others) = (Release::id(&self.service.types()), PROPAGATION_TIME, false);
         for release in &self.releases.known().releases {
             match Release::id(&release.types) == own {
                 true => age = release.age,
                 false => others |= release.silent < Release::AT_WORK,
             }
         }
-        if others && age < KNOWN {
-            let known = self.stop.run_until_cancelled(tokio::time::sleep(KNOWN - age)).await;
+        if others && age < PROPAGATION_TIME {
+            let known = self.stop.run_until_cancelled(tokio::time::sleep(PROPAGATION_TIME - age)).await;
             return known.map_or(ControlFlow::Break(()), ControlFlow::Continue);
         }
         ControlFlow::Continue(())
@@ -107,14 +107,14 @@ impl<S: ServiceStore> Consumer<S> {
         let own = ConsumerProcess { host: this.host, pid: this.pid, seen: now }.setting();
         store.keep_settings(&own.0, std::slice::from_ref(&own)).await?;
         for (name, seen) in store.settings(ConsumerProcess::PREFIX).await? {
-            if seen < (now - 3 * SAID).timestamp() {
+            if seen < (now - 3 * ANNOUNCE_INTERVAL).timestamp() {
                 store.keep_settings(&name, &[]).await?;
             }
         }
         Ok(())
     }
 
-    /// For people who look; nothing depends on it.
+    /// Informational, for operators.
     async fn record_retry_limits(&self) {
         let (name, limits) = (&self.service.name, self.service.retry_limits());
         if let Err(error) = self.service.store.keep_settings(&RetryLimits::prefix_of(name), &limits).await {
@@ -122,46 +122,46 @@ impl<S: ServiceStore> Consumer<S> {
         }
     }
 
-    /// Asks what the releases handle, unless what is known is good.
-    pub(super) async fn look_for_releases(&self) -> Result<(), ExecutionError> {
-        if self.releases.known().is_good() {
+    /// Reloads the releases, unless the cache is fresh.
+    pub(super) async fn refresh_releases(&self) -> Result<(), ExecutionError> {
+        if self.releases.known().is_fresh() {
             return Ok(());
         }
-        let since = Some(Instant::now());
+        let fetched = Some(Instant::now());
         let releases = self.service.store.releases(&self.service.name).await?;
         let mut known = self.releases.known();
-        (known.releases, known.since) = (releases, since);
+        (known.releases, known.fetched) = (releases, fetched);
         Ok(())
     }
 
-    /// Whether a message that came is for this service, by what was looked up just now.
+    /// Whether some release of this service handles the message, according to the cache.
     pub(super) fn is_ours(&self, message: &RoutedMessage<'_, S>) -> bool {
         let Some(kind) = message.unhandled() else { return true };
         Release::handle(&self.releases.known().releases, kind)
     }
 
-    /// Why a parked message is not tried here, if there is no handler for it. Where it is not known by now whether
-    /// another release has one, it waits.
+    /// The failure of a parked message that has no handler here. It becomes a dead letter only if a fresh cache shows
+    /// that no release handles it.
     pub(super) fn lacks_handler(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         let kind = message.unhandled()?;
         let known = self.releases.known();
-        let given_up = known.is_good() && !Release::handle(&known.releases, kind);
+        let given_up = known.is_fresh() && !Release::handle(&known.releases, kind);
         Some(match given_up {
-            true => HandlerError::of_class(Class::Final, &format!("{} has no handler for {kind}", self.service.name)),
+            true => HandlerError::new(Class::Final, &format!("{} has no handler for {kind}", self.service.name)),
             false => HandlerError::unhandled(kind),
         })
     }
 
-    /// Claims what other processes had no handler for, every few seconds; none where nothing waits for this one.
+    /// Every few seconds, claims messages that other processes had no handler for. `None` if there are none.
     pub(super) async fn claim_unhandled(&self, ask: &ClaimDue) -> Result<Option<Due>, ExecutionError> {
-        let (look, say) = {
+        let (claim, announce) = {
             let mut known = self.releases.known();
-            (is_due(&mut known.looked, LOOK), is_due(&mut known.said, SAID))
+            (is_due(&mut known.claimed, CLAIM_INTERVAL), is_due(&mut known.announced, ANNOUNCE_INTERVAL))
         };
-        if say {
+        if announce {
             self.record_release().await?;
         }
-        if !look {
+        if !claim {
             return Ok(None);
         }
         let due = self.service.store.claim_unhandled(&self.service.name, &self.service.types(), ask).await?;
@@ -169,7 +169,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(None);
         }
         // there may be more
-        self.releases.known().looked = None;
+        self.releases.known().claimed = None;
         Ok(Some(Due { next: Some(Duration::ZERO), ..due }))
     }
 }

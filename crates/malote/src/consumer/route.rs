@@ -17,21 +17,21 @@ use std::{
     time::Duration,
 };
 
-/// What came in a batch.
+/// The routed records of one fetch.
 pub(super) struct RoutedBatch<'s, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
     /// Records that are meant for other consumers.
     pub(super) ignored: Vec<RecordOffset>,
 }
 
-/// A record, and what it is for.
+/// A record, with its handler and its lane.
 pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) target: Target<'s, S>,
-    /// Where it lay in its topic; none for one that was parked.
+    /// Its topic, partition and offset; `None` for a parked message.
     pub(super) place: Option<RecordOffset>,
-    /// What a parked one is called in the store.
+    /// A parked message's name in the store.
     parked_as: String,
-    /// Where it waits when it fails, and what comes behind it.
+    /// Where it is parked if it fails.
     pub(super) lane: Lane,
     /// Whether it may have crashed its partition's previous owner.
     pub(super) suspect: bool,
@@ -58,7 +58,7 @@ pub(super) enum Target<'s, S: Store> {
     Unreadable(String),
 }
 
-/// Which attempt at a message is the next one, and what came before.
+/// The next attempt at a message, and its earlier failures.
 pub(super) struct AttemptInfo {
     /// From 1.
     pub(super) number: u32,
@@ -80,13 +80,13 @@ impl<S: ServiceStore> Consumer<S> {
         let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for delivery in deliveries {
             let suspect = partitions.is_suspect(&delivery.place);
-            match RoutedMessage::of(&self.service, delivery) {
+            match RoutedMessage::delivered(&self.service, delivery) {
                 Ok(message) => messages.push(RoutedMessage { suspect, ..message }),
                 Err(place) => ignored.push(place),
             }
         }
         if messages.iter().any(|message| message.unhandled().is_some()) {
-            self.retry_store(|| Box::pin(self.look_for_releases())).await?;
+            self.retry_store(|| Box::pin(self.refresh_releases())).await?;
             let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
             ignored.extend(others.into_iter().filter_map(|message| message.place));
             messages = ours;
@@ -97,26 +97,26 @@ impl<S: ServiceStore> Consumer<S> {
 }
 
 impl<'s, S: Store> RoutedMessage<'s, S> {
-    /// Finds what a delivery is for; only its place if it is meant for another consumer alone.
-    fn of(service: &'s Service<S>, delivery: Delivery) -> Result<Self, RecordOffset> {
+    /// Routes a delivery. Returns only its offset if it is addressed to another consumer.
+    fn delivered(service: &'s Service<S>, delivery: Delivery) -> Result<Self, RecordOffset> {
         let Delivery { place, record } = delivery;
-        let target = Target::of(service, &place.topic, &record);
+        let target = Target::resolve(service, &place.topic, &record);
         let only_for = target.envelope().and_then(|e| e.headers.iter().find(|(name, _)| name == ONLY_FOR));
         if only_for.is_some_and(|(_, consumer)| **consumer != *service.name) {
             return Err(place);
         }
         // an unreadable record has a lane to itself
-        let key = target.envelope().map_or_else(|| in_words(&place), |envelope| service.lane_key(envelope));
+        let key = target.envelope().map_or_else(|| describe_offset(&place), |envelope| service.lane_key(envelope));
         let lane = Lane { topic: place.topic.clone(), key };
         let attempt = AttemptInfo { number: 1, begun: 0, age: Duration::ZERO, history: History::default() };
         Ok(Self::new(target, Some(place), String::new(), lane, attempt, None, record))
     }
 
-    /// Finds what a parked message is for.
+    /// Routes a parked message.
     pub(super) fn parked(service: &'s Service<S>, parked: &Parked) -> Self {
         let Parked { attempts: number, begun, age, .. } = *parked;
         let attempt = AttemptInfo { number, begun, age, history: parked.history.clone() };
-        let target = Target::of(service, &parked.lane.topic, &parked.record);
+        let target = Target::resolve(service, &parked.lane.topic, &parked.record);
         let (name, lane, record) = (parked.what.clone(), parked.lane.clone(), parked.record.clone());
         Self::new(target, None, name, lane, attempt, parked.admission, record)
     }
@@ -152,7 +152,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     }
 
     /// Whether its handler takes many at once.
-    pub(super) fn is_in_batches(&self) -> bool {
+    pub(super) fn is_batched(&self) -> bool {
         matches!(self.target, Target::Batch(..))
     }
 
@@ -185,12 +185,12 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         self.envelope().map(|envelope| &*envelope.kind)
     }
 
-    /// Names it where it has no id.
+    /// Its name if it has no event id.
     fn name(&self) -> String {
-        self.place.as_ref().map_or_else(|| self.parked_as.clone(), in_words)
+        self.place.as_ref().map_or_else(|| self.parked_as.clone(), describe_offset)
     }
 
-    /// Names it in its consumer, before anybody has looked whether another source has its id.
+    /// Its name before admission, when it is not known whether another source has the same id.
     pub(super) fn message_ref(&self) -> String {
         match self.envelope() {
             Some(envelope) if is_sealed(envelope) => envelope.id.to_string(),
@@ -199,8 +199,8 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         }
     }
 
-    /// Names it among what waits or was given up, by how it stands to the inbox.
-    fn named(&self, admitted: Option<Admitted>) -> String {
+    /// Its name among parked messages and dead letters.
+    fn stored_name(&self, admitted: Option<Admitted>) -> String {
         let event = self.envelope().zip(admitted);
         event.map_or_else(|| self.name(), |(envelope, admitted)| admitted.name(envelope))
     }
@@ -217,11 +217,11 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         let envelope = self.envelope();
         DeadLetter {
             by: GivenUpBy::Consumer(service.to_owned()),
-            what: self.named(admitted),
+            what: self.stored_name(admitted),
             admission: admitted.map(|admitted| admitted.row).or(self.admission),
             kind: self.kind().map(str::to_owned),
             topic: self.lane.topic.clone(),
-            // under which its lane is counted; of one that is too long for the store the lane has a part only
+            // the lane's key, or the whole key if the store had to shorten it
             key: envelope.map(|e| {
                 let is_part = !self.lane.key.is_empty() && self.lane.key.len() < e.key.len();
                 if is_part { e.key.clone() } else { self.lane.key.clone() }
@@ -242,7 +242,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     pub(super) fn park(&self, admitted: Option<Admitted>, failed: Option<RetryState>) -> ToPark {
         ToPark {
             lane: self.lane.clone(),
-            what: self.named(admitted),
+            what: self.stored_name(admitted),
             admission: admitted.map(|admitted| admitted.row),
             kind: self.kind().map(str::to_owned),
             record: self.record.clone(),
@@ -252,12 +252,12 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
 }
 
 impl<'s, S: Store> Target<'s, S> {
-    fn of(service: &'s Service<S>, topic: &str, record: &RawRecord) -> Self {
+    fn resolve(service: &'s Service<S>, topic: &str, record: &RawRecord) -> Self {
         let envelope = match wire::decode(topic, record) {
             Ok(envelope) => envelope,
             Err(malformed) => return Self::Unreadable(malformed.to_string()),
         };
-        let entry = service.routes.get(&envelope.kind).or_else(|| of_unknown_code(service, &envelope));
+        let entry = service.routes.get(&envelope.kind).or_else(|| unknown_saga_route(service, &envelope));
         match entry.map(|entry| &entry.handler) {
             Some(AnyHandler::Handler(handler)) => Self::Handler(envelope, &**handler),
             Some(AnyHandler::Batch(handler)) => Self::Batch(envelope, &**handler),
@@ -277,13 +277,13 @@ impl<'s, S: Store> Target<'s, S> {
     }
 }
 
-fn in_words(place: &RecordOffset) -> String {
+fn describe_offset(place: &RecordOffset) -> String {
     format!("{} partition {} offset {}", place.topic, place.partition, place.offset)
 }
 
-/// What reacts to an answer whose type only the code of another process knows: the coordinator, which looks whether the
-/// saga is its own, and leaves it to a process that has the code.
-fn of_unknown_code<'s, S: Store>(service: &'s Service<S>, envelope: &Envelope) -> Option<&'s Registration<S>> {
+/// Routes an answer of a saga version that only another process has code for. The coordinator checks whether the saga
+/// is its own, and defers the answer to such a process.
+fn unknown_saga_route<'s, S: Store>(service: &'s Service<S>, envelope: &Envelope) -> Option<&'s Registration<S>> {
     let address = Address::of(envelope).ok()??;
     let known = service.sagas.as_ref()?.coordinator().machine(&address.definition, address.version).is_some();
     service.routes.get(GIVEN_UP).filter(|_| !known)

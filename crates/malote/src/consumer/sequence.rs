@@ -18,43 +18,43 @@ use crate::saga::{Prefetch, UnitOfWork};
 use malote_core::{Admitted, Envelope, Lane, LaneState, ServiceStore, Store, Transaction};
 use std::{collections::HashMap, time::Instant};
 
-/// How many messages share a savepoint after one that failed; twice as many each time.
-const SHORTEST: usize = 8;
+/// How many messages share a savepoint after a failure. It doubles with each savepoint.
+const MIN_SPAN: usize = 8;
 /// The most messages that share one: all of them run once more when the last one fails.
-const LONGEST: usize = 64;
+const MAX_SPAN: usize = 64;
 
 /// Messages that run in one transaction.
 pub(super) struct Sequence<'m, S: Store> {
     pub(super) members: Vec<BatchMember<'m, S>>,
     /// The lanes that are not free.
     pub(super) lanes: HashMap<Lane, LaneState>,
-    /// Whether one that fails is undone by itself. Otherwise the whole transaction fails with it, which costs nothing as
-    /// long as all goes well.
+    /// Whether a failing message is rolled back to a savepoint. Otherwise it fails the whole transaction, which is
+    /// cheaper while nothing fails.
     pub(super) isolate: bool,
     /// How the first one failed, if that is known: then it is not run again.
     pub(super) failed: Option<HandlerError>,
-    /// Nothing but the first one begins after this.
+    /// After this, no further message starts. The first one always does.
     pub(super) until: Option<Instant>,
 }
 
-/// A message, and how it stands to the inbox, where that was asked.
+/// A message, with the result of its admission to the inbox, if any.
 pub(super) struct BatchMember<'m, S: Store> {
     pub(super) message: &'m RoutedMessage<'m, S>,
     pub(super) admitted: Option<Admitted>,
 }
 
-/// What came of a message in a transaction.
+/// The outcome of a message in a transaction.
 pub(super) enum MessageOutcome {
     /// With the events that are to be written.
     Handled(Vec<Envelope>),
-    /// What it did is undone.
+    /// Its writes are rolled back.
     Failed(FailureAction),
     /// It was not run: something before it in its lane waits.
     Behind,
 }
 
 impl MessageOutcome {
-    /// Whether what comes behind the message waits, too.
+    /// Whether later messages of the lane must wait.
     pub(super) fn blocks_lane(&self) -> bool {
         match self {
             Self::Handled(_) => false,
@@ -74,9 +74,9 @@ impl<S: ServiceStore> Consumer<S> {
         let Sequence { members, lanes, until, .. } = sequence;
         let mut outcomes = Vec::with_capacity(members.len());
         let mut failed = sequence.failed.clone().map(|error| (0, error));
-        // the lanes in which something waits, and from which message on
+        // the blocked lanes, each with the index of the message that blocks it
         let mut blocked: HashMap<&Lane, usize> = HashMap::new();
-        let (mut savepoint_at, mut next_savepoint_at, mut span) = (0, 0, SHORTEST);
+        let (mut savepoint_at, mut next_savepoint_at, mut span) = (0, 0, MIN_SPAN);
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
         let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
         while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
@@ -90,7 +90,7 @@ impl<S: ServiceStore> Consumer<S> {
                     || blocked.get(&message.lane).is_some_and(|from| *from < n)
             };
             if let Some(outcome) = self.skipped(member, known, waits(message)) {
-                // what is behind a parked message is claimed anew, whatever came of that one
+                // the messages behind a parked one are claimed again, whatever its outcome
                 if outcome.blocks_lane() || message.is_parked() {
                     blocked.entry(&message.lane).or_insert(n);
                 }
@@ -99,14 +99,14 @@ impl<S: ServiceStore> Consumer<S> {
             }
             let is_run = |member: &BatchMember<'_, S>| self.skipped(member, None, waits(member.message)).is_none();
             let until_failed = failed.as_ref().map_or(members.len(), |(at, _)| *at);
-            let together = batches::together(&members[n..until_failed], n, &suspects, is_run);
-            // an effect has the transaction to itself, and nothing to keep from it
+            let together = batches::batch_len(&members[n..until_failed], n, &suspects, is_run);
+            // an effect has the transaction to itself, and needs no savepoint
             let isolate = sequence.isolate && !message.is_effect();
-            let is_apart = message.has_failed() || message.is_in_batches();
+            let is_apart = message.has_failed() || message.is_batched();
             if isolate && (n >= next_savepoint_at || is_apart) {
                 tx.set_savepoint().await.map_err(ExecutionError::after_handler)?;
                 (savepoint_at, next_savepoint_at) = (n, n + if is_apart { together } else { span });
-                span = (span * 2).min(LONGEST);
+                span = (span * 2).min(MAX_SPAN);
             }
             match self.invoke(tx, &members[n..n + together], unit.as_mut()).await {
                 Ok(events) => outcomes.extend(events.into_iter().map(MessageOutcome::Handled)),
@@ -115,8 +115,8 @@ impl<S: ServiceStore> Consumer<S> {
                     undo(tx, &error).await?;
                     outcomes.truncate(savepoint_at);
                     match together {
-                        1 => (next_savepoint_at, span, failed) = (n + 1, SHORTEST, Some((n, error))),
-                        _ => suspects.among(n + together),
+                        1 => (next_savepoint_at, span, failed) = (n + 1, MIN_SPAN, Some((n, error))),
+                        _ => suspects.narrow_to(n + together),
                     }
                 }
             }
@@ -150,7 +150,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(Some(unit))
     }
 
-    /// What comes of a message that is not run: its lane waits, or how it fails is known.
+    /// The outcome of a message that is not run, because its lane is blocked or its failure is known.
     fn skipped(
         &self,
         BatchMember { message, admitted }: &BatchMember<'_, S>,
@@ -166,13 +166,13 @@ impl<S: ServiceStore> Consumer<S> {
         if let Some(error) = known.or_else(|| self.precondition_failure(message)) {
             return Some(MessageOutcome::Failed(self.decide(message, *admitted, &error)));
         }
-        // a call among parked messages is claimed anew, as no transaction is open while it is made
+        // a parked effect is claimed again, since its call needs no open transaction
         let is_uncalled = message.is_effect() && message.call_result().is_none();
         (message.is_parked() && is_uncalled).then_some(MessageOutcome::Behind)
     }
 }
 
-/// Undoes what failed. Where the whole transaction has ended with that, it takes the others along.
+/// Rolls back to the savepoint. If the failure has ended the transaction, it is reported for the whole chunk.
 async fn undo(tx: &mut impl Transaction, error: &HandlerError) -> Result<(), ExecutionError> {
     tx.undo_to_savepoint().await.map_err(|failed| match ExecutionError::after_handler(failed) {
         ExecutionError::Handler(_) => ExecutionError::Handler(error.clone()),

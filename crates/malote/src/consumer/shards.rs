@@ -5,7 +5,8 @@
 //!                              └─▶ shard 1: b1 d1
 //! ```
 //!
-//! A few messages are one shard. Another number of shards gives keys other shards, so it waits until none is running.
+//! A short queue is one shard. Changing the number of shards moves keys between them, so it waits until none is
+//! running.
 
 use malote_core::parallel::Parallel;
 use std::{
@@ -14,7 +15,7 @@ use std::{
 };
 
 /// Nothing more is received while so many bytes wait.
-const MOST_BYTES: usize = 8 << 20;
+const MAX_BYTES: usize = 8 << 20;
 /// No batch begins while another has been running for so long. If that one hangs, the consumer's heartbeat has to stop.
 const MAX_LEAD: Duration = Duration::from_secs(1);
 
@@ -26,7 +27,7 @@ pub(super) struct Shards<T> {
     running: Vec<Option<(usize, Instant)>>,
     parallel: Parallel,
     /// How many transactions the store allows at once.
-    most: usize,
+    limit: usize,
 }
 
 struct Waiting<T> {
@@ -42,8 +43,8 @@ pub(super) fn hash_of(key: impl Hash) -> usize {
 }
 
 impl<T> Shards<T> {
-    pub(super) fn new(most: usize) -> Self {
-        Self { waiting: Vec::new(), bytes: 0, running: vec![None], parallel: Parallel::default(), most }
+    pub(super) fn new(limit: usize) -> Self {
+        Self { waiting: Vec::new(), bytes: 0, running: vec![None], parallel: Parallel::default(), limit }
     }
 
     pub(super) fn push(&mut self, hash: usize, bytes: usize, message: T) {
@@ -54,15 +55,15 @@ impl<T> Shards<T> {
     /// Whether more should be received: not once each shard has its next transaction of `size` messages. What waits
     /// here is out of reach for other processes.
     pub(super) fn has_room(&self, size: usize) -> bool {
-        self.bytes < MOST_BYTES && self.len() < size.saturating_mul(2 * self.running.len())
+        self.bytes < MAX_BYTES && self.len() < size.saturating_mul(2 * self.running.len())
     }
 
-    /// A free shard and its next batch, of `most` messages at most. It is running until it has [`ended`](Self::ended).
-    pub(super) fn take(&mut self, most: usize, now: Instant) -> Option<(usize, Vec<T>)> {
+    /// A free shard and its next batch, of `limit` messages at most. It is running until it has [`ended`](Self::ended).
+    pub(super) fn take(&mut self, limit: usize, now: Instant) -> Option<(usize, Vec<T>)> {
         if self.running.iter().flatten().any(|(_, since)| now > *since + MAX_LEAD) {
             return None;
         }
-        let count = self.parallel.transactions(self.len(), self.most);
+        let count = self.parallel.transactions(self.len(), self.limit);
         if count != self.running.len() {
             if self.running.iter().any(Option::is_some) {
                 return None;
@@ -70,13 +71,13 @@ impl<T> Shards<T> {
             self.running = vec![None; count];
         }
         let shard = self.waiting.iter().map(|next| next.hash % count).find(|shard| self.running[*shard].is_none())?;
-        let batch: Vec<_> = self.waiting.extract_if(.., |next| next.hash % count == shard).take(most).collect();
+        let batch: Vec<_> = self.waiting.extract_if(.., |next| next.hash % count == shard).take(limit).collect();
         self.bytes -= batch.iter().map(|next| next.bytes).sum::<usize>();
         self.running[shard] = Some((batch.len(), now));
         Some((shard, batch.into_iter().map(|next| *next.message).collect()))
     }
 
-    /// Frees a shard. There are more of them from now on, or a single one if transactions have conflicted.
+    /// Frees a shard, and adapts their number: more after a success, one after a conflict.
     pub(super) fn ended(&mut self, shard: usize, had_conflict: bool) {
         self.parallel = self.parallel.after(self.len(), had_conflict);
         self.running[shard] = None;
@@ -84,7 +85,7 @@ impl<T> Shards<T> {
 
     /// Whether there is to be one shard, however many messages wait.
     pub(super) fn is_serial(&self) -> bool {
-        self.parallel.transactions(usize::MAX, self.most) == 1
+        self.parallel.transactions(usize::MAX, self.limit) == 1
     }
 
     /// How many messages wait or run.

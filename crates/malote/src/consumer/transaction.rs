@@ -32,7 +32,7 @@ const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Default)]
 struct Writes {
     events: Vec<Envelope>,
-    /// Flows that have ended with what was handled.
+    /// The flows that the handled messages end.
     ended: BTreeSet<FlowKey>,
     park: Vec<ToPark>,
     /// Each with whether it holds its key.
@@ -104,7 +104,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(written.messages)
     }
 
-    /// Admits messages to the inbox. Returns those that have not come before.
+    /// Admits messages to the inbox, and returns those that are not duplicates.
     async fn admit<'m>(
         &self,
         tx: &mut S::Tx,
@@ -140,7 +140,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(lanes.into_iter().zip(states).filter(|(_, state)| *state != LaneState::Free).collect())
     }
 
-    /// What is to be written of these outcomes.
+    /// Collects the writes that these outcomes require.
     fn writes_of(&self, tx: &mut S::Tx, sequence: Sequence<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
         let Sequence { members, mut lanes, .. } = sequence;
         let mut writes = Writes::default();

@@ -41,8 +41,8 @@ impl<S: IdempotencyStore> Attempt<S> {
             drop(tx);
             return response;
         }
-        match BufferedResponse::of(response, self.0.edge.limits.work_time).await {
-            Ok(whole) => self.0.commit(tx, whole).await.as_response(),
+        match BufferedResponse::read(response, self.0.edge.limits.work_time).await {
+            Ok(buffered) => self.0.commit(tx, buffered).await.as_response(),
             Err(problem) => problem.into_response(),
         }
     }
@@ -68,7 +68,7 @@ impl<S: IdempotencyStore, R: Sync> FromRequestParts<R> for Attempt<S> {
 
     async fn from_request_parts(parts: &mut Parts, _: &R) -> Result<Self, Problem> {
         // removed, so that one request has one attempt
-        parts.extensions.remove::<ClaimHandle<S>>().map(|ticket| Self(ticket.0)).ok_or_else(|| {
+        parts.extensions.remove::<Arc<WonClaim<S>>>().map(Self).ok_or_else(|| {
             tracing::error!(
                 path = parts.uri.path(),
                 "a handler asks for an Attempt, but no Idempotency layer over the same kind of store lies before it"
@@ -78,25 +78,16 @@ impl<S: IdempotencyStore, R: Sync> FromRequestParts<R> for Attempt<S> {
     }
 }
 
-/// Carries the claim from the layer to the handler.
-pub(super) struct ClaimHandle<S: IdempotencyStore>(pub(super) Arc<WonClaim<S>>);
-
-impl<S: IdempotencyStore> Clone for ClaimHandle<S> {
-    fn clone(&self) -> Self {
-        Self(self.0.clone())
-    }
-}
-
 /// How far the transaction of an attempt has come.
 #[derive(Clone, Debug)]
 pub(super) enum Stage {
     /// No commit has begun.
     Open,
-    /// No commit has begun, and none may: the layer has decided otherwise.
+    /// No commit has begun, and the layer forbids one.
     Closed,
     /// The commit is in progress.
     Committing,
-    /// It took effect.
+    /// Committed, with this response.
     Committed(BufferedResponse),
     /// Not committed: the claim was lost.
     Lost,
@@ -109,10 +100,10 @@ pub(super) enum Stage {
 impl Stage {
     fn as_response(&self) -> Response {
         match self {
-            Self::Committed(whole) => whole.clone().into_response(),
+            Self::Committed(buffered) => buffered.clone().into_response(),
             Self::Lost | Self::Closed => lost().into_response(),
             Self::Failed(class) => Problem::of_class(*class).into_response(),
-            // the layer finds out and answers in place of this
+            // the layer resolves the outcome, and replaces this response
             Self::Open | Self::Committing | Self::Unknown => unknown().into_response(),
         }
     }
@@ -134,7 +125,7 @@ pub(super) fn unknown() -> Problem {
     )
 }
 
-/// An acquired claim, and the stage of its transaction.
+/// An acquired claim, and the stage of its transaction. It reaches the handler as an extension of the request.
 pub(super) struct WonClaim<S: IdempotencyStore> {
     pub(super) edge: Arc<Idempotency<S>>,
     pub(super) request: RequestKey,
@@ -147,34 +138,32 @@ impl<S: IdempotencyStore> WonClaim<S> {
         Self { edge, request, owner, stage: watch::Sender::new(Stage::Open) }
     }
 
-    /// Forbids new commits, and returns the stage of one that has already begun.
-    pub(super) async fn close(&self) -> Stage {
+    /// Moves to `next` if no commit has begun or been forbidden; returns whether it did.
+    fn leave_open(&self, next: Stage) -> bool {
         self.stage.send_if_modified(|stage| {
             let open = matches!(stage, Stage::Open);
             if open {
-                *stage = Stage::Closed;
+                *stage = next;
             }
             open
-        });
+        })
+    }
+
+    /// Forbids new commits, and returns the stage of one that has already begun.
+    pub(super) async fn close(&self) -> Stage {
+        self.leave_open(Stage::Closed);
         self.settled().await
     }
 
-    /// Writes the answer and commits, in a task of its own.
-    pub(super) async fn commit(self: &Arc<Self>, tx: S::Tx, whole: BufferedResponse) -> Stage {
-        let begins = self.stage.send_if_modified(|stage| {
-            let open = matches!(stage, Stage::Open);
-            if open {
-                *stage = Stage::Committing;
-            }
-            open
-        });
-        if !begins {
+    /// Stores the response and commits, in a task of its own.
+    pub(super) async fn commit(self: &Arc<Self>, tx: S::Tx, buffered: BufferedResponse) -> Stage {
+        if !self.leave_open(Stage::Committing) {
             drop(tx);
             return Stage::Closed;
         }
         let claimed = self.clone();
         let work = async move {
-            let stage = claimed.finish(tx, whole).await;
+            let stage = claimed.finish(tx, buffered).await;
             claimed.stage.send_replace(stage);
         };
         tokio::spawn(work.instrument(tracing::Span::current()));
@@ -192,13 +181,13 @@ impl<S: IdempotencyStore> WonClaim<S> {
     }
 
     /// Stores the response and commits, in the current task.
-    pub(super) async fn finish(&self, mut tx: S::Tx, whole: BufferedResponse) -> Stage {
+    pub(super) async fn finish(&self, mut tx: S::Tx, buffered: BufferedResponse) -> Stage {
         let store = self.edge.outbox.store();
-        match store.finish(&mut tx, &self.request, self.owner, &whole.to_answer()).await {
+        match store.finish(&mut tx, &self.request, self.owner, &buffered.to_stored()).await {
             Ok(true) => {
                 tx.commit_only_by(None);
                 match tx.commit().await {
-                    Ok(()) => Stage::Committed(whole),
+                    Ok(()) => Stage::Committed(buffered),
                     Err(error) => {
                         tracing::error!(error = malote_core::chain(&error), "a request's commit failed");
                         match error.class {

@@ -16,7 +16,7 @@ use std::{
 use tokio::sync::oneshot;
 
 /// More concurrent claims do not raise throughput.
-const AT_ONCE: usize = 16;
+const MAX_CONCURRENT: usize = 16;
 
 /// The queue of one [`Idempotency`](super::Idempotency) layer.
 #[derive(Clone)]
@@ -34,7 +34,7 @@ pub(super) struct Permit(ClaimQueue);
 
 impl Default for ClaimQueue {
     fn default() -> Self {
-        Self(Arc::new(Mutex::new(Queue { free: AT_ONCE, waiting: VecDeque::new(), newest: false })))
+        Self(Arc::new(Mutex::new(Queue { free: MAX_CONCURRENT, waiting: VecDeque::new(), newest: false })))
     }
 }
 
@@ -47,15 +47,15 @@ impl ClaimQueue {
             queue.waiting.retain(|waiting| !waiting.is_closed());
             queue.waiting.push_back(give);
         }
-        self.pass_on();
+        self.grant_next();
         given.await.expect("the queue gives each of its waiters a permit")
     }
 
     /// Passes a free permit to the next waiter.
-    fn pass_on(&self) {
+    fn grant_next(&self) {
         let next = self.queue().next();
         if let Some(next) = next {
-            // one that has just given up drops it, which passes it on
+            // a waiter that has just left drops the permit, which passes it on
             let _ = next.send(Permit(self.clone()));
         }
     }
@@ -80,7 +80,7 @@ impl Queue {
 impl Drop for Permit {
     fn drop(&mut self) {
         self.0.queue().free += 1;
-        self.0.pass_on();
+        self.0.grant_next();
     }
 }
 
@@ -94,7 +94,7 @@ mod tests {
     async fn the_newest_and_the_oldest_go_in_turn_and_who_has_left_keeps_nobody_waiting() {
         let queue = ClaimQueue::default();
         let mut taken = Vec::new();
-        for _ in 0..AT_ONCE {
+        for _ in 0..MAX_CONCURRENT {
             taken.push(queue.permit().await);
         }
         let mut waiting: Vec<_> = (0..1_000).map(|_| Box::pin(queue.permit())).collect();
@@ -113,7 +113,7 @@ mod tests {
             served.push(permit);
         }
         assert_eq!(queue.queue().waiting.len(), 0);
-        // one that is given a permit and does not look any more passes it on
+        // a waiter that is dropped after the grant passes the permit on
         let (mut given, mut next) = (Box::pin(queue.permit()), Box::pin(queue.permit()));
         assert!(poll!(&mut given).is_pending() && poll!(&mut next).is_pending());
         served.pop();

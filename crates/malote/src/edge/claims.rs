@@ -6,18 +6,18 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 /// How often a claim is tried after transaction conflicts.
-const TRIES: u32 = 5;
+const MAX_ATTEMPTS: u32 = 5;
 
 impl<S: IdempotencyStore> Execution<S> {
     /// Waits for a permit, then claims the request for `owner`.
     pub(super) async fn claim(&self, owner: Uuid) -> Result<Claim, Problem> {
         let time = self.edge.limits.work_time;
         let mut permit = None;
-        let asking = async {
+        let claiming = async {
             permit = Some(self.edge.claims.permit().await);
-            self.ask(owner).await
+            self.claim_with_retries(owner).await
         };
-        let class = match timeout(time, asking).await {
+        let class = match timeout(time, claiming).await {
             Ok(Ok(claim)) => return Ok(claim),
             Ok(Err(error)) => {
                 tracing::error!(error = chain(&error), "a request could not be claimed");
@@ -29,23 +29,23 @@ impl<S: IdempotencyStore> Execution<S> {
             }
         };
         if let Some(permit) = permit {
-            // it may be ours all the same, if only the answer was lost; no other is begun in its place for a while
-            let work = self.clone();
-            let freeing = tokio::spawn(async move { work.free(owner).await });
+            // the claim may have succeeded with its reply lost, so it is released; the permit is held meanwhile
+            let execution = self.clone();
+            let releasing = tokio::spawn(async move { execution.try_release(owner).await });
             tokio::spawn(async move {
-                let _ = timeout(time, freeing).await;
+                let _ = timeout(time, releasing).await;
                 drop(permit);
             });
         }
         Err(Problem::of_class(class))
     }
 
-    async fn ask(&self, owner: Uuid) -> Result<Claim, StoreError> {
+    async fn claim_with_retries(&self, owner: Uuid) -> Result<Claim, StoreError> {
         let store = self.edge.outbox.store();
         let mut attempt = 1;
         loop {
             match store.claim(&self.request, &self.fingerprint, owner, self.edge.limits.lease).await {
-                Err(error) if error.class == Class::Conflict && attempt < TRIES => {
+                Err(error) if error.class == Class::Conflict && attempt < MAX_ATTEMPTS => {
                     tokio::time::sleep(Backoff::default().wait(attempt, fastrand::f64())).await;
                     attempt += 1;
                 }
@@ -57,17 +57,17 @@ impl<S: IdempotencyStore> Execution<S> {
     /// Releases an unused claim, continuing in the background if that is slow. A missing claim is a fault: it was taken
     /// under another key, or the lease was too short.
     pub(super) async fn release(&self, owner: Uuid) {
-        let work = self.clone();
-        let freeing = tokio::spawn(async move { work.free(owner).await });
-        if !matches!(timeout(self.edge.limits.work_time, freeing).await, Ok(Ok(true))) {
+        let execution = self.clone();
+        let releasing = tokio::spawn(async move { execution.try_release(owner).await });
+        if !matches!(timeout(self.edge.limits.work_time, releasing).await, Ok(Ok(true))) {
             tracing::error!(scope = self.request.scope, "a claim could not be released: it ends with its lease");
         }
     }
 
     /// Returns whether there was a claim to release. Gives up after the lease, whose expiry releases it anyway.
-    async fn free(&self, owner: Uuid) -> bool {
+    async fn try_release(&self, owner: Uuid) -> bool {
         match timeout(self.edge.limits.lease, self.edge.outbox.store().release(&self.request, owner)).await {
-            Ok(Ok(freed)) => freed,
+            Ok(Ok(released)) => released,
             Ok(Err(error)) => {
                 tracing::warn!(error = chain(&error), "a claim could not be released");
                 false
@@ -82,10 +82,10 @@ impl<S: IdempotencyStore> Execution<S> {
     /// A commit in progress locks the claim's row, so the release waits for it. Either the release frees the key and
     /// the commit can no longer succeed, or there is nothing to free and the response is stored.
     pub(super) async fn look_up(&self, owner: Uuid) -> Option<Claim> {
-        let looking = async {
+        let resolving = async {
             let mut attempt = 1;
             loop {
-                match self.decided(owner).await {
+                match self.resolve_commit(owner).await {
                     Ok(found) => return found,
                     Err(error) => tracing::warn!(error = chain(&error), "an unknown commit could not be looked up yet"),
                 }
@@ -93,18 +93,18 @@ impl<S: IdempotencyStore> Execution<S> {
                 attempt += 1;
             }
         };
-        timeout(self.edge.limits.work_time, looking).await.ok()
+        timeout(self.edge.limits.work_time, resolving).await.ok()
     }
 
-    async fn decided(&self, owner: Uuid) -> Result<Claim, StoreError> {
+    async fn resolve_commit(&self, owner: Uuid) -> Result<Claim, StoreError> {
         let store = self.edge.outbox.store();
         if store.release(&self.request, owner).await? {
             return Ok(Claim::Won);
         }
-        let asking = Uuid::now_v7();
-        let found = store.claim(&self.request, &self.fingerprint, asking, self.edge.limits.lease).await?;
+        let probe = Uuid::now_v7();
+        let found = store.claim(&self.request, &self.fingerprint, probe, self.edge.limits.lease).await?;
         if found == Claim::Won {
-            store.release(&self.request, asking).await?;
+            store.release(&self.request, probe).await?;
         }
         Ok(found)
     }

@@ -13,7 +13,7 @@
 
 use super::{
     Idempotency, Problem,
-    attempt::{ClaimHandle, Stage, WonClaim, lost, unknown},
+    attempt::{Stage, WonClaim, lost, unknown},
     problem::ErrorCause,
     stored_response::{BufferedResponse, replay},
 };
@@ -24,7 +24,7 @@ use malote_core::{Claim, IdempotencyStore, RequestKey};
 use std::{future::Future, panic::AssertUnwindSafe, sync::Arc, time::Duration};
 use uuid::Uuid;
 
-/// A request that may have been made before.
+/// A request with its idempotency key and fingerprint.
 #[derive(Clone)]
 pub(super) struct Execution<S> {
     pub(super) edge: Arc<Idempotency<S>>,
@@ -36,42 +36,45 @@ pub(super) struct Execution<S> {
 enum HandlerEnd {
     Answered(Response),
     Panicked,
-    TooLate,
+    TimedOut,
 }
 
 impl<S: IdempotencyStore> Execution<S> {
     /// Returns a stored response, an error, or the response of `handler`.
-    pub(super) async fn answer<F>(self, handler: impl FnOnce(ClaimHandle<S>) -> F + Send) -> Response
+    pub(super) async fn answer<F>(self, handler: impl FnOnce(Arc<WonClaim<S>>) -> F + Send) -> Response
     where
         F: Future<Output = Response> + Send,
     {
-        if let Some(answer) = self.copy().await {
+        #[cfg(feature = "redis")]
+        if let Some(redis) = &self.edge.redis
+            && let Some(answer) = redis.get(self.cache_key(), &self.fingerprint).await
+        {
             return replay(answer);
         }
         let owner = Uuid::now_v7();
         match self.claim(owner).await {
-            Ok(Claim::Mismatch) => differs().into_response(),
-            Ok(Claim::Running(left)) => running(left).into_response(),
+            Ok(Claim::Mismatch) => key_reused().into_response(),
+            Ok(Claim::Running(left)) => still_running(left).into_response(),
             Ok(Claim::Done(answer)) => {
-                self.keep_copy(&answer);
+                self.cache(&answer);
                 replay(answer)
             }
-            Ok(Claim::Won) => self.won(owner, handler).await,
+            Ok(Claim::Won) => self.run_claimed(owner, handler).await,
             Err(problem) => problem.into_response(),
         }
     }
 
-    async fn won<F>(&self, owner: Uuid, handler: impl FnOnce(ClaimHandle<S>) -> F + Send) -> Response
+    async fn run_claimed<F>(&self, owner: Uuid, handler: impl FnOnce(Arc<WonClaim<S>>) -> F + Send) -> Response
     where
         F: Future<Output = Response> + Send,
     {
         let claimed = Arc::new(WonClaim::new(self.edge.clone(), self.request.clone(), owner));
-        let ticket = ClaimHandle(claimed.clone());
-        let ended = self.watch(async move { handler(ticket).await }).await;
+        let claim = claimed.clone();
+        let ended = self.run_handler(async move { handler(claim).await }).await;
         match claimed.close().await {
-            Stage::Committed(whole) => self.done(whole),
+            Stage::Committed(buffered) => self.committed(buffered),
             Stage::Lost => lost().into_response(),
-            Stage::Unknown => self.looked_up(owner, unknown().into_response()).await,
+            Stage::Unknown => self.after_unknown_commit(owner, unknown().into_response()).await,
             Stage::Failed(class) => {
                 self.release(owner).await;
                 Problem::of_class(class).into_response()
@@ -81,28 +84,30 @@ impl<S: IdempotencyStore> Execution<S> {
     }
 
     /// Waits for the handler, up to its time limit.
-    async fn watch(&self, handler: impl Future<Output = Response> + Send) -> HandlerEnd {
+    async fn run_handler(&self, handler: impl Future<Output = Response> + Send) -> HandlerEnd {
         match tokio::time::timeout(self.edge.limits.work_time, AssertUnwindSafe(handler).catch_unwind()).await {
             Ok(Ok(response)) => HandlerEnd::Answered(response),
             Ok(Err(_)) => HandlerEnd::Panicked,
-            Err(_) => HandlerEnd::TooLate,
+            Err(_) => HandlerEnd::TimedOut,
         }
     }
 
-    /// The handler is over and has committed nothing.
+    /// The response when the handler has ended without a commit.
     async fn uncommitted(&self, claimed: &Arc<WonClaim<S>>, ended: HandlerEnd) -> Response {
         match ended {
-            HandlerEnd::Answered(response) if is_final(response.status()) => self.keep(claimed, response).await,
+            HandlerEnd::Answered(response) if is_final(response.status()) => {
+                self.store_rejection(claimed, response).await
+            }
             HandlerEnd::Answered(response) => {
                 self.release(claimed.owner).await;
-                self.passing(response)
+                self.unstored(response)
             }
             HandlerEnd::Panicked => {
                 tracing::error!(scope = self.request.scope, "a handler panicked");
                 self.release(claimed.owner).await;
                 Problem::internal().into_response()
             }
-            HandlerEnd::TooLate => {
+            HandlerEnd::TimedOut => {
                 tracing::warn!(scope = self.request.scope, "a handler took too long and was stopped");
                 self.release(claimed.owner).await;
                 let detail = "The request took too long, was stopped, and had no effect. Send it again a little later.";
@@ -112,35 +117,35 @@ impl<S: IdempotencyStore> Execution<S> {
     }
 
     /// Stores, in its own transaction, an error response that the handler returned without committing.
-    async fn keep(&self, claimed: &Arc<WonClaim<S>>, response: Response) -> Response {
-        let whole = match BufferedResponse::of(response, self.edge.limits.work_time).await {
-            Ok(whole) => whole,
+    async fn store_rejection(&self, claimed: &Arc<WonClaim<S>>, response: Response) -> Response {
+        let buffered = match BufferedResponse::read(response, self.edge.limits.work_time).await {
+            Ok(buffered) => buffered,
             Err(problem) => {
                 self.release(claimed.owner).await;
                 return problem.into_response();
             }
         };
-        let keeping = async {
+        let storing = async {
             match self.edge.outbox.begin().await {
-                Ok(tx) => claimed.finish(tx, whole.clone()).await,
+                Ok(tx) => claimed.finish(tx, buffered.clone()).await,
                 Err(error) => Stage::Failed(error.class),
             }
         };
-        let stage = tokio::time::timeout(self.edge.limits.work_time, keeping).await.unwrap_or(Stage::Unknown);
+        let stage = tokio::time::timeout(self.edge.limits.work_time, storing).await.unwrap_or(Stage::Unknown);
         match stage {
-            Stage::Committed(whole) => self.done(whole),
+            Stage::Committed(buffered) => self.committed(buffered),
             Stage::Lost => lost().into_response(),
-            Stage::Unknown => self.looked_up(claimed.owner, whole.into_response()).await,
-            // nothing has happened, so the refusal is true whether or not it is kept
+            Stage::Unknown => self.after_unknown_commit(claimed.owner, buffered.into_response()).await,
+            // nothing was committed, so the rejection is valid even if it is not stored
             _ => {
                 self.release(claimed.owner).await;
-                whole.into_response()
+                buffered.into_response()
             }
         }
     }
 
     /// A response that is not stored: a server error, a temporary refusal, or a bug in the handler.
-    fn passing(&self, response: Response) -> Response {
+    fn unstored(&self, response: Response) -> Response {
         let status = response.status();
         if !status.is_client_error() && !status.is_server_error() {
             tracing::error!(
@@ -158,40 +163,32 @@ impl<S: IdempotencyStore> Execution<S> {
         }
     }
 
-    /// The response after a commit with unknown outcome; `nothing` if it did not commit.
-    async fn looked_up(&self, owner: Uuid, nothing: Response) -> Response {
+    /// The response after a commit with unknown outcome.
+    async fn after_unknown_commit(&self, owner: Uuid, if_uncommitted: Response) -> Response {
         match self.look_up(owner).await {
-            Some(Claim::Done(answer)) => self.done(answer.into()),
-            Some(Claim::Won) => nothing,
+            Some(Claim::Done(answer)) => self.committed(answer.into()),
+            Some(Claim::Won) => if_uncommitted,
             Some(Claim::Running(_) | Claim::Mismatch) => lost().into_response(),
             None => unknown().into_response(),
         }
     }
 
-    fn done(&self, whole: BufferedResponse) -> Response {
-        self.keep_copy(&whole.to_answer());
-        whole.into_response()
+    fn committed(&self, buffered: BufferedResponse) -> Response {
+        self.cache(&buffered.to_stored());
+        buffered.into_response()
     }
 
     #[cfg(feature = "redis")]
-    async fn copy(&self) -> Option<malote_core::StoredResponse> {
-        let redis = self.edge.redis.as_ref()?;
-        redis.get(&self.edge.service, &self.request, &self.fingerprint).await
-    }
-
-    #[cfg(not(feature = "redis"))]
-    #[allow(clippy::unused_async)] // the same shape with and without Redis
-    async fn copy(&self) -> Option<malote_core::StoredResponse> {
-        None
+    fn cache_key(&self) -> String {
+        super::fingerprint::cache_key(&self.edge.service, &self.request)
     }
 
     /// Caches the response in Redis without delaying the client.
-    fn keep_copy(&self, answer: &malote_core::StoredResponse) {
+    fn cache(&self, answer: &malote_core::StoredResponse) {
         #[cfg(feature = "redis")]
         if let Some(redis) = self.edge.redis.clone() {
-            let service = self.edge.service.clone();
-            let (request, fingerprint, answer) = (self.request.clone(), self.fingerprint, answer.clone());
-            tokio::spawn(async move { redis.put(&service, &request, &fingerprint, &answer).await });
+            let (key, fingerprint, answer) = (self.cache_key(), self.fingerprint, answer.clone());
+            tokio::spawn(async move { redis.put(key, &fingerprint, &answer).await });
         }
         #[cfg(not(feature = "redis"))]
         let _ = answer;
@@ -204,7 +201,7 @@ fn is_final(status: StatusCode) -> bool {
     status.is_client_error() && !matches!(status.as_u16(), 401 | 405 | 408 | 425 | 429)
 }
 
-fn differs() -> Problem {
+fn key_reused() -> Problem {
     Problem::new(
         StatusCode::UNPROCESSABLE_ENTITY,
         "This key was used for another request: other data, or the same data written differently. Repeat a request \
@@ -215,7 +212,7 @@ fn differs() -> Problem {
 }
 
 /// `left` is an upper bound: not even a killed process holds the key for longer.
-fn running(left: Duration) -> Problem {
+fn still_running(left: Duration) -> Problem {
     Problem::new(
         StatusCode::CONFLICT,
         "The first request with this key is still running, or the process that ran it has died. Send the request again \

@@ -8,8 +8,8 @@ use malote_core::{IdempotencyKey, RequestKey};
 use sha2::{Digest, Sha256};
 use std::{borrow::Cow, fmt::Write};
 
-/// The longest caller or path that is stored as it is; longer ones are stored as their hash, so
-/// that no client can make an index entry that the database refuses.
+/// Longer callers and paths are stored as their hash, so that no client can make an index entry that the database
+/// refuses.
 const MAX_PLAIN_BYTES: usize = 255;
 
 /// Marks a stored hash. Input with this prefix is hashed too, so it cannot impersonate another value's hash.
@@ -39,16 +39,16 @@ fn path<'a>(parts: &'a Parts, aliases: &'a Aliases) -> &'a str {
 
 /// The idempotency key for calls to external providers.
 pub(super) fn operation(service: &str, request: &RequestKey) -> IdempotencyKey {
-    IdempotencyKey(hex(&whole(service, request)))
+    IdempotencyKey(hex(&request_digest(service, request)))
 }
 
-/// The name of a request's copy in Redis, which other services may share.
+/// A request's key in Redis, which other services may share.
 #[cfg(feature = "redis")]
-pub(super) fn copy(service: &str, request: &RequestKey) -> String {
-    format!("malote:edge:{}", hex(&whole(service, request)))
+pub(super) fn cache_key(service: &str, request: &RequestKey) -> String {
+    format!("malote:edge:{}", hex(&request_digest(service, request)))
 }
 
-fn whole(service: &str, request: &RequestKey) -> [u8; 32] {
+fn request_digest(service: &str, request: &RequestKey) -> [u8; 32] {
     digest([service, &request.caller, &request.scope, &request.key].map(str::as_bytes))
 }
 
@@ -96,7 +96,7 @@ mod tests {
         for caller in texts {
             for key in texts {
                 let name = request(&parts("POST", "/a"), &Aliases::new(), caller, key.into());
-                assert!(names.insert(whole("s", &name)) && stored.insert(name));
+                assert!(names.insert(request_digest("s", &name)) && stored.insert(name));
             }
         }
     }

@@ -94,8 +94,8 @@ impl<S: IdempotencyStore> Idempotency<S> {
     ///
     /// By default all requests share the caller `anonymous`, which is safe behind a gateway that serves one party, or
     /// if keys are random and secret.
-    pub fn caller(mut self, who: impl Fn(&Parts) -> Result<String, Problem> + Send + Sync + 'static) -> Self {
-        self.caller = Arc::new(who);
+    pub fn caller(mut self, identify: impl Fn(&Parts) -> Result<String, Problem> + Send + Sync + 'static) -> Self {
+        self.caller = Arc::new(identify);
         self
     }
 
@@ -117,7 +117,7 @@ impl<S: IdempotencyStore, I> Layer<I> for Idempotency<S> {
     type Service = IdempotencyService<S, I>;
 
     fn layer(&self, inner: I) -> Self::Service {
-        IdempotencyService::new(Arc::new(self.clone()), inner)
+        IdempotencyService { edge: Arc::new(self.clone()), inner }
     }
 }
 

@@ -34,10 +34,8 @@ impl<T: DeserializeOwned, S: Sync> FromRequest<S> for Body<T> {
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {
         check_type(request.headers())?;
         check_coding(request.headers())?;
-        let bytes = match request.extensions().get() {
-            Some(Buffered) => buffer::whole(request.into_body(), usize::MAX, buffer::BODY_TIME).await?,
-            None => buffer::whole(request.into_body(), buffer::BODY_BYTES, buffer::BODY_TIME).await?,
-        };
+        let limit = if request.extensions().get::<Buffered>().is_some() { usize::MAX } else { buffer::BODY_BYTES };
+        let bytes = buffer::read_all(request.into_body(), limit, buffer::BODY_TIME).await?;
         parse(&bytes).map(Self)
     }
 }
@@ -72,18 +70,15 @@ fn check_coding(headers: &HeaderMap) -> Result<(), Problem> {
     Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, detail).header(header::ACCEPT_ENCODING, plain))
 }
 
-fn bad(detail: String) -> Problem {
+fn invalid(detail: String) -> Problem {
     Problem::new(StatusCode::BAD_REQUEST, detail)
 }
 
-/// Reads a whole body as a value.
 fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Problem> {
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let detail = format!("The body is not UTF-8: {}.", place(bytes, error.valid_up_to()));
-        bad(detail)
-    })?;
+    let text = std::str::from_utf8(bytes)
+        .map_err(|error| invalid(format!("The body is not UTF-8: {}.", position(bytes, error.valid_up_to()))))?;
     if text.trim().is_empty() {
-        return Err(bad("The body is empty. Send a JSON object.".into()));
+        return Err(invalid("The body is empty. Send a JSON object.".into()));
     }
     scan(text.as_bytes())?;
     // serde would read an array as the struct's fields in order, which no client intends
@@ -91,18 +86,18 @@ fn parse<T: DeserializeOwned>(bytes: &Bytes) -> Result<T, Problem> {
     match serde_json::from_str(text) {
         Ok(_) if is_array => Err(not_an_object()),
         Ok(value) => Ok(value),
-        // the error's text speaks of what the client itself has sent, and names the place
-        Err(error) if error.classify() != Category::Data => Err(bad(format!("The body is not JSON: {error}."))),
+        // the error quotes only what the client sent, and gives the position
+        Err(error) if error.classify() != Category::Data => Err(invalid(format!("The body is not JSON: {error}."))),
         Err(_) if !text.trim_start().starts_with('{') => Err(not_an_object()),
         Err(error) => {
             let detail = format!("The body is JSON, but not what is expected here: {}.", in_terms_of_json(&error));
-            Err(bad(detail))
+            Err(invalid(detail))
         }
     }
 }
 
 fn not_an_object() -> Problem {
-    bad("The body is JSON, but no object. Send a JSON object, which names its members.".into())
+    invalid("The body is JSON, but no object. Send a JSON object, which names its members.".into())
 }
 
 /// Words the error in JSON terms: clients know objects, not Rust types.
@@ -129,8 +124,8 @@ fn scan(text: &[u8]) -> Result<(), Problem> {
             (false, b'[' | b'{') => {
                 depth += 1;
                 if depth > MAX_DEPTH {
-                    let place = place(text, at);
-                    return Err(bad(format!("The body is nested more than {MAX_DEPTH} levels deep: {place}.")));
+                    let position = position(text, at);
+                    return Err(invalid(format!("The body is nested more than {MAX_DEPTH} levels deep: {position}.")));
                 }
             }
             (false, b']' | b'}') => depth = depth.saturating_sub(1),
@@ -142,11 +137,11 @@ fn scan(text: &[u8]) -> Result<(), Problem> {
 }
 
 fn nul(text: &[u8], at: usize) -> Problem {
-    bad(format!("The body holds a NUL character, which cannot be stored: {}. Leave it out.", place(text, at)))
+    invalid(format!("The body holds a NUL character, which cannot be stored: {}. Leave it out.", position(text, at)))
 }
 
 /// Line and column, counted from 1 and in bytes, as the parser counts them.
-fn place(text: &[u8], at: usize) -> String {
+fn position(text: &[u8], at: usize) -> String {
     let before = &text[..at];
     let line = 1 + before.iter().filter(|byte| **byte == b'\n').count();
     let column = 1 + before.iter().rev().take_while(|byte| **byte != b'\n').count();
@@ -201,7 +196,7 @@ mod tests {
 
     #[test]
     fn each_fault_is_told_with_its_place() {
-        for (body, said) in [
+        for (body, expected) in [
             ("", "empty"),
             (" \n", "empty"),
             ("amount=5", "not JSON: expected value at line 1 column 1"),
@@ -219,8 +214,8 @@ mod tests {
             ("{\"amount\": 1, \"to\": \"b\0\"}", "NUL character"),
             ("{\"amount\": 1, \"to\": \"\\ud800\"}", "not JSON"),
         ] {
-            let told = refusal(body);
-            assert!(told.contains(said), "{body:?}: {told}");
+            let detail = refusal(body);
+            assert!(detail.contains(expected), "{body:?}: {detail}");
         }
         assert!(refusal(&b"{\"to\": \"\xff\"}"[..]).contains("not UTF-8: line 1 column 9"));
     }

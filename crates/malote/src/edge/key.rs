@@ -1,9 +1,8 @@
-//! The key that a client chose, read from its headers.
+//! Reads the client's idempotency key from the request headers.
 //!
-//! Two headers are known: `Idempotency-Key` (draft-ietf-httpapi-idempotency-key-header, a quoted
-//! string of RFC 9651) and the older `x-idempotency-key`. Both may be quoted or not; `"a"` and `a`
-//! are the same key. Whatever cannot be read without a doubt is refused: two readings of one key
-//! would be two payments.
+//! It accepts `Idempotency-Key` (draft-ietf-httpapi-idempotency-key-header, a quoted string of RFC 9651) and the older
+//! `x-idempotency-key`. Quotes are optional: `"a"` and `a` are the same key. An ambiguous key is rejected, because two
+//! readings of one key would be two payments.
 
 use super::Problem;
 use http::{HeaderMap, HeaderValue, StatusCode};
@@ -11,16 +10,15 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 /// The headers that carry a key.
 pub(super) const HEADERS: [&str; 2] = ["idempotency-key", "x-idempotency-key"];
 
-/// The longest key, in bytes, quotes apart.
+/// The longest key in bytes, without its quotes.
 pub(super) const MAX_KEY_BYTES: usize = 255;
 
-/// The key of a request.
-pub(super) fn of(headers: &HeaderMap) -> Result<String, Problem> {
+pub(super) fn from_headers(headers: &HeaderMap) -> Result<String, Problem> {
     let mut found: Option<String> = None;
     for value in HEADERS.iter().flat_map(|name| headers.get_all(*name)) {
         let key = parse(value)?;
         if found.as_ref().is_some_and(|other| *other != key) {
-            return Err(refused("The request carries two different keys. Send one, in one header."));
+            return Err(malformed("The request carries two different keys. Send one, in one header."));
         }
         found = Some(key);
     }
@@ -35,7 +33,7 @@ pub(super) fn of(headers: &HeaderMap) -> Result<String, Problem> {
     })
 }
 
-fn refused(detail: &'static str) -> Problem {
+fn malformed(detail: &'static str) -> Problem {
     Problem::new(StatusCode::BAD_REQUEST, detail)
         .kind("urn:malote:problem:key-malformed")
         .title("Idempotency key malformed")
@@ -43,7 +41,9 @@ fn refused(detail: &'static str) -> Problem {
 
 fn parse(value: &HeaderValue) -> Result<String, Problem> {
     let text = value.to_str().map_err(|_| {
-        refused("The idempotency key holds characters other than printable ASCII. Use letters, digits and - _ . only.")
+        malformed(
+            "The idempotency key holds characters other than printable ASCII. Use letters, digits and - _ . only.",
+        )
     })?;
     let text = text.trim();
     let key = match text.strip_prefix('"') {
@@ -51,18 +51,18 @@ fn parse(value: &HeaderValue) -> Result<String, Problem> {
         None => bare(text)?,
     };
     if key.trim().is_empty() {
-        return Err(refused("The idempotency key is empty. Send a value of your own, such as a new UUID."));
+        return Err(malformed("The idempotency key is empty. Send a value of your own, such as a new UUID."));
     }
     if key.len() > MAX_KEY_BYTES {
-        return Err(refused("The idempotency key is longer than 255 bytes. Send a shorter one, such as a new UUID."));
+        return Err(malformed("The idempotency key is longer than 255 bytes. Send a shorter one, such as a new UUID."));
     }
     Ok(key)
 }
 
-/// The inside of a structured-field string; `text` begins behind its first quote.
+/// Unescapes a structured-field string; `text` starts after its opening quote.
 fn quoted(text: &str) -> Result<String, Problem> {
     let broken =
-        || refused("The quotes around the idempotency key do not match. Write \"key\", or key without quotes.");
+        || malformed("The quotes around the idempotency key do not match. Write \"key\", or key without quotes.");
     let mut key = String::with_capacity(text.len());
     let mut rest = text.chars();
     loop {
@@ -72,7 +72,7 @@ fn quoted(text: &str) -> Result<String, Problem> {
                 Some(escaped @ ('"' | '\\')) => key.push(escaped),
                 _ => return Err(broken()),
             },
-            '\t' => return Err(refused("The idempotency key holds a control character. Leave it out.")),
+            '\t' => return Err(malformed("The idempotency key holds a control character. Leave it out.")),
             plain => key.push(plain),
         }
     }
@@ -82,7 +82,7 @@ fn quoted(text: &str) -> Result<String, Problem> {
 /// A key without quotes. A comma or a space means that something joined two values.
 fn bare(text: &str) -> Result<String, Problem> {
     if text.bytes().any(|b| !b.is_ascii_graphic() || matches!(b, b'"' | b',')) {
-        return Err(refused(
+        return Err(malformed(
             "The idempotency key holds a space, a comma or a quote. Leave it out, or put the whole key in double quotes.",
         ));
     }
@@ -98,7 +98,7 @@ mod tests {
         for (name, value) in pairs {
             headers.append(*name, HeaderValue::from_bytes(value).expect("a header"));
         }
-        of(&headers).map_err(|problem| {
+        from_headers(&headers).map_err(|problem| {
             assert_eq!(problem.status(), 400);
             problem.detail().to_owned()
         })

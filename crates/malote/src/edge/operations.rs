@@ -10,7 +10,6 @@ use axum::{
 use http::StatusCode;
 use serde_json::{Map, Value, json};
 
-/// Their paths.
 pub(super) const PATHS: [&str; 3] = ["/health", "/ready", "/metrics"];
 
 /// Returns routes to merge into a service's router.
@@ -22,7 +21,7 @@ pub fn operations(health: Health) -> Router {
     let routes = Router::new().route(PATHS[0], get(alive)).route(PATHS[1], get(ready)).with_state(health);
     #[cfg(feature = "metrics-prometheus")]
     if let Some(metrics) = crate::telemetry::metrics::installed() {
-        return routes.route(PATHS[2], get(measured).with_state(metrics));
+        return routes.route(PATHS[2], get(render_metrics).with_state(metrics));
     }
     routes
 }
@@ -32,7 +31,7 @@ async fn alive() -> Body<Value> {
 }
 
 async fn ready(extract::State(health): extract::State<Health>) -> Response {
-    let parts: Map<_, _> = health.parts().into_iter().map(|(part, state)| (part, word(&state).into())).collect();
+    let parts: Map<_, _> = health.parts().into_iter().map(|(part, state)| (part, state_name(&state).into())).collect();
     if health.is_ready() {
         return Body(json!({"status": "ready", "parts": parts})).into_response();
     }
@@ -41,7 +40,7 @@ async fn ready(extract::State(health): extract::State<Health>) -> Response {
 }
 
 /// The state as one word. Reasons go to the log only, because they may reveal internals.
-fn word(state: &State) -> &'static str {
+fn state_name(state: &State) -> &'static str {
     match state {
         State::Starting => "starting",
         State::Working => "working",
@@ -51,6 +50,6 @@ fn word(state: &State) -> &'static str {
 }
 
 #[cfg(feature = "metrics-prometheus")]
-async fn measured(extract::State(metrics): extract::State<crate::telemetry::metrics::Metrics>) -> Response {
+async fn render_metrics(extract::State(metrics): extract::State<crate::telemetry::metrics::Metrics>) -> Response {
     ([(http::header::CONTENT_TYPE, crate::telemetry::metrics::CONTENT_TYPE)], metrics.render()).into_response()
 }

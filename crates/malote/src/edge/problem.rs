@@ -1,4 +1,4 @@
-//! Errors as clients read them: `application/problem+json` (RFC 9457).
+//! HTTP error responses as `application/problem+json` (RFC 9457).
 
 use axum::response::{IntoResponse, Response};
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
@@ -112,7 +112,7 @@ impl Problem {
         )
     }
 
-    /// The problem that an error of this class is to the client.
+    /// The client's view of an error of this class.
     pub(super) fn of_class(class: Class) -> Self {
         match class {
             Class::Conflict | Class::Transient | Class::Unknown => {

@@ -1,8 +1,9 @@
-//! Reads a request whole, and hands it to a task that no client can cancel.
+//! The tower service behind the idempotency layer. It buffers a request, and runs it in a task that the client cannot
+//! cancel.
 
 use super::{
     Idempotency, Problem,
-    attempt::ClaimHandle,
+    attempt::WonClaim,
     buffer::{self, Buffered},
     execution::Execution,
     fingerprint, key,
@@ -23,14 +24,8 @@ use tracing::Instrument;
 
 /// The service produced by the [`Idempotency`] layer.
 pub struct IdempotencyService<S, I> {
-    edge: Arc<Idempotency<S>>,
-    inner: I,
-}
-
-impl<S, I> IdempotencyService<S, I> {
-    pub(super) fn new(edge: Arc<Idempotency<S>>, inner: I) -> Self {
-        Self { edge, inner }
-    }
+    pub(super) edge: Arc<Idempotency<S>>,
+    pub(super) inner: I,
 }
 
 impl<S, I: Clone> Clone for IdempotencyService<S, I> {
@@ -61,7 +56,7 @@ where
         }
         async move {
             let answer = match read(edge, request).await {
-                Ok((work, works, body)) => run(work, works, inner, body).await,
+                Ok((execution, detached, body)) => run(execution, detached, inner, body).await,
                 Err(problem) => problem.into_response(),
             };
             Ok(answer)
@@ -76,35 +71,35 @@ async fn read<S: IdempotencyStore>(
     request: Request,
 ) -> Result<(Execution<S>, DetachedTasks, Request), Problem> {
     let (mut parts, body) = request.into_parts();
-    let key = key::of(&parts.headers)?;
+    let key = key::from_headers(&parts.headers)?;
     let caller = (edge.caller)(&parts)?;
-    let body = buffer::whole(body, edge.limits.body_bytes, edge.limits.body_time).await?;
-    let works = parts.extensions.get::<DetachedTasks>().cloned().unwrap_or_default();
+    let body = buffer::read_all(body, edge.limits.body_bytes, edge.limits.body_time).await?;
+    let detached = parts.extensions.get::<DetachedTasks>().cloned().unwrap_or_default();
     let request = fingerprint::request(&parts, &edge.aliases, &caller, key);
-    let work = Execution { request, fingerprint: fingerprint::fingerprint(&parts, &edge.aliases, &body), edge };
+    let execution = Execution { request, fingerprint: fingerprint::fingerprint(&parts, &edge.aliases, &body), edge };
     parts.extensions.insert(Buffered);
-    Ok((work, works, Request::from_parts(parts, Body::from(body))))
+    Ok((execution, detached, Request::from_parts(parts, Body::from(body))))
 }
 
-/// Runs the work to its end, whether or not the client stays for it.
-async fn run<S, I>(work: Execution<S>, works: DetachedTasks, inner: I, request: Request) -> Response
+/// Runs the request to its end, even if the client disconnects.
+async fn run<S, I>(execution: Execution<S>, detached: DetachedTasks, inner: I, request: Request) -> Response
 where
     S: IdempotencyStore,
     I: Service<Request, Error = Infallible> + Clone + Send + 'static,
     I::Response: IntoResponse,
     I::Future: Send,
 {
-    let handler = move |ticket: ClaimHandle<S>| {
+    let handler = move |claim: Arc<WonClaim<S>>| {
         let mut request = request;
-        request.extensions_mut().insert(ticket);
+        request.extensions_mut().insert(claim);
         async move { inner.oneshot(request).await.map_or_else(|never| match never {}, IntoResponse::into_response) }
     };
     let (sender, answer) = oneshot::channel();
     let task = async move {
-        // a client that has left does not take the answer; it is in the store
-        let _ = sender.send(work.answer(handler).await);
+        // a client that has left finds the response in the store when it retries
+        let _ = sender.send(execution.answer(handler).await);
     };
-    works.0.spawn(task.instrument(tracing::Span::current()));
+    detached.0.spawn(task.instrument(tracing::Span::current()));
     // the sender is lost only if the task panicked, which is logged where it happened
     answer.await.unwrap_or_else(|_| Problem::internal().into_response())
 }

@@ -7,14 +7,14 @@ use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use malote_core::StoredResponse;
 use std::time::Duration;
 
-/// The largest answer that is kept, in bytes of its body.
-const MAX_ANSWER_BYTES: usize = 1024 * 1024;
+/// The largest response body that is stored.
+const MAX_BODY_BYTES: usize = 1024 * 1024;
 
-/// Marks an answer that was given before. No standard names it; this name is in use.
+/// Marks a replayed response. No standard defines this header, but it is in common use.
 pub(super) const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 
 /// Headers that are specific to one connection or time, or private to the first client.
-const NOT_KEPT: [HeaderName; 8] = [
+const NOT_STORED: [HeaderName; 8] = [
     header::CONNECTION,
     header::CONTENT_LENGTH,
     header::DATE,
@@ -34,10 +34,10 @@ pub(super) struct BufferedResponse {
 }
 
 impl BufferedResponse {
-    /// Takes the body of a response, within a size and `time`.
-    pub(super) async fn of(response: Response, time: Duration) -> Result<Self, Problem> {
+    /// Buffers a response, with limits on size and time.
+    pub(super) async fn read(response: Response, time: Duration) -> Result<Self, Problem> {
         let (parts, body) = response.into_parts();
-        let body = buffer::whole(body, MAX_ANSWER_BYTES, time).await.map_err(|problem| {
+        let body = buffer::read_all(body, MAX_BODY_BYTES, time).await.map_err(|problem| {
             tracing::error!(
                 status = parts.status.as_u16(),
                 why = problem.detail(),
@@ -48,15 +48,13 @@ impl BufferedResponse {
         Ok(Self { status: parts.status, headers: parts.headers, body })
     }
 
-    /// For the store.
-    pub(super) fn to_answer(&self) -> StoredResponse {
-        let kept = self.headers.iter().filter(|(name, _)| !NOT_KEPT.contains(name));
-        // a value that is no text cannot be kept; what handlers write is text
+    pub(super) fn to_stored(&self) -> StoredResponse {
+        let kept = self.headers.iter().filter(|(name, _)| !NOT_STORED.contains(name));
+        // only text values are stored, which is what handlers write
         let headers = kept.filter_map(|(name, value)| Some((name.to_string(), value.to_str().ok()?.to_owned())));
         StoredResponse { status: self.status.as_u16(), headers: headers.collect(), body: self.body.clone() }
     }
 
-    /// For the client.
     pub(super) fn into_response(self) -> Response {
         let mut response = Response::new(Body::from(self.body));
         *response.status_mut() = self.status;
@@ -66,21 +64,21 @@ impl BufferedResponse {
 }
 
 impl From<StoredResponse> for BufferedResponse {
-    fn from(answer: StoredResponse) -> Self {
+    fn from(stored: StoredResponse) -> Self {
         let mut headers = HeaderMap::new();
-        for (name, value) in answer.headers {
+        for (name, value) in stored.headers {
             if let (Ok(name), Ok(value)) = (HeaderName::try_from(name), HeaderValue::try_from(value)) {
                 headers.append(name, value);
             }
         }
-        let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-        Self { status, headers, body: answer.body }
+        let status = StatusCode::from_u16(stored.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+        Self { status, headers, body: stored.body }
     }
 }
 
-/// The first answer again, marked as such.
-pub(super) fn replay(answer: StoredResponse) -> Response {
-    let mut response = BufferedResponse::from(answer).into_response();
+/// Replays a stored response, marked as such.
+pub(super) fn replay(stored: StoredResponse) -> Response {
+    let mut response = BufferedResponse::from(stored).into_response();
     response.headers_mut().insert(REPLAYED, HeaderValue::from_static("true"));
     response
 }

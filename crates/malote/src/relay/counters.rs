@@ -1,4 +1,4 @@
-//! What a relay counts.
+//! The metrics of a relay.
 
 use chrono::{DateTime, Utc};
 use malote_core::{Clock, Envelope, Report};
@@ -13,17 +13,17 @@ pub(super) struct Counters {
 }
 
 impl Counters {
-    pub(super) fn of(service: Arc<str>, clock: Arc<dyn Clock>) -> Self {
+    pub(super) fn new(service: Arc<str>, clock: Arc<dyn Clock>) -> Self {
         Self { service, clock }
     }
 
-    /// A batch has its reports: what is stored is published.
+    /// Counts the stored envelopes of a batch, and records their latency.
     pub(super) fn published(&self, batch: &[Envelope], reports: &[Report]) {
-        self.published_of(batch.iter().map(|envelope| envelope.time), reports);
+        self.published_at(batch.iter().map(|envelope| envelope.time), reports);
     }
 
-    /// The same, of envelopes that were written at these times.
-    pub(super) fn published_of(&self, times: impl Iterator<Item = DateTime<Utc>>, reports: &[Report]) {
+    /// Like `published`, given only the times at which the envelopes were written.
+    pub(super) fn published_at(&self, times: impl Iterator<Item = DateTime<Utc>>, reports: &[Report]) {
         let (now, lag) = (self.clock.now(), histogram!("malote_publish_seconds", "service" => self.service.clone()));
         let mut published = 0;
         for (time, _) in times.zip(reports).filter(|(_, report)| **report == Report::Stored) {
@@ -33,19 +33,18 @@ impl Counters {
         counter!("malote_published_total", "service" => self.service.clone()).increment(published);
     }
 
-    /// Counts rows that were handed over and may have been before.
-    pub(super) fn sent_again(&self, rows: usize) {
+    /// Counts rows that may have been sent before.
+    pub(super) fn resent(&self, rows: usize) {
         if rows > 0 {
             counter!("malote_resent_total", "service" => self.service.clone()).increment(rows as u64);
         }
     }
 
-    /// Somebody else has the lease that this one believed to have.
+    /// Counts a lease that was lost to another process.
     pub(super) fn fenced(&self) {
         counter!("malote_fenced_total", "service" => self.service.clone()).increment(1);
     }
 
-    /// Whether this one leads.
     pub(super) fn leads(&self, leads: bool) {
         gauge!("malote_relay_leader", "service" => self.service.clone()).set(if leads { 1.0 } else { 0.0 });
     }

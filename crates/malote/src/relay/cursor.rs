@@ -2,7 +2,7 @@
 
 use super::{
     reads::is_full,
-    store_task::{STORE_ANSWERS, StoreTask, in_time},
+    store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use malote_core::{
     Lease, SaveOutcome, Store, StoreError,
@@ -11,26 +11,26 @@ use malote_core::{
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Between two saves while rows flow: what was sent in between is sent again if this process dies.
+/// The save interval while rows flow. What is sent in between is resent after a crash.
 const SAVE_EVERY: Duration = Duration::from_millis(250);
-/// The same before the first save, and while too many gaps block reading.
+/// The interval before the first save, and while too many gaps block reading.
 const URGENT_SAVE: Duration = Duration::from_millis(25);
 
 /// The cursor as the store has it.
 pub(super) struct StoredCursor {
     pub(super) saving: StoreTask<Save>,
     pub(super) stored: Cursor,
-    /// Whether the relay has come further.
+    /// Whether the relay has advanced since the last save.
     pub(super) dirty: bool,
     lease: Lease,
-    lasts: Duration,
+    lease_ttl: Duration,
     last_save: Instant,
     saved_before: bool,
-    /// Until when nobody else can have the lease, by this process's own steady clock.
+    /// Until when the lease is certain, by this process's monotonic clock.
     ours_until: Instant,
 }
 
-/// A save that was asked for.
+/// A finished save.
 pub(super) struct Save {
     ticket: Ticket,
     cursor: Cursor,
@@ -40,28 +40,28 @@ pub(super) struct Save {
 
 impl StoredCursor {
     /// Under a lease that was asked for at `asked`.
-    pub(super) fn new(stored: Cursor, lease: &Lease, lasts: Duration, asked: Instant) -> Self {
+    pub(super) fn new(stored: Cursor, lease: &Lease, lease_ttl: Duration, asked: Instant) -> Self {
         Self {
             saving: StoreTask::none(),
             stored,
             dirty: false,
             lease: lease.clone(),
-            lasts,
+            lease_ttl,
             last_save: Instant::now(),
             saved_before: false,
-            ours_until: asked + lasts,
+            ours_until: asked + lease_ttl,
         }
     }
 
-    /// Whether nobody else can have the lease now.
+    /// Whether the lease is still certain.
     pub(super) fn is_ours(&self, now: Instant) -> bool {
         now < self.ours_until
     }
 
     /// When to save if nothing else happens.
     pub(super) fn next_save(&self, scheduler: &SendScheduler) -> Instant {
-        let half = self.lasts / 2;
-        // a relay that dies soon after each start gets on, too; and only a save can close gaps
+        let half = self.lease_ttl / 2;
+        // an early save lets a relay in a crash loop make progress; and only a save can close gaps
         let waits = !self.saved_before || is_full(scheduler);
         let wait = match self.dirty || scheduler.wants_bound() {
             true if waits => URGENT_SAVE,
@@ -71,7 +71,7 @@ impl StoredCursor {
         self.last_save + wait.min(half)
     }
 
-    /// Saves, if it is time to; at the end as soon as there is anything to save.
+    /// Starts a save if one is due or, `at_the_end`, if there is anything to save.
     pub(super) fn save_if_due<S: Store>(
         &mut self,
         now: Instant,
@@ -85,20 +85,21 @@ impl StoredCursor {
         }
         let (ticket, cursor, asked) = (scheduler.ask_bound(), scheduler.cursor(), Instant::now());
         (self.dirty, self.saved_before, self.last_save) = (false, true, asked);
-        let (store, lease, lasts) = (store.clone(), self.lease.clone(), self.lasts);
+        let (store, lease, lease_ttl) = (store.clone(), self.lease.clone(), self.lease_ttl);
         self.saving.begin(async move {
-            let outcome = in_time("saving the cursor", STORE_ANSWERS, store.save(&lease, &cursor, lasts)).await;
+            let outcome =
+                with_deadline("saving the cursor", STORE_TIMEOUT, store.save(&lease, &cursor, lease_ttl)).await;
             Save { ticket, cursor, asked, outcome }
         });
     }
 
-    /// Takes in what came of a save.
+    /// Applies the outcome of a save.
     pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<SaveOutcome, StoreError> {
         let Save { ticket, cursor, asked, outcome } = save;
         match &outcome {
             Ok(SaveOutcome::Kept { bound }) => {
                 scheduler.bound(ticket, *bound);
-                (self.stored, self.ours_until) = (cursor, asked + self.lasts);
+                (self.stored, self.ours_until) = (cursor, asked + self.lease_ttl);
             }
             Ok(SaveOutcome::Fenced) | Err(_) => scheduler.unasked(ticket),
         }

@@ -1,18 +1,18 @@
-//! Rows that will never be published: they are read once more, and set aside where people can see them.
+//! Writes dead letters for outbox rows that can never be published. Each row is read once more for that.
 
 use super::{
     Relay,
     sender::{refusal, unreadable},
-    store_task::{STORE_ANSWERS, StoreTask, in_time},
+    store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use crate::saga;
 use malote_core::{Cause, DeadLetter, Store, StoreError, Transaction, relay::Window};
 use std::collections::BTreeMap;
 
-/// Rows of one transaction.
-const AT_ONCE: usize = 100;
+/// The most rows in one transaction.
+const MAX_BATCH: usize = 100;
 
-/// Those that wait to be written.
+/// The dead letters that are queued or being written.
 pub(super) struct DeadLetters {
     pub(super) writing: StoreTask<Result<Vec<i64>, StoreError>>,
     /// By their position, each with the reason.
@@ -28,23 +28,23 @@ impl DeadLetters {
         self.waiting.is_empty() && self.writing.is_none()
     }
 
-    /// Writes the next ones, unless some are being written; the answer is their positions.
+    /// Starts writing the next batch, unless one is in progress. The result is its positions.
     pub(super) fn write<S: Store>(&mut self, relay: &Relay<S>) {
         if self.waiting.is_empty() || !self.writing.is_none() {
             return;
         }
-        let rows: BTreeMap<i64, String> = self.waiting.drain(..self.waiting.len().min(AT_ONCE)).collect();
+        let rows: BTreeMap<i64, String> = self.waiting.drain(..self.waiting.len().min(MAX_BATCH)).collect();
         let (store, service) = (relay.service.store.clone(), relay.service.name.clone());
         let sealer = relay.outbox.sealer(Cause::default());
-        // a relay that is a process of its own does not know what its service has
+        // a standalone relay cannot know whether its service has sagas
         let has_sagas = relay.service.sagas.is_some() || relay.service.settings.only_relay;
-        self.writing.begin(in_time("setting rows aside", STORE_ANSWERS, async move {
+        self.writing.begin(with_deadline("setting rows aside", STORE_TIMEOUT, async move {
             let rows = letters(&store, &service, rows).await?;
-            let mut tx = store.begin_bounded(sealer, STORE_ANSWERS).await?;
+            let mut tx = store.begin_bounded(sealer, STORE_TIMEOUT).await?;
             for (seq, dead) in &rows {
                 tracing::error!(%service, seq, "a row cannot be published and is now a dead letter: {}", dead.reason);
                 store.set_aside(&mut tx, dead).await?;
-                // a saga that asked for it would wait for its answer
+                // otherwise the saga that sent it would wait for an answer
                 if has_sagas
                     && let Some((message, attributes)) = saga::refused(dead)
                     && let Ok(notice) = saga::seal(&mut tx, message, attributes)
@@ -58,7 +58,7 @@ impl DeadLetters {
     }
 }
 
-/// What is set aside of each of these rows. Of one that cannot be read, or is gone, that is the reason alone.
+/// Builds the dead letters of these rows. For an unreadable or deleted row, it holds only the reason.
 async fn letters<S: Store>(
     store: &S,
     relay: &str,

@@ -21,47 +21,46 @@ use malote_core::{
 use std::{collections::BTreeMap, pin::pin};
 use tokio::{sync::mpsc, time::Instant};
 
-/// A sender's share: reads whose rows may be in flight in it.
+/// A sender's in-flight limit, in reads.
 const READS: usize = 3;
 
-/// How a lease came to its end.
+/// Why a leader stopped leading.
 pub(super) enum End {
-    /// Told to stop; all reports that came are saved.
+    /// A shutdown; all reports that arrived are saved.
     Stopped,
     /// Somebody else has the lease.
     Fenced,
 }
 
-/// One lease's work.
+/// The relay's state during one lease.
 struct Leader<'r, S: Store> {
     relay: &'r Relay<S>,
-    /// What may go out, and what has.
     scheduler: SendScheduler,
     senders: TopicSenders<'r>,
     reads: Reads,
-    /// Rows that were read and wait for the certainty that the lease is ours, by sender.
+    /// Rows that wait until the lease is certain, by sender.
     ready: BTreeMap<usize, Vec<Row>>,
     cursor: StoredCursor,
     dead_letters: DeadLetters,
     upkeep: Upkeep,
-    /// Set once it is told to stop.
+    /// Set when the shutdown begins.
     shutdown_deadline: Option<Instant>,
 }
 
 impl<S: Store> Relay<S> {
-    /// Works under a lease that was asked for at `asked`, from `cursor` on, until it ends.
+    /// Publishes from `cursor` on until the lease ends. `asked` is when the lease was requested.
     pub(super) async fn lead(&self, lease: &Lease, cursor: Cursor, asked: Instant) -> Result<End, RelayError> {
         let (service, settings) = (&self.service, &self.service.settings);
         let context = SendContext {
             service: service.name.clone(),
             transport: service.transport.clone(),
             deadline: settings.sending.deadline,
-            counts: self.counts.clone(),
+            counters: self.counters.clone(),
             declared: (!settings.only_relay).then(|| service.flow().emitted_topics().into_iter().collect()),
         };
         let (senders, events) = TopicSenders::new(context, &self.heartbeat, settings.backoff);
         let mut scheduler = SendScheduler::resume(cursor.clone(), settings.sending.senders, READS * READ_ROWS);
-        // what is declared has its sender from the start, so that it is not held up by what is not
+        // declared topics get their senders first, so that undeclared ones cannot crowd them out
         for topic in service.flow().emitted_topics() {
             scheduler.sender(&topic);
         }
@@ -69,7 +68,7 @@ impl<S: Store> Relay<S> {
             relay: self,
             scheduler,
             senders,
-            reads: Reads::new(settings.idle_poll, settings.sending.again),
+            reads: Reads::new(settings.idle_poll, settings.sending.resend_rate),
             ready: BTreeMap::new(),
             cursor: StoredCursor::new(cursor, lease, settings.lease, asked),
             dead_letters: DeadLetters::none(),
@@ -107,19 +106,19 @@ impl<S: Store> Leader<'_, S> {
             tokio::select! {
                 biased;
                 () = self.relay.stop.cancelled(), if self.shutdown_deadline.is_none() => self.begin_shutdown(),
-                done = self.upkeep.running.answer() => upkeep::report(&self.relay.service.name, done),
-                save = self.cursor.saving.answer() => {
+                done = self.upkeep.running.result() => upkeep::report(&self.relay.service.name, done),
+                save = self.cursor.saving.result() => {
                     if self.cursor.was_saved(save, &mut self.scheduler)? == SaveOutcome::Fenced {
                         self.senders.abort().await;
                         return Ok(End::Fenced);
                     }
                 }
-                (window, read) = self.reads.reading.answer() => self.on_read(&window, read?),
-                written = self.dead_letters.writing.answer() => {
+                (window, read) = self.reads.reading.result() => self.on_read(&window, read?),
+                written = self.dead_letters.writing.result() => {
                     self.scheduler.set_aside(&written?);
                     self.cursor.dirty = true;
                 }
-                Some(SenderMessage { sender, what }) = events.recv() => self.on_sender_event(sender, what),
+                Some(SenderMessage { sender, event }) = events.recv() => self.on_sender_event(sender, event),
                 () = &mut woken => {
                     woken.set(store.woken());
                     self.reads.wake(&self.scheduler);
@@ -132,7 +131,7 @@ impl<S: Store> Leader<'_, S> {
     /// Gives the rows that were read to their senders, unless the lease may have passed to another meanwhile.
     fn dispatch_ready(&mut self, now: Instant) {
         if self.shutdown_deadline.is_some() {
-            // read before it was told to stop; whoever leads next reads it again
+            // the next leader reads these again
             self.ready.clear();
         }
         if self.cursor.is_ours(now) {
@@ -167,13 +166,12 @@ impl<S: Store> Leader<'_, S> {
         self.reads.reading.is_none() && self.ready.is_empty()
     }
 
-    /// Takes nothing new from here on.
     fn begin_shutdown(&mut self) {
         self.shutdown_deadline = Some(Instant::now() + self.relay.heartbeat.time_to_finish());
         self.senders.close();
     }
 
-    /// Whether all that was in flight is done with, or has to be left to whoever leads next.
+    /// Whether a shutdown has finished what was in flight, or has run out of time.
     fn is_drained(&mut self, now: Instant) -> bool {
         let over = self.senders.have_ended() && self.dead_letters.are_written();
         self.shutdown_deadline.is_some_and(|deadline| over || now >= deadline)
@@ -207,9 +205,9 @@ impl<S: Store> Leader<'_, S> {
         if self.reads.next > now || self.scheduler.has_room(self.reads.limit()) {
             return self.reads.next;
         }
-        // those that keep up are waited for a little
+        // senders that keep up are waited for briefly
         let patience = self.scheduler.waited_for().map(|sender| self.senders.waits_until(sender)).min();
-        let look = self.reads.next_look();
+        let look = self.reads.next_probe();
         patience.map_or(look, |until| until.max(now + SHORTEST_POLL)).min(look)
     }
 
@@ -222,7 +220,7 @@ impl<S: Store> Leader<'_, S> {
         self.cursor.dirty |= !read.rows.is_empty() || self.scheduler.gaps() != gaps;
         self.reads.was_read(&read.rows, window, sorted.again, &self.scheduler);
         self.scheduler.resize(READS * self.reads.limit());
-        self.relay.counts.sent_again(sorted.again);
+        self.relay.counters.resent(sorted.again);
         if has_tail(window) && read.rows.is_empty() {
             self.senders.report_health();
         }
@@ -235,9 +233,9 @@ impl<S: Store> Leader<'_, S> {
         }
     }
 
-    fn on_sender_event(&mut self, sender: usize, what: SenderEvent) {
+    fn on_sender_event(&mut self, sender: usize, event: SenderEvent) {
         self.cursor.dirty = true;
-        match what {
+        match event {
             SenderEvent::BatchReport(BatchReport { stored, refused, .. }) => {
                 self.senders.moved(sender, stored.len() + refused.len());
                 self.scheduler.stored(sender, &stored);
@@ -247,7 +245,7 @@ impl<S: Store> Leader<'_, S> {
             SenderEvent::Ended(None) => self.senders.ended(sender, None),
             SenderEvent::Ended(Some(why)) => {
                 self.senders.ended(sender, Some(why));
-                // what was read and waits for the lease goes back with the rest: it may not go out before that
+                // its waiting rows are dropped too, or they would overtake the unconfirmed ones
                 self.ready.remove(&sender);
                 self.scheduler.doubt(sender);
             }

@@ -1,4 +1,4 @@
-//! From the outbox to the transport, in order, at least once.
+//! The relay: moves rows from the outbox to the transport, in order and at least once.
 //!
 //! ```text
 //!                              ┌──▶ sender of topic a ┐
@@ -8,9 +8,9 @@
 //!        └── lost it (fenced), or the lease is another's
 //! ```
 //!
-//! One relay is active per outbox, whatever they are called; the others stand by and take over when its lease ends. What to
-//! read, what is settled, which gap may be forgotten and what has to wait for its sender is decided by
-//! [`malote_core::relay::SendScheduler`].
+//! One relay is active per outbox, whatever its name; the others stand by, and take over when its lease ends.
+//! [`malote_core::relay::SendScheduler`] decides what to read, what is settled, which gaps close, and which rows wait
+//! for their sender.
 //!
 //! The loop in `leader.rs` leads a row through these:
 //!
@@ -55,7 +55,7 @@ pub(crate) struct Relay<S: Store> {
     process_id: ProcessId,
     heartbeat: Heartbeat,
     stop: CancellationToken,
-    counts: Counters,
+    counters: Counters,
 }
 
 /// Why a relay cannot go on.
@@ -79,8 +79,8 @@ pub(crate) enum RelayError {
 impl<S: Store> Relay<S> {
     pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let counts = Counters::of(service.name.clone(), outbox.sealer(Cause::default()).clock);
-        Self { service, outbox, process_id, heartbeat, stop, counts }
+        let counters = Counters::new(service.name.clone(), outbox.sealer(Cause::default()).clock);
+        Self { service, outbox, process_id, heartbeat, stop, counters }
     }
 
     /// Runs until stopped. Stands by while another holds the lease.
@@ -92,7 +92,7 @@ impl<S: Store> Relay<S> {
             match self.service.store.take_lease(&self.service.name, self.process_id, settings.lease).await? {
                 LeaseOutcome::Theirs(left) => {
                     self.heartbeat.standby();
-                    self.counts.leads(false);
+                    self.counters.leads(false);
                     self.pause(left.clamp(Duration::from_millis(50), settings.lease / 2)).await;
                 }
                 LeaseOutcome::Mine { cursor, last, .. } if last < cursor.high => {
@@ -101,18 +101,18 @@ impl<S: Store> Relay<S> {
                 LeaseOutcome::Mine { lease, cursor, .. } => {
                     let (service, epoch, high) = (&self.service.name, lease.epoch, cursor.high);
                     tracing::info!(%service, epoch, high, "this process now publishes the outbox");
-                    self.counts.leads(true);
+                    self.counters.leads(true);
                     let ended = tokio::select! {
                         ended = self.lead(&lease, cursor, asked) => ended,
                         never = self.record_leader(&lease) => match never {},
                     };
-                    self.counts.leads(false);
+                    self.counters.leads(false);
                     match ended {
                         Ok(End::Stopped) => self.release_lease(&lease).await,
                         Ok(End::Fenced) => {
-                            self.counts.fenced();
+                            self.counters.fenced();
                             tracing::warn!(%service, epoch, "lost the relay's lease: another process publishes now");
-                            // if that one is of an earlier release, this one still has the lease of its own name
+                            // if that is an earlier release, this process still holds the lease under its own name
                             self.release_lease(&lease).await;
                         }
                         Err(error) => {
@@ -129,8 +129,8 @@ impl<S: Store> Relay<S> {
     /// Only for operators: nothing depends on it, or waits for it.
     async fn record_leader(&self, lease: &Lease) -> Infallible {
         let process = LeaderProcess { only_relay: self.service.settings.only_relay, ..this_process() };
-        let said = self.service.store.keep_settings(LeaderProcess::PREFIX, &process.settings(lease.epoch)).await;
-        if let Err(error) = said {
+        let recorded = self.service.store.keep_settings(LeaderProcess::PREFIX, &process.settings(lease.epoch)).await;
+        if let Err(error) = recorded {
             tracing::debug!("which process leads could not be written down: {}", Failure::from(error));
         }
         std::future::pending().await

@@ -1,6 +1,6 @@
 //! When the outbox is read, and how much of it.
 
-use super::store_task::{STORE_ANSWERS, StoreTask, in_time};
+use super::store_task::{STORE_TIMEOUT, StoreTask, with_deadline};
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,
     relay::{ResendBudget, SendScheduler, Window},
@@ -8,13 +8,13 @@ use malote_core::{
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Bytes of rows that one read aims at; the number of rows follows from their size so far.
+/// The target size of a read. The row count follows from the average row size so far.
 const READ_BYTES: usize = 4 << 20;
 pub(super) const READ_ROWS: usize = 4_000;
-/// More ranges of gaps than this, and nothing but the gaps is read until some close.
-const MOST_GAPS: usize = 10_000;
+/// With this many ranges of gaps, only the gaps are read until some close.
+const MAX_GAP_RANGES: usize = 10_000;
 pub(super) const SHORTEST_POLL: Duration = Duration::from_millis(5);
-/// How long more rows without a wake-up are expected after one.
+/// How long to poll quickly after rows have arrived without a wake-up.
 const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
 
 /// The reads of one leader, one at a time.
@@ -22,7 +22,7 @@ pub(super) struct Reads {
     pub(super) reading: StoreTask<(Window, Result<Read, StoreError>)>,
     /// When the tail is read next.
     pub(super) next: Instant,
-    /// When it was read last, with room for its rows or without.
+    /// When the tail was last read.
     last: Instant,
     pace: PollInterval,
     resends: Resends,
@@ -34,22 +34,22 @@ pub(super) struct Reads {
 struct PollInterval {
     poll: Duration,
     longest: Duration,
-    /// A sign of new rows came after the last read began, which may not have seen them.
+    /// A wake-up came after the last read began, so that read may have missed its rows.
     woken: bool,
-    /// Such a sign came before it.
+    /// A wake-up came before the last read.
     announced: bool,
-    /// When there were last rows without one: somebody writes who does not say so.
+    /// When rows last arrived without a wake-up, from a writer that sends none.
     unannounced: Option<Instant>,
 }
 
-/// What may be sent a second time.
+/// The rate limit on resends.
 struct Resends {
     budget: ResendBudget,
     began: Instant,
 }
 
 impl Reads {
-    /// Looks every `idle` at least, and sends `again` rows a second a second time at most.
+    /// Polls at least every `idle`, and resends at most `again` rows per second.
     pub(super) fn new(idle: Duration, again: u32) -> Self {
         let now = Instant::now();
         Self {
@@ -73,17 +73,17 @@ impl Reads {
         (READ_BYTES / self.row_bytes.max(1)).clamp(16, READ_ROWS)
     }
 
-    /// When the tail is looked at though there is no room for its rows: there may be a new topic.
-    pub(super) fn next_look(&self) -> Instant {
+    /// When to read the tail even though no sender has room: it may hold a new topic.
+    pub(super) fn next_probe(&self) -> Instant {
         self.last + self.pace.longest
     }
 
-    /// When more may be sent a second time.
+    /// When the budget allows more resends.
     pub(super) fn next_resend(&self) -> Instant {
         self.resends.began + self.resends.budget.next()
     }
 
-    /// There are new rows.
+    /// Handles a wake-up: there are new rows.
     pub(super) fn wake(&mut self, scheduler: &SendScheduler) {
         self.pace.woken = true;
         if !is_full(scheduler) {
@@ -91,12 +91,12 @@ impl Reads {
         }
     }
 
-    /// Reads what can be sent, if there may be any; and the gaps at times, which only a read can close.
+    /// Starts a read if there may be rows to send, or if gaps must close before more can be read.
     pub(super) fn read_if_due<S: Store>(&mut self, now: Instant, scheduler: &SendScheduler, store: &S) {
         let (limit, full) = (self.limit(), is_full(scheduler));
         let again = self.resends.budget.allows(now - self.resends.began);
         let due = now >= self.next;
-        let tail = due && (scheduler.has_room(limit) || now >= self.next_look()) && !full;
+        let tail = due && (scheduler.has_room(limit) || now >= self.next_probe()) && !full;
         let gaps = due && full;
         if !tail && !gaps && !scheduler.has_ready(again) {
             return;
@@ -106,8 +106,8 @@ impl Reads {
         }
         let (mut window, store) = (scheduler.window(limit, tail, again), store.clone());
         self.reading.begin(async move {
-            let read = in_time("reading the outbox", STORE_ANSWERS, store.read(&window)).await;
-            // as if it had been asked for no more than there was room for
+            let read = with_deadline("reading the outbox", STORE_TIMEOUT, store.read(&window)).await;
+            // a read cut short by size counts as one that reached its limit
             if let Ok(Read { rows, cut: true, .. }) = &read {
                 window.limit = rows.len();
             }
@@ -115,7 +115,7 @@ impl Reads {
         });
     }
 
-    /// Takes in what a read found, of which `again` rows go out again, and decides when to read next.
+    /// Records a read, of which `again` rows are resends, and schedules the next.
     pub(super) fn was_read(&mut self, rows: &[Row], window: &Window, again: usize, scheduler: &SendScheduler) {
         if has_tail(window) || is_full(scheduler) {
             let at_once = rows.len() >= window.limit || (has_tail(window) && self.pace.woken);
@@ -131,8 +131,8 @@ impl Reads {
 }
 
 impl PollInterval {
-    /// How long to wait after a read that found `count` rows. Rows that nobody has announced set the pace: more of them
-    /// will come so, and what is late in a gap, too.
+    /// The wait after a read that found `count` rows. It is short if more rows are likely to come without a wake-up,
+    /// from a silent writer or into a gap, and doubles otherwise.
     fn after(&mut self, count: usize, scheduler: &SendScheduler) -> Duration {
         if count > 0 && !self.announced {
             self.unannounced = Some(Instant::now());
@@ -147,10 +147,10 @@ impl PollInterval {
 
 /// Whether there are too many gaps to take on more.
 pub(super) fn is_full(scheduler: &SendScheduler) -> bool {
-    scheduler.gap_parts() >= MOST_GAPS
+    scheduler.gap_parts() >= MAX_GAP_RANGES
 }
 
-/// Whether new rows are asked for, and not only what is known to be missing.
+/// Whether the window includes new rows, and not only gaps.
 pub(super) fn has_tail(window: &Window) -> bool {
     window.high != i64::MAX
 }

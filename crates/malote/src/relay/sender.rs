@@ -18,7 +18,7 @@ use tokio::{
 };
 
 /// How long a declared topic that is missing or incomplete is waited for.
-const MAKING: Duration = Duration::from_secs(5);
+const TOPIC_CREATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What became of a batch of rows.
 pub(super) struct BatchReport {
@@ -30,22 +30,21 @@ pub(super) struct BatchReport {
     pub failure: Option<String>,
 }
 
-/// What a sender tells.
+/// An event from a sender to the leader.
 pub(super) struct SenderMessage {
     pub sender: usize,
-    pub what: SenderEvent,
+    pub event: SenderEvent,
 }
 
 pub(super) enum SenderEvent {
     /// All reports of a batch are there.
     BatchReport(BatchReport),
-    /// It has ended, after a failure if there is a reason: rows that were not settled will have no report.
+    /// The sender has ended, with the reason if it failed. Its unsettled rows get no report.
     Ended(Option<String>),
 }
 
-/// Sends the batches that come from `rows` by a publisher of its own, and tells of each when all its
-/// reports are there. Ends when `rows` ends and nothing is in flight; or, after the first failure, when
-/// nothing is in flight any more, with the reason. What it has not taken by then is read again.
+/// Sends the batches from `rows` through its own publisher, and reports each once it is complete. Ends when `rows`
+/// closes or a send fails, as soon as nothing is in flight. The leader rereads the rows that it has not taken.
 pub(super) async fn send_all(
     sender: usize,
     context: Arc<SendContext>,
@@ -62,25 +61,25 @@ async fn send_until_failure(
     mut rows: mpsc::UnboundedReceiver<Vec<Row>>,
     reporter: &mut Reporter,
 ) -> Option<String> {
-    let silent = || format!("no answer from the transport for {:?}", context.deadline);
+    let timed_out = || format!("no answer from the transport for {:?}", context.deadline);
     let mut publisher = match tokio::time::timeout(context.deadline, context.transport.publisher()).await {
         Ok(Ok(publisher)) => publisher,
         Ok(Err(error)) => return Some(Failure::from(error).to_string()),
-        Err(_) => return Some(silent()),
+        Err(_) => return Some(timed_out()),
     };
     let (mut failure, mut open, mut in_flight) = (None, true, FuturesUnordered::new());
     let mut known_topics = BTreeSet::new();
-    let mut answered = Instant::now();
+    let mut last_report = Instant::now();
     while open || !in_flight.is_empty() {
         let batch = tokio::select! {
             biased;
             Some(settled) = in_flight.next() => {
-                answered = Instant::now();
+                last_report = Instant::now();
                 open &= report(reporter, settled, &mut failure);
                 continue;
             }
-            () = tokio::time::sleep_until(answered + context.deadline), if !in_flight.is_empty() => {
-                return failure.or_else(|| Some(silent()));
+            () = tokio::time::sleep_until(last_report + context.deadline), if !in_flight.is_empty() => {
+                return failure.or_else(|| Some(timed_out()));
             }
             batch = rows.recv(), if open => batch,
         };
@@ -89,21 +88,21 @@ async fn send_until_failure(
             continue;
         };
         if in_flight.is_empty() {
-            answered = Instant::now();
+            last_report = Instant::now();
         }
-        let mut handing = pin!(publish_batch(context, &mut *publisher, &mut known_topics, batch));
-        // the transport may take the next batch only when it has room, which reports make
-        let handed = loop {
+        let mut enqueuing = pin!(publish_batch(context, &mut *publisher, &mut known_topics, batch));
+        // the transport may be full until earlier reports are taken
+        let enqueued = loop {
             tokio::select! {
-                handed = &mut handing => break handed,
+                enqueued = &mut enqueuing => break enqueued,
                 Some(settled) = in_flight.next() => {
-                    answered = Instant::now();
+                    last_report = Instant::now();
                     open &= report(reporter, settled, &mut failure);
                 }
-                () = tokio::time::sleep_until(answered + context.deadline) => return failure.or_else(|| Some(silent())),
+                () = tokio::time::sleep_until(last_report + context.deadline) => return failure.or_else(|| Some(timed_out())),
             }
         };
-        match handed {
+        match enqueued {
             Ok(settled) => in_flight.push(settled),
             Err(error) => {
                 open = false;
@@ -114,7 +113,7 @@ async fn send_until_failure(
     failure
 }
 
-/// Tells of a batch; false when it leaves a failure.
+/// Reports a batch; false if some of its rows are unconfirmed.
 fn report(reporter: &mut Reporter, settled: BatchReport, failure: &mut Option<String>) -> bool {
     let clear = settled.failure.is_none();
     if failure.is_none() {
@@ -132,11 +131,11 @@ async fn publish_batch(
     rows: Vec<Row>,
 ) -> Result<BoxFuture<'static, BatchReport>, TransportError> {
     let system = context.transport.system();
-    let most = rows.len();
-    let (mut positions, mut spans) = (Vec::with_capacity(most), Vec::with_capacity(most));
-    let mut batch = Vec::with_capacity(most);
+    let count = rows.len();
+    let (mut positions, mut spans) = (Vec::with_capacity(count), Vec::with_capacity(count));
+    let mut batch = Vec::with_capacity(count);
     for row in rows {
-        // those that cannot be read are not handed to a sender
+        // the leader never passes on an unreadable row
         if let Ok(mut envelope) = row.envelope {
             envelope.sequence = Some(row.seq);
             spans.push(Sending::begin(&mut envelope, system));
@@ -144,13 +143,13 @@ async fn publish_batch(
             batch.push(envelope);
         }
     }
-    // one that was deleted since the start is made again: nobody else looks
-    let made = |row: &&Envelope| context.declared.as_ref().is_none_or(|all| all.contains(&row.topic));
-    let making = ensure(&*context.transport, batch.iter().filter(made), known_topics);
+    // a topic that was deleted since the start is created again, as nothing else checks
+    let may_create = |row: &&Envelope| context.declared.as_ref().is_none_or(|all| all.contains(&row.topic));
+    let creating = ensure_topics(&*context.transport, batch.iter().filter(may_create), known_topics);
     if context.declared.is_none() {
-        making.await?;
-    } else if !matches!(tokio::time::timeout(MAKING, making).await, Ok(Ok(()))) {
-        // its rows' reports will tell, and the others go on
+        creating.await?;
+    } else if !matches!(tokio::time::timeout(TOPIC_CREATION_TIMEOUT, creating).await, Ok(Ok(()))) {
+        // the reports of that topic's rows will show the failure, and the other rows go on
         known_topics.extend(batch.iter().map(|row| row.topic.clone()));
     }
     // the metrics need the batch before `send` consumes it, so they get its reports through a channel
@@ -158,11 +157,11 @@ async fn publish_batch(
     let later = async { if let Ok(reports) = reports_rx.await { reports.await } else { Vec::new() } };
     let reports = messaging::sending(system, &batch, Box::pin(later));
     let _ = reports_tx.send(publisher.send(batch).await?);
-    Ok(Box::pin(await_reports(context.counts.clone(), positions, spans, reports)))
+    Ok(Box::pin(await_reports(context.counters.clone(), positions, spans, reports)))
 }
 
-/// Makes the topics of these rows that are not there yet. `known_topics` are those that were looked for before.
-pub(super) async fn ensure<'r>(
+/// Creates the missing topics of these rows, skipping `known_topics`.
+pub(super) async fn ensure_topics<'r>(
     transport: &dyn Transport,
     rows: impl IntoIterator<Item = &'r Envelope>,
     known_topics: &mut BTreeSet<String>,
@@ -179,13 +178,13 @@ pub(super) async fn ensure<'r>(
 
 /// Waits for the reports of rows, each known by its position and time.
 async fn await_reports(
-    counts: Counters,
+    counters: Counters,
     positions: Vec<(i64, DateTime<Utc>)>,
     mut spans: Vec<Sending>,
     reports: Reports,
 ) -> BatchReport {
     let reports = reports.await;
-    counts.published_of(positions.iter().map(|(_, time)| *time), &reports);
+    counters.published_at(positions.iter().map(|(_, time)| *time), &reports);
     let (mut stored, mut refused, mut failure) = (Vec::with_capacity(positions.len()), Vec::new(), None);
     if reports.len() != positions.len() {
         failure = Some(format!("{} reports came for {} rows", reports.len(), positions.len()));
@@ -226,7 +225,7 @@ pub(super) fn refusal(relay: &str, envelope: &Envelope, why: &str) -> DeadLetter
     }
 }
 
-/// What is set aside of a row that cannot be read.
+/// The dead letter of an unreadable row.
 pub(super) fn unreadable(relay: &str, seq: i64, why: &str) -> DeadLetter {
     DeadLetter {
         by: GivenUpBy::Relay(relay.to_owned()),

@@ -1,12 +1,12 @@
-//! A leader's calls of its store. Each has a deadline, and the leader goes on meanwhile.
+//! The leader's calls to its store. Each has a deadline, and the leader's loop goes on meanwhile.
 
 use malote_core::{BoxFuture, Class, StoreError};
 use std::{future::pending, time::Duration};
 
-/// How long a store may take to answer before it is given up, and the relay starts again.
-pub(super) const STORE_ANSWERS: Duration = Duration::from_secs(90);
+/// After this, a call fails and the relay restarts.
+pub(super) const STORE_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// At most one pending call of the store. It is not spawned: it runs while `answer` is polled, and a drop cancels it.
+/// At most one pending call of the store. It is not spawned: it runs while `result` is polled, and a drop cancels it.
 pub(super) struct StoreTask<T>(Option<BoxFuture<'static, T>>);
 
 impl<T> StoreTask<T> {
@@ -22,25 +22,25 @@ impl<T> StoreTask<T> {
         self.0 = Some(Box::pin(work));
     }
 
-    /// Its answer; never, if there is no question.
-    pub(super) async fn answer(&mut self) -> T {
+    /// Waits for the call's result; forever if there is no call.
+    pub(super) async fn result(&mut self) -> T {
         let Some(work) = &mut self.0 else { return pending().await };
-        let answer = work.await;
+        let result = work.await;
         self.0 = None;
-        answer
+        result
     }
 }
 
-/// What a store says, if it says it in time.
-pub(super) async fn in_time<T>(
+/// Fails a store call with a transient error after `limit`.
+pub(super) async fn with_deadline<T>(
     doing: &str,
     limit: Duration,
     work: impl Future<Output = Result<T, StoreError>>,
 ) -> Result<T, StoreError> {
-    let silent = |_| StoreError {
+    let timed_out = |_| StoreError {
         doing: doing.to_owned(),
         class: Class::Transient,
         source: format!("no answer from the database for {limit:?}").into(),
     };
-    tokio::time::timeout(limit, work).await.unwrap_or_else(|e| Err(silent(e)))
+    tokio::time::timeout(limit, work).await.unwrap_or_else(|e| Err(timed_out(e)))
 }

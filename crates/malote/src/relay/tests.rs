@@ -28,13 +28,13 @@ use uuid::Uuid;
 const LEASE: Duration = Duration::from_millis(500);
 const UNUSED: &str = "a relay has no use for it";
 
-/// An outbox whose lease can be had, and which can be read; all else is answered when a test says so.
+/// A store that grants the lease and can be read. Its other calls hang until the test releases them.
 #[derive(Clone)]
 struct StalledStore {
     answers: watch::Sender<bool>,
-    /// How much was asked and had no answer at once.
+    /// How many calls have hung.
     asked: Arc<AtomicUsize>,
-    /// How often the leader's loop has turned: it asks each time whether it was woken.
+    /// The iterations of the leader's loop, each of which polls `woken`.
     turns: Arc<AtomicUsize>,
     rows: Arc<Mutex<Vec<Row>>>,
     /// The highest position that was read.
@@ -112,7 +112,7 @@ impl Store for StalledStore {
     }
 }
 
-/// Takes whatever comes, and has no answer to the first batch but a doubt, when a test says so.
+/// Stores every batch but the first, which it reports as unknown when the test says so.
 #[derive(Clone, Default)]
 struct UnconfirmingTransport {
     sent: Arc<Mutex<Vec<Option<i64>>>>,
@@ -178,10 +178,10 @@ async fn until(health: &Health, is_so: impl Fn() -> bool) {
     }
 }
 
-/// Until it says that its lease may be over.
-async fn until_red(health: &Health) {
-    let is_red = || matches!(health.parts().get("asker relay"), Some(State::Failing(why)) if why.contains("lease"));
-    until(health, is_red).await;
+/// Waits until the relay reports that its lease may have expired.
+async fn until_failing(health: &Health) {
+    let is_failing = || matches!(health.parts().get("asker relay"), Some(State::Failing(why)) if why.contains("lease"));
+    until(health, is_failing).await;
 }
 
 fn row(seq: i64) -> Row {
@@ -193,16 +193,15 @@ fn row(seq: i64) -> Row {
         payload: "{}".into(),
     };
     let sealed = Sealer::new("asker", Arc::new(crate::SystemClock)).seal(message);
-    Row { seq, envelope: sealed.map_err(|unfit| unfit.to_string()) }
+    Row { seq, envelope: sealed.map_err(|invalid| invalid.to_string()) }
 }
 
-/// It waits for the answer instead of asking whether it is there, does not count as at work, and begins nothing that the
-/// next leader does.
+/// The leader does not spin, is not ready, and starts no work that belongs to the next leader.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
     let store = StalledStore::new(false);
     let (health, tasks) = lead(&store, &UnconfirmingTransport::default());
-    until_red(&health).await;
+    until_failing(&health).await;
     store.show(&health, Row { seq: 1, envelope: Err("no event".into()) }).await;
     let before = store.turns.load(SeqCst);
     tokio::time::sleep(LEASE).await; // what is looked at
@@ -212,7 +211,7 @@ async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
     tasks.stop().await;
 }
 
-/// A row that was read while the lease was in question waits for it, and goes out behind what is in doubt by then.
+/// A row read while the lease is uncertain goes out after the rows that are unconfirmed by then.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waits_for_the_lease_overtakes_nothing_in_doubt() {
     let (store, transport) = (StalledStore::new(true), UnconfirmingTransport::default());
@@ -221,7 +220,7 @@ async fn what_waits_for_the_lease_overtakes_nothing_in_doubt() {
     store.show(&health, row(1)).await;
     until(&health, || sent() == [Some(1)]).await;
     store.answers.send_replace(false);
-    until_red(&health).await;
+    until_failing(&health).await;
     store.show(&health, row(2)).await;
     transport.doubt.send_replace(true);
     let heard = store.turns.load(SeqCst) + 3;

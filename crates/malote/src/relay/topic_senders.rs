@@ -1,7 +1,6 @@
 //! Each sender's task, publisher and backoff state.
 //!
-//! A sender's first failure ends its task and with it the publisher. What had no report is sent again by
-//! a new one, after a pause that grows while nothing is stored.
+//! A failure ends a sender's task and its publisher. After a backoff, a new one resends the rows that had no report.
 
 use super::counters::Counters;
 use super::sender::{SenderEvent, SenderMessage, send_all};
@@ -20,13 +19,13 @@ pub(super) struct SendContext {
     pub service: Arc<str>,
     pub transport: Arc<dyn Transport>,
     pub deadline: Duration,
-    pub counts: Counters,
-    /// Topics that are made when something is to be sent to them and they are not there; all, where nobody has declared any.
+    pub counters: Counters,
+    /// The topics to create on first use; `None` for all.
     pub declared: Option<BTreeSet<String>>,
 }
 
-/// How long the others wait for a sender that moves nothing.
-const PATIENCE: Duration = Duration::from_millis(200);
+/// How long the others wait for a sender that makes no progress.
+const SLOW_AFTER: Duration = Duration::from_millis(200);
 
 pub(super) struct TopicSenders<'b> {
     context: Arc<SendContext>,
@@ -42,14 +41,14 @@ struct TopicSender {
     rows: Option<mpsc::UnboundedSender<Vec<Row>>>,
     /// Rows without a report.
     in_flight: usize,
-    /// The last time that anything of it was reported, or that it had nothing to do.
+    /// When it last had a report, or was idle.
     moved: Instant,
     /// Failures since anything was stored.
     failures: u32,
     /// When it may be tried again.
     opens: Option<Instant>,
-    /// What is wrong, until something is stored.
-    trouble: Option<String>,
+    /// The reason of its last failure, until a row is stored.
+    failure: Option<String>,
 }
 
 impl<'b> TopicSenders<'b> {
@@ -84,26 +83,26 @@ impl<'b> TopicSenders<'b> {
             self.tasks.spawn(send_all(number, self.context.clone(), from, self.events.clone()));
             to
         });
-        // one that has just ended has said so: what it did not take is sent again
+        // a task that has just ended has reported that, so these rows are read again
         let _ = to.send(rows);
     }
 
-    /// Takes note of rows of a sender that are stored, or refused for good.
+    /// Records that rows of a sender were stored or permanently refused.
     pub(super) fn moved(&mut self, number: usize, rows: usize) {
         let Some(sender) = self.senders.get_mut(&number).filter(|_| rows > 0) else { return };
         sender.in_flight = sender.in_flight.saturating_sub(rows);
-        (sender.moved, sender.failures, sender.trouble) = (Instant::now(), 0, None);
+        (sender.moved, sender.failures, sender.failure) = (Instant::now(), 0, None);
         self.report_health();
     }
 
     /// Reports the relay as healthy unless a sender is failing.
     pub(super) fn report_health(&self) {
-        if self.senders.values().all(|sender| sender.trouble.is_none()) {
+        if self.senders.values().all(|sender| sender.failure.is_none()) {
             self.heartbeat.working();
         }
     }
 
-    /// The task of a sender has ended, after a failure if a reason is given. Then it opens again later.
+    /// Records that a sender's task has ended. After a failure, the sender reopens after a backoff.
     pub(super) fn ended(&mut self, number: usize, why: Option<String>) {
         let Some(sender) = self.senders.get_mut(&number) else { return };
         (sender.rows, sender.in_flight) = (None, 0);
@@ -112,12 +111,12 @@ impl<'b> TopicSenders<'b> {
             let wait = self.backoff.wait(sender.failures, fastrand::f64());
             tracing::warn!(service = %self.context.service, "sending failed; what is not confirmed is sent again in {wait:.1?}: {why}");
             sender.opens = Some(Instant::now() + wait);
-            sender.trouble = Some(why.clone());
+            sender.failure = Some(why.clone());
             self.heartbeat.failing(why);
         }
     }
 
-    /// A sender whose pause is over, once.
+    /// Takes the next sender whose backoff has ended.
     pub(super) fn opens(&mut self, now: Instant) -> Option<usize> {
         let over = |sender: &TopicSender| sender.opens.is_some_and(|at| at <= now);
         let (number, sender) = self.senders.iter_mut().find(|(_, sender)| over(sender))?;
@@ -132,15 +131,15 @@ impl<'b> TopicSenders<'b> {
 
     /// Until when the others wait for this sender.
     pub(super) fn waits_until(&self, number: usize) -> Instant {
-        self.senders.get(&number).map_or_else(Instant::now, |sender| sender.moved + PATIENCE)
+        self.senders.get(&number).map_or_else(Instant::now, |sender| sender.moved + SLOW_AFTER)
     }
 
-    /// Takes nothing new; each task ends when what it has is reported.
+    /// Closes the channels; each task ends once its rows are reported.
     pub(super) fn close(&mut self) {
         self.senders.values_mut().for_each(|sender| sender.rows = None);
     }
 
-    /// Whether no task is left. A panic of one is the relay's.
+    /// Whether no task is left. Propagates a task's panic.
     pub(super) fn have_ended(&mut self) -> bool {
         while let Some(ended) = self.tasks.try_join_next() {
             if let Err(ended) = ended
@@ -152,7 +151,7 @@ impl<'b> TopicSenders<'b> {
         self.tasks.is_empty()
     }
 
-    /// Ends all tasks, and waits until none hands over anything any more.
+    /// Aborts all tasks, and waits until they have stopped sending.
     pub(super) async fn abort(mut self) {
         self.tasks.shutdown().await;
     }
@@ -160,11 +159,11 @@ impl<'b> TopicSenders<'b> {
 
 impl TopicSender {
     fn new() -> Self {
-        Self { rows: None, in_flight: 0, moved: Instant::now(), failures: 0, opens: None, trouble: None }
+        Self { rows: None, in_flight: 0, moved: Instant::now(), failures: 0, opens: None, failure: None }
     }
 }
 
-/// Says of which sender it is, also when its task panics.
+/// Sends a sender's events to the leader, including its end if the task panics.
 pub(super) struct Reporter {
     sender: usize,
     events: mpsc::UnboundedSender<SenderMessage>,
@@ -176,10 +175,10 @@ impl Reporter {
         Self { sender, events, ended: false }
     }
 
-    pub(super) fn report(&mut self, what: SenderEvent) {
-        self.ended |= matches!(what, SenderEvent::Ended(_));
-        // nobody listens any more when the lease is lost; then nothing is to be told
-        let _ = self.events.send(SenderMessage { sender: self.sender, what });
+    pub(super) fn report(&mut self, event: SenderEvent) {
+        self.ended |= matches!(event, SenderEvent::Ended(_));
+        // the receiver is gone once the lease is lost
+        let _ = self.events.send(SenderMessage { sender: self.sender, event });
     }
 }
 

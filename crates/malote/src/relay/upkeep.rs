@@ -1,9 +1,9 @@
-//! What a leader does for its outbox now and then: published rows go, and people hear who holds gaps open.
+//! The leader's periodic maintenance: deletes published rows, and logs the transactions that hold gaps open.
 
 use super::{
     Relay,
     reads::is_full,
-    store_task::{StoreTask, in_time},
+    store_task::{StoreTask, with_deadline},
 };
 use malote_core::{
     Failure, Store, StoreError,
@@ -12,11 +12,10 @@ use malote_core::{
 use std::time::Duration;
 use tokio::time::Instant;
 
-const ENDS: Duration = Duration::from_secs(600);
-/// Gaps that are open for longer than this are told to people, with who holds them.
-const TELL_GAP: Duration = Duration::from_secs(10);
+const UPKEEP_TIMEOUT: Duration = Duration::from_secs(600);
+const LOG_GAPS_AFTER: Duration = Duration::from_secs(10);
 
-/// The maintenance of an outbox, by a clock of its own: under load nothing is ever idle.
+/// The maintenance of an outbox. It runs on a timer, because under load the relay is never idle.
 pub(super) struct Upkeep {
     pub(super) running: StoreTask<Result<String, StoreError>>,
     pub(super) next: Instant,
@@ -28,15 +27,15 @@ impl Upkeep {
         Self { running: StoreTask::none(), next: Instant::now(), gaps_since: None }
     }
 
-    /// Behind the cursor that is stored.
+    /// Starts a round, which deletes only below the `stored` cursor.
     pub(super) fn begin<S: Store>(&mut self, relay: &Relay<S>, stored: &Cursor, scheduler: &SendScheduler) {
         self.next = Instant::now() + relay.service.settings.sending.upkeep;
         self.log_gaps(relay, scheduler);
         let (store, cursor) = (relay.service.store.clone(), stored.clone());
-        self.running.begin(async move { in_time("upkeep", ENDS, store.upkeep(&cursor)).await });
+        self.running.begin(async move { with_deadline("upkeep", UPKEEP_TIMEOUT, store.upkeep(&cursor)).await });
     }
 
-    /// Says who holds gaps open, when some stay or when there are too many.
+    /// Logs the transactions that hold gaps open, if gaps persist or there are too many.
     fn log_gaps<S: Store>(&mut self, relay: &Relay<S>, scheduler: &SendScheduler) {
         let (parts, full) = (scheduler.gap_parts(), is_full(scheduler));
         if parts == 0 {
@@ -44,15 +43,15 @@ impl Upkeep {
             return;
         }
         let since = *self.gaps_since.get_or_insert_with(Instant::now);
-        if !full && since.elapsed() <= TELL_GAP {
+        if !full && since.elapsed() <= LOG_GAPS_AFTER {
             return;
         }
         self.gaps_since = None;
         let (store, service, heartbeat) =
             (relay.service.store.clone(), relay.service.name.clone(), relay.heartbeat.clone());
         tokio::spawn(async move {
-            let asking = in_time("looking for who holds gaps", TELL_GAP, store.gap_holders());
-            let holders = asking.await.unwrap_or_else(|error| vec![error.to_string()]).join(", ");
+            let query = with_deadline("looking for who holds gaps", LOG_GAPS_AFTER, store.gap_holders());
+            let holders = query.await.unwrap_or_else(|error| vec![error.to_string()]).join(", ");
             let why = format!("{parts} gaps in the outbox stay open until these transactions have ended: {holders}");
             match full {
                 _ if holders.is_empty() => {}

@@ -1,11 +1,11 @@
-//! What people ask for, and what this process has code for.
+//! Processes operator actions on sagas, and announces the versions that this process has code for.
 //!
-//! Whoever asks (the command line, an admin API) need not have the definitions: the act is written down,
-//! and a process that has them deals with it, in one transaction with the instance and the audit.
+//! The requester (the command line, an admin API) needs no definitions. It stores the action, and a process that has
+//! them applies it, in one transaction with the instance and the audit log.
 
 use super::{
     coordinator::{Coordinator, TurnOutput},
-    local::Locals,
+    local::LocalMode,
 };
 use crate::{State, supervise::Heartbeat, telemetry, timeout::with_timeout};
 use malote_core::{
@@ -20,52 +20,51 @@ use std::{
 };
 use uuid::Uuid;
 
-/// Between two looks for acts.
-const EVERY: Duration = Duration::from_secs(1);
-/// Between two looks at the versions under way.
-const VERSIONS: Duration = Duration::from_secs(5);
-/// Between two times of saying which versions there is code for.
-const SAID: Duration = Duration::from_secs(60);
-/// So often an act that met another transaction is begun anew at once.
-const CONFLICTS: u32 = 5;
-/// Most acts of one look.
-const MOST: u32 = 256;
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often unfinished sagas are checked for versions without code.
+const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// How often this process announces its versions.
+const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
+/// How often an action is tried at once after transaction conflicts.
+const MAX_CONFLICTS: u32 = 5;
+/// The most actions in one poll.
+const MAX_BATCH: u32 = 256;
 
 impl<S: ServiceStore> Coordinator<S> {
-    pub(super) async fn act(&self, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<ActionOutcome, StoreError> {
+    pub(super) async fn act(&self, act: &Act, saga: Uuid, action: &SagaAction) -> Result<ActionOutcome, StoreError> {
         let store = self.outbox.store();
-        let id = store.ask_deed(act, saga, deed).await?;
-        if let Some(outcome) = self.deal_with(id, Policy::default().deadline).await? {
+        let id = store.ask_deed(act, saga, action).await?;
+        if let Some(outcome) = self.process(id, Policy::default().deadline).await? {
             return Ok(outcome);
         }
-        // somebody else is at it or was faster, or it has to wait for a process that has code for it
+        // another process has taken it, or it waits for one that has the code
         let says = "it was written down; a process that has code for its version deals with it".to_owned();
         Ok(store.deed_outcome(id).await?.unwrap_or(ActionOutcome { denied: false, says }))
     }
 
-    /// Deals with an act within `limit`; none where it is dealt with, somebody is at it, or this process
-    /// lacks its version.
-    async fn deal_with(&self, id: i64, limit: Duration) -> Result<Option<ActionOutcome>, StoreError> {
-        for _ in 0..CONFLICTS {
-            match self.try_to_deal_with(id, limit).await {
+    /// Processes an action within `limit`. `None` if it is finished, locked elsewhere, or of a version without code
+    /// here.
+    async fn process(&self, id: i64, limit: Duration) -> Result<Option<ActionOutcome>, StoreError> {
+        for _ in 0..MAX_CONFLICTS {
+            match self.try_process(id, limit).await {
                 Err(failure) if self.class(&failure) == Class::Conflict => {}
                 done => return done.map_err(|failure| self.error(format!("dealing with act {id} on a saga"), failure)),
             }
         }
-        // others are at the instance: it has its turn at the next look
+        // the instance is contended, so the next poll tries again
         Ok(None)
     }
 
-    async fn try_to_deal_with(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
+    async fn try_process(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
         let store = self.outbox.store();
         let cause = Cause { trace: telemetry::current(), ..Cause::default() };
         let mut tx = store.begin_bounded(self.outbox.sealer(cause), limit).await?;
-        let Some(asked) = store.take_act(&mut tx, id).await? else {
+        let Some(request) = store.take_act(&mut tx, id).await? else {
             tx.rollback().await?;
             return Ok(None);
         };
         let denied = |says: &str| ActionOutcome { denied: true, says: says.to_owned() };
-        let outcome = match store.load_saga(&mut tx, asked.saga).await? {
+        let outcome = match store.load_saga(&mut tx, request.saga).await? {
             Loaded::Absent => denied("there is no saga of this id in this store"),
             Loaded::Tombstone(status) => {
                 denied(&format!("the saga has ended and was removed: it was {}", status.as_str()))
@@ -75,10 +74,10 @@ impl<S: ServiceStore> Coordinator<S> {
                     tx.rollback().await?;
                     return Ok(None);
                 };
-                let input = Input::Act(asked.act.clone(), asked.deed.clone());
+                let input = Input::Act(request.act.clone(), request.deed.clone());
                 tx.set_savepoint().await?;
-                let act = self.carry_out(&mut tx, machine, instance, input, Locals::Apart);
-                // one that panics or takes too long is denied like one that fails, and the next ones have their turn
+                let act = self.run_turn(&mut tx, machine, instance, input, LocalMode::Isolated);
+                // a panic or a timeout denies the action like any failure, and blocks no later one
                 let done = with_timeout(limit, act).await;
                 if done.as_ref().is_err_and(|failure| self.class(failure) == Class::Conflict) {
                     done?;
@@ -88,7 +87,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     tx.undo_to_savepoint().await?;
                 }
                 match done {
-                    // whoever asked hears of it, and the next act has its turn
+                    // the requester gets the error, and later actions go on
                     Err(failure) => denied(&format!("it could not be done: {failure}")),
                     Ok(TurnOutput { verdict: Verdict::Denied(why), .. }) => denied(&why),
                     Ok(turn) => {
@@ -99,24 +98,21 @@ impl<S: ServiceStore> Coordinator<S> {
                 }
             }
         };
-        store.answer_act(&mut tx, &asked, &outcome).await?;
+        store.answer_act(&mut tx, &request, &outcome).await?;
         tx.commit().await?;
-        tracing::info!(service = %self.service, saga = %asked.saga, act = asked.deed.as_str(), denied = outcome.denied, "{}", outcome.says);
+        tracing::info!(service = %self.service, saga = %request.saga, act = request.deed.as_str(), denied = outcome.denied, "{}", outcome.says);
         Ok(Some(outcome))
     }
 }
 
-/// How an instance stands, in a line.
+/// An instance's status and waiting steps, in a line.
 fn summary(instance: &Stored) -> String {
-    let mut says = instance.status.as_str().to_owned();
-    let waits: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
-    if !waits.is_empty() {
-        says = format!("{says}: {}", waits.join(", "));
-    }
-    says
+    let status = instance.status.as_str();
+    let waiting: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
+    if waiting.is_empty() { status.to_owned() } else { format!("{status}: {}", waiting.join(", ")) }
 }
 
-/// Deals with acts in one process, and tells which versions it has.
+/// Polls for actions in one process, and announces its versions.
 pub(crate) struct ActionWorker<S: Store> {
     coordinator: Arc<Coordinator<S>>,
     /// How long an act may take.
@@ -134,29 +130,29 @@ impl<S: ServiceStore> ActionWorker<S> {
         let Self { coordinator, limit, heartbeat } = self;
         let store = coordinator.outbox.store();
         let part = format!("{} saga versions", coordinator.service);
-        let (mut looked, mut said): (Option<Instant>, Option<Instant>) = (None, None);
-        let mut seen = 0;
+        let (mut checked, mut announced): (Option<Instant>, Option<Instant>) = (None, None);
+        let mut last_id = 0;
         while !heartbeat.stop().is_cancelled() {
-            if said.is_none_or(|at| at.elapsed() >= SAID) {
-                said = Some(Instant::now());
-                // whoever looks at the store learns which versions nobody has code for any more
+            if announced.is_none_or(|at| at.elapsed() >= ANNOUNCE_INTERVAL) {
+                announced = Some(Instant::now());
+                // this shows operators which versions no process has code for
                 store.define_sagas(&coordinator.outlines()).await?;
             }
-            // one that cannot be dealt with stays open, where people see it, and keeps no other waiting: each look
-            // goes on behind the last one's, and begins again after the newest
-            let acts = store.open_acts(seen, MOST).await?;
+            // an action that cannot be processed stays open and blocks no other: each poll continues after the last
+            // one's ids, and wraps around at the newest
+            let acts = store.open_acts(last_id, MAX_BATCH).await?;
             heartbeat.working();
-            let more = acts.len() == MOST as usize;
-            seen = if more { acts[acts.len() - 1] } else { 0 };
+            let more = acts.len() == MAX_BATCH as usize;
+            last_id = if more { acts[acts.len() - 1] } else { 0 };
             for id in acts {
-                if let Err(error) = coordinator.deal_with(id, *limit).await {
+                if let Err(error) = coordinator.process(id, *limit).await {
                     tracing::error!(service = %coordinator.service, act = id, "{}", malote_core::chain(&error));
                 }
                 heartbeat.advanced();
             }
-            if looked.is_none_or(|at| at.elapsed() > VERSIONS) {
-                looked = Some(Instant::now());
-                let (behind, ahead) = coordinator.lacking().await?;
+            if checked.is_none_or(|at| at.elapsed() > VERSION_CHECK_INTERVAL) {
+                checked = Some(Instant::now());
+                let (behind, ahead) = coordinator.missing_versions().await?;
                 if !ahead.is_empty() {
                     tracing::info!(service = %coordinator.service, "left to processes that have code for them: {}", ahead.join(", "));
                 }
@@ -169,7 +165,7 @@ impl<S: ServiceStore> ActionWorker<S> {
                 };
                 heartbeat.health().set(&part, state);
             }
-            heartbeat.stop().run_until_cancelled(tokio::time::sleep(EVERY)).await;
+            heartbeat.stop().run_until_cancelled(tokio::time::sleep(POLL_INTERVAL)).await;
         }
         Ok(())
     }

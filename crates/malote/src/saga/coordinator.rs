@@ -1,4 +1,4 @@
-//! One turn of a coordinator: what happens to an instance, in one transaction.
+//! The coordinator: applies an input to a saga instance and writes the result, in one transaction. That is a *turn*.
 //!
 //! ```text
 //!   load ─▶ advance ─┬─ a local step: its handler, now; its answer is the next input ─┐
@@ -12,7 +12,7 @@
 use super::{
     HandleCommand, Prefetch, UnitOfWork,
     incoming::{Recipient, read, saga_of},
-    local::Locals,
+    local::LocalMode,
     notice, seal,
     unit_of_work::save_sagas,
     versions::UnknownVersions,
@@ -44,7 +44,7 @@ pub(crate) struct Coordinator<S: Store> {
     pub(super) unknown_versions: UnknownVersions,
 }
 
-/// What an input has led to. Only what local steps did is written so far.
+/// The result of a turn. So far only the writes of local steps are in the store.
 pub(super) struct TurnOutput {
     pub verdict: Verdict,
     pub change: SagaChange,
@@ -79,14 +79,14 @@ impl<S: ServiceStore> Coordinator<S> {
         self.machines.values().map(|machine| machine.outline()).collect()
     }
 
-    /// What is known of the commands and answers that travel.
+    /// The contracts of the non-local commands and their answers.
     pub(crate) fn contracts(&self) -> Contracts {
         let mut contracts = Contracts::default();
         self.machines.values().for_each(|machine| contracts.extend(machine.contracts()));
         contracts
     }
 
-    /// What is wrong with the definitions, together.
+    /// Returns the errors in all definitions.
     pub(crate) fn check(&self, service: &str) -> Vec<String> {
         let mut faults = self.faults.clone();
         if *self.service != *service {
@@ -122,15 +122,12 @@ impl<S: ServiceStore> Coordinator<S> {
         routes
     }
 
-    /// What it says unasked by an event: the first commands, compensations after a silence, timers.
+    /// The types that it may emit without consuming an answer: commands, compensations after a timeout, and timers.
     pub(crate) fn emits(&self) -> Vec<EventType> {
         let mut emits = vec![self.timers.clone()];
         for step in self.machines.values().flat_map(|machine| machine.outline().steps) {
-            let asks = step.deadline_ms.is_some().then_some(step.asks.command);
-            emits.extend(
-                asks.into_iter()
-                    .chain(step.undone_by.into_iter().filter(|undo| !undo.local).map(|undo| undo.asks.command)),
-            );
+            emits.extend(step.deadline_ms.is_some().then_some(step.asks.command));
+            emits.extend(step.undone_by.into_iter().filter(|undo| !undo.local).map(|undo| undo.asks.command));
         }
         emits.sort_unstable();
         emits.dedup();
@@ -141,7 +138,6 @@ impl<S: ServiceStore> Coordinator<S> {
         self.outbox.store()
     }
 
-    /// What a failure means.
     pub(super) fn class(&self, failure: &Failure) -> Class {
         match failure {
             Failure::Error(error) => self.store().classify(&**error),
@@ -150,7 +146,7 @@ impl<S: ServiceStore> Coordinator<S> {
         }
     }
 
-    /// A failure as an error of the store that was used, with what was being attempted.
+    /// Converts a failure to a store error, with what was being attempted.
     pub(super) fn error(&self, doing: String, failure: Failure) -> StoreError {
         let class = self.class(&failure);
         let source = match failure {
@@ -161,29 +157,28 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     pub(super) async fn start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Result<bool, StoreError> {
-        let started = self.try_to_start(tx, saga, id, state).await;
+        let started = self.try_start(tx, saga, id, state).await;
         started.map_err(|failure| self.error(format!("starting saga {saga} {id}"), failure))
     }
 
-    async fn try_to_start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Outcome<bool> {
+    async fn try_start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Outcome<bool> {
         if let Some(fault) = self.faults.first() {
             return Err(Failure::reject(fault.clone()));
         }
-        let machine = self.newest(saga).and_then(|version| self.machine(saga, version));
-        let Some(machine) = machine else {
+        let Some(machine) = self.newest(saga).and_then(|version| self.machine(saga, version)) else {
             return Err(Failure::reject(format!("{} has no definition of a saga {saga:?}", self.service)));
         };
         let instance = Box::new(machine.begin_stored(id, state)?);
-        // first the row: of two who begin it at once, one waits here for the other
+        // insert first, so that of two concurrent starts one waits here
         if !self.store().insert_saga(tx, &instance, &[]).await? {
             return Ok(false);
         }
-        let turn = self.carry_out(tx, machine, instance, Input::Started, Locals::Plain).await?;
+        let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
         self.write(tx, turn).await?;
         Ok(true)
     }
 
-    /// An answer, a timer or a notice has come for an instance.
+    /// Applies an answer, a timer or a notice to its instance. Returns the commands to send.
     async fn receive(
         &self,
         tx: &mut S::Tx,
@@ -192,7 +187,7 @@ impl<S: ServiceStore> Coordinator<S> {
         input: Input,
     ) -> Outcome<Vec<Envelope>> {
         let versions = self.versions(&to.definition);
-        let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unread(error))?;
+        let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
         let instance = match (to.reception(&versions, &loaded), loaded) {
             (Reception::NotMine, _) => return Ok(Vec::new()),
             (Reception::Ended, _) => {
@@ -201,12 +196,12 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             (Reception::Lacking | Reception::Advance, Loaded::Present(instance)) => instance,
             (Reception::Lacking, _) => return Err(to.lacking()),
-            // it has been waited for as long as it may
+            // its last delivery, and the instance still does not exist
             (Reception::Early | Reception::Advance, _) if to.given_up.is_some() => return Ok(Vec::new()),
             (Reception::Early | Reception::Advance, _) => return Err(to.early()),
         };
         let Some(machine) = self.code_for(&instance) else {
-            // nothing happens any more to one that has ended: nobody needs the code for that
+            // a finished saga needs no code
             if instance.status.is_final() {
                 return Ok(Vec::new());
             }
@@ -215,22 +210,22 @@ impl<S: ServiceStore> Coordinator<S> {
             return Err(to.lacking());
         };
         if let Input::Deadline(timer) = &input {
-            self.answers_first(tx, machine, &instance, (&to, &**timer)).await?;
+            self.defer_behind_parked_answer(tx, machine, &instance, (&to, &**timer)).await?;
         }
-        let locals = to.given_up.as_deref().map_or(Locals::Apart, Locals::GivenUp);
-        let turn = self.carry_out(tx, machine, instance, input, locals).await?;
+        let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
+        let turn = self.run_turn(tx, machine, instance, input, locals).await?;
         unit.save_at_flush(turn.change);
         Ok(turn.commands)
     }
 
     /// Advances the saga and runs its local steps, until it waits or ends. A denied input changes nothing.
-    pub(super) async fn carry_out(
+    pub(super) async fn run_turn(
         &self,
         tx: &mut S::Tx,
         machine: &dyn Machine,
         instance: Box<Stored>,
         input: Input,
-        locals: Locals<'_>,
+        locals: LocalMode<'_>,
     ) -> Outcome<TurnOutput> {
         let mut change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
         let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
@@ -238,12 +233,12 @@ impl<S: ServiceStore> Coordinator<S> {
             let decision = machine.advance_stored(&mut change.instance, input)?;
             let Decision { sends, timers, mut log, verdict: this, ended } = decision;
             for timer in timers {
-                self.set(tx, &mut change, timer)?;
+                self.change_timer(tx, &mut change, timer)?;
             }
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.run_local(tx, send, locals).await?),
-                    false => commands.push(asked(tx, send, &mut log)?),
+                    false => commands.push(seal_command(tx, send, &mut log)?),
                 }
             }
             change.log.extend(log);
@@ -255,7 +250,7 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(TurnOutput { verdict: verdict.unwrap_or(Verdict::Acted), change, commands })
     }
 
-    fn set(&self, tx: &mut S::Tx, change: &mut SagaChange, timer: Timer) -> Outcome {
+    fn change_timer(&self, tx: &mut S::Tx, change: &mut SagaChange, timer: Timer) -> Outcome {
         let instance = &change.instance;
         match timer {
             Timer::Cancel { name } => change.cancel(timer_id(instance.id, &name)),
@@ -276,8 +271,8 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 }
 
-/// Seals a command, and writes its envelope into the history.
-fn asked<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<Envelope> {
+/// Seals a command, and records its envelope's id in the history.
+fn seal_command<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<Envelope> {
     let operation = send.address.operation.clone();
     let envelope = seal(tx, send.message, send.address.headers())?;
     let intent = |entry: &&mut Entry| {

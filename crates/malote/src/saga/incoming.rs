@@ -1,6 +1,7 @@
-//! What comes for a saga: whose it is, what it says, and why it is put off.
+//! Decodes a coordinator's incoming messages into an instance and an input, and defines why one may be deferred.
 
-use super::notice::{FiredTimer, GIVEN_UP, GivenUp, LAST};
+use super::notice::{FiredTimer, GIVEN_UP, GivenUp, LAST_DELIVERY};
+use crate::any_handler::rejected;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Class, Envelope, EventType, Failure, Outcome, StoreError, chain, from_json,
@@ -10,13 +11,13 @@ use std::time::Duration;
 use uuid::Uuid;
 
 /// How long an answer waits whose instance is not stored yet.
-const EARLY: Duration = Duration::from_millis(500);
+const EARLY_DELAY: Duration = Duration::from_millis(500);
 /// How long a deadline waits for an answer that is parked.
-const ANSWERED: Duration = Duration::from_secs(1);
+const PARKED_DELAY: Duration = Duration::from_secs(1);
 /// How long a message waits for a process that has code for its version.
-const LACKING: Duration = Duration::from_secs(5);
+const MISSING_CODE_DELAY: Duration = Duration::from_secs(5);
 
-/// To which instance something is addressed.
+/// The instance that a message is addressed to.
 pub(super) struct Recipient {
     pub definition: String,
     pub version: u32,
@@ -24,7 +25,7 @@ pub(super) struct Recipient {
     address: Option<Address>,
     /// When it was sent.
     pub sent: DateTime<Utc>,
-    /// Why it was given up before; it comes for the last time.
+    /// Set on the last delivery of a dead letter, to the reason.
     pub given_up: Option<String>,
 }
 
@@ -32,33 +33,33 @@ impl Recipient {
     pub fn early(&self) -> Failure {
         let Self { definition, saga, .. } = self;
         Failure::defer(
-            EARLY,
+            EARLY_DELAY,
             format!(
                 "saga {saga} of {definition} is not here: its start has not committed yet, or it is in another database, \
-             or lost. Looked for again every {EARLY:?}; meanwhile what has the same key waits"
+             or lost. Looked for again every {EARLY_DELAY:?}; meanwhile what has the same key waits"
             ),
         )
     }
 
-    pub fn answered(&self) -> Failure {
-        Failure::defer(ANSWERED, format!("saga {}: an answer came before this deadline, and is parked", self.saga))
+    pub fn answer_parked(&self) -> Failure {
+        Failure::defer(PARKED_DELAY, format!("saga {}: an answer came before this deadline, and is parked", self.saga))
     }
 
     pub fn lacking(&self) -> Failure {
         let Self { definition, version, saga, .. } = self;
         Failure::lacking(
-            LACKING,
+            MISSING_CODE_DELAY,
             format!("saga {saga}: this process has no code for version {version} of {definition}; start one that has"),
         )
     }
 
-    /// What this process cannot make out of the row is no reason to lose the message: a newer release has written it.
-    pub fn unread(&self, error: StoreError) -> Failure {
+    /// Defers the message if the saga's row is unreadable, since a newer release may have written it.
+    pub fn unreadable(&self, error: StoreError) -> Failure {
         match error.class {
             Class::Final => {
                 let why =
                     format!("this process cannot read the saga; start one of the newest release: {}", chain(&error));
-                Failure::lacking(LACKING, why)
+                Failure::lacking(MISSING_CODE_DELAY, why)
             }
             _ => error.into(),
         }
@@ -77,18 +78,18 @@ impl Recipient {
     }
 }
 
-/// What has come, and for whom.
+/// Decodes a message; `None` if it belongs to no saga.
 pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(Recipient, Input)>> {
     if envelope.kind == timers.name {
-        let fired: FiredTimer = opened(envelope)?;
+        let fired: FiredTimer = decode(envelope)?;
         return Ok(Some((timer_of(envelope)?, Input::Deadline(fired.timer))));
     }
-    let Some(address) = Address::of(envelope).map_err(|bad| Failure::reject(bad.to_string()))? else {
+    let Some(address) = Address::of(envelope).map_err(rejected)? else {
         return Ok(None);
     };
     let operation = address.operation.clone();
     let input = match envelope.kind.as_str() {
-        GIVEN_UP => Input::GivenUp { operation, reason: opened::<GivenUp>(envelope)?.reason },
+        GIVEN_UP => Input::GivenUp { operation, reason: decode::<GivenUp>(envelope)?.reason },
         kind => Input::Reply(Reply {
             operation,
             kind: kind.to_owned(),
@@ -97,7 +98,7 @@ pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(R
         }),
     };
     let (definition, version, saga) = (address.definition.clone(), address.version, address.operation.saga);
-    let (sent, given_up) = (envelope.time, find(envelope, LAST));
+    let (sent, given_up) = (envelope.time, find(envelope, LAST_DELIVERY));
     Ok(Some((Recipient { definition, version, saga, address: Some(address), sent, given_up }, input)))
 }
 
@@ -117,7 +118,7 @@ fn timer_of(envelope: &Envelope) -> Outcome<Recipient> {
         saga: need(INSTANCE)?.parse().map_err(|_| number(INSTANCE))?,
         address: None,
         sent: envelope.time,
-        given_up: find(envelope, LAST),
+        given_up: find(envelope, LAST_DELIVERY),
     })
 }
 
@@ -125,7 +126,7 @@ fn find(envelope: &Envelope, attribute: &str) -> Option<String> {
     envelope.headers.iter().find(|(name, _)| name == attribute).map(|(_, value)| value.clone())
 }
 
-fn opened<T: serde::de::DeserializeOwned>(envelope: &Envelope) -> Outcome<T> {
+fn decode<T: serde::de::DeserializeOwned>(envelope: &Envelope) -> Outcome<T> {
     let failure = |why| Failure::reject(format!("the payload is not a {}: {why}", envelope.kind));
     from_json(&envelope.payload).map_err(failure)
 }

@@ -6,44 +6,46 @@
 //!                         └─ fails for good: ROLLBACK TO, and the saga is told
 //! ```
 //!
-//! A message that was tried again in vain is given up like any other. It comes once more then, and no local step
-//! is done: the saga is told why instead. So whatever happens to its messages, a saga goes on or is stuck.
+//! A message that has used its attempts becomes a dead letter like any other. It is then delivered once more, and local
+//! steps fail with its reason instead of running. So whatever happens to its messages, a saga goes on or is visibly
+//! stuck.
 
 use super::{HandleCommand, coordinator::Coordinator};
+use crate::any_handler::rejected;
 use malote_core::{
     Class, Envelope, Failure, Message, Outcome, Sealer, ServiceStore, Transaction, cut_reason,
     saga::{Input, Reply, Send},
 };
 
-/// How the local steps of a turn are done.
+/// How a turn runs its local steps.
 #[derive(Clone, Copy)]
-pub(super) enum Locals<'w> {
-    /// When one fails, so does the turn: whoever begins a saga hears of it at once.
-    Plain,
-    /// The saga is told of one that fails for good.
-    Apart,
-    /// Not at all: the message was given up, for this reason.
+pub(super) enum LocalMode<'w> {
+    /// A failure fails the turn, so that the caller of `start` sees it.
+    Direct,
+    /// Under a savepoint: a permanent failure becomes the saga's next input.
+    Isolated,
+    /// They do not run: the message is a dead letter, for this reason.
     GivenUp(&'w str),
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// A local step: its answer, or that there will be none.
-    pub(super) async fn run_local(&self, tx: &mut S::Tx, send: Send, locals: Locals<'_>) -> Outcome<Input> {
+    /// Runs a local step, and returns its answer or its failure as the next input.
+    pub(super) async fn run_local(&self, tx: &mut S::Tx, send: Send, locals: LocalMode<'_>) -> Outcome<Input> {
         let Some(handler) = self.locals.get(&send.message.kind) else {
             return Err(Failure::retry(format!(
                 "{} has no handler for the local command {}",
                 self.service, send.message.kind
             )));
         };
-        // an envelope only in form: it is not sent, so it leaves no span
-        let silent = Sealer { tracer: None, ..tx.sealer().clone() };
-        let sealed = silent.seal(send.message).map_err(|unfit| Failure::reject(unfit.to_string()))?;
+        // this envelope is never sent, so it gets no span
+        let untraced = Sealer { tracer: None, ..tx.sealer().clone() };
+        let sealed = untraced.seal(send.message).map_err(rejected)?;
         let operation = send.address.operation.clone();
         let envelope = Envelope { headers: send.address.headers(), ..sealed };
         let answer = match locals {
-            Locals::Plain => Ok(handler.handle_command(&envelope, tx).await?),
-            Locals::Apart => self.attempt(tx, &**handler, &envelope).await?,
-            Locals::GivenUp(why) => Err(why.to_owned()),
+            LocalMode::Direct => Ok(handler.handle_command(&envelope, tx).await?),
+            LocalMode::Isolated => self.attempt(tx, &**handler, &envelope).await?,
+            LocalMode::GivenUp(why) => Err(why.to_owned()),
         };
         Ok(match answer {
             Ok(Message { kind, payload, .. }) => Input::Reply(Reply { operation, kind, payload, envelope: None }),
@@ -51,7 +53,7 @@ impl<S: ServiceStore> Coordinator<S> {
         })
     }
 
-    /// The answer, or why there will be none; then what was done for it is undone.
+    /// Runs the handler under a savepoint. A permanent failure is rolled back, and returned as the inner error.
     async fn attempt(
         &self,
         tx: &mut S::Tx,

@@ -28,6 +28,7 @@ pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
+use crate::any_handler::rejected;
 use coordinator::Coordinator;
 // the former name of `EntryKind`
 #[doc(no_inline)]
@@ -39,7 +40,9 @@ pub use malote_core::saga::{
 };
 #[allow(deprecated, reason = "their former names")]
 pub use malote_core::saga::{Deed, DeedOutcome};
-use malote_core::{Class, Envelope, Handler, Message, Outcome, ServiceStore, Store, StoreError, inspect::Act};
+use malote_core::{
+    Class, Envelope, Handler, Message, Outcome, ServiceStore, Store, StoreError, Transaction, inspect::Act,
+};
 use serde::{Serialize, de::DeserializeOwned};
 use std::{marker::PhantomData, sync::Arc};
 use uuid::Uuid;
@@ -63,13 +66,8 @@ use uuid::Uuid;
 /// # use malote::Transaction;
 /// # }
 /// ```
+#[derive(Clone)]
 pub struct Sagas<S: Store>(Arc<Coordinator<S>>);
-
-impl<S: Store> Clone for Sagas<S> {
-    fn clone(&self) -> Self {
-        Self(self.0.clone())
-    }
-}
 
 impl<S: ServiceStore> Sagas<S> {
     /// Creates an empty set of sagas for the coordinating `service`, on its own store.
@@ -93,8 +91,8 @@ impl<S: ServiceStore> Sagas<S> {
         H: Handler<S, M, Emits = Answer<<H as Handler<S, M>>::Consumes>>,
         H::Consumes: Command,
     {
-        let obeyed = CommandFn(handler, PhantomData::<fn(M)>);
-        self.change(|coordinator| coordinator.local(<H::Consumes as malote_core::Event>::TYPE, Box::new(obeyed)))
+        let handler = CommandFn(handler, PhantomData::<fn(M)>);
+        self.change(|coordinator| coordinator.local(<H::Consumes as malote_core::Event>::TYPE, Box::new(handler)))
     }
 
     fn change(self, change: impl FnOnce(&mut Coordinator<S>)) -> Self {
@@ -102,7 +100,7 @@ impl<S: ServiceStore> Sagas<S> {
         match Arc::get_mut(&mut coordinator) {
             Some(own) => change(own),
             None => {
-                // a clone is at work already: what it does not know would never be done
+                // a clone exists, and would never see this definition
                 let mut own = Coordinator::new(&coordinator.service, coordinator.outbox.store().clone());
                 own.faults.push("sagas were defined after a clone had been made: define all of them first".into());
                 coordinator = Arc::new(own);
@@ -136,8 +134,8 @@ impl<S: ServiceStore> Sagas<S> {
     }
 
     /// Applies an operator's [`SagaAction`] immediately, and records its outcome in the audit log.
-    pub async fn act(&self, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<ActionOutcome, StoreError> {
-        self.0.act(act, saga, deed).await
+    pub async fn act(&self, act: &Act, saga: Uuid, action: &SagaAction) -> Result<ActionOutcome, StoreError> {
+        self.0.act(act, saga, action).await
     }
 
     /// Reads a stored instance outside of any transaction. `None` if it does not exist or is a tombstone.
@@ -147,9 +145,7 @@ impl<S: ServiceStore> Sagas<S> {
 
     /// Like [`find`](Self::find), with the state deserialized.
     pub async fn read<T: DeserializeOwned>(&self, id: Uuid) -> Outcome<Option<Instance<T>>> {
-        let stored = self.find(id).await?;
-        let typed: Result<Option<Instance<T>>, UnreadableState> = stored.map(Stored::into_typed).transpose();
-        Ok(typed?)
+        Ok(self.find(id).await?.map(Stored::into_typed).transpose()?)
     }
 
     /// The definitions as data.
@@ -164,30 +160,29 @@ impl<S: Store> Sagas<S> {
     }
 }
 
-/// The longest key that is told apart by saga: the stores shorten what is much longer.
-const LONGEST_KEY: usize = 512;
+/// The attributes of an envelope, by name.
+type Attributes = Vec<(String, String)>;
 
-/// The key of the lane in which a message of a saga waits when it fails; none where that is its own key.
+/// Longer keys get no lane per saga, because the stores shorten them.
+const MAX_LANE_KEY_BYTES: usize = 512;
+
+/// The key of the lane in which a saga's failed message waits; `None` if that is the message's own key.
 ///
-/// Sagas that share a key need no order among each other: each asks a service for one thing after the other, and an
-/// undoing that comes first calls off what it undoes. So one that always fails holds up its own messages only.
+/// Sagas that share a key need no order among each other: each sends a service one command at a time, and a
+/// compensation that arrives first cancels its command. So a saga that keeps failing blocks only its own messages.
 pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
     let saga = Address::of(envelope).ok()??.operation.saga;
     lane_key_of(&envelope.key, saga)
 }
 
 fn lane_key_of(key: &str, saga: Uuid) -> Option<String> {
-    (key.len() <= LONGEST_KEY && key != saga.to_string()).then(|| format!("{key} (saga {saga})"))
+    (key.len() <= MAX_LANE_KEY_BYTES && key != saga.to_string()).then(|| format!("{key} (saga {saga})"))
 }
 
-/// Seals messages that belong to a saga, with its attributes.
-pub(crate) fn seal<T: malote_core::Transaction>(
-    tx: &mut T,
-    message: Message,
-    attributes: Vec<(String, String)>,
-) -> Outcome<Envelope> {
-    let sealed = tx.sealer().seal(message).map_err(|unfit| malote_core::Failure::reject(unfit.to_string()))?;
+/// Seals a message with the attributes of its saga.
+pub(crate) fn seal(tx: &mut impl Transaction, message: Message, attributes: Attributes) -> Outcome<Envelope> {
+    let sealed = tx.sealer().seal(message).map_err(rejected)?;
     let envelope = Envelope { headers: attributes, ..sealed };
-    envelope.check().map_err(|unfit| malote_core::Failure::reject(unfit.to_string()))?;
+    envelope.check().map_err(rejected)?;
     Ok(envelope)
 }

@@ -1,25 +1,30 @@
-//! What coordinators are told beside the answers: a timer has fired, a command was given up, and so was a message
-//! of their own.
+//! A coordinator's messages other than answers: timers, notices of dead-lettered commands, and the last delivery of its
+//! own dead letters.
 
+use super::Attributes;
 use malote_core::{
     Class, DeadLetter, Envelope, EventType, Message,
     saga::{Address, DEFINITION, INSTANCE, VERSION},
     wire,
 };
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// A command has become a dead letter: no answer will come unless a person has it done after all.
+/// The notice that a command is a dead letter. No answer will come unless an operator redrives it.
 pub(crate) const GIVEN_UP: &str = "malote.saga.given-up.v1";
 
-/// The attribute of an answer, timer or notice that was given up and comes for the last time: why.
-pub(crate) const LAST: &str = "malotesagalast";
+/// Marks the last delivery of a dead-lettered answer, timer or notice. Its value is the reason.
+pub(crate) const LAST_DELIVERY: &str = "malotesagalast";
 
-/// Who is told when a message is given up, and on which topic.
+/// A message for a coordinator, with the attributes that name its saga.
+type Notice = (Message, Attributes);
+
+/// Who is notified of a dead letter, and on which topic.
 pub(crate) enum ReplyTo {
-    /// The saga that asked for a command, where its answers go.
-    Asker(String),
-    /// The coordinator itself, where its timers go: what was given up comes once more, and then nothing is done
+    /// The saga that sent the command, on the topic of its answers.
+    Requester(String),
+    /// The coordinator itself, on the topic of its timers. The message is delivered once more, and nothing runs then
     /// that could fail again.
     Coordinator(String),
 }
@@ -42,71 +47,53 @@ pub(crate) struct FiredTimer {
     pub timer: String,
 }
 
-/// A timer of an instance, with the attributes that say whose.
-pub(crate) fn timer(
-    of: &EventType,
-    (definition, version): (&str, u32),
-    saga: Uuid,
-    name: &str,
-) -> (Message, Vec<(String, String)>) {
-    let EventType { name: kind, topic } = of.clone();
-    let payload = serde_json::json!({ "timer": name }).to_string().into();
-    let message = Message { kind, topic, key: saga.to_string(), content_type: "application/json".into(), payload };
+/// The message of an instance's timer.
+pub(crate) fn timer(timers: &EventType, (definition, version): (&str, u32), saga: Uuid, name: &str) -> Notice {
+    let message = json_message(&timers.name, &timers.topic, saga.to_string(), json!({ "timer": name }));
     let attributes =
         [(DEFINITION, definition.to_owned()), (VERSION, version.to_string()), (INSTANCE, saga.to_string())];
     (message, attributes.map(|(name, value)| (name.to_owned(), value)).to_vec())
 }
 
-/// What is told when a message is given up; nothing where it belongs to no saga.
-pub(crate) fn given_up(
-    envelope: &Envelope,
-    told: Option<&ReplyTo>,
-    class: Class,
-    why: &str,
-) -> Option<(Message, Vec<(String, String)>)> {
-    match told? {
-        ReplyTo::Asker(topic) => command_given_up(envelope, topic, class, why),
-        ReplyTo::Coordinator(topic) => once_more(envelope, topic, why),
+/// The notice for a dead letter; `None` if it belongs to no saga.
+pub(crate) fn given_up(envelope: &Envelope, reply_to: Option<&ReplyTo>, class: Class, why: &str) -> Option<Notice> {
+    match reply_to? {
+        ReplyTo::Requester(topic) => command_given_up(envelope, topic, class, why),
+        ReplyTo::Coordinator(topic) => last_delivery(envelope, topic, why),
     }
 }
 
-/// What a relay tells the coordinator when the transport refuses a command for good. The coordinator's service is the
-/// command's source; the relay may be called otherwise.
-pub(crate) fn refused(dead: &DeadLetter) -> Option<(Message, Vec<(String, String)>)> {
+/// The notice for a command that the transport has permanently refused. It goes to the command's source, since the
+/// relay may have another name.
+pub(crate) fn refused(dead: &DeadLetter) -> Option<Notice> {
     let envelope = wire::decode(&dead.topic, &dead.record).ok()?;
-    // a notice that is refused, too, would be followed by another for ever
-    let told = envelope.kind != GIVEN_UP;
-    told.then(|| command_given_up(&envelope, &timer_type(&envelope.source).topic, dead.class, &dead.reason)).flatten()
+    // a notice about a refused notice would start an endless chain
+    if envelope.kind == GIVEN_UP {
+        return None;
+    }
+    command_given_up(&envelope, &timer_type(&envelope.source).topic, dead.class, &dead.reason)
 }
 
-fn once_more(envelope: &Envelope, topic: &str, why: &str) -> Option<(Message, Vec<(String, String)>)> {
+fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> {
     let has = |name: &str| envelope.headers.iter().any(|(attribute, _)| attribute == name);
-    // a timer is no answer to an operation; of what says badly whose it is, nobody can be told
+    // a timer names no operation; a message with an invalid address has nobody to notify
     let is_timer = envelope.kind == topic;
-    let tells_whose = if is_timer { has(DEFINITION) } else { matches!(Address::of(envelope), Ok(Some(_))) };
-    if !tells_whose || has(LAST) {
+    let is_addressed = if is_timer { has(DEFINITION) } else { matches!(Address::of(envelope), Ok(Some(_))) };
+    if !is_addressed || has(LAST_DELIVERY) {
         return None;
     }
     let Envelope { kind, key, content_type, payload, headers, .. } = envelope.clone();
-    let attributes = headers.into_iter().chain([(LAST.to_owned(), why.to_owned())]).collect();
+    let attributes = headers.into_iter().chain([(LAST_DELIVERY.to_owned(), why.to_owned())]).collect();
     Some((Message { kind, topic: topic.to_owned(), key, content_type, payload }, attributes))
 }
 
-fn command_given_up(
-    envelope: &Envelope,
-    topic: &str,
-    class: Class,
-    why: &str,
-) -> Option<(Message, Vec<(String, String)>)> {
+fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
     let reason = format!("{} was given up ({}): {why}", envelope.kind, class.as_str());
-    let payload = serde_json::json!(GivenUp { reason }).to_string().into();
-    let message = Message {
-        kind: GIVEN_UP.into(),
-        topic: topic.to_owned(),
-        key: envelope.key.clone(),
-        content_type: "application/json".into(),
-        payload,
-    };
-    Some((message, address.headers()))
+    Some((json_message(GIVEN_UP, topic, envelope.key.clone(), json!(GivenUp { reason })), address.headers()))
+}
+
+fn json_message(kind: &str, topic: &str, key: String, payload: Value) -> Message {
+    let (content_type, payload) = ("application/json".into(), payload.to_string().into());
+    Message { kind: kind.into(), topic: topic.into(), key, content_type, payload }
 }

@@ -1,5 +1,5 @@
-//! An answer that has come counts before the deadline, also where it is parked: the saga's side failed over it, or
-//! it waits behind another of its saga.
+//! Lets an answer that has arrived win over its deadline, even if it is parked after a failure or behind another
+//! message of its saga.
 
 use super::{coordinator::Coordinator, incoming::Recipient, lane_key_of};
 use malote_core::{
@@ -10,8 +10,8 @@ use malote_core::{
 use std::collections::BTreeSet;
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Puts a timer off while an answer to what it is about is parked, but not for ever.
-    pub(super) async fn answers_first(
+    /// Defers a timer, for a limited time, while the answer that it waits for may be parked.
+    pub(super) async fn defer_behind_parked_answer(
         &self,
         tx: &mut S::Tx,
         machine: &dyn Machine,
@@ -22,20 +22,20 @@ impl<S: ServiceStore> Coordinator<S> {
         if to.given_up.is_some() || fired > LAG {
             return Ok(());
         }
-        let lanes = answers(machine, instance, timer);
+        let lanes = answer_lanes(machine, instance, timer);
         match self.outbox.store().lanes(tx, &self.service, &lanes).await?.contains(&LaneState::Busy) {
-            true => Err(to.answered()),
+            true => Err(to.answer_parked()),
             false => Ok(()),
         }
     }
 }
 
 /// Where the answer to what a timer waits for would be parked. Answers are keyed as their commands are, or by the saga.
-fn answers(machine: &dyn Machine, instance: &Stored, timer: &str) -> Vec<Lane> {
+fn answer_lanes(machine: &dyn Machine, instance: &Stored, timer: &str) -> Vec<Lane> {
     let mut asked = instance.legs.iter().flat_map(|leg| std::iter::once(&leg.doing).chain(&leg.undoing));
     let asked = asked.find(|asking| asking.timer.as_deref() == Some(timer));
     let Some(sent) = asked.and_then(|asking| asking.sent.as_ref()) else { return Vec::new() };
-    // where the policy is to hold the key, and where a release before parked it, that is the message's own key
+    // under a policy that holds the key, or if an earlier release parked it, the lane has the message's own key
     let keys = [lane_key_of(&sent.key, instance.id), Some(sent.key.clone()), Some(instance.id.to_string())];
     let steps = machine.outline().steps;
     let asks = steps.iter().flat_map(|step| std::iter::once(&step.asks).chain(step.undone_by.iter().map(|u| &u.asks)));

@@ -1,5 +1,5 @@
-//! Handling a saga's commands: an operation takes effect once, however often it is asked for, and not at
-//! all once it has been called off.
+//! The participant's side of a saga: handles commands. An operation takes effect once, however often it is sent, and
+//! not at all if its compensation arrived first.
 //!
 //! ```text
 //!   command ─▶ answered before? ──▶ the same answer
@@ -10,11 +10,11 @@
 use super::{Prefetch, UnitOfWork, seal};
 use crate::{
     Outbox,
-    any_handler::{Call, Handle, RecordResult},
+    any_handler::{Call, Handle, RecordResult, decode_event, rejected},
 };
 use malote_core::{
-    BoxFuture, Cause, Effect, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome, Record, ServiceStore,
-    Store, Transaction,
+    BoxFuture, Cause, Effect, Envelope, Handler, IdempotencyKey, Message, Outcome, Record, ServiceStore, Store,
+    Transaction,
     saga::{Address, Answer, Command, Recalled},
 };
 use std::{marker::PhantomData, sync::Arc, time::Duration};
@@ -24,7 +24,7 @@ pub(crate) trait HandleCommand<S: Store>: Send + Sync {
     fn handle_command<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Message>>;
 }
 
-/// A command's handler with its types forgotten.
+/// A command's handler, with a marker for its types.
 pub(crate) struct CommandFn<M, H>(pub H, pub PhantomData<fn(M)>);
 
 impl<S, M, H> HandleCommand<S> for CommandFn<M, H>
@@ -35,25 +35,18 @@ where
     H::Consumes: Command,
 {
     fn handle_command<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Message>> {
-        match envelope.open::<H::Consumes>() {
-            Ok(command) => Box::pin(async move { answer::<H::Consumes>(&self.0.handle(command, tx).await?) }),
-            Err(unfit) => Box::pin(std::future::ready(Err(Failure::reject(unfit.to_string())))),
-        }
+        let command = decode_event::<H::Consumes>(envelope);
+        Box::pin(async move { answer::<H::Consumes>(&self.0.handle(command?, tx).await?) })
     }
 }
 
-/// An answer as a message.
 fn answer<C: Command>(answer: &Answer<C>) -> Outcome<Message> {
-    let message = match answer {
-        Ok(done) => Message::of(done),
-        Err(refused) => Message::of(refused),
-    };
-    // what cannot be written as JSON will not be written tomorrow either
-    message.map_err(|unfit| Failure::reject(unfit.to_string()))
+    answer.as_ref().map_or_else(Message::of, Message::of).map_err(rejected)
 }
 
 impl<S: ServiceStore> UnitOfWork<'_, S> {
-    /// Whether an operation is to be done; if so, what it undoes is called off. Otherwise what to say instead.
+    /// `Ok` if the operation is to be executed, after cancelling the one that it compensates. Otherwise `Err`, with the
+    /// envelopes to publish instead.
     async fn begin_operation(&mut self, tx: &mut S::Tx, address: &Address) -> Outcome<Result<(), Vec<Envelope>>> {
         match self.recall(tx, &address.operation).await? {
             Recalled::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
@@ -70,18 +63,14 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         }
     }
 
-    /// Remembers an answer and seals it.
+    /// Stores an answer, and seals it.
     fn end_operation(&mut self, tx: &mut S::Tx, address: &Address, answer: Message) -> Outcome<Vec<Envelope>> {
         self.remember(address.operation.clone(), answer.clone());
         Ok(vec![seal(tx, answer, address.headers())?])
     }
 }
 
-fn address_of(envelope: &Envelope) -> Outcome<Option<Address>> {
-    Address::of(envelope).map_err(|bad| Failure::reject(bad.to_string()))
-}
-
-/// A command's handler at work.
+/// Runs a command's handler once per operation.
 pub(crate) struct CommandHandler<S: Store>(pub(crate) Box<dyn HandleCommand<S>>);
 
 impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
@@ -97,8 +86,8 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
     ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
-            let Some(address) = address_of(&envelope)? else {
-                // nobody's saga: a command like any event
+            let Some(address) = Address::of(&envelope).map_err(rejected)? else {
+                // sent outside of a saga, so only the inbox deduplicates it
                 let answer = self.0.handle_command(&envelope, tx).await?;
                 return Ok(vec![seal(tx, answer, Vec::new())?]);
             };
@@ -113,7 +102,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
     }
 }
 
-/// A command that is obeyed by a call to the outside, at work.
+/// A command that is executed by calling an external service.
 pub(crate) struct ExternalCommand<S: Store, M, E, R> {
     service: Arc<str>,
     outbox: Outbox<S>,
@@ -128,7 +117,7 @@ impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
         Self { service: service.clone(), outbox, effect, record: Arc::new(record), types: PhantomData }
     }
 
-    /// Looks, before the call, whether it is to be made; what it undoes is called off for good before.
+    /// Runs `begin_operation` in its own transaction, which commits before the call.
     async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), RecordResult<S>>> {
         // the call as a whole has a deadline
         let store = self.outbox.store();
@@ -147,12 +136,11 @@ where
     E::Consumes: Command,
     R: Record<S, E::Yields, Answer<E::Consumes>>,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
+    fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
-            let command = envelope.open::<E::Consumes>().map_err(|unfit| Failure::reject(unfit.to_string()))?;
-            let address = address_of(&envelope)?;
-            let mut key = key;
+            let command = decode_event::<E::Consumes>(&envelope)?;
+            let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
                 if let Err(instead) = self.begin(&envelope, address).await? {
                     return Ok(instead);
@@ -161,12 +149,12 @@ where
             }
             let yielded = self.effect.call(command, key).await?;
             let (store, service, record) = (self.outbox.store().clone(), self.service.clone(), self.record.clone());
-            let note: RecordResult<S> = Box::new(move |tx| {
+            let record_result: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     if let Some(address) = &address
                         && let Recalled::Answered(known) = store.recall(tx, &service, &address.operation).await?
                     {
-                        // somebody else made the same call, under the same key, and was faster
+                        // another process made the same call under the same key, and recorded it first
                         return Ok(vec![seal(tx, known, address.headers())?]);
                     }
                     let answer = answer::<E::Consumes>(&record.record(yielded, tx).await?)?;
@@ -176,7 +164,7 @@ where
                     Ok(vec![seal(tx, answer, address.as_ref().map(Address::headers).unwrap_or_default())?])
                 })
             });
-            Ok(note)
+            Ok(record_result)
         })
     }
 }

@@ -42,7 +42,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         let (ids, operations) = (Vec::from_iter(rows.sagas), Vec::from_iter(rows.operations));
         if !ids.is_empty() {
             let loaded = self.store.load_sagas(tx, &ids).await?;
-            // nothing locks an absent one: it may be there when its message runs
+            // an absent saga is not locked, and may exist by the time its message runs
             self.sagas.extend(ids.into_iter().zip(loaded).filter(|(_, loaded)| *loaded != Loaded::Absent));
         }
         if !operations.is_empty() {
@@ -82,7 +82,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         self.answers.push((operation, answer));
     }
 
-    /// What was prefetched of an operation. Afterwards the store alone knows of it.
+    /// Takes an operation's prefetched row, if any. Afterwards the store has its current state.
     async fn take(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Option<Recalled>, StoreError> {
         let prefetched = self.operations.remove(operation);
         if prefetched.is_none() && self.answers.iter().any(|(answered, _)| answered == operation) {

@@ -1,7 +1,7 @@
-//! Which versions there is code for, and what is left alone for want of it.
+//! Tracks which saga versions this process has code for, and reports unfinished instances of other versions.
 //!
-//! An instance ends under the definition under which it began. Whatever comes for one that this process has no code
-//! for waits for a process that has it; nothing is lost, and people are told.
+//! An instance finishes under the definition that it started with. Its messages wait for a process that has that code,
+//! so nothing is lost.
 
 use super::coordinator::Coordinator;
 use malote_core::{
@@ -14,28 +14,27 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How often it is told that an instance was met which the code does not fit. It is met again sooner, here or in
-/// another process, as what comes for it is only put off.
-const TOLD: Duration = Duration::from_secs(60);
+/// How long a mismatch is reported after it was last seen. Its deferred message comes back sooner than that, here or in
+/// another process.
+const REPORT_FOR: Duration = Duration::from_secs(60);
 
-/// Definitions that were changed without a new version, by name and version: when an instance was met last that the
-/// code cannot go on with, and why not.
+/// Definitions that were changed without a new version: when an instance last failed to fit each, and why.
 #[derive(Default)]
 pub(super) struct UnknownVersions(Mutex<BTreeMap<(String, u32), (Instant, String)>>);
 
 impl UnknownVersions {
-    fn met(&self, instance: &Stored, why: String) {
+    fn record(&self, instance: &Stored, why: String) {
         let mut unknown_versions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         unknown_versions.insert((instance.definition.clone(), instance.version), (Instant::now(), why));
     }
 
     fn descriptions(&self) -> Vec<String> {
         let mut unknown_versions = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        unknown_versions.retain(|_, (met, _)| met.elapsed() < TOLD);
-        let says = |((definition, version), (_, why)): (&(String, u32), &(Instant, String))| {
+        unknown_versions.retain(|_, (seen, _)| seen.elapsed() < REPORT_FOR);
+        let describe = |((definition, version), (_, why)): (&(String, u32), &(Instant, String))| {
             format!("{definition} version {version} as it was (it was changed without a new version: {why})")
         };
-        unknown_versions.iter().map(says).collect()
+        unknown_versions.iter().map(describe).collect()
     }
 }
 
@@ -54,14 +53,14 @@ impl<S: Store> Coordinator<S> {
         self.versions(definition).into_iter().max()
     }
 
-    /// The code that can go on with an instance; none either where other code began it under the same version.
+    /// The definition that can continue an instance. `None` also if it was changed without a new version.
     pub(super) fn code_for(&self, instance: &Stored) -> Option<&dyn Machine> {
         let machine = self.machine(&instance.definition, instance.version)?;
         match machine.can_take(instance) {
             Err(why) => {
-                // nothing happens any more to one that has ended: nobody needs the code for that
+                // a finished saga needs no code
                 if !instance.status.is_final() {
-                    self.unknown_versions.met(instance, why);
+                    self.unknown_versions.record(instance, why);
                 }
                 None
             }
@@ -71,9 +70,9 @@ impl<S: Store> Coordinator<S> {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Which versions are under way without code for them here: one that is behind what this process has
-    /// was taken away too early, or changed; one that is ahead is the next release's.
-    pub(super) async fn lacking(&self) -> Result<(Vec<String>, Vec<String>), StoreError> {
+    /// Describes the unfinished versions without code here: older ones, which were removed too early or changed, and
+    /// newer ones, which belong to the next release.
+    pub(super) async fn missing_versions(&self) -> Result<(Vec<String>, Vec<String>), StoreError> {
         let (mut behind, mut ahead) = (self.unknown_versions.descriptions(), Vec::new());
         for (definition, version, count) in self.outbox.store().sagas_under_way().await? {
             let Some(newest) = self.newest(&definition) else { continue };

@@ -6,8 +6,10 @@ use tracing_subscriber::layer::Identity;
 /// Does nothing. With the `otel` feature, it flushes telemetry when dropped.
 pub struct Guard(());
 
-/// Logs to standard error (`RUST_LOG`, `info` by default; `MALOTE_LOG=json` for a JSON object a line), and records metrics
-/// where the feature `metrics-prometheus` is on. With the feature `otel` it also exports traces and metrics. Call it once.
+/// Initialises logs and, with the feature `metrics-prometheus`, metrics. Call it once.
+///
+/// Logs go to standard error (`RUST_LOG`, `info` by default; `MALOTE_LOG=json` for JSON lines). Exporting traces and
+/// metrics needs the feature `otel`.
 pub fn init(_service: &str) -> Guard {
     log::begin(None::<Identity>);
     #[cfg(feature = "metrics-prometheus")]

@@ -1,4 +1,4 @@
-//! The log of a process.
+//! Sets up logging to standard error, as text or JSON.
 
 use std::{
     env,
@@ -8,7 +8,7 @@ use tracing_subscriber::{
     EnvFilter, Layer, Registry, filter::LevelFilter, layer::SubscriberExt, util::SubscriberInitExt,
 };
 
-/// Logs to standard error from now on, as `RUST_LOG` and `MALOTE_LOG` say, beside what records the spans.
+/// Installs the global subscriber: the log as `RUST_LOG` and `MALOTE_LOG` configure it, and the `spans` layer.
 pub(super) fn begin(spans: Option<impl Layer<Registry> + Send + Sync>) {
     let filter = filter(env::var("RUST_LOG").ok().filter(|directives| !directives.is_empty()).as_deref());
     let log = tracing_subscriber::fmt::layer().with_writer(stderr).with_target(false).with_ansi(stderr().is_terminal());
@@ -22,7 +22,7 @@ pub(super) fn begin(spans: Option<impl Layer<Registry> + Send + Sync>) {
     }
 }
 
-/// Whether the log is for programs, by `MALOTE_LOG`.
+/// Whether `MALOTE_LOG` asks for JSON. Warns of an unknown format.
 fn is_json(format: &str) -> bool {
     if !["", "text", "json"].contains(&format) {
         eprintln!("log: in MALOTE_LOG, {format:?} is no format (text, json): going on with text");
@@ -30,10 +30,10 @@ fn is_json(format: &str) -> bool {
     format == "json"
 }
 
-/// What is logged; says what it cannot make sense of.
+/// Parses `RUST_LOG`, and warns of invalid directives.
 fn filter(directives: Option<&str>) -> EnvFilter {
     let directives = directives.unwrap_or("info");
-    for word in directives.split(',').map(str::trim).filter(|word| is_doubtful(word)) {
+    for word in directives.split(',').map(str::trim).filter(|word| is_misspelt_level(word)) {
         eprintln!(
             "log: in RUST_LOG, {word:?} is no level (error, warn, info, debug, trace, off): taken as a crate's name"
         );
@@ -45,7 +45,7 @@ fn filter(directives: Option<&str>) -> EnvFilter {
 }
 
 /// A misspelt level would be taken for the name of a crate, and nothing be logged.
-fn is_doubtful(word: &str) -> bool {
+fn is_misspelt_level(word: &str) -> bool {
     let plain = !word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || c == '_');
     plain && word.parse::<LevelFilter>().is_err()
 }

@@ -38,8 +38,8 @@ pub fn tracer() -> Option<Arc<dyn Tracer>> {
     None
 }
 
-/// The span in which `envelope` is handled by `group`; it continues the trace that came with it. Where `others` are
-/// handled together with it, no trace is continued, and there is a link to each.
+/// The span in which `group` handles `envelope`, which continues the envelope's trace. With `others` in the same batch,
+/// it links to each of their traces instead.
 pub(crate) fn process_span(
     envelope: &Envelope,
     others: &[&Envelope],
@@ -73,7 +73,7 @@ pub(crate) fn process_span(
     span
 }
 
-/// Names a span in another process as one of several that led to this one.
+/// Links a span to one in another process.
 fn link_to(span: &tracing::Span, trace: Option<&TraceContext>) {
     #[cfg(feature = "otel")]
     otel::link_to(span, trace);
@@ -93,7 +93,7 @@ pub(crate) fn continue_from(span: &tracing::Span, trace: Option<&TraceContext>) 
 pub(crate) struct Sending(#[cfg(feature = "otel")] Option<opentelemetry::global::BoxedSpan>);
 
 impl Sending {
-    /// Begins to record, and gives the envelope the context of the hop.
+    /// Starts the span, and stores its context in the envelope.
     pub(crate) fn begin(envelope: &mut Envelope, system: &'static str) -> Self {
         #[cfg(feature = "otel")]
         return Self(otel::begin_send(envelope, system));

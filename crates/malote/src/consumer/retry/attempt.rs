@@ -6,8 +6,8 @@
 //!                                    └── what follows in these lanes, while there is time
 //! ```
 //!
-//! Where things go well, more of each lane follow each time: a key with much behind it catches up nearly as fast as
-//! a batch of the consumer goes.
+//! While attempts succeed, each round takes more messages from a lane, so a key with a long queue catches up nearly as
+//! fast as the consumer runs.
 
 use super::{Retrier, lanes::ClaimedLane};
 use crate::consumer::{
@@ -27,12 +27,11 @@ use std::{
 
 /// A transaction begins no further attempt after this.
 pub(super) const ROUND_BUDGET: Duration = Duration::from_millis(100);
-/// One that several lanes share is given up after this: one of their handlers is slow, and the others need not wait for
-/// it.
+/// The timeout of a transaction that several lanes share, so that one slow handler does not hold up the others.
 const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(1);
-/// How many messages follow in one go at most.
-const MANY: usize = 1024;
-/// After messages of a lane that went well, this many times as many follow together.
+/// The most queued messages that one round claims.
+const MAX_FOLLOWING: usize = 1024;
+/// The factor by which a lane's round grows after a success.
 const GROWTH: usize = 4;
 
 /// What goes into a transaction.
@@ -41,35 +40,35 @@ pub(super) enum Scope {
     Shared,
     /// The first messages of one lane.
     First(usize),
-    /// The end of one message, which is known to have failed.
+    /// Only the outcome of one message, which is known to have failed.
     Failed(HandlerError),
 }
 
-/// What came of a transaction in which lanes were tried.
+/// The result of a transaction that retried lanes.
 #[derive(Default)]
 pub(super) struct RetryOutcome {
-    /// What follows in the first lanes, as many as there was time for.
+    /// The next messages of each lane, for as many lanes as there was time for.
     pub(super) next: Vec<Vec<Parked>>,
     handled: u64,
-    /// From its first statement on.
+    /// Measured from its first statement.
     pub(super) took: Duration,
 }
 
-/// The time of a transaction, and whether what follows does so in the same one.
+/// When a transaction began, and whether it runs another round.
 struct Rounds {
     begun: Instant,
-    go_on: bool,
+    continues: bool,
 }
 
 impl<S: ServiceStore> Retrier<S> {
-    /// Attempts at one lane until a transaction commits. Returns what follows in it, and nothing where its claim was over.
-    /// While the store is unavailable it waits; breaks when told to stop meanwhile.
+    /// Retries one lane until a transaction commits. Returns the lane's next messages, or `None` if the claim had
+    /// expired. Waits while the store is unavailable, and breaks on shutdown.
     pub(super) async fn attempt(&self, lane: &ClaimedLane<'_, S>) -> ControlFlow<(), Option<Vec<Parked>>> {
         let lanes = slice::from_ref(lane);
         let mut isolation = Isolation::of(lane.messages.len());
         // a call is made for one message at a time
-        let mut most = if lane.is_effect() { 1 } else { usize::MAX };
-        while let NextPart::Together(part) | NextPart::Apart(part) = isolation.next(most) {
+        let mut limit = if lane.is_effect() { 1 } else { usize::MAX };
+        while let NextPart::Together(part) | NextPart::Apart(part) = isolation.next(limit) {
             let record = |error| {
                 Box::pin(self.attempt_lanes(lanes, Scope::Failed(error)))
                     as BoxFuture<'_, Result<Option<RetryOutcome>, _>>
@@ -85,12 +84,13 @@ impl<S: ServiceStore> Retrier<S> {
             if part.len() > 1 {
                 isolation = Isolation::of(lane.messages.len());
             }
-            most = 1;
+            limit = 1;
         }
         ControlFlow::Continue(None)
     }
 
-    /// One transaction, and before it the call of an effect. Nothing where a claim was over: then nothing of it is kept.
+    /// Runs one transaction, after an effect's call if there is one. If a claim had expired, rolls back and returns
+    /// `None`.
     pub(super) async fn attempt_lanes(
         &self,
         lanes: &[ClaimedLane<'_, S>],
@@ -125,10 +125,10 @@ impl<S: ServiceStore> Retrier<S> {
         lanes: &[ClaimedLane<'_, S>],
         scope: &Scope,
     ) -> Result<Option<RetryOutcome>, ExecutionError> {
-        let go_on = matches!(scope, Scope::Shared) && !lanes.iter().any(|lane| lane.head().is_suspect());
-        let mut rounds = Rounds { begun: Instant::now(), go_on };
+        let continues = matches!(scope, Scope::Shared) && !lanes.iter().any(|lane| lane.head().is_suspect());
+        let mut rounds = Rounds { begun: Instant::now(), continues };
         let Some(mut tried) = self.run_round(tx, lanes, scope, &mut rounds).await? else { return Ok(None) };
-        while rounds.go_on {
+        while rounds.continues {
             let following =
                 tried.next.iter().enumerate().filter_map(|(at, next)| Some((at, self.lane_of(next.clone())?)));
             let (indexes, lanes): (Vec<_>, Vec<_>) = following.filter(|(_, lane)| !lane.is_effect()).unzip();
@@ -144,7 +144,7 @@ impl<S: ServiceStore> Retrier<S> {
         Ok(Some(tried))
     }
 
-    /// The handlers first, then the ends of their messages, so that lanes are locked for a moment only.
+    /// Runs the handlers before it settles their messages, so that lanes are locked only briefly.
     async fn run_round(
         &self,
         tx: &mut S::Tx,
@@ -154,7 +154,7 @@ impl<S: ServiceStore> Retrier<S> {
     ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let (each, failed) = match scope {
             Scope::Shared => (usize::MAX, None),
-            Scope::First(most) => (*most, None),
+            Scope::First(limit) => (*limit, None),
             Scope::Failed(error) => (1, Some(error.clone())),
         };
         let messages = lanes.iter().flat_map(|lane| lane.messages.iter().take(each));
@@ -186,12 +186,12 @@ impl<S: ServiceStore> Retrier<S> {
             endings.push(of_lane);
         }
         self.consumer.publish(tx, &ended, events).await?;
-        rounds.go_on &= rounds.begun.elapsed() < ROUND_BUDGET / 2;
+        rounds.continues &= rounds.begun.elapsed() < ROUND_BUDGET / 2;
         let attempted = lanes.iter().zip(&endings).map(|(lane, endings)| {
             // what is claimed for the next transaction is suspect after a crash, so claim little
-            let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.go_on;
-            let most = if grows { (endings.len() * GROWTH).min(MANY / lanes.len()).max(1) } else { 1 };
-            lane.attempted(endings, most as u32)
+            let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.continues;
+            let limit = if grows { (endings.len() * GROWTH).min(MAX_FOLLOWING / lanes.len()).max(1) } else { 1 };
+            lane.attempted(endings, limit as u32)
         });
         let attempted: Vec<Attempted<'_>> = attempted.collect();
         let settled = self.consumer.service.store.settle(tx, &self.consumer.service.name, &attempted).await;
@@ -203,15 +203,15 @@ impl<S: ServiceStore> Retrier<S> {
     /// Releases lanes without counting an attempt. They are due at once.
     pub(super) async fn release_claims(&self, lanes: Vec<ClaimedLane<'_, S>>) {
         if !self.try_release_claims(&lanes).await && lanes.len() > 1 {
-            // one of them is somebody else's by now: the others are none the less due
+            // another process has claimed one of them; the others are still due
             for lane in &lanes {
                 self.try_release_claims(slice::from_ref(lane)).await;
             }
         }
     }
 
-    /// Gives claims back; false where one of them was over, and then all stay as they are. Where the store is unavailable and it
-    /// is time to stop, lanes are due when their claims end.
+    /// Releases claims; false, and releases none, if one had expired. On shutdown with the store unavailable, the
+    /// claims are left to expire.
     pub(super) async fn try_release_claims(&self, lanes: &[ClaimedLane<'_, S>]) -> bool {
         let attempted: Vec<Attempted<'_>> = lanes.iter().map(|lane| lane.attempted(&[], 0)).collect();
         let service = &self.consumer.service;

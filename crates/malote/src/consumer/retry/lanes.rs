@@ -13,15 +13,15 @@ use malote_core::{AttemptOutcome, Attempted, BoxFuture, Parked, ServiceStore, St
 use std::{future::Future, ops::ControlFlow, slice};
 use tokio::sync::SemaphorePermit;
 
-/// What was claimed of one lane: its head, and those that only waited behind it.
+/// The claimed messages of one lane: its head, and those queued behind it.
 pub(super) struct ClaimedLane<'s, S: Store> {
     claimed: Vec<Parked>,
-    /// The same, with what they are for.
+    /// The same messages, routed.
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
 }
 
 impl<'s, S: Store> ClaimedLane<'s, S> {
-    /// Of at least one message.
+    /// `claimed` must not be empty.
     pub(super) fn new(service: &'s Service<S>, claimed: Vec<Parked>) -> Self {
         let messages = claimed.iter().map(|parked| RoutedMessage::parked(service, parked)).collect();
         Self { claimed, messages }
@@ -31,7 +31,7 @@ impl<'s, S: Store> ClaimedLane<'s, S> {
         &self.claimed[0]
     }
 
-    /// How the first of them came out; at most `most` are to follow.
+    /// The outcomes of its first messages, with a request to claim up to `most` more.
     pub(super) fn attempted<'t>(&'t self, endings: &'t [AttemptOutcome], most: u32) -> Attempted<'t> {
         Attempted { claimed: &self.claimed, endings, most }
     }
@@ -41,7 +41,7 @@ impl<'s, S: Store> ClaimedLane<'s, S> {
     }
 }
 
-/// Lanes that are retried each for itself, while others are claimed.
+/// Lanes that run by themselves, while others are claimed.
 pub(super) struct LaneTasks<'r>(pub(super) FuturesUnordered<BoxFuture<'r, ()>>);
 
 impl LaneTasks<'_> {
@@ -61,7 +61,7 @@ impl LaneTasks<'_> {
 }
 
 impl<S: ServiceStore> Retrier<S> {
-    /// Returns the other lanes.
+    /// Spawns the lanes whose head is a crash suspect or an effect, and returns the others.
     pub(super) fn spawn_suspects_and_effects<'r>(
         &'r self,
         heads: Vec<Parked>,
@@ -170,7 +170,7 @@ impl<S: ServiceStore> Retrier<S> {
         }
     }
 
-    /// What follows in a lane, if anything.
+    /// The lane of these claimed messages, if there are any.
     pub(super) fn lane_of(&self, claimed: Vec<Parked>) -> Option<ClaimedLane<'_, S>> {
         (!claimed.is_empty()).then(|| ClaimedLane::new(&self.consumer.service, claimed))
     }

@@ -1,4 +1,4 @@
-//! The next attempt at what is parked.
+//! The retrier: claims parked messages when they are due, and attempts them again.
 //!
 //! ```text
 //!   claim lanes that are due (the runs are counted) ────▶ BEGIN · run their heads · settle them · COMMIT
@@ -6,8 +6,8 @@
 //!        └── nothing due: wait ◀───────────────────────────────┴── the next ones of those lanes, if any
 //! ```
 //!
-//! Any number of processes do this at once: a lane is claimed by one of them, for longer than an
-//! attempt may take, and whoever outlives its claim is fenced when it wants to settle.
+//! Any number of processes do this at once. A claim lasts longer than an attempt may take, and a process that outlives
+//! its claim is fenced when it settles.
 //!
 //! - Due lanes share a transaction (attempt.rs), as a batch of the consumer does, and so do the messages behind their heads.
 //! - If that transaction fails or is slow, a few lanes run each by itself, with a connection each (lanes.rs). The others are
@@ -31,19 +31,19 @@ use std::{
 };
 use tokio::sync::{Notify, Semaphore};
 
-/// How many lanes are claimed in one go, and run together; fewer where that goes badly.
+/// The most lanes that are claimed at once and share a transaction.
 const MAX_LANES: usize = 128;
-/// How many calls to the outside may be in flight.
+/// The most effect calls in flight.
 const MAX_CALLS: usize = 16;
-/// How many handlers may run by themselves: each has a connection, of which the others need some.
+/// The most handlers that run by themselves. Each takes a connection from the pool.
 const MAX_ISOLATED_LANES: usize = 4;
 /// Lanes that come due this close together are claimed in one go: each claim is a commit.
-const GATHER: Duration = Duration::from_millis(20);
+const CLAIM_LINGER: Duration = Duration::from_millis(20);
 /// The longest wait between two claims. Parking in this process wakes the retrier sooner.
 const IDLE_POLL: Duration = Duration::from_secs(3);
 const HEARTBEAT: Duration = Duration::from_millis(500);
 /// A claim outlasts an attempt by this.
-const MARGIN: Duration = Duration::from_secs(30);
+const CLAIM_MARGIN: Duration = Duration::from_secs(30);
 
 /// Retries what is parked for one service in one process.
 pub(crate) struct Retrier<S: Store> {
@@ -76,13 +76,13 @@ impl<S: ServiceStore> Retrier<S> {
     async fn claim_and_attempt<'r>(&'r self, tasks: &mut LaneTasks<'r>) {
         let Consumer { service, heartbeat, stop, parked, suspect_permit, .. } = &self.consumer;
         // an attempt may end with a statement that takes as long again
-        let holds = service.longest() * 2 + MARGIN;
+        let holds = service.longest() * 2 + CLAIM_MARGIN;
         // only as many lanes are claimed as can start at once, or claims would expire while they wait
-        let capacity = match service.calls() {
+        let capacity = match service.has_effects() {
             true => service.settings.effects.min(MAX_CALLS),
             false => MAX_LANES,
         };
-        // those whose heads run together, and when it is worth claiming more
+        // the lanes that share the next transaction, and when to claim more
         let (mut lanes, mut next_claim) = (Vec::new(), Instant::now());
         while !stop.is_cancelled() {
             heartbeat.advanced();
@@ -103,13 +103,13 @@ impl<S: ServiceStore> Retrier<S> {
                     + match due.heads.len() {
                         // what is due may be suspects that wait for the end of another
                         0 if lanes.is_empty() => {
-                            let least = if alone.is_some() { GATHER } else { ROUND_BUDGET };
+                            let least = if alone.is_some() { CLAIM_LINGER } else { ROUND_BUDGET };
                             due.next.unwrap_or(IDLE_POLL).clamp(least, IDLE_POLL)
                         }
                         claimed if claimed == most => Duration::ZERO,
-                        _ => GATHER,
+                        _ => CLAIM_LINGER,
                     };
-                // before those that go on: there may not be time for all
+                // ahead of the lanes that continue: there may not be time for all
                 lanes.splice(..0, self.spawn_suspects_and_effects(due.heads, &mut alone, tasks));
             }
             if !lanes.is_empty() {
@@ -137,9 +137,9 @@ impl<S: ServiceStore> Retrier<S> {
             None => self.consumer.service.store.claim_due(&self.consumer.service.name, ask).await?,
         };
         if !due.unheard {
-            // there may be types among them that this process does not handle; what is not known by now waits
+            // some may have no handler here; while the releases are unknown, those wait
             if !due.heads.is_empty()
-                && let Err(error) = self.consumer.look_for_releases().await
+                && let Err(error) = self.consumer.refresh_releases().await
             {
                 tracing::debug!(service = %self.consumer.service.name, "the releases are not known: {}", error.why());
             }

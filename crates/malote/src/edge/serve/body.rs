@@ -1,4 +1,4 @@
-//! A request body that must be complete in time.
+//! A request body with a deadline.
 
 use crate::edge::buffer::TooSlow;
 use bytes::Bytes;
@@ -12,8 +12,7 @@ use std::{
 };
 use tokio::time::Sleep;
 
-/// Ends with an error when its time is over. Time counts from the request's header, so a client
-/// that sends a byte now and then gains nothing.
+/// Fails at its deadline. The time counts from the request's head, so trickling bytes does not extend it.
 pub(super) struct DeadlineBody {
     body: Incoming,
     end: Option<(Pin<Box<Sleep>>, Duration)>,

@@ -1,8 +1,8 @@
 //! Limits on concurrent requests and connections.
 //!
 //! ```text
-//!   accepted ──▶ silent ──request──▶ waiting ──▶ served ──answer taken──▶ silent
-//!                  └── closed, the longest silent first, when a newcomer finds no room
+//!   accepted ──▶ idle ──request──▶ queued ──▶ served ──response sent──▶ idle
+//!                 └── closed, the longest idle first, when a new connection needs its permit
 //! ```
 //!
 //! Only requests occupy a slot, so idle connections cannot lock others out. Health probes need no slot, so that a
@@ -27,9 +27,9 @@ use tokio_util::sync::CancellationToken;
 const SPARE: usize = 64;
 
 pub(super) struct Capacity {
-    served: Arc<Semaphore>,
+    slots: Arc<Semaphore>,
     waiting: Semaphore,
-    room: Arc<Semaphore>,
+    connections: Arc<Semaphore>,
     idle: Mutex<IdleConnections>,
     became_idle: Notify,
 }
@@ -42,14 +42,14 @@ struct IdleConnections {
 }
 
 impl Capacity {
-    /// For `served` requests at once; as many again may wait.
-    pub(super) fn new(served: usize) -> Arc<Self> {
-        let waiting = served.max(SPARE);
-        let room = served.saturating_add(waiting).saturating_add(SPARE).min(Semaphore::MAX_PERMITS);
+    /// Serves `slots` requests at once, and queues as many again.
+    pub(super) fn new(slots: usize) -> Arc<Self> {
+        let waiting = slots.max(SPARE);
+        let connections = slots.saturating_add(waiting).saturating_add(SPARE).min(Semaphore::MAX_PERMITS);
         Arc::new(Self {
-            served: Arc::new(Semaphore::new(served.min(Semaphore::MAX_PERMITS))),
+            slots: Arc::new(Semaphore::new(slots.min(Semaphore::MAX_PERMITS))),
             waiting: Semaphore::new(waiting.min(Semaphore::MAX_PERMITS)),
-            room: Arc::new(Semaphore::new(room)),
+            connections: Arc::new(Semaphore::new(connections)),
             idle: Mutex::default(),
             became_idle: Notify::new(),
         })
@@ -57,15 +57,15 @@ impl Capacity {
 
     /// Acquires a connection permit, closing an idle connection if necessary. Never `None`: the semaphore is not
     /// closed.
-    pub(super) async fn room(&self) -> Option<OwnedSemaphorePermit> {
+    pub(super) async fn connection_permit(&self) -> Option<OwnedSemaphorePermit> {
         loop {
-            if let Ok(room) = self.room.clone().try_acquire_owned() {
-                return Some(room);
+            if let Ok(permit) = self.connections.clone().try_acquire_owned() {
+                return Some(permit);
             }
             let became_idle = self.became_idle.notified();
             self.close_longest_idle();
             tokio::select! {
-                room = self.room.clone().acquire_owned() => return room.ok(),
+                permit = self.connections.clone().acquire_owned() => return permit.ok(),
                 () = became_idle => {}
             }
         }
@@ -78,9 +78,9 @@ impl Capacity {
     }
 
     /// Acquires a request slot; `None` if the queue is full.
-    pub(super) async fn place(&self) -> Option<OwnedSemaphorePermit> {
+    pub(super) async fn slot(&self) -> Option<OwnedSemaphorePermit> {
         let _waiting = self.waiting.try_acquire().ok()?;
-        self.served.clone().acquire_owned().await.ok()
+        self.slots.clone().acquire_owned().await.ok()
     }
 
     fn idle(&self) -> MutexGuard<'_, IdleConnections> {
@@ -114,7 +114,7 @@ impl Connection {
         self.capacity.became_idle.notify_waiters();
     }
 
-    /// Whether it has had a request: its last answer may still be on its way.
+    /// Whether it has had a request, whose response may still be in transit.
     pub(super) fn has_had_request(&self) -> bool {
         self.has_had_request.load(Relaxed)
     }
@@ -136,18 +136,18 @@ impl Drop for Connection {
     }
 }
 
-/// A request of a connection, from its header to the end of its answer.
-pub(super) struct Request(Arc<Connection>);
+/// Marks a connection as active, from a request's head to the end of its response.
+pub(super) struct ActiveRequest(Arc<Connection>);
 
-impl Request {
-    pub(super) fn of(connection: &Arc<Connection>) -> Self {
+impl ActiveRequest {
+    pub(super) fn new(connection: &Arc<Connection>) -> Self {
         connection.mark_active();
         connection.has_had_request.store(true, Relaxed);
         Self(connection.clone())
     }
 }
 
-impl Drop for Request {
+impl Drop for ActiveRequest {
     fn drop(&mut self) {
         self.0.mark_idle();
     }
@@ -156,8 +156,8 @@ impl Drop for Request {
 /// A response body that holds its request's slot until it is sent.
 pub(super) struct TrackedBody {
     pub(super) body: Body,
-    pub(super) _place: Option<OwnedSemaphorePermit>,
-    pub(super) _request: Request,
+    pub(super) _slot: Option<OwnedSemaphorePermit>,
+    pub(super) _request: ActiveRequest,
 }
 
 impl HttpBody for TrackedBody {

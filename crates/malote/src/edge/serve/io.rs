@@ -19,18 +19,18 @@ use tokio::{
 pub(super) struct WriteTimeout<T> {
     stream: T,
     time: Duration,
-    /// What is sent in place of something that was taken already.
-    instead: Bytes,
+    /// Bytes to send in place of a write that was already reported as done.
+    replacement: Bytes,
     /// Runs while a write waits.
     waiting: Option<Pin<Box<Sleep>>>,
 }
 
 impl<T> WriteTimeout<T> {
     pub(super) fn new(stream: T, time: Duration) -> Self {
-        Self { stream, time, instead: Bytes::new(), waiting: None }
+        Self { stream, time, replacement: Bytes::new(), waiting: None }
     }
 
-    /// Passes on what is ready; looks at the time otherwise.
+    /// Passes a ready result through, and checks the timeout while the write is pending.
     fn bounded<R>(&mut self, cx: &mut Context<'_>, poll: Poll<Result<R>>) -> Poll<Result<R>> {
         if poll.is_ready() {
             self.waiting = None;
@@ -50,24 +50,24 @@ impl<T: AsyncRead + Unpin> AsyncRead for WriteTimeout<T> {
 }
 
 impl<T: AsyncWrite + Unpin> WriteTimeout<T> {
-    /// Sends what is sent in place of something else.
+    /// Writes the pending replacement.
     fn drain(&mut self, cx: &mut Context<'_>) -> Poll<Result<()>> {
-        while !self.instead.is_empty() {
-            let poll = Pin::new(&mut self.stream).poll_write(cx, &self.instead);
+        while !self.replacement.is_empty() {
+            let poll = Pin::new(&mut self.stream).poll_write(cx, &self.replacement);
             let sent = ready!(self.bounded(cx, poll))?;
             if sent == 0 {
                 return Poll::Ready(Err(ErrorKind::WriteZero.into()));
             }
-            self.instead.advance(sent);
+            self.replacement.advance(sent);
         }
         Poll::Ready(Ok(()))
     }
 
-    /// Whether `bytes` are taken to be replaced; what replaces them goes out with the next flush.
+    /// Whether `bytes` are replaced. The replacement goes out with the next write or flush.
     fn replaces(&mut self, bytes: &[u8]) -> bool {
-        let instead = refusal::in_place_of(bytes);
-        self.instead = instead.unwrap_or_default();
-        !self.instead.is_empty()
+        let replacement = refusal::replacement_for(bytes);
+        self.replacement = replacement.unwrap_or_default();
+        !self.replacement.is_empty()
     }
 }
 

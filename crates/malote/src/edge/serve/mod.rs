@@ -10,7 +10,7 @@ mod refusal;
 
 use self::{
     body::DeadlineBody,
-    capacity::{Capacity, Connection, Request, TrackedBody},
+    capacity::{ActiveRequest, Capacity, Connection, TrackedBody},
     io::WriteTimeout,
 };
 use axum::{
@@ -94,55 +94,55 @@ pub(super) struct DetachedTasks(pub(super) TaskTracker);
 struct ServerState {
     server: Server,
     router: Router,
-    works: DetachedTasks,
+    detached: DetachedTasks,
     capacity: Arc<Capacity>,
     stop: CancellationToken,
-    cut: CancellationToken,
+    abort: CancellationToken,
 }
 
 impl Server {
     /// Serves until `stop`; then closes the listener and idle connections at once, and the others
     /// when their request is answered or the grace time is over.
     pub async fn serve(self, listener: TcpListener, router: Router, stop: CancellationToken) -> Result<()> {
-        let cut = CancellationToken::new();
+        let abort = CancellationToken::new();
         // on the routes, not around the router: the span is named after the route
         let router = router.layer(axum::middleware::from_fn(super::trace::request));
         let capacity = Capacity::new(self.connections);
         let shared = Arc::new(ServerState {
             server: self,
             router,
-            works: DetachedTasks::default(),
+            detached: DetachedTasks::default(),
             capacity,
             stop,
-            cut: cut.clone(),
+            abort: abort.clone(),
         });
         let connections = TaskTracker::new();
-        while let Some((stream, peer, room)) = next(&listener, &shared).await {
-            connections.spawn(connection(stream, peer, room, shared.clone()));
+        while let Some((stream, peer, permit)) = accept(&listener, &shared).await {
+            connections.spawn(connection(stream, peer, permit, shared.clone()));
         }
         drop(listener);
         connections.close();
-        shared.works.0.close();
+        shared.detached.0.close();
         let ended = async {
             connections.wait().await;
-            shared.works.0.wait().await;
+            shared.detached.0.wait().await;
         };
         if tokio::time::timeout(self.grace, ended).await.is_err() {
-            tracing::warn!(connections = connections.len(), works = shared.works.0.len(), "the grace time is over");
-            cut.cancel();
+            tracing::warn!(connections = connections.len(), works = shared.detached.0.len(), "the grace time is over");
+            abort.cancel();
             connections.wait().await;
         }
         Ok(())
     }
 }
 
-/// The next connection, or nothing after `stop`.
-async fn next(listener: &TcpListener, shared: &ServerState) -> Option<(TcpStream, SocketAddr, OwnedSemaphorePermit)> {
-    let accept = async {
-        let room = shared.capacity.room().await?;
+/// Accepts the next connection; `None` after `stop`.
+async fn accept(listener: &TcpListener, shared: &ServerState) -> Option<(TcpStream, SocketAddr, OwnedSemaphorePermit)> {
+    let accepting = async {
+        let permit = shared.capacity.connection_permit().await?;
         loop {
             match listener.accept().await {
-                Ok((stream, peer)) => return Some((stream, peer, room)),
+                Ok((stream, peer)) => return Some((stream, peer, permit)),
                 // the client gave up before it was accepted, or there are too many open files: both pass
                 Err(error) => {
                     tracing::warn!(%error, "a connection could not be accepted");
@@ -155,70 +155,67 @@ async fn next(listener: &TcpListener, shared: &ServerState) -> Option<(TcpStream
     tokio::select! {
         biased;
         () = shared.stop.cancelled() => None,
-        accepted = accept => accepted,
+        accepted = accepting => accepted,
     }
 }
 
-async fn connection(stream: TcpStream, peer: SocketAddr, _room: OwnedSemaphorePermit, shared: Arc<ServerState>) {
-    let (server, makes_room) = (shared.server, CancellationToken::new());
-    let connection = Connection::new(shared.capacity.clone(), makes_room.clone());
+async fn connection(stream: TcpStream, peer: SocketAddr, _permit: OwnedSemaphorePermit, shared: Arc<ServerState>) {
+    let (server, evicted) = (shared.server, CancellationToken::new());
+    let connection = Connection::new(shared.capacity.clone(), evicted.clone());
     // an answer is one write; waiting for more would only delay it
     let _ = stream.set_nodelay(true);
     let io = TokioIo::new(WriteTimeout::new(stream, server.write_time));
     let service = hyper::service::service_fn({
         let shared = shared.clone();
         let connection = connection.clone();
-        move |request| answer(request, peer, Request::of(&connection), shared.clone())
+        move |request| respond(request, peer, ActiveRequest::new(&connection), shared.clone())
     });
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(server.header_time);
     let mut serving = std::pin::pin!(http.serve_connection(io, service));
-    let served = tokio::select! {
-        served = serving.as_mut() => served,
-        leave = async { tokio::select! {
-            () = makes_room.cancelled() => !connection.has_had_request(),
-            () = shared.stop.cancelled() => false,
-        } } => match leave {
-            true => Ok(()),
-            false => {
-                serving.as_mut().graceful_shutdown();
-                tokio::select! {
-                    served = serving => served,
-                    () = shared.cut.cancelled() => Ok(()),
-                }
-            }
+    let ended = tokio::select! {
+        served = serving.as_mut() => Some(served),
+        // one that has had no request has no response to finish
+        () = evicted.cancelled() => (!connection.has_had_request()).then_some(Ok(())),
+        () = shared.stop.cancelled() => None,
+    };
+    let served = match ended {
+        Some(served) => served,
+        None => {
+            serving.as_mut().graceful_shutdown();
+            shared.abort.run_until_cancelled(serving).await.unwrap_or(Ok(()))
         }
     };
     if let Err(error) = served {
-        // a client that left or was too slow: its own affair
+        // the client left or was too slow, which is no server error
         tracing::debug!(%peer, %error, "a connection ended early");
     }
 }
 
-async fn answer(
+async fn respond(
     http: http::Request<Incoming>,
     peer: SocketAddr,
-    request: Request,
+    request: ActiveRequest,
     shared: Arc<ServerState>,
 ) -> std::result::Result<Response, Infallible> {
-    let place = match operations::PATHS.contains(&http.uri().path()) {
+    let slot = match operations::PATHS.contains(&http.uri().path()) {
         true => None,
-        false => match shared.capacity.place().await {
-            Some(place) => Some(place),
-            None => return Ok(full()),
+        false => match shared.capacity.slot().await {
+            Some(slot) => Some(slot),
+            None => return Ok(overloaded()),
         },
     };
     let time = shared.server.body_time;
     let mut http = http.map(|body| Body::new(DeadlineBody::new(body, time)));
-    http.extensions_mut().insert(shared.works.clone());
+    http.extensions_mut().insert(shared.detached.clone());
     http.extensions_mut().insert(ConnectInfo(peer));
     let answer =
         shared.router.clone().call(http).await.map(|answer| refusal::with_problem_body(answer.into_response()))?;
-    Ok(answer.map(|body| Body::new(TrackedBody { body, _place: place, _request: request })))
+    Ok(answer.map(|body| Body::new(TrackedBody { body, _slot: slot, _request: request })))
 }
 
 /// The response under overload. Nothing was executed or stored, and the connection is closed.
-fn full() -> Response {
+fn overloaded() -> Response {
     let detail = "The service has as many requests as it can take. Send this one again a little later.";
     ([(header::CONNECTION, "close")], Problem::unavailable(detail)).into_response()
 }

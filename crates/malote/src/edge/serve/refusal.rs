@@ -23,8 +23,8 @@ const REFUSALS: [(StatusCode, &str); 3] = [
     (StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE, "The headers of the request are too large, or too many."),
 ];
 
-/// The whole answer to send in place of `head`, if that is a refusal of hyper's own.
-pub(super) fn in_place_of(head: &[u8]) -> Option<Bytes> {
+/// The response to send in place of `head`, if that is one of hyper's own rejections.
+pub(super) fn replacement_for(head: &[u8]) -> Option<Bytes> {
     let line = head.strip_prefix(b"HTTP/1.1 ").or_else(|| head.strip_prefix(b"HTTP/1.0 "))?;
     let status = StatusCode::from_bytes(line.get(..3)?).ok()?;
     let (_, detail) = REFUSALS.iter().find(|(refusal, _)| *refusal == status)?;
@@ -42,7 +42,7 @@ pub(super) fn in_place_of(head: &[u8]) -> Option<Bytes> {
     Some(answer.into())
 }
 
-/// A bare refusal of a handler's gets a body, too.
+/// Adds a body to a handler's empty response with one of these statuses.
 pub(super) fn with_problem_body(response: Response) -> Response {
     let status = response.status();
     let bare = response.body().size_hint().exact() == Some(0);

@@ -1,46 +1,44 @@
-//! Says which process publishes a table, for people who look: nothing depends on it.
+//! Records which process publishes an adopted table. This is informational, for operators.
 
 use crate::relay::this_process;
 use malote_core::{ClaimSource, Failure, inspect::LeaderProcess};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
-/// Between two signs that it still does.
-const EVERY: Duration = Duration::from_secs(10);
-/// How long publishing waits for it.
-const PATIENCE: Duration = Duration::from_secs(2);
+const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(10);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// This process, as far as it has had its turn.
+/// This process, and when it last announced that it publishes.
 pub(super) struct LeaderRecord {
     process: LeaderProcess,
-    said: Option<Instant>,
+    announced: Option<Instant>,
 }
 
 impl LeaderRecord {
     pub(super) fn new() -> Self {
-        Self { process: this_process(), said: None }
+        Self { process: this_process(), announced: None }
     }
 
-    /// It has had its turn. The log names it once: turns may pass with each batch.
-    pub(super) async fn had_turn<C: ClaimSource>(&mut self, source: &C) {
-        if self.said.is_none() {
+    /// Called after each turn. Logs only the first, since relays may take turns with every batch.
+    pub(super) async fn on_turn<C: ClaimSource>(&mut self, source: &C) {
+        if self.announced.is_none() {
             tracing::info!(table = source.name(), "this process publishes the table");
         }
-        if self.said.is_none_or(|said| said.elapsed() > EVERY) {
-            self.said = Some(Instant::now());
+        if self.announced.is_none_or(|announced| announced.elapsed() > ANNOUNCE_INTERVAL) {
+            self.announced = Some(Instant::now());
             self.record(source, true).await;
         }
     }
 
-    /// It stops, and another one goes on.
-    pub(super) async fn leaves<C: ClaimSource>(&self, source: &C) {
-        if self.said.is_some() {
+    /// Withdraws the announcement, if there was one.
+    pub(super) async fn on_stop<C: ClaimSource>(&self, source: &C) {
+        if self.announced.is_some() {
             self.record(source, false).await;
         }
     }
 
     async fn record<C: ClaimSource>(&self, source: &C, leads: bool) {
-        if let Ok(Err(error)) = timeout(PATIENCE, source.say_who_publishes(&self.process, leads)).await {
+        if let Ok(Err(error)) = timeout(WRITE_TIMEOUT, source.say_who_publishes(&self.process, leads)).await {
             tracing::debug!("who publishes the table could not be written down: {}", Failure::from(error));
         }
     }

@@ -34,8 +34,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 const SHORTEST_POLL: Duration = Duration::from_millis(10);
-/// Bytes of payloads that a batch aims at; the number of its rows follows from their size so far.
-const BYTES: usize = 16 << 20;
+/// The target size of a batch. The row count follows from the average row size so far.
+const BATCH_BYTES: usize = 16 << 20;
 
 /// Publishes the rows of an outbox table that malote did not make, and marks them.
 pub struct ClaimRelay<C: ClaimSource> {
@@ -48,13 +48,13 @@ pub struct ClaimRelay<C: ClaimSource> {
     deadline: Duration,
 }
 
-/// What one look at the table came to.
+/// The result of one poll of the table.
 enum PollOutcome {
-    /// Rows are out of the way, published or given up for now.
+    /// Rows were published or refused.
     Moved,
     /// There was nothing to do.
     Idle,
-    /// Another relay is at work on it.
+    /// Another relay holds the table.
     Standby,
 }
 
@@ -73,8 +73,8 @@ impl<C: ClaimSource> ClaimRelay<C> {
     }
 
     /// Sets the maximum number of rows in one claim.
-    pub fn batch(mut self, most: u32) -> Self {
-        self.batch = most.max(1);
+    pub fn batch(mut self, max: u32) -> Self {
+        self.batch = max.max(1);
         self
     }
 
@@ -117,24 +117,24 @@ impl<C: ClaimSource> ClaimRelay<C> {
         self.deadline.saturating_mul(2)
     }
 
-    /// Runs until stopped, as `service` in metrics; tells `heartbeat` how it fares.
+    /// Runs until stopped. `service` labels its metrics, and `heartbeat` gets its state.
     pub(crate) async fn run(&self, service: &str, stop: &CancellationToken, heartbeat: Option<&Heartbeat>) {
-        let mut work = RelayState::new(self, service);
+        let mut state = RelayState::new(self, service);
         let (mut attempt, mut poll) = (0, SHORTEST_POLL);
         while !stop.is_cancelled() {
-            let looked = work.look().await;
-            if matches!(looked, Ok(PollOutcome::Moved | PollOutcome::Idle)) {
-                work.leader.had_turn(&self.source).await;
+            let polled = state.poll().await;
+            if matches!(polled, Ok(PollOutcome::Moved | PollOutcome::Idle)) {
+                state.leader.on_turn(&self.source).await;
             }
             if let Some(heartbeat) = heartbeat {
-                match (&looked, work.producers.trouble()) {
+                match (&polled, state.producers.failure()) {
                     (Err(error), _) => heartbeat.failing(malote_core::chain(error)),
                     (Ok(PollOutcome::Standby), _) => heartbeat.standby(),
                     (Ok(_), Some(why)) => heartbeat.failing(why),
                     (Ok(_), None) => heartbeat.working(),
                 }
             }
-            let wait = match looked {
+            let wait = match polled {
                 Ok(PollOutcome::Moved) => {
                     (attempt, poll) = (0, SHORTEST_POLL);
                     continue;
@@ -142,7 +142,7 @@ impl<C: ClaimSource> ClaimRelay<C> {
                 Ok(PollOutcome::Idle | PollOutcome::Standby) => {
                     attempt = 0;
                     poll = (poll * 2).min(self.idle_poll);
-                    work.producers.next_opening().map_or(poll, |opens| opens.max(SHORTEST_POLL).min(poll))
+                    state.producers.next_opening().map_or(poll, |opens| opens.max(SHORTEST_POLL).min(poll))
                 }
                 Err(error) => {
                     attempt += 1;
@@ -156,14 +156,14 @@ impl<C: ClaimSource> ClaimRelay<C> {
             };
             stop.run_until_cancelled(idle).await;
         }
-        work.leader.leaves(&self.source).await;
+        state.leader.on_stop(&self.source).await;
     }
 }
 
-/// What a relay remembers from batch to batch.
+/// The state that a relay keeps between batches.
 struct RelayState<'r, C: ClaimSource> {
     relay: &'r ClaimRelay<C>,
-    counts: Counters,
+    counters: Counters,
     producers: Producers,
     refused: RefusedRows,
     leader: LeaderRecord,
@@ -177,43 +177,43 @@ impl<'r, C: ClaimSource> RelayState<'r, C> {
             let attempts = if relay.source.keeps_dead() { 1 } else { 10 };
             (Backoff { first: Duration::from_secs(1), most: Duration::from_secs(300) }, attempts)
         });
-        let counts = Counters::of(service.into(), Arc::new(SystemClock));
+        let counters = Counters::new(service.into(), Arc::new(SystemClock));
         Self {
             relay,
-            producers: Producers::new(relay, counts.clone()),
-            counts,
+            producers: Producers::new(relay, counters.clone()),
+            counters,
             refused: RefusedRows::new(wait, attempts, relay.source.keeps_dead()),
             leader: LeaderRecord::new(),
             row_bytes: 1024,
         }
     }
 
-    /// Claims one batch and deals with it.
-    async fn look(&mut self) -> Result<PollOutcome, StoreError> {
+    /// Claims, publishes and marks one batch.
+    async fn poll(&mut self) -> Result<PollOutcome, StoreError> {
         let now = Instant::now();
-        let except = ClaimExclusions { ids: self.refused.waiting(now), topics: self.producers.shut(now) };
-        let most = u32::try_from(BYTES / self.row_bytes.max(1)).unwrap_or(u32::MAX).clamp(1, self.relay.batch);
+        let except = ClaimExclusions { ids: self.refused.waiting(now), topics: self.producers.paused_topics(now) };
+        let max = u32::try_from(BATCH_BYTES / self.row_bytes.max(1)).unwrap_or(u32::MAX).clamp(1, self.relay.batch);
         let source = &self.relay.source;
-        let claimed = source.claim_each(most, &except).await?;
-        self.counts.leads(claimed.is_some());
+        let claimed = source.claim_each(max, &except).await?;
+        self.counters.leads(claimed.is_some());
         let Some((claimed, rows)) = claimed else { return Ok(PollOutcome::Standby) };
         if rows.is_empty() {
             source.settle(claimed, &[], &[]).await?;
-            self.producers.nothing_waits(now);
+            self.producers.on_idle(now);
             return Ok(PollOutcome::Idle);
         }
         let reports = self.publish(&rows).await;
         let stored: Vec<usize> = (0..rows.len()).filter(|at| reports[*at] == Report::Stored).collect();
         let dead = self.given_up(&rows, &reports);
         source.settle(claimed, &stored, &dead).await?;
-        // what is kept as a dead letter is not claimed again
+        // a stored dead letter is not claimed again
         dead.iter().filter(|_| source.keeps_dead()).for_each(|(at, _)| self.refused.forget(&rows[*at].0));
         stored.iter().for_each(|at| self.refused.forget(&rows[*at].0));
         let in_doubt = reports.iter().all(|report| matches!(report, Report::Unknown(_)));
         Ok(if in_doubt { PollOutcome::Idle } else { PollOutcome::Moved })
     }
 
-    /// What became of each row; one that cannot be read is refused.
+    /// Returns a report for each row; an unreadable one is refused.
     async fn publish(&mut self, rows: &[ReadRow]) -> Vec<Report> {
         let batch: Vec<Envelope> = rows.iter().filter_map(|(_, row)| row.as_ref().ok()).cloned().collect();
         if let Some(average) = batch.iter().map(Envelope::size).sum::<usize>().checked_div(batch.len()) {
@@ -227,26 +227,26 @@ impl<'r, C: ClaimSource> RelayState<'r, C> {
         rows.iter().map(report).collect()
     }
 
-    /// The rows that were refused as often as they may be, with their dead letters.
+    /// Counts the refusals, and returns dead letters for the rows that have used their attempts.
     fn given_up(&mut self, rows: &[ReadRow], reports: &[Report]) -> Vec<(usize, DeadLetter)> {
         let (name, keeps) = (self.relay.source.name(), self.relay.source.keeps_dead());
         let mut dead = Vec::new();
         for (at, ((id, row), report)) in rows.iter().zip(reports).enumerate() {
             let Report::Refused(why) = report else { continue };
-            let attempts = match self.refused.note(id, Instant::now(), fastrand::f64()) {
+            let attempts = match self.refused.record(id, Instant::now(), fastrand::f64()) {
                 AfterRefusal::After(wait) => {
                     tracing::warn!(table = name, row = id, "refused, and claimed again in {wait:.1?}: {why}");
                     continue;
                 }
                 AfterRefusal::GivenUp(attempts) => attempts,
             };
-            let what_now = match keeps {
+            let consequence = match keeps {
                 true => "is now a dead letter",
                 false => {
                     "is left alone until the relay is started again (`malote migrate` makes a place for dead letters)"
                 }
             };
-            tracing::error!(table = name, row = id, "a row cannot be published and {what_now}: {why}");
+            tracing::error!(table = name, row = id, "a row cannot be published and {consequence}: {why}");
             let letter = match row {
                 Ok(envelope) => refusal(name, envelope, why),
                 Err(_) => unreadable(name, 0, why),

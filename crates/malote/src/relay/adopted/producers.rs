@@ -7,10 +7,10 @@
 //!              a new one after a pause ──┘  when one leaves a doubt; its topics are not claimed meanwhile
 //! ```
 //!
-//! While there are few topics each has a producer to itself, so one that cannot be written to holds up no other.
+//! Up to a limit, each topic has its own producer, so that a failing topic blocks no other.
 
 use super::{ClaimRelay, Counters};
-use crate::{relay::sender::ensure, telemetry::metrics::messaging};
+use crate::{relay::sender::ensure_topics, telemetry::metrics::messaging};
 use futures::future::join_all;
 use malote_core::{ClaimSource, Envelope, Failure, Publisher, Report, Transport, retry::Backoff};
 use std::{
@@ -20,11 +20,11 @@ use std::{
 };
 use tokio::time::Instant;
 
-/// Most producers. More topics than that share.
-const MOST: usize = 8;
+/// Further topics share producers.
+const MAX_PRODUCERS: usize = 8;
 
 pub(super) struct Producers {
-    way: ProducerContext,
+    context: ProducerContext,
     /// Which producer a topic has.
     topics: BTreeMap<String, usize>,
     all: Vec<Producer>,
@@ -34,70 +34,74 @@ pub(super) struct Producers {
 struct ProducerContext {
     transport: Arc<dyn Transport>,
     backoff: Backoff,
-    /// How long the transport may give no answer.
+    /// The timeout for the transport's reports.
     deadline: Duration,
-    counts: Counters,
+    counters: Counters,
 }
 
 #[derive(Default)]
 struct Producer {
     publisher: Option<Box<dyn Publisher>>,
-    /// Topics that were there when it was last looked.
-    there: BTreeSet<String>,
-    /// Doubts since anything was stored.
-    doubts: u32,
+    /// Topics that are known to exist.
+    known_topics: BTreeSet<String>,
+    /// Unconfirmed sends since the last success.
+    failures: u32,
     /// Until when its topics are not claimed, and why.
-    shut: Option<(Instant, String)>,
+    paused: Option<(Instant, String)>,
 }
 
 impl Producers {
-    pub(super) fn new<C: ClaimSource>(relay: &ClaimRelay<C>, counts: Counters) -> Self {
+    pub(super) fn new<C: ClaimSource>(relay: &ClaimRelay<C>, counters: Counters) -> Self {
         let (transport, backoff, deadline) = (relay.transport.clone(), relay.backoff, relay.deadline);
-        Self { way: ProducerContext { transport, backoff, deadline, counts }, topics: BTreeMap::new(), all: Vec::new() }
-    }
-
-    /// Topics whose rows are to be left where they are for now.
-    pub(super) fn shut(&self, now: Instant) -> Vec<String> {
-        let shut = |at: usize| self.all[at].shut.as_ref().is_some_and(|(until, _)| *until > now);
-        self.topics.iter().filter(|(_, at)| shut(**at)).map(|(topic, _)| topic.clone()).collect()
-    }
-
-    /// How long until the next one may be tried again.
-    pub(super) fn next_opening(&self) -> Option<Duration> {
-        let now = Instant::now();
-        let shut = self.all.iter().filter_map(|producer| producer.shut.as_ref()).map(|(until, _)| *until);
-        shut.filter(|until| *until > now).min().map(|until| until - now)
-    }
-
-    /// Forgets the doubts of those that were open by then: what they left is published, by another relay maybe.
-    pub(super) fn nothing_waits(&mut self, then: Instant) {
-        for producer in &mut self.all {
-            producer.shut.take_if(|(until, _)| *until <= then);
+        Self {
+            context: ProducerContext { transport, backoff, deadline, counters },
+            topics: BTreeMap::new(),
+            all: Vec::new(),
         }
     }
 
-    /// What is wrong, until something is stored again, or nothing waits any more.
-    pub(super) fn trouble(&self) -> Option<&str> {
-        self.all.iter().filter_map(|producer| producer.shut.as_ref()).map(|(_, why)| &**why).next()
+    /// The topics whose producer is backing off.
+    pub(super) fn paused_topics(&self, now: Instant) -> Vec<String> {
+        let paused = |at: usize| self.all[at].paused.as_ref().is_some_and(|(until, _)| *until > now);
+        self.topics.iter().filter(|(_, at)| paused(**at)).map(|(topic, _)| topic.clone()).collect()
     }
 
-    /// Sends a batch, and says what became of each envelope.
+    /// The time until the next backoff ends.
+    pub(super) fn next_opening(&self) -> Option<Duration> {
+        let now = Instant::now();
+        let paused = self.all.iter().filter_map(|producer| producer.paused.as_ref()).map(|(until, _)| *until);
+        paused.filter(|until| *until > now).min().map(|until| until - now)
+    }
+
+    /// Clears the failures whose backoff had ended by `then`: their rows are published, perhaps by another relay.
+    pub(super) fn on_idle(&mut self, then: Instant) {
+        for producer in &mut self.all {
+            producer.paused.take_if(|(until, _)| *until <= then);
+        }
+    }
+
+    /// The reason of a failure, until a send succeeds or the table is empty.
+    pub(super) fn failure(&self) -> Option<&str> {
+        self.all.iter().filter_map(|producer| producer.paused.as_ref()).map(|(_, why)| &**why).next()
+    }
+
+    /// Sends a batch, and returns a report for each envelope.
     pub(super) async fn send(&mut self, batch: Vec<Envelope>) -> Vec<Report> {
         let count = batch.len();
-        let mut shares = divided(batch, |envelope| self.of(&envelope.topic));
-        let way = &self.way;
+        let mut shares = partition_by(batch, |envelope| self.producer_for(&envelope.topic));
+        let context = &self.context;
         let sending = self.all.iter_mut().enumerate().filter_map(|(at, producer)| {
             let (places, share) = shares.remove(&at)?;
-            Some(async move { (places, producer.send(way, share).await) })
+            Some(async move { (places, producer.send(context, share).await) })
         });
-        together(count, join_all(sending).await)
+        merge_reports(count, join_all(sending).await)
     }
 
-    fn of(&mut self, topic: &str) -> usize {
+    fn producer_for(&mut self, topic: &str) -> usize {
         if let Some(at) = self.topics.get(topic) {
             return *at;
         }
-        let at = self.topics.len() % MOST;
+        let at = self.topics.len() % MAX_PRODUCERS;
         if at == self.all.len() {
             self.all.push(Producer::default());
         }
@@ -107,75 +111,76 @@ impl Producers {
 }
 
 impl Producer {
-    async fn send(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Vec<Report> {
+    async fn send(&mut self, context: &ProducerContext, batch: Vec<Envelope>) -> Vec<Report> {
         let count = batch.len();
-        let sent = tokio::time::timeout(way.deadline, self.hand_over(way, batch)).await;
-        let sent = sent.unwrap_or_else(|_| Err(format!("no answer from the transport for {:?}", way.deadline)));
+        let sent = tokio::time::timeout(context.deadline, self.send_by_topic(context, batch)).await;
+        let sent = sent.unwrap_or_else(|_| Err(format!("no answer from the transport for {:?}", context.deadline)));
         let reports = sent.unwrap_or_else(|why| vec![Report::Unknown(why); count]);
         if reports.iter().any(|report| *report != Report::Stored) {
-            // one that has failed takes nothing more
+            // a publisher that has failed is not used again
             self.publisher = None;
         }
-        let doubt = reports.iter().find_map(|report| if let Report::Unknown(why) = report { Some(why) } else { None });
-        self.note(doubt, reports.contains(&Report::Stored), way.backoff);
+        let unconfirmed =
+            reports.iter().find_map(|report| if let Report::Unknown(why) = report { Some(why) } else { None });
+        self.record_outcome(unconfirmed, reports.contains(&Report::Stored), context.backoff);
         reports
     }
 
-    async fn hand_over(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
-        let (count, lacking) = (batch.len(), self.lacking(way, &batch).await);
-        let mut told = Vec::new();
-        for (why, (places, share)) in divided(batch, |envelope| lacking.get(&envelope.topic).cloned()) {
+    async fn send_by_topic(&mut self, context: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
+        let (count, missing_topics) = (batch.len(), self.missing_topics(context, &batch).await);
+        let mut reported = Vec::new();
+        for (why, (places, share)) in partition_by(batch, |envelope| missing_topics.get(&envelope.topic).cloned()) {
             let reports = match why {
                 Some(why) => vec![Report::Unknown(why); share.len()],
-                None => self.publish(way, share).await?,
+                None => self.publish(context, share).await?,
             };
-            told.push((places, reports));
+            reported.push((places, reports));
         }
-        Ok(together(count, told))
+        Ok(merge_reports(count, reported))
     }
 
-    /// Topics that are not there and cannot be made, each with the reason. One that cannot be made holds up no other.
-    async fn lacking(&mut self, way: &ProducerContext, batch: &[Envelope]) -> BTreeMap<String, String> {
-        let mut lacking = BTreeMap::new();
+    /// Creates missing topics one by one, and returns those that failed, each with the reason.
+    async fn missing_topics(&mut self, context: &ProducerContext, batch: &[Envelope]) -> BTreeMap<String, String> {
+        let mut missing_topics = BTreeMap::new();
         for envelope in batch {
-            if !lacking.contains_key(&envelope.topic)
-                && let Err(error) = ensure(&*way.transport, [envelope], &mut self.there).await
+            if !missing_topics.contains_key(&envelope.topic)
+                && let Err(error) = ensure_topics(&*context.transport, [envelope], &mut self.known_topics).await
             {
-                lacking.insert(envelope.topic.clone(), Failure::from(error).to_string());
+                missing_topics.insert(envelope.topic.clone(), Failure::from(error).to_string());
             }
         }
-        lacking
+        missing_topics
     }
 
-    async fn publish(&mut self, way: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
-        let transport = &way.transport;
-        let told = |error| Failure::from(error).to_string();
+    async fn publish(&mut self, context: &ProducerContext, batch: Vec<Envelope>) -> Result<Vec<Report>, String> {
+        let transport = &context.transport;
+        let describe = |error| Failure::from(error).to_string();
         let publisher = match &mut self.publisher {
             Some(publisher) => publisher,
-            none => none.insert(transport.publisher().await.map_err(told)?),
+            none => none.insert(transport.publisher().await.map_err(describe)?),
         };
         let sent = batch.clone(); // a clone shares the payloads' bytes
-        let reports = publisher.send(batch).await.map_err(told)?;
+        let reports = publisher.send(batch).await.map_err(describe)?;
         let reports = messaging::sending(transport.system(), &sent, reports).await;
-        way.counts.published(&sent, &reports);
+        context.counters.published(&sent, &reports);
         Ok(reports)
     }
 
-    fn note(&mut self, doubt: Option<&String>, stored: bool, backoff: Backoff) {
-        self.doubts = if stored { 0 } else { self.doubts };
-        self.shut = doubt.map(|why| {
-            self.doubts += 1;
-            // a topic that is gone is made sure of again
-            self.there.clear();
-            let wait = backoff.wait(self.doubts, fastrand::f64());
+    fn record_outcome(&mut self, unconfirmed: Option<&String>, stored: bool, backoff: Backoff) {
+        self.failures = if stored { 0 } else { self.failures };
+        self.paused = unconfirmed.map(|why| {
+            self.failures += 1;
+            // a topic may have been deleted, so all are checked again
+            self.known_topics.clear();
+            let wait = backoff.wait(self.failures, fastrand::f64());
             tracing::warn!("sending failed; what is not confirmed is sent again in {wait:.1?}: {why}");
             (Instant::now() + wait, why.clone())
         });
     }
 }
 
-/// The envelopes of each share, with their places in the batch.
-fn divided<K: Ord>(
+/// Splits a batch by `share`, keeping each envelope's index.
+fn partition_by<K: Ord>(
     batch: Vec<Envelope>,
     mut share: impl FnMut(&Envelope) -> K,
 ) -> BTreeMap<K, (Vec<usize>, Vec<Envelope>)> {
@@ -188,8 +193,8 @@ fn divided<K: Ord>(
     shares
 }
 
-/// What was reported of the shares of a batch, each report in the place of its envelope.
-fn together(count: usize, shares: Vec<(Vec<usize>, Vec<Report>)>) -> Vec<Report> {
+/// Puts the reports of the shares back into the order of the batch.
+fn merge_reports(count: usize, shares: Vec<(Vec<usize>, Vec<Report>)>) -> Vec<Report> {
     let mut all = vec![Report::Unknown("the transport has not reported on it".into()); count];
     for (places, reports) in shares {
         places.into_iter().zip(reports).for_each(|(place, report)| all[place] = report);

@@ -1,17 +1,17 @@
 //! Rows of an adopted table that the transport refused, and when each may be claimed again.
 //!
-//! A refused row stays unpublished, and is the oldest: claimed again at once, a batch full of such rows
-//! would be all that is ever claimed. So each waits, longer every time. After the last attempt it becomes a dead letter, and
-//! is forgotten here once that is written; or waits for as long as this relay runs, where there is no place for dead letters.
+//! Refused rows stay the oldest unpublished ones, and would fill every batch if they were claimed again at once. So
+//! each backs off. After its last attempt a row becomes a dead letter or, if the source stores none, is skipped for as
+//! long as this relay runs.
 
 use malote_core::retry::Backoff;
 use std::{collections::HashMap, time::Duration};
 use tokio::time::Instant;
 
-/// Rows that are remembered at most. One that is refused beyond that is claimed again at once.
-const MOST: usize = 10_000;
+/// The most rows that are tracked. Further ones are claimed again at once.
+const MAX_ROWS: usize = 10_000;
 
-/// What is remembered of the rows, by the table's own ids.
+/// The refused rows, by the table's own ids.
 pub(super) struct RefusedRows {
     rows: HashMap<String, RefusedRow>,
     backoff: Backoff,
@@ -21,7 +21,7 @@ pub(super) struct RefusedRows {
 
 struct RefusedRow {
     attempts: u32,
-    /// When it may be claimed again; never when none.
+    /// When it may be claimed again; `None` for never.
     again: Option<Instant>,
 }
 
@@ -30,24 +30,24 @@ struct RefusedRow {
 pub(super) enum AfterRefusal {
     /// It is tried again after this long.
     After(Duration),
-    /// It was tried as often as it may be, which is so often.
+    /// It has used all its attempts: this many.
     GivenUp(u32),
 }
 
 impl RefusedRows {
-    /// `keeps_dead`: whether there is a place for dead letters.
+    /// `keeps_dead` says whether the source stores dead letters.
     pub(super) fn new(backoff: Backoff, attempts: u32, keeps_dead: bool) -> Self {
         Self { rows: HashMap::new(), backoff, attempts, keeps_dead }
     }
 
-    /// Takes note of a refusal; `dice` is uniform in 0..1.
-    pub(super) fn note(&mut self, id: &str, now: Instant, dice: f64) -> AfterRefusal {
-        if self.rows.len() >= MOST && !self.rows.contains_key(id) {
+    /// Records a refusal; `jitter` is uniform in 0..1.
+    pub(super) fn record(&mut self, id: &str, now: Instant, jitter: f64) -> AfterRefusal {
+        if self.rows.len() >= MAX_ROWS && !self.rows.contains_key(id) {
             return AfterRefusal::After(Duration::ZERO);
         }
         let row = self.rows.entry(id.to_owned()).or_insert(RefusedRow { attempts: 0, again: None });
         row.attempts += 1;
-        let wait = self.backoff.wait(row.attempts, dice);
+        let wait = self.backoff.wait(row.attempts, jitter);
         let last = row.attempts >= self.attempts;
         row.again = (!last || self.keeps_dead).then(|| now + wait);
         if last { AfterRefusal::GivenUp(row.attempts) } else { AfterRefusal::After(wait) }
@@ -76,24 +76,24 @@ mod tests {
         let mut refused = RefusedRows::new(Backoff { first: SECOND, most: 60 * SECOND }, 4, false);
         let mut now = Instant::now();
         for wait in [1, 2, 4] {
-            assert_eq!(refused.note("a", now, 1.0), AfterRefusal::After(wait * SECOND));
+            assert_eq!(refused.record("a", now, 1.0), AfterRefusal::After(wait * SECOND));
             assert_eq!(refused.waiting(now), ["a"]);
             now += wait * SECOND;
             assert!(refused.waiting(now).is_empty(), "its time has come");
         }
-        assert_eq!(refused.note("a", now, 1.0), AfterRefusal::GivenUp(4));
+        assert_eq!(refused.record("a", now, 1.0), AfterRefusal::GivenUp(4));
         assert_eq!(refused.waiting(now + 10_000 * SECOND), ["a"]);
         refused.forget("a");
         assert!(refused.waiting(now).is_empty());
     }
 
-    /// The store may fail over it, and then the row is still there.
+    /// Writing the dead letter may fail, and then the row is still there.
     #[test]
     fn a_row_is_claimed_again_until_its_dead_letter_is_written() {
         let mut refused = RefusedRows::new(Backoff { first: SECOND, most: SECOND }, 1, true);
         let now = Instant::now();
         for attempt in 1..4 {
-            assert_eq!(refused.note("a", now, 1.0), AfterRefusal::GivenUp(attempt));
+            assert_eq!(refused.record("a", now, 1.0), AfterRefusal::GivenUp(attempt));
             assert_eq!(refused.waiting(now), ["a"]);
             assert!(refused.waiting(now + SECOND).is_empty());
         }
@@ -103,9 +103,9 @@ mod tests {
     fn what_is_remembered_is_bounded() {
         let mut refused = RefusedRows::new(Backoff::default(), 3, true);
         let now = Instant::now();
-        for n in 0..MOST + 5 {
-            refused.note(&n.to_string(), now, 0.5);
+        for n in 0..MAX_ROWS + 5 {
+            refused.record(&n.to_string(), now, 0.5);
         }
-        assert_eq!(refused.waiting(now).len(), MOST);
+        assert_eq!(refused.waiting(now).len(), MAX_ROWS);
     }
 }

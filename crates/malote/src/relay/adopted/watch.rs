@@ -1,4 +1,4 @@
-//! How a table of somebody else's stands, as metrics and as readiness.
+//! Polls an adopted table, and reports its state as metrics and readiness.
 
 use super::ClaimRelay;
 use crate::{Retention, State, supervise::Heartbeat, telemetry};
@@ -6,32 +6,33 @@ use malote_core::{ClaimSource, GivenUpBy, StoreError, TableStatus};
 use std::time::Duration;
 use tokio::time::Instant;
 
-const EVERY: Duration = Duration::from_secs(5);
-/// Between two times that people are told the same.
-const REMIND: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// How often a warning is repeated.
+const WARN_INTERVAL: Duration = Duration::from_secs(600);
 
 impl<C: ClaimSource> ClaimRelay<C> {
-    /// Looks every few seconds, until stopped.
+    /// Runs until stopped, or until the store fails.
     pub(crate) async fn watch(&self, service: &str, heartbeat: &Heartbeat) -> Result<(), StoreError> {
         telemetry::metrics::begin(service);
-        let mut told = None::<Instant>;
+        let mut warned = None::<Instant>;
         while !heartbeat.stop().is_cancelled() {
             let standing = self.source.standing().await?;
             heartbeat.working();
             if let Some(standing) = standing {
                 self.record_metrics(service, &standing);
-                heartbeat.health().set(&format!("{service} outbox"), progress(&standing));
-                if let Some(warning) = standing.warning.filter(|_| told.is_none_or(|told| told.elapsed() > REMIND)) {
+                heartbeat.health().set(&format!("{service} outbox"), outbox_state(&standing));
+                if let Some(warning) =
+                    standing.warning.filter(|_| warned.is_none_or(|warned| warned.elapsed() > WARN_INTERVAL))
+                {
                     tracing::warn!("{warning}");
-                    told = Some(Instant::now());
+                    warned = Some(Instant::now());
                 }
             }
-            heartbeat.stop().run_until_cancelled(heartbeat.idle(tokio::time::sleep(EVERY))).await;
+            heartbeat.stop().run_until_cancelled(heartbeat.idle(tokio::time::sleep(POLL_INTERVAL))).await;
         }
         Ok(())
     }
 
-    #[allow(clippy::cast_precision_loss)]
     fn record_metrics(&self, service: &str, standing: &TableStatus) {
         let name = service.to_owned();
         metrics::counter!("malote_observations_total", "service" => name.clone()).increment(1);
@@ -43,8 +44,8 @@ impl<C: ClaimSource> ClaimRelay<C> {
     }
 }
 
-/// Whether what is written is being published.
-fn progress(standing: &TableStatus) -> State {
+/// Failing if the oldest unpublished row is older than the limit.
+fn outbox_state(standing: &TableStatus) -> State {
     let lag = Retention::default().lag;
     match standing.oldest_seconds {
         Some(age) if age > lag.as_secs_f64() => State::Failing(format!(

@@ -12,6 +12,25 @@ fn label(name: &'static str, value: impl Into<SharedString>) -> Label {
     Label::new(name, value)
 }
 
+/// The labels of a metric: the common ones, its `own`, and the error class if any.
+fn labels<const N: usize>(
+    system: &'static str,
+    operation: &'static str,
+    own: [Label; N],
+    error: Option<&'static str>,
+) -> Vec<Label> {
+    let common = [label("messaging.system", system), label("messaging.operation.name", operation)];
+    common.into_iter().chain(own).chain(error.map(|class| label("error.type", class))).collect()
+}
+
+fn destination(topic: &str) -> Label {
+    label("messaging.destination.name", topic.to_owned())
+}
+
+fn consumer_group(group: &Arc<str>) -> Label {
+    label("messaging.consumer.group.name", group.clone())
+}
+
 /// Counts what the transport delivered to a consumer.
 pub(crate) fn consumed(system: &'static str, group: &Arc<str>, deliveries: &[Delivery]) {
     let mut topics: BTreeMap<&str, u64> = BTreeMap::new();
@@ -19,12 +38,7 @@ pub(crate) fn consumed(system: &'static str, group: &Arc<str>, deliveries: &[Del
         *topics.entry(&delivery.place.topic).or_default() += 1;
     }
     for (topic, count) in topics {
-        let labels = vec![
-            label("messaging.system", system),
-            label("messaging.operation.name", "receive"),
-            label("messaging.destination.name", topic.to_owned()),
-            label("messaging.consumer.group.name", group.clone()),
-        ];
+        let labels = labels(system, "receive", [destination(topic), consumer_group(group)], None);
         counter!("messaging.client.consumed.messages", labels).increment(count);
     }
 }
@@ -33,7 +47,7 @@ pub(crate) fn consumed(system: &'static str, group: &Arc<str>, deliveries: &[Del
 pub(crate) fn sending(system: &'static str, batch: &[Envelope], reports: Reports) -> Reports {
     let begun = Instant::now();
     let mut topics: Vec<String> = Vec::new();
-    let of: Vec<usize> = batch
+    let topic_indexes: Vec<usize> = batch
         .iter()
         .map(|envelope| {
             topics.iter().rposition(|topic| *topic == envelope.topic).unwrap_or_else(|| {
@@ -45,19 +59,14 @@ pub(crate) fn sending(system: &'static str, batch: &[Envelope], reports: Reports
     Box::pin(async move {
         let reports = reports.await;
         let mut counts: BTreeMap<(usize, Option<&'static str>), u64> = BTreeMap::new();
-        for (topic, report) in of.into_iter().zip(&reports) {
+        for (topic, report) in topic_indexes.into_iter().zip(&reports) {
             *counts.entry((topic, error(report).map(Class::as_str))).or_default() += 1;
         }
-        // a batch that is in doubt is sent again, whatever else was refused
+        // an unknown outcome outranks a refusal, because the batch is resent
         let worst = reports.iter().filter_map(error).max_by_key(|class| *class == Class::Unknown);
         operated(system, "send", "send", worst, begun.elapsed());
         for ((topic, error), count) in counts {
-            let mut labels = vec![
-                label("messaging.system", system),
-                label("messaging.operation.name", "send"),
-                label("messaging.destination.name", topics[topic].clone()),
-            ];
-            labels.extend(error.map(|class| label("error.type", class)));
+            let labels = labels(system, "send", [destination(&topics[topic])], error);
             counter!("messaging.client.sent.messages", labels).increment(count);
         }
         reports
@@ -72,7 +81,7 @@ fn error(report: &Report) -> Option<Class> {
     }
 }
 
-/// Notes how long a call to the transport took. `kind` is the conventions' word for the operation.
+/// Records the duration of a call to the transport. `kind` is the operation's type in the conventions.
 pub(crate) fn operated(
     system: &'static str,
     operation: &'static str,
@@ -80,16 +89,11 @@ pub(crate) fn operated(
     error: Option<Class>,
     took: Duration,
 ) {
-    let mut labels = vec![
-        label("messaging.system", system),
-        label("messaging.operation.name", operation),
-        label("messaging.operation.type", kind),
-    ];
-    labels.extend(error.map(|class| label("error.type", class.as_str())));
+    let labels = labels(system, operation, [label("messaging.operation.type", kind)], error.map(Class::as_str));
     histogram!("messaging.client.operation.duration", labels).record(took.as_secs_f64());
 }
 
-/// Notes how long one attempt of a handler or an effect took.
+/// Records the duration of one attempt of a handler or an effect.
 pub(crate) fn processed(
     system: &'static str,
     group: &Arc<str>,
@@ -97,12 +101,7 @@ pub(crate) fn processed(
     error: Option<Class>,
     took: Duration,
 ) {
-    let mut labels = vec![
-        label("messaging.system", system),
-        label("messaging.operation.name", "process"),
-        label("messaging.destination.name", envelope.topic.clone()),
-        label("messaging.consumer.group.name", group.clone()),
-    ];
-    labels.extend(error.map(|class| label("error.type", class.as_str())));
+    let labels =
+        labels(system, "process", [destination(&envelope.topic), consumer_group(group)], error.map(Class::as_str));
     histogram!("messaging.process.duration", labels).record(took.as_secs_f64());
 }

@@ -75,7 +75,7 @@ impl Metric {
         name
     }
 
-    /// Its labels at Prometheus.
+    /// Its label names in Prometheus, with underscores for dots.
     pub fn prometheus_labels(&self) -> Vec<String> {
         self.labels.iter().map(|label| label.replace('.', "_")).collect()
     }
@@ -83,7 +83,7 @@ impl Metric {
 
 /// The bounds that the semantic conventions for messaging advise.
 const OPERATION: &[f64] = &[0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0];
-/// From a log on this machine to a broker that is waited for.
+/// Spans the range from the embedded log to an unavailable broker.
 const LAG: &[f64] = &[0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 300.0];
 
 const SENT: &[&str] = &["messaging.system", "messaging.operation.name", "messaging.destination.name", "error.type"];
@@ -116,7 +116,7 @@ const fn seconds(
     Metric { name, kind: Kind::Histogram(bounds), unit: Unit::Seconds, labels, help }
 }
 
-/// All of them, in the order of a message's life.
+/// All metrics, in the order of a message's life.
 pub const ALL: &[Metric] = &[
     // the outbox
     gauge("malote_outbox_pending", Unit::Count, &["service"], "Rows that are committed and not published."),
@@ -282,7 +282,7 @@ pub const ALL: &[Metric] = &[
     gauge("malote_build_info", Unit::Count, &["version"], "Always 1; the version of malote is its label."),
 ];
 
-/// The metric of this name.
+/// Looks up a metric by its [`name`](Metric::name).
 pub fn find(name: &str) -> Option<&'static Metric> {
     ALL.iter().find(|metric| metric.name == name)
 }

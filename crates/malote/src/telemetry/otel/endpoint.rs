@@ -1,4 +1,4 @@
-//! Where traces and metrics are exported to, by the variables of OpenTelemetry's specification.
+//! Reads the OTLP endpoints from OpenTelemetry's standard environment variables.
 
 use opentelemetry_otlp::{WithExportConfig, WithTonicConfig, tonic_types::transport::ClientTlsConfig};
 
@@ -10,7 +10,7 @@ pub(super) enum Signal {
 }
 
 impl Signal {
-    fn word(self) -> &'static str {
+    fn name(self) -> &'static str {
         match self {
             Self::Traces => "TRACES",
             Self::Metrics => "METRICS",
@@ -22,30 +22,30 @@ impl Signal {
     pub(super) fn endpoint(self) -> Option<String> {
         self.endpoint_by(|name| std::env::var(name).ok().filter(|value| !value.trim().is_empty())).unwrap_or_else(
             |wrong| {
-                eprintln!("{}: {wrong}, going on without", self.word().to_lowercase());
+                eprintln!("{}: {wrong}, going on without", self.name().to_lowercase());
                 None
             },
         )
     }
 
     fn endpoint_by(self, variable: impl Fn(&str) -> Option<String>) -> Result<Option<String>, String> {
-        let word = self.word();
-        if variable(&format!("OTEL_{word}_EXPORTER")).is_some_and(|exporter| exporter.trim() == "none") {
+        let signal = self.name();
+        if variable(&format!("OTEL_{signal}_EXPORTER")).is_some_and(|exporter| exporter.trim() == "none") {
             return Ok(None);
         }
         // a signal's own variable overrides the general one
-        let said = |what: &str| {
-            let names = [format!("OTEL_EXPORTER_OTLP_{word}_{what}"), format!("OTEL_EXPORTER_OTLP_{what}")];
+        let setting = |what: &str| {
+            let names = [format!("OTEL_EXPORTER_OTLP_{signal}_{what}"), format!("OTEL_EXPORTER_OTLP_{what}")];
             names.into_iter().find_map(|name| variable(&name).map(|value| (value.trim().to_owned(), name)))
         };
-        let Some((endpoint, name)) = said("ENDPOINT") else { return Ok(None) };
+        let Some((endpoint, name)) = setting("ENDPOINT") else { return Ok(None) };
         let authority = ["http://", "https://"].iter().find_map(|scheme| endpoint.strip_prefix(scheme));
         if authority
             .is_none_or(|rest| rest.starts_with([':', '/']) || rest.is_empty() || rest.contains(char::is_whitespace))
         {
             return Err(format!("{name} cannot be used: a URL such as http://localhost:4317 is expected"));
         }
-        match said("PROTOCOL") {
+        match setting("PROTOCOL") {
             Some((protocol, name)) if protocol != "grpc" => {
                 Err(format!("{name} asks for {protocol:?}: only grpc is spoken, by default at port 4317"))
             }
@@ -54,8 +54,8 @@ impl Signal {
     }
 }
 
-/// An exporter to an endpoint, over TLS where that is `https`.
-pub(super) fn to<B: WithExportConfig + WithTonicConfig>(endpoint: &str, exporter: B) -> B {
+/// Points an exporter at an endpoint, with TLS for `https`.
+pub(super) fn configure<B: WithExportConfig + WithTonicConfig>(endpoint: &str, exporter: B) -> B {
     match endpoint.starts_with("https://") {
         true => exporter.with_tls_config(ClientTlsConfig::new().with_enabled_roots()).with_endpoint(endpoint),
         false => exporter.with_endpoint(endpoint),
@@ -68,34 +68,22 @@ mod tests {
 
     #[test]
     fn each_signal_has_its_own_variables() {
-        let all = "OTEL_EXPORTER_OTLP_ENDPOINT";
+        let (all, a) = ("OTEL_EXPORTER_OTLP_ENDPOINT", Ok(Some("http://a")));
         for (set, traces, metrics) in [
             (vec![], Ok(None), Ok(None)),
             (vec![(all, " http://a:4317 ")], Ok(Some("http://a:4317")), Ok(Some("http://a:4317"))),
-            (vec![(all, "http://a"), ("OTEL_METRICS_EXPORTER", "none")], Ok(Some("http://a")), Ok(None)),
-            (
-                vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "https://b")],
-                Ok(Some("https://b")),
-                Ok(Some("http://a")),
-            ),
+            (vec![(all, "http://a"), ("OTEL_METRICS_EXPORTER", "none")], a, Ok(None)),
+            (vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "https://b")], Ok(Some("https://b")), a),
             (vec![(all, "localhost:4317")], Err("http://"), Err(all)),
-            (
-                vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "http/protobuf")],
-                Err("only grpc"),
-                Ok(Some("http://a")),
-            ),
-            (
-                vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc")],
-                Ok(Some("http://a")),
-                Ok(Some("http://a")),
-            ),
+            (vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "http/protobuf")], Err("only grpc"), a),
+            (vec![(all, "http://a"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc")], a, a),
         ] {
             for (signal, expected) in [(Signal::Traces, traces), (Signal::Metrics, metrics)] {
                 let found = signal
                     .endpoint_by(|name| set.iter().find(|(set, _)| *set == name).map(|(_, value)| (*value).to_owned()));
                 match expected {
                     Ok(expected) => assert_eq!(found, Ok(expected.map(str::to_owned)), "{set:?}"),
-                    Err(hint) => assert!(found.as_ref().is_err_and(|said| said.contains(hint)), "{set:?}: {found:?}"),
+                    Err(hint) => assert!(found.as_ref().is_err_and(|why| why.contains(hint)), "{set:?}: {found:?}"),
                 }
             }
         }
@@ -104,7 +92,7 @@ mod tests {
     #[tokio::test]
     async fn an_endpoint_may_ask_for_tls() {
         let endpoint = "https://localhost:4317";
-        let exporter = to(endpoint, opentelemetry_otlp::SpanExporter::builder().with_tonic()).build();
+        let exporter = configure(endpoint, opentelemetry_otlp::SpanExporter::builder().with_tonic()).build();
         assert!(exporter.is_ok(), "{exporter:?}");
     }
 }

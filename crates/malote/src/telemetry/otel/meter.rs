@@ -1,4 +1,4 @@
-//! Metrics by OTLP.
+//! Exports metrics by OTLP.
 
 use super::endpoint::{self, Signal};
 use crate::telemetry::metrics::{self, ALL, Kind, RecorderAlreadySet};
@@ -7,7 +7,7 @@ use opentelemetry::metrics::MeterProvider;
 use opentelemetry_otlp::MetricExporter;
 use opentelemetry_sdk::{Resource, metrics::SdkMeterProvider};
 
-/// Records metrics from now on, and exports them where there is an endpoint.
+/// Installs the recorder, with an exporter if there is an endpoint.
 pub(super) fn init(resource: Resource) -> Option<SdkMeterProvider> {
     let provider = Signal::Metrics.endpoint().and_then(|endpoint| provider(resource, &endpoint));
     match set(provider.as_ref().map(recorder)) {
@@ -31,7 +31,7 @@ fn set(exported: Option<OpenTelemetryRecorder>) -> Result<(), RecorderAlreadySet
 
 /// Exports every minute, or as `OTEL_METRIC_EXPORT_INTERVAL` (in milliseconds) says.
 fn provider(resource: Resource, endpoint: &str) -> Option<SdkMeterProvider> {
-    match endpoint::to(endpoint, MetricExporter::builder().with_tonic()).build() {
+    match endpoint::configure(endpoint, MetricExporter::builder().with_tonic()).build() {
         Ok(exporter) => {
             Some(SdkMeterProvider::builder().with_periodic_exporter(exporter).with_resource(resource).build())
         }

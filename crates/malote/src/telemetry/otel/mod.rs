@@ -1,4 +1,4 @@
-//! The OpenTelemetry side: contexts as text, spans by the global tracer, export by OTLP.
+//! The OpenTelemetry backend: propagates trace contexts, records spans, and exports them by OTLP.
 
 use super::log;
 use malote_core::{Envelope, TraceContext, Tracer};
@@ -23,7 +23,7 @@ mod meter;
 
 use endpoint::Signal;
 
-static ON: AtomicBool = AtomicBool::new(false);
+static TRACING_ENABLED: AtomicBool = AtomicBool::new(false);
 
 /// Flushes telemetry and shuts the exporters down when dropped.
 pub struct Guard {
@@ -55,7 +55,7 @@ pub fn init(service: &str) -> Guard {
     let traces = Signal::Traces.endpoint().and_then(|endpoint| provider(resource.clone(), &endpoint));
     let spans = traces.as_ref().map(|p| {
         global::set_tracer_provider(p.clone());
-        ON.store(true, Ordering::Release);
+        TRACING_ENABLED.store(true, Ordering::Release);
         // spans are exported at info whatever the log shows
         tracing_opentelemetry::layer().with_tracer(p.tracer("malote")).with_filter(EnvFilter::new("info"))
     });
@@ -64,7 +64,7 @@ pub fn init(service: &str) -> Guard {
 }
 
 fn provider(resource: Resource, endpoint: &str) -> Option<SdkTracerProvider> {
-    match endpoint::to(endpoint, opentelemetry_otlp::SpanExporter::builder().with_tonic()).build() {
+    match endpoint::configure(endpoint, opentelemetry_otlp::SpanExporter::builder().with_tonic()).build() {
         Ok(exporter) => {
             Some(SdkTracerProvider::builder().with_batch_exporter(exporter).with_resource(resource).build())
         }
@@ -75,9 +75,9 @@ fn provider(resource: Resource, endpoint: &str) -> Option<SdkTracerProvider> {
     }
 }
 
-struct Text(TraceContext);
+struct TraceExtractor(TraceContext);
 
-impl Extractor for Text {
+impl Extractor for TraceExtractor {
     fn get(&self, key: &str) -> Option<&str> {
         match key {
             "traceparent" => Some(&self.0.parent),
@@ -91,12 +91,12 @@ impl Extractor for Text {
 }
 
 #[derive(Default)]
-struct Carrier {
+struct TraceInjector {
     parent: Option<String>,
     state: Option<String>,
 }
 
-impl Injector for Carrier {
+impl Injector for TraceInjector {
     fn set(&mut self, key: &str, value: String) {
         match key {
             "traceparent" => self.parent = Some(value),
@@ -107,29 +107,29 @@ impl Injector for Carrier {
 }
 
 fn to_context(trace: &TraceContext) -> Context {
-    // onto nothing: what happens to be the current span here is not the cause
-    TraceContextPropagator::new().extract_with_context(&Context::new(), &Text(trace.clone()))
+    // from an empty context: the current span is not the cause
+    TraceContextPropagator::new().extract_with_context(&Context::new(), &TraceExtractor(trace.clone()))
 }
 
-fn to_text(context: &Context) -> Option<TraceContext> {
-    let mut carrier = Carrier::default();
+fn to_trace_context(context: &Context) -> Option<TraceContext> {
+    let mut carrier = TraceInjector::default();
     TraceContextPropagator::new().inject_context(context, &mut carrier);
     carrier.parent.map(|parent| TraceContext { parent, state: carrier.state })
 }
 
 pub(super) fn current() -> Option<TraceContext> {
-    if !ON.load(Ordering::Acquire) {
+    if !TRACING_ENABLED.load(Ordering::Acquire) {
         return None;
     }
-    to_text(&tracing::Span::current().context())
+    to_trace_context(&tracing::Span::current().context())
 }
 
 pub(super) fn tracer() -> Option<Arc<dyn Tracer>> {
-    ON.load(Ordering::Acquire).then(|| Arc::new(Creations) as Arc<dyn Tracer>)
+    TRACING_ENABLED.load(Ordering::Acquire).then(|| Arc::new(CreationTracer) as Arc<dyn Tracer>)
 }
 
 pub(super) fn continue_from(span: &tracing::Span, trace: Option<&TraceContext>) {
-    if ON.load(Ordering::Acquire)
+    if TRACING_ENABLED.load(Ordering::Acquire)
         && let Some(trace) = trace
     {
         // fails only for a span that is disabled, and then there is nothing to continue
@@ -138,7 +138,7 @@ pub(super) fn continue_from(span: &tracing::Span, trace: Option<&TraceContext>) 
 }
 
 pub(super) fn link_to(span: &tracing::Span, trace: Option<&TraceContext>) {
-    if ON.load(Ordering::Acquire)
+    if TRACING_ENABLED.load(Ordering::Acquire)
         && let Some(trace) = trace
     {
         span.add_link(to_context(trace).span().span_context().clone());
@@ -176,25 +176,25 @@ fn span(
         .start_with_context(&tracer, parent)
 }
 
-/// Records the making of each envelope as a span of its own.
-struct Creations;
+/// Records the creation of each envelope as a span.
+struct CreationTracer;
 
-impl Tracer for Creations {
+impl Tracer for CreationTracer {
     fn created(&self, envelope: &Envelope) -> Option<TraceContext> {
         let trace = envelope.trace.as_ref().filter(|t| is_sampled(t))?;
         let mut span = span(envelope, "malote", "create", SpanKind::Producer, &to_context(trace));
         let context = Context::new().with_remote_span_context(span.span_context().clone());
         span.end();
-        to_text(&context)
+        to_trace_context(&context)
     }
 }
 
 pub(super) fn begin_send(envelope: &mut Envelope, system: &'static str) -> Option<BoxedSpan> {
-    if !ON.load(Ordering::Acquire) {
+    if !TRACING_ENABLED.load(Ordering::Acquire) {
         return None;
     }
     let trace = envelope.trace.as_ref().filter(|t| is_sampled(t))?;
     let span = span(envelope, system, "send", SpanKind::Client, &to_context(trace));
-    envelope.hop = to_text(&Context::new().with_remote_span_context(span.span_context().clone()));
+    envelope.hop = to_trace_context(&Context::new().with_remote_span_context(span.span_context().clone()));
     Some(span)
 }
