@@ -2,7 +2,7 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, Runs, fill, log, ping, start},
+    fixtures::{BenchStore, BenchTx, Ping, Pong, fill, log, ping, start},
     rounds::{self, Row},
 };
 use malote::{Budget, Failure, Outcome, Runtime, Service, retry::Policy, with};
@@ -52,7 +52,7 @@ impl Bench {
 }
 
 /// Changes a row of the key's, and answers.
-async fn work<T: Runs>(ping: Ping, tx: &mut T, bench: &Arc<Bench>) -> Outcome<Pong> {
+async fn work<T: BenchTx>(ping: Ping, tx: &mut T, bench: &Arc<Bench>) -> Outcome<Pong> {
     let key: i64 = ping.key[1..].parse()?;
     tx.run(&format!("UPDATE account SET balance = balance + 1 WHERE id = {key}")).await?;
     if ping.n == 0 && bench.fails(key) {
@@ -62,11 +62,11 @@ async fn work<T: Runs>(ping: Ping, tx: &mut T, bench: &Arc<Bench>) -> Outcome<Po
 }
 
 /// How long the good keys took, and how long all did.
-async fn run<S: Place>(home: &S::Home, each: i64, bad: Bad) -> Fallible<(Duration, Duration)> {
+async fn run<S: BenchStore>(home: &S::Home, each: i64, bad: Bad) -> Fallible<(Duration, Duration)> {
     let (folder, store) = (tempfile::tempdir()?, S::fresh(home, "worker").await?);
-    store.once("CREATE TABLE account (id integer PRIMARY KEY, balance integer NOT NULL)").await?;
+    store.execute("CREATE TABLE account (id integer PRIMARY KEY, balance integer NOT NULL)").await?;
     let rows: Vec<String> = (0..KEYS).map(|key| format!("({key}, 0)")).collect();
-    store.once(&format!("INSERT INTO account VALUES {}", rows.join(", "))).await?;
+    store.execute(&format!("INSERT INTO account VALUES {}", rows.join(", "))).await?;
     let log = log(folder.path()).await?;
     fill(&log, &store, (0..each).flat_map(|n| (0..KEYS).map(move |key| ping(key, n)))).await?;
     let bench = Arc::new(Bench { bad, ..Bench::default() });
@@ -88,25 +88,25 @@ async fn run<S: Place>(home: &S::Home, each: i64, bad: Bad) -> Fallible<(Duratio
     Ok((took, all))
 }
 
-pub async fn measure<S: Place>(home: &S::Home) -> Fallible<Vec<Row>> {
+pub async fn measure<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
     for each in [4, 40] {
         let some = |bad| if bad { Bad::Some } else { Bad::None };
-        let taken = rounds::of(async |bad| Ok(run::<S>(home, each, some(bad)).await?.0)).await?;
+        let samples = rounds::alternate(async |bad| Ok(run::<S>(home, each, some(bad)).await?.0)).await?;
         let what = format!(
             "{}: good keys' throughput with {ALWAYS} keys of {KEYS} failing always and {THRICE} three times, \
              against none ({each} messages of each key)",
             S::NAME
         );
-        rows.push(Row::of(what, 0.9, &taken));
+        rows.push(Row::of_times(what, 0.9, &samples));
     }
     Ok(rows)
 }
 
 /// What was parked of all keys, caught up with.
-pub async fn catch_up<S: Place>(home: &S::Home) -> Fallible<Vec<Row>> {
+pub async fn catch_up<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
     let all = |bad| if bad { Bad::All } else { Bad::None };
-    let taken = rounds::of(async |bad| Ok(run::<S>(home, 40, all(bad)).await?.1)).await?;
+    let samples = rounds::alternate(async |bad| Ok(run::<S>(home, 40, all(bad)).await?.1)).await?;
     let what = format!("{}: everything handled where each of {KEYS} keys has failed once, against none", S::NAME);
-    Ok(vec![Row::of(what, 0.5, &taken)])
+    Ok(vec![Row::of_times(what, 0.5, &samples)])
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, TABLE, by_writers, log, start},
+    fixtures::{BenchStore, Ping, by_writers, log, producer, start},
     rounds::{self, Row},
     writing::{TRANSACTIONS, WRITERS, write_with_event},
 };
@@ -48,7 +48,7 @@ const PAGES: [&str; 15] = [
 const GOAL: f64 = 0.1;
 
 /// A store that can be filled.
-pub trait Fill: Place {
+pub trait Fill: BenchStore {
     fn fill(&self) -> impl Future<Output = Fallible<()>> + Send;
 }
 
@@ -78,47 +78,39 @@ pub async fn pages<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>>
     let (full, empty) = (serve(full).await?, serve(empty).await?);
     let mut rows = Vec::new();
     for page in PAGES {
-        let taken = rounds::of(async |is_full| {
+        let samples = rounds::alternate(async |is_full| {
             let (pages, begun) = (if is_full { &full } else { &empty }, Instant::now());
             let answer = http.get(format!("{pages}{page}")).send().await?;
-            let (taken, status) = (begun.elapsed(), answer.status());
+            let (took, status) = (begun.elapsed(), answer.status());
             if status.is_client_error() || status.is_server_error() {
                 return Err(format!("{page}: {status}").into());
             }
             answer.bytes().await?;
-            Ok(taken)
+            Ok(took)
         });
-        rows.push(Row::of(
-            format!("{}: the console's {page} with a million events, against none", S::NAME),
-            GOAL,
-            &taken.await?,
-        ));
+        let what = format!("{}: the console's {page} with a million events, against none", S::NAME);
+        rows.push(Row::of_times(what, GOAL, &samples.await?));
     }
     // all of them have been printed; the table has the one that is worst off
     Ok(Vec::from_iter(rows.into_iter().min_by(|a, b| a.median().total_cmp(&b.median()))))
 }
 
 pub async fn writing<S: Fill>(home: &S::Home) -> Fallible<Vec<Row>> {
-    let taken = rounds::of(async |console| write::<S>(home, console).await).await?;
+    let samples = rounds::alternate(async |console| write::<S>(home, console).await).await?;
     let what = format!("{}: writing events while the console indexes them, against no console", S::NAME);
-    Ok(vec![Row::of(what, 0.95, &taken)])
+    Ok(vec![Row::of_times(what, 0.95, &samples)])
 }
 
 /// How long writers take beside their relay, with or without a console in the same process.
 async fn write<S: Fill>(home: &S::Home, console: bool) -> Fallible<Duration> {
     let (folder, store) = (tempfile::tempdir()?, S::fresh(home, "asker").await?);
-    store.once(&TABLE.replace("NAME", "here")).await?;
+    store.create_table("here").await?;
     let (log, index) = (log(folder.path()).await?, Index::open(&folder.path().join("index.db"))?);
-    let service = malote::Service::new("asker", store, log.clone()).emits::<Ping>().terminal::<Pong>();
+    let service = producer(store, log.clone());
     let (outbox, mut following) = (service.outbox(), JoinSet::new());
     if console {
-        following.spawn(follow(
-            index.clone(),
-            log,
-            vec![Ping::TYPE.into()],
-            Duration::from_hours(1),
-            Default::default(),
-        ));
+        let (topics, retention) = (vec![Ping::TYPE.into()], Duration::from_hours(1));
+        following.spawn(follow(index.clone(), log, topics, retention, Default::default()));
     }
     let (running, began) = (start(Runtime::new().with(service)), Instant::now());
     let write = move |n| {

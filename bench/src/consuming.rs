@@ -3,7 +3,7 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, by_writers, fill, log, ping, start},
+    fixtures::{BenchStore, Ping, Pong, by_writers, fill, log, ping, start},
     rounds::{self, Row},
 };
 use malote::{
@@ -62,8 +62,10 @@ enum By {
 
 async fn run(server: &servers::Postgres, files: &Path, by: By) -> Fallible<Duration> {
     let store = Postgres::fresh(server.at(), "bank").await?;
-    store.once("CREATE TABLE account (name text PRIMARY KEY, balance bigint NOT NULL) WITH (fillfactor = 50)").await?;
-    store.once(&format!("INSERT INTO account SELECT 'k' || n, 0 FROM generate_series(0, {ACCOUNTS} - 1) AS n")).await?;
+    let create = "CREATE TABLE account (name text PRIMARY KEY, balance bigint NOT NULL) WITH (fillfactor = 50)";
+    store.execute(create).await?;
+    let fill = format!("INSERT INTO account SELECT 'k' || n, 0 FROM generate_series(0, {ACCOUNTS} - 1) AS n");
+    store.execute(&fill).await?;
     let bank = |log| Service::new("bank", store.clone(), log).without_relay();
     match by {
         By::Handler => by_service(&store, files, |log| bank(log).on(credit)).await,
@@ -91,8 +93,8 @@ async fn by_service(
 }
 
 async fn by_hand(store: Postgres) -> Fallible<Duration> {
-    store.once("CREATE TABLE known (id uuid PRIMARY KEY)").await?;
-    store.once("CREATE TABLE said (id uuid PRIMARY KEY, account text NOT NULL, payload jsonb NOT NULL)").await?;
+    store.execute("CREATE TABLE known (id uuid PRIMARY KEY)").await?;
+    store.execute("CREATE TABLE said (id uuid PRIMARY KEY, account text NOT NULL, payload jsonb NOT NULL)").await?;
     let began = Instant::now();
     for first in (0..EVENTS).step_by(EACH as usize) {
         let ids: Vec<Uuid> = (0..EACH).map(|_| Uuid::now_v7()).collect();
@@ -128,9 +130,10 @@ pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<R
         (By::Statement, "that handler's statement alone, with no inbox and no event", 0.5),
         (By::BatchHandler, "a handler of batches that changes an account and causes an event", 0.8),
     ] {
-        let taken = rounds::of(async |malote| run(server, files, if malote { by } else { By::Hand }).await).await?;
+        let samples =
+            rounds::alternate(async |malote| run(server, files, if malote { by } else { By::Hand }).await).await?;
         let what = format!("PostgreSQL: {what}, against set-based SQL by hand");
-        rows.push(Row::of(what, goal, &taken));
+        rows.push(Row::of_times(what, goal, &samples));
     }
     Ok(rows)
 }

@@ -33,7 +33,7 @@ const IDLE: Duration = Duration::from_secs(5);
 const LOOK: Duration = Duration::from_millis(10);
 
 /// What one start of a demonstration took.
-struct Taken {
+struct Sample {
     /// CPU while nothing happens.
     idle: Duration,
     /// CPU for payments that come one at a time.
@@ -44,15 +44,15 @@ struct Taken {
 
 pub async fn measure() -> Fallible<Vec<Row>> {
     let (today, first) = tokio::task::spawn_blocking(|| Fallible::Ok((today()?, first()?))).await??;
-    let taken = rounds::of(async |this| run(if this { &today } else { &first }).await).await?;
-    let row = |what: &str, goal, of: fn(&Taken) -> Duration| {
-        let pairs: Vec<_> = taken.iter().map(|(today, first)| (of(today), of(first))).collect();
-        Row::of(format!("SQLite: `make demo` against that of {FIRST}: {what}"), goal, &pairs)
+    let samples = rounds::alternate(async |this| run(if this { &today } else { &first }).await).await?;
+    let row = |what: &str, goal, of: fn(&Sample) -> Duration| {
+        let pairs: Vec<_> = samples.iter().map(|(today, first)| (of(today), of(first))).collect();
+        Row::of_times(format!("SQLite: `make demo` against that of {FIRST}: {what}"), goal, &pairs)
     };
     Ok(vec![
-        row(&format!("payments of {CLIENTS} clients"), 10.0, |taken| taken.together),
-        row("CPU for a payment, one at a time", 22.0 / 3.0, |taken| taken.singly),
-        row("CPU while nothing happens", 7.0, |taken| taken.idle),
+        row(&format!("payments of {CLIENTS} clients"), 10.0, |sample| sample.together),
+        row("CPU for a payment, one at a time", 22.0 / 3.0, |sample| sample.singly),
+        row("CPU while nothing happens", 7.0, |sample| sample.idle),
     ])
 }
 
@@ -67,7 +67,7 @@ fn first() -> Fallible<PathBuf> {
         let mut archive =
             Command::new("git").args(["archive", FIRST]).current_dir(root()).stdout(Stdio::piped()).spawn()?;
         let files = archive.stdout.take().ok_or("git says nothing")?;
-        let unpacked = done(Command::new("tar").arg("-x").current_dir(&sources).stdin(files));
+        let unpacked = succeed(Command::new("tar").arg("-x").current_dir(&sources).stdin(files));
         if !archive.wait()?.success() {
             return Err(format!("{FIRST} is not in the history that is here: `git fetch --unshallow` brings it").into());
         }
@@ -81,11 +81,11 @@ fn build(sources: &Path, options: &[&str]) -> Fallible<PathBuf> {
     let target = sources.join("target");
     let mut cargo = Command::new("cargo");
     cargo.args(["build", "--quiet", "--profile", "demo", "--locked", "-p", "demo", "-p", "malote-cli"]).args(options);
-    done(cargo.current_dir(sources).env("CARGO_TARGET_DIR", &target))?;
+    succeed(cargo.current_dir(sources).env("CARGO_TARGET_DIR", &target))?;
     Ok(target.join("demo/demo"))
 }
 
-fn done(command: &mut Command) -> Fallible<()> {
+fn succeed(command: &mut Command) -> Fallible<()> {
     match command.status()?.success() {
         true => Ok(()),
         false => Err(format!("{command:?} failed").into()),
@@ -126,7 +126,7 @@ impl Drop for Program {
     }
 }
 
-async fn run(program: &Path) -> Fallible<Taken> {
+async fn run(program: &Path) -> Fallible<Sample> {
     let (port, provider, folder) = (Port::claim()?, Port::claim()?, tempfile::tempdir()?);
     let address = |port: &Port| format!("127.0.0.1:{}", port.number());
     let mut command = Command::new(program);
@@ -154,11 +154,9 @@ async fn run(program: &Path) -> Fallible<Taken> {
     for _ in 0..CLIENTS {
         clients.spawn(post(http.clone(), url.clone(), PAYMENTS));
     }
-    while let Some(posted) = clients.join_next().await {
-        posted??;
-    }
+    clients.join_all().await.into_iter().collect::<Fallible<()>>()?;
     ended(&payments, SINGLY + CLIENTS * PAYMENTS).await?;
-    Ok(Taken { idle, singly, together: began.elapsed() })
+    Ok(Sample { idle, singly, together: began.elapsed() })
 }
 
 /// Waits until so many payments have ended.

@@ -6,28 +6,27 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, Runs, TABLE, by_writers, log, ping, start},
+    fixtures::{BenchStore, BenchTx, Ping, append, by_writers, log, ping, producer, start},
     rounds::{self, Row},
 };
-use malote::{Message, Outbox, Outcome, Runtime, Service, Transaction};
+use malote::{Outbox, Outcome, Runtime, Service, Transaction};
 use std::time::{Duration, Instant};
 
 /// Pairs of rows, and how many write them at once.
 const PAIRS: i64 = 8_000;
 const WRITERS: i64 = 8;
 
-async fn answer<T: Runs>(ping: Ping, tx: &mut T) -> Outcome {
+async fn answer<T: BenchTx>(ping: Ping, tx: &mut T) -> Outcome {
     tx.insert("there", ping.n).await?;
     Ok(())
 }
 
 /// Writes one pair in the way in question.
-async fn pair<S: Place>(malote: bool, n: i64, a: &Outbox<S>, b: &Outbox<S>) -> Fallible<()> {
+async fn pair<S: BenchStore>(malote: bool, n: i64, a: &Outbox<S>, b: &Outbox<S>) -> Fallible<()> {
     let mut tx = a.begin().await?;
     tx.insert("here", n).await?;
     if malote {
-        let sealed = tx.sealer().seal(Message::of(&ping(n % 1_000, n))?)?;
-        tx.append(vec![sealed]).await?;
+        append(&mut tx, [ping(n % 1_000, n)]).await?;
     }
     tx.commit().await?;
     if !malote {
@@ -38,13 +37,13 @@ async fn pair<S: Place>(malote: bool, n: i64, a: &Outbox<S>, b: &Outbox<S>) -> F
     Ok(())
 }
 
-async fn run<S: Place>(home: &S::Home, malote: bool) -> Fallible<Duration> {
+async fn run<S: BenchStore>(home: &S::Home, malote: bool) -> Fallible<Duration> {
     let folder = tempfile::tempdir()?;
     let (a, b) = (S::fresh(home, "asker").await?, S::fresh(home, "worker").await?);
-    a.once(&TABLE.replace("NAME", "here")).await?;
-    b.once(&TABLE.replace("NAME", "there")).await?;
+    a.create_table("here").await?;
+    b.create_table("there").await?;
     let log = log(folder.path()).await?;
-    let asker = Service::new("asker", a.clone(), log.clone()).emits::<Ping>().terminal::<Pong>();
+    let asker = producer(a.clone(), log.clone());
     let worker = Service::new("worker", b.clone(), log).on(answer::<S::Tx>).without_relay();
     let running = malote.then(|| start(Runtime::new().with(asker).with(worker)));
     let (from, to) = (Outbox::new("asker", a), Outbox::new("worker", b.clone()));
@@ -61,11 +60,11 @@ async fn run<S: Place>(home: &S::Home, malote: bool) -> Fallible<Duration> {
     Ok(took)
 }
 
-pub async fn measure<S: Place>(home: &S::Home) -> Fallible<Vec<Row>> {
-    let taken = rounds::of(async |malote| run::<S>(home, malote).await).await?;
+pub async fn measure<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
+    let samples = rounds::alternate(async |malote| run::<S>(home, malote).await).await?;
     let what = format!(
         "{}: outbox, relay, log, inbox and effect, until all is done, against two plain inserts ({WRITERS} writers)",
         S::NAME
     );
-    Ok(vec![Row::of(what, 0.5, &taken)])
+    Ok(vec![Row::of_times(what, 0.5, &samples)])
 }

@@ -3,7 +3,7 @@
 use crate::{
     Fallible,
     charts::Point,
-    places::{Place, Topic},
+    fixtures::{BenchStore, Topic, migrated},
     relaying::drain,
     rounds::{self, Row},
 };
@@ -16,8 +16,7 @@ const WAITING: [i64; 2] = [2_000_000, 200_000];
 /// An outbox of so many rows, with payloads of so many bytes, and its URL.
 async fn outbox(server: &servers::Postgres, rows: i64, bytes: i32) -> Fallible<(Postgres, String)> {
     let url = server.create_database(&servers::unique("asker"))?;
-    let store = Postgres::connect(&url).await?;
-    store.migrate().await?;
+    let store = migrated(&url).await?;
     let fill = "INSERT INTO malote.outbox (id, type, key, payload)
                 SELECT lpad(to_hex(n), 32, '0')::uuid, 'ping.v1', 'k' || n % 1000, (SELECT repeat('1', $2)::bytea)
                   FROM (SELECT generate_series(1, $1) AS n) AS numbers";
@@ -35,17 +34,18 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let mut memory = Vec::new();
     for rows in WAITING {
         let (_, url) = outbox(server, rows, 300).await?;
-        memory.push(Point::apart(["backlog", &rows.to_string(), &topic.bootstrap, &url]).await?.memory);
+        memory.push(Point::in_child(["backlog", &rows.to_string(), &topic.bootstrap, &url]).await?.memory);
     }
     let (old, _) = outbox(server, PUBLISHED, 1).await?;
-    old.once(&format!("INSERT INTO malote.relay (name, high) VALUES ('asker', {PUBLISHED})")).await?;
+    old.execute(&format!("INSERT INTO malote.relay (name, high) VALUES ('asker', {PUBLISHED})")).await?;
     let (new, _) = outbox(server, 0, 1).await?;
-    let taken = rounds::of(async |is_old| drain(if is_old { old.clone() } else { new.clone() }, &topic.kafka).await);
+    let samples =
+        rounds::alternate(async |is_old| drain(if is_old { old.clone() } else { new.clone() }, &topic.kafka).await);
     Ok(vec![
-        Row::of(
+        Row::of_times(
             "PostgreSQL to Kafka: rows that wait behind 20 million small published ones, against none",
             0.9,
-            &taken.await?,
+            &samples.await?,
         ),
         Row::of_amounts(
             "PostgreSQL to Kafka: the relay's memory with 2 million waiting rows, against 200,000 (one round)",

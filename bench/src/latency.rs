@@ -5,14 +5,12 @@ pub mod cpu;
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, Runs, TABLE, ping, start},
-    relaying::{Observed, PARTITIONS, Polling, Stored, make_polled},
+    fixtures::{BenchStore, BenchTx, Ping, Topic, append, ping, producer, start},
+    relaying::{Observed, Polling, Stored, make_polled},
     rounds::{ROUNDS, Row},
 };
 use cpu::Cpu;
-use malote::{
-    Envelope, Event, Message, Outbox, Runtime, Service, Transaction, Transport, kafka::Kafka, postgres::Postgres,
-};
+use malote::{Envelope, Outbox, Runtime, Transport, kafka::Kafka, postgres::Postgres};
 use malote_testkit::servers;
 use std::{
     sync::Arc,
@@ -27,7 +25,7 @@ const EVENTS: i64 = 10 * RATE as i64;
 const WARM: i64 = RATE as i64;
 const POLL: Duration = Duration::from_millis(5);
 
-struct Taken {
+struct Sample {
     p50: Duration,
     p99: Duration,
     /// Of this process, which writes and publishes, and of the database.
@@ -48,8 +46,7 @@ impl Writer {
             Self::Malote(outbox) => {
                 let mut tx = outbox.begin().await?;
                 tx.insert("here", n).await?;
-                let sealed = tx.sealer().seal(Message::of(&event)?)?;
-                tx.append(vec![sealed]).await?;
+                append(&mut tx, [event]).await?;
                 tx.commit().await?;
             }
             Self::ByHand(store) => {
@@ -69,17 +66,17 @@ fn number(envelope: &Envelope) -> i64 {
     envelope.open::<Ping>().expect("nothing else is written").n
 }
 
-async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken> {
+async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Sample> {
     let store = fresh(server).await?;
     let (kafka, stored) = Observed::new(kafka, number);
-    let service = Service::new("asker", store.clone(), Arc::new(kafka)).emits::<Ping>().terminal::<Pong>();
+    let service = producer(store.clone(), Arc::new(kafka));
     let running = start(Runtime::new().with(service));
-    let taken = measure_one(Writer::Malote(Outbox::new("asker", store.clone())), stored).await?;
+    let sample = measure_one(Writer::Malote(Outbox::new("asker", store.clone())), stored).await?;
     running.stop().await?;
-    Ok(taken)
+    Ok(sample)
 }
 
-async fn by_polling(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken> {
+async fn by_polling(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Sample> {
     let store = fresh(server).await?;
     make_polled(&store).await?;
     let (kafka, stored) = Observed::new(kafka, number);
@@ -95,14 +92,14 @@ async fn by_polling(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Taken
         Fallible::Ok(())
     });
     tokio::select! {
-        taken = measure_one(Writer::ByHand(store.clone()), stored) => taken,
+        sample = measure_one(Writer::ByHand(store.clone()), stored) => sample,
         Some(failed) = polling.join_next() => Err(failed?.err().ok_or("the polling has ended")?),
     }
 }
 
 async fn fresh(server: &servers::Postgres) -> Fallible<Postgres> {
     let store = Postgres::fresh(server.at(), "asker").await?;
-    store.once(&TABLE.replace("NAME", "here")).await?;
+    store.create_table("here").await?;
     Ok(store)
 }
 
@@ -136,7 +133,7 @@ async fn writers_alone(server: &servers::Postgres) -> Fallible<Duration> {
 }
 
 /// Writes, and hears when each event is stored.
-async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>) -> Fallible<Taken> {
+async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>) -> Fallible<Sample> {
     let (mut committed, before) = write_all(writer).await?;
     let (mut waits, mut left) = (Vec::new(), WARM + EVENTS);
     while left > 0 {
@@ -153,30 +150,29 @@ async fn measure_one(writer: Writer, mut stored: mpsc::UnboundedReceiver<Stored>
     let cpu = Cpu::now()? - before;
     waits.sort();
     let percentile = |of: usize| waits[(waits.len() - 1) * of / 100];
-    Ok(Taken { p50: percentile(50), p99: percentile(99), cpu: cpu.own + cpu.postgres })
+    Ok(Sample { p50: percentile(50), p99: percentile(99), cpu: cpu.own + cpu.postgres })
 }
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
-    let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
-    kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
+    let Topic { kafka, .. } = Topic::on(node.bootstrap()).await?;
     eprintln!("{RATE} events a second, the writers alone: CPU {:.1?} for {EVENTS}", writers_alone(server).await?);
-    let mut taken = Vec::new();
+    let mut samples = Vec::new();
     for _ in 0..ROUNDS {
         let round = (by_relay(server, &kafka).await?, by_polling(server, &kafka).await?);
-        for (who, Taken { p50, p99, cpu }) in [("relay", &round.0), ("polling", &round.1)] {
+        for (who, Sample { p50, p99, cpu }) in [("relay", &round.0), ("polling", &round.1)] {
             eprintln!("{RATE} events a second, {who}: p50 {p50:.1?}, p99 {p99:.1?}, CPU {cpu:.1?} for {EVENTS}");
         }
-        taken.push(round);
+        samples.push(round);
     }
-    let row = |what, goal, of: fn(&Taken) -> Duration| {
-        let pairs: Vec<_> = taken.iter().map(|(relay, polling)| (of(relay), of(polling))).collect();
+    let row = |what, goal, of: fn(&Sample) -> Duration| {
+        let pairs: Vec<_> = samples.iter().map(|(relay, polling)| (of(relay), of(polling))).collect();
         let what = format!("PostgreSQL to Kafka, {RATE} events a second: {what}, against polling every 5 ms");
-        Row::of(what, goal, &pairs)
+        Row::of_times(what, goal, &pairs)
     };
     Ok(vec![
-        row("median from commit to acknowledgement", 1.0 / 0.3, |taken| taken.p50),
-        row("99th percentile from commit to acknowledgement", 1.0 / 0.3, |taken| taken.p99),
-        row("CPU of service and database", 1.0 / 0.7, |taken| taken.cpu),
+        row("median from commit to acknowledgement", 1.0 / 0.3, |sample| sample.p50),
+        row("99th percentile from commit to acknowledgement", 1.0 / 0.3, |sample| sample.p99),
+        row("CPU of service and database", 1.0 / 0.7, |sample| sample.cpu),
     ])
 }

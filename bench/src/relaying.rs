@@ -2,13 +2,11 @@
 
 use crate::{
     Fallible,
+    fixtures::{BenchStore, PARTITIONS, Ping, Topic, ping, producer, start, write},
     latency::cpu::Cpu,
-    places::{Ping, Place, Pong, ping, start, write},
     rounds::{self, Row},
 };
-use malote::{
-    Event, Message, Runtime, Service, SystemClock, Transport, TransportError, kafka::Kafka, postgres::Postgres,
-};
+use malote::{Event, Message, Runtime, SystemClock, Transport, TransportError, kafka::Kafka, postgres::Postgres};
 use malote_core::{BoxFuture, Envelope, Publisher, RawRecord, Reports, Sealer, Subscription, partition, wire};
 use malote_testkit::servers;
 use rdkafka::{
@@ -26,16 +24,15 @@ use tokio::sync::mpsc;
 pub const ROWS: i64 = 100_000;
 /// Rows of one transaction.
 const EACH: i64 = 1_000;
-pub const PARTITIONS: u32 = 8;
 
-/// Kafka, beside somebody who hears when a batch has been acknowledged.
+/// Kafka, with a channel that reports each acknowledged batch.
 #[derive(Clone)]
 pub struct Observed {
     kafka: Kafka,
     listener: Listener,
 }
 
-/// Who hears it, and which number it wants of each envelope.
+/// The channel, and which number of each envelope it reports.
 type Listener = (mpsc::UnboundedSender<Stored>, fn(&Envelope) -> i64);
 
 /// A batch of which the broker has everything.
@@ -47,8 +44,8 @@ pub struct Stored {
 
 impl Observed {
     pub fn new(kafka: &Kafka, number: fn(&Envelope) -> i64) -> (Self, mpsc::UnboundedReceiver<Stored>) {
-        let (stored, hears) = mpsc::unbounded_channel();
-        (Self { kafka: kafka.clone(), listener: (stored, number) }, hears)
+        let (stored, receiver) = mpsc::unbounded_channel();
+        (Self { kafka: kafka.clone(), listener: (stored, number) }, receiver)
     }
 }
 
@@ -101,11 +98,9 @@ pub async fn by_relay(server: &servers::Postgres, kafka: &Kafka) -> Fallible<Dur
 
 /// Writes [`ROWS`] events, and times a relay from its first batch to its last acknowledgement.
 pub async fn drain(store: Postgres, kafka: &Kafka) -> Fallible<Duration> {
-    for first in (0..ROWS).step_by(EACH as usize) {
-        write(&store, (first..first + EACH).map(|n| ping(n % 1_000, n))).await?;
-    }
+    write(&store, ROWS, EACH).await?;
     let (kafka, mut stored) = Observed::new(kafka, |_| 0);
-    let service = Service::new("asker", store, Arc::new(kafka)).emits::<Ping>().terminal::<Pong>();
+    let service = producer(store, Arc::new(kafka));
     let running = start(Runtime::new().with(service));
     let (mut left, mut began, mut took, before) = (ROWS as usize, None, Duration::ZERO, Cpu::now()?);
     while left > 0 {
@@ -114,13 +109,13 @@ pub async fn drain(store: Postgres, kafka: &Kafka) -> Fallible<Duration> {
         left = left.saturating_sub(batch.numbers.len());
         took = batch.at - *began.get_or_insert(batch.sent);
     }
-    say("the relay", took, before)?;
+    print_cpu("the relay", took, before)?;
     running.stop().await?;
     Ok(took)
 }
 
-/// Says what the processor did for each row.
-fn say(who: &str, took: Duration, before: Cpu) -> Fallible<()> {
+/// Prints the CPU time for each row.
+fn print_cpu(who: &str, took: Duration, before: Cpu) -> Fallible<()> {
     let (used, each) = (Cpu::now()? - before, |used: Duration| used.as_secs_f64() * 1e6 / ROWS as f64);
     let (own, postgres, kafka) = (each(used.own), each(used.postgres), each(used.kafka));
     eprintln!("{who}: {took:.2?}; CPU for each row: {own:.1} µs, PostgreSQL {postgres:.1}, Kafka {kafka:.1}");
@@ -154,7 +149,7 @@ async fn from_memory(bootstrap: &str) -> Fallible<Duration> {
         records.iter().try_for_each(|(partition, record)| produce(&producer, *partition, record))?;
         producer.flush(Duration::from_secs(60))?;
         let took = began.elapsed();
-        say("the client itself", took, before)?;
+        print_cpu("the client itself", took, before)?;
         Ok(took)
     })
     .await?
@@ -192,8 +187,8 @@ pub enum Polling {
 pub async fn make_polled(store: &Postgres) -> Fallible<()> {
     let table = "CREATE TABLE outbox (id bigserial PRIMARY KEY, key text NOT NULL, payload jsonb NOT NULL,
                  created_at timestamptz NOT NULL DEFAULT now(), published_at timestamptz)";
-    store.once(table).await?;
-    store.once("CREATE INDEX ON outbox (created_at, id) WHERE published_at IS NULL").await
+    store.execute(table).await?;
+    store.execute("CREATE INDEX ON outbox (created_at, id) WHERE published_at IS NULL").await
 }
 
 impl Polling {
@@ -204,11 +199,11 @@ impl Polling {
         const MARK: &str = "UPDATE outbox SET published_at = now() WHERE id = ANY($1)";
         let each = if matches!(self, Self::Tuned) { EACH } else { 100 };
         let mut tx = store.pool().begin().await?;
-        let came: Vec<(i64, String)> = sqlx::query_as(SELECT).bind(each).fetch_all(&mut *tx).await?;
-        let found = !came.is_empty();
+        let rows: Vec<(i64, String)> = sqlx::query_as(SELECT).bind(each).fetch_all(&mut *tx).await?;
+        let found = !rows.is_empty();
         let sealer = sealer("poller");
         let (mut ids, mut batch) = (Vec::new(), Vec::new());
-        for (id, payload) in came {
+        for (id, payload) in rows {
             ids.push(id);
             batch.push(sealer.seal(Message::of(&serde_json::from_str::<Ping>(&payload)?)?)?);
         }
@@ -237,7 +232,7 @@ async fn by_polling(server: &servers::Postgres, kafka: &Kafka, polling: Polling)
     make_polled(&store).await?;
     let fill = "INSERT INTO outbox (key, payload) SELECT 'k' || n % 1000,
                 jsonb_build_object('key', 'k' || n % 1000, 'n', n, 'filler', repeat('x', 250)) FROM generate_series(1, ROWS) AS n";
-    store.once(&fill.replace("ROWS", &rows.to_string())).await?;
+    store.execute(&fill.replace("ROWS", &rows.to_string())).await?;
     let mut publisher = kafka.publisher().await?;
     let began = Instant::now();
     while polling.poll(&store, &mut *publisher).await? {}
@@ -246,8 +241,7 @@ async fn by_polling(server: &servers::Postgres, kafka: &Kafka, polling: Polling)
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
-    let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
-    kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
+    let Topic { kafka, .. } = Topic::on(node.bootstrap()).await?;
     // the broker compiles its code while it works, at the expense of whoever comes first
     for _ in 0..3 {
         by_relay(server, &kafka).await?;
@@ -258,13 +252,13 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         (Some(Polling::Tuned), "polling by hand, a thousand rows at a time", 5.0),
         (Some(Polling::EachRow), "polling by hand, row by row", 200.0),
     ] {
-        let taken = rounds::of(async |relay| match (relay, other) {
+        let samples = rounds::alternate(async |relay| match (relay, other) {
             (true, _) => by_relay(server, &kafka).await,
             (false, None) => from_memory(node.bootstrap()).await,
             (false, Some(polling)) => by_polling(server, &kafka, polling).await,
         });
         let what = format!("PostgreSQL to Kafka: rows that wait in an outbox, against {what}");
-        rows.push(Row::of(what, goal, &taken.await?));
+        rows.push(Row::of_times(what, goal, &samples.await?));
     }
     Ok(rows)
 }

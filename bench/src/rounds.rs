@@ -1,4 +1,4 @@
-//! Taking turns, and what comes of it.
+//! Two variants are measured in turn; their ratios make the table.
 
 use crate::Fallible;
 use serde::{Deserialize, Serialize};
@@ -18,21 +18,18 @@ pub struct Row {
 }
 
 impl Row {
-    /// Of times that were taken in turn: (the way in question, the other). Says them, too, so that one sees how much the
+    /// Of times that were taken in turn: (the way in question, the other). Prints them, too, so that one sees how much the
     /// machine itself varies.
-    pub fn of(what: impl Into<String>, goal: f64, taken: &[(Duration, Duration)]) -> Self {
-        Self::of_amounts(
-            what,
-            goal,
-            taken.iter().map(|(this, other)| (this.as_secs_f64(), other.as_secs_f64())).collect(),
-        )
+    pub fn of_times(what: impl Into<String>, goal: f64, samples: &[(Duration, Duration)]) -> Self {
+        let seconds = samples.iter().map(|(this, other)| (this.as_secs_f64(), other.as_secs_f64()));
+        Self::of_amounts(what, goal, seconds.collect())
     }
 
     /// The same of anything of which less is better.
     pub fn of_amounts(what: impl Into<String>, goal: f64, amounts: Vec<(f64, f64)>) -> Self {
         let what = what.into();
-        let said: Vec<String> = amounts.iter().map(|(this, other)| format!("{this:.4}/{other:.4}")).collect();
-        eprintln!("{what}, in turn: {}", said.join(" "));
+        let pairs: Vec<String> = amounts.iter().map(|(this, other)| format!("{this:.4}/{other:.4}")).collect();
+        eprintln!("{what}, in turn: {}", pairs.join(" "));
         Self { what, goal, amounts }
     }
 
@@ -69,13 +66,10 @@ fn short(ratio: f64) -> String {
 }
 
 /// Measures two ways in turn, the first one first in every second round.
-pub async fn of<T, M>(mut measure: M) -> Fallible<Vec<(T, T)>>
-where
-    M: AsyncFnMut(bool) -> Fallible<T>,
-{
-    let mut taken = Vec::new();
+pub async fn alternate<T>(mut measure: impl AsyncFnMut(bool) -> Fallible<T>) -> Fallible<Vec<(T, T)>> {
+    let mut samples = Vec::new();
     for round in 0..ROUNDS {
-        taken.push(if round % 2 == 0 {
+        samples.push(if round % 2 == 0 {
             let this = measure(true).await?;
             (this, measure(false).await?)
         } else {
@@ -83,5 +77,5 @@ where
             (measure(true).await?, other)
         });
     }
-    Ok(taken)
+    Ok(samples)
 }

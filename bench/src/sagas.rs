@@ -2,15 +2,15 @@
 
 use crate::{
     Fallible,
+    fixtures::{BenchStore, by_writers, log, start},
     peers::dbos,
-    places::{Place, by_writers, log, start},
     rounds::{self, Row},
 };
 use malote::{
-    Event, Outcome, Runtime, Service, Transport,
+    Outcome, Runtime, Service, Transport,
     kafka::Kafka,
     postgres::{Postgres, Tx},
-    saga::{Answer, Command, Never, Saga, Sagas, step},
+    saga::{Answer, Never, Saga, Sagas, step},
 };
 use malote_testkit::servers;
 use serde::{Deserialize, Serialize};
@@ -35,27 +35,11 @@ struct Order {
 #[derive(Serialize, Deserialize)]
 struct Ask(Order);
 
-impl Event for Ask {
-    const TYPE: &'static str = "ask.v1";
-    fn key(&self) -> String {
-        self.0.id.to_string()
-    }
-}
-
 #[derive(Serialize, Deserialize)]
 struct Answered(Order);
 
-impl Event for Answered {
-    const TYPE: &'static str = "answered.v1";
-    fn key(&self) -> String {
-        self.0.id.to_string()
-    }
-}
-
-impl Command for Ask {
-    type Done = Answered;
-    type Refused = Never;
-}
+malote::event!(Ask = "ask.v1", Answered = "answered.v1"; key = |event| event.0.id);
+malote::command!(Ask => Answered | Never);
 
 async fn answer(Ask(order): Ask, _: &mut Tx) -> Outcome<Answer<Ask>> {
     Ok(Ok(Answered(order)))
@@ -65,16 +49,16 @@ async fn answer(Ask(order): Ask, _: &mut Tx) -> Outcome<Answer<Ask>> {
 #[derive(Clone, Copy, PartialEq)]
 enum Steps {
     /// By a participant that is reached over the transport.
-    Apart,
+    Remote,
     /// In the transaction that advances the saga.
-    Within,
+    Local,
 }
 
 fn five(steps: Steps) -> Saga<Order> {
     let ask = |order: &Order| Ask(order.clone());
     ["one", "two", "three", "four", "five"].into_iter().fold(Saga::named("five", 1), |saga, name| {
         let next = step(name, ask).nothing_to_undo();
-        saga.step(if steps == Steps::Within { next.local() } else { next })
+        saga.step(if steps == Steps::Local { next.local() } else { next })
     })
 }
 
@@ -87,9 +71,9 @@ async fn against_dbos(
 ) -> Fallible<Vec<(Duration, Duration)>> {
     let store = Postgres::fresh(server.at(), "shop").await?;
     let sagas = Sagas::new("shop", store.clone()).define(five(steps));
-    let sagas = if steps == Steps::Within { sagas.local(answer) } else { sagas };
+    let sagas = if steps == Steps::Local { sagas.local(answer) } else { sagas };
     let mut shop = Service::new("shop", store.clone(), transport).sagas(sagas.clone());
-    if steps == Steps::Apart {
+    if steps == Steps::Remote {
         shop = shop.command(answer);
     }
     let outbox = shop.outbox();
@@ -110,7 +94,7 @@ async fn against_dbos(
     };
     let mut completed = CALLERS;
     run(0, completed).await?; // everything is at work then
-    let taken = rounds::of(async |malote| {
+    let samples = rounds::alternate(async |malote| {
         if malote {
             let took = run(completed, SAGAS).await?;
             completed += SAGAS;
@@ -118,25 +102,25 @@ async fn against_dbos(
         }
         Ok(dbos::run(server, program, WORKFLOWS, CALLERS).await? * u32::try_from(SAGAS / WORKFLOWS)?)
     });
-    let taken = taken.await?;
+    let samples = samples.await?;
     running.stop().await?;
-    Ok(taken)
+    Ok(samples)
 }
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let program = dbos::installed().await?;
     let node = servers::Kafka::start()?;
     let kafka = Arc::new(Kafka::builder(node.bootstrap()).partitions(8).connect()?);
-    let apart = against_dbos(server, &program, kafka, Steps::Apart).await?;
+    let remote = against_dbos(server, &program, kafka, Steps::Remote).await?;
     drop(node);
     let folder = tempfile::tempdir()?;
-    let within = against_dbos(server, &program, log(folder.path()).await?, Steps::Within).await?;
+    let local = against_dbos(server, &program, log(folder.path()).await?, Steps::Local).await?;
     Ok(vec![
-        Row::of(
+        Row::of_times(
             "PostgreSQL: sagas of five steps, each a command and an answer over Kafka, against DBOS in one process",
             10.0,
-            &apart,
+            &remote,
         ),
-        Row::of("PostgreSQL: sagas of five local steps, which share a transaction, against DBOS", 20.0, &within),
+        Row::of_times("PostgreSQL: sagas of five local steps, which share a transaction, against DBOS", 20.0, &local),
     ])
 }

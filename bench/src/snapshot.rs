@@ -2,10 +2,10 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, log, ping, start, write},
+    fixtures::{BenchStore, log, producer, start, write},
     rounds::{self, Row},
 };
-use malote::{Runtime, Service, postgres::Postgres};
+use malote::{Runtime, postgres::Postgres};
 use malote_testkit::servers;
 use sqlx::{Connection, Executor, PgConnection};
 use std::time::{Duration, Instant};
@@ -23,12 +23,10 @@ async fn run(server: &servers::Postgres, held: bool) -> Fallible<Duration> {
     if held {
         reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM malote.outbox").await?;
     }
-    let service = Service::new("asker", store.clone(), log(folder.path()).await?).emits::<Ping>().terminal::<Pong>();
+    let service = producer(store.clone(), log(folder.path()).await?);
     let running = start(Runtime::new().with(service));
     let began = Instant::now();
-    for first in (0..ROWS).step_by(EACH as usize) {
-        write(&store, (first..first + EACH).map(|n| ping(n % 1_000, n))).await?;
-    }
+    write(&store, ROWS, EACH).await?;
     let settled = format!("SELECT count(*) FROM malote.relay WHERE name = 'asker' AND high >= {ROWS}");
     let took = store.until(&settled, 1).await? - began;
     running.stop().await?;
@@ -37,10 +35,7 @@ async fn run(server: &servers::Postgres, held: bool) -> Fallible<Duration> {
 }
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
-    let taken = rounds::of(async |held| run(server, held).await).await?;
-    Ok(vec![Row::of(
-        "PostgreSQL: rows written and published while somebody holds a snapshot, against none",
-        0.95,
-        &taken,
-    )])
+    let samples = rounds::alternate(async |held| run(server, held).await).await?;
+    let what = "PostgreSQL: rows written and published while somebody holds a snapshot, against none";
+    Ok(vec![Row::of_times(what, 0.95, &samples)])
 }

@@ -11,7 +11,6 @@
 use clap::Parser;
 use serde_json::{Value, json};
 use std::{
-    collections::VecDeque,
     process::ExitCode,
     sync::{
         Arc,
@@ -39,11 +38,11 @@ struct Load {
 /// not looked at more slowly than they end.
 const FOLLOWERS: usize = 16;
 /// Between two looks at a payment that has not ended.
-const LOOK: Duration = Duration::from_millis(50);
+const POLL: Duration = Duration::from_millis(50);
 /// Between two lines of progress.
 const REPORT: Duration = Duration::from_secs(10);
 /// How long the last payments are waited for.
-const PATIENCE: Duration = Duration::from_secs(600);
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// What has been counted so far.
 #[derive(Default)]
@@ -53,14 +52,13 @@ struct Counts {
     ended: AtomicU64,
     reviewed: AtomicU64,
     /// Looks at `/ready` that found a service that is not.
-    red: AtomicU64,
+    not_ready: AtomicU64,
     over: AtomicBool,
 }
 
 struct Accepted {
     id: String,
-    asked: Instant,
-    reviewed: bool,
+    posted: Instant,
 }
 
 #[tokio::main]
@@ -92,7 +90,7 @@ async fn main() -> ExitCode {
             times.extend(followed.unwrap_or_default());
         }
     };
-    let all_ended = tokio::time::timeout(PATIENCE, all).await.is_ok();
+    let all_ended = tokio::time::timeout(TIMEOUT, all).await.is_ok();
     counts.over.store(true, Relaxed);
     let _ = watching.await;
     times.sort_unstable();
@@ -111,13 +109,13 @@ async fn main() -> ExitCode {
         stopped.elapsed().as_secs_f64(),
         counts.refused.load(Relaxed),
         counts.reviewed.load(Relaxed),
-        counts.red.load(Relaxed),
+        counts.not_ready.load(Relaxed),
     );
     if !all_ended {
-        eprintln!("load: some payments have not ended within {PATIENCE:?}");
+        eprintln!("load: some payments have not ended within {TIMEOUT:?}");
         return ExitCode::FAILURE;
     }
-    if counts.reviewed.load(Relaxed) + counts.red.load(Relaxed) > 0 {
+    if counts.reviewed.load(Relaxed) + counts.not_ready.load(Relaxed) > 0 {
         eprintln!("load: payments were put under review, or the services were not ready, though nothing was wrong");
         return ExitCode::FAILURE;
     }
@@ -134,17 +132,17 @@ async fn post(
 ) {
     let body = json!({"amount": 1, "from": "alice", "to": "bob"}).to_string();
     while Instant::now() < end {
-        let asked = Instant::now();
+        let posted = Instant::now();
         let request = http.post(format!("http://{address}/payment")).header("content-type", "application/json");
         let request = request.header("idempotency-key", uuid::Uuid::now_v7().to_string()).body(body.clone());
         match answered(request, 202).await.and_then(|answer| answer["id"].as_str().map(str::to_owned)) {
             Some(id) => {
                 counts.accepted.fetch_add(1, Relaxed);
-                let _ = queue.send(Accepted { id, asked, reviewed: false });
+                let _ = queue.send(Accepted { id, posted });
             }
             None => {
                 counts.refused.fetch_add(1, Relaxed);
-                sleep(LOOK).await; // as a client does that is told to come again
+                sleep(POLL).await; // as a client does that is told to come again
             }
         }
     }
@@ -157,32 +155,25 @@ async fn follow(
     mut accepted: mpsc::UnboundedReceiver<Accepted>,
     counts: Arc<Counts>,
 ) -> Vec<Duration> {
-    let (mut times, mut open) = (Vec::new(), VecDeque::new());
-    loop {
-        while let Ok(more) = accepted.try_recv() {
-            open.push_back(more);
+    let mut times = Vec::new();
+    while let Some(Accepted { id, posted }) = accepted.recv().await {
+        let mut reviewed = false;
+        loop {
+            let payment = answered(http.get(format!("http://{address}/payment/{id}")), 200).await.unwrap_or_default();
+            match payment["status"].as_str() {
+                Some("SETTLED" | "REJECTED" | "FAILED") => break,
+                Some("UNDER_REVIEW") if !reviewed => {
+                    reviewed = true;
+                    counts.reviewed.fetch_add(1, Relaxed);
+                }
+                _ => {}
+            }
+            sleep(POLL).await;
         }
-        let Some(Accepted { id, asked, reviewed }) = open.front_mut() else {
-            match accepted.recv().await {
-                Some(more) => open.push_back(more),
-                None => return times,
-            }
-            continue;
-        };
-        let payment = answered(http.get(format!("http://{address}/payment/{id}")), 200).await;
-        match payment.as_ref().and_then(|payment| payment["status"].as_str()) {
-            Some("SETTLED" | "REJECTED" | "FAILED") => {
-                times.push(asked.elapsed());
-                counts.ended.fetch_add(1, Relaxed);
-                open.pop_front();
-            }
-            status => {
-                let review = status == Some("UNDER_REVIEW") && !std::mem::replace(reviewed, true);
-                counts.reviewed.fetch_add(review.into(), Relaxed);
-                sleep(LOOK).await;
-            }
-        }
+        times.push(posted.elapsed());
+        counts.ended.fetch_add(1, Relaxed);
     }
+    times
 }
 
 /// Looks whether the services are ready, and says now and then how it goes.
@@ -190,7 +181,7 @@ async fn watch(http: reqwest::Client, address: String, counts: Arc<Counts>) {
     let (mut last, mut before) = (Instant::now(), (0, 0));
     while !counts.over.load(Relaxed) {
         if answered(http.get(format!("http://{address}/ready")), 200).await.is_none() {
-            counts.red.fetch_add(1, Relaxed);
+            counts.not_ready.fetch_add(1, Relaxed);
         }
         if last.elapsed() >= REPORT {
             let (now, seconds) = ((counts.accepted.load(Relaxed), counts.ended.load(Relaxed)), last.elapsed());

@@ -4,11 +4,11 @@ mod draw;
 mod point;
 
 use crate::{
-    Fallible, page,
-    places::{Place, Topic, ping, write},
+    Fallible,
+    fixtures::{BenchStore, Topic, migrated, write},
+    page,
 };
 use draw::{Line, Panel, Scale};
-use malote::postgres::Postgres;
 use malote_testkit::servers;
 pub use point::{Point, measure as point};
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ pub async fn measure() -> Fallible<()> {
     let mut charts = Charts::default();
     for rate in LOADS {
         let (asker, worker) = (database("asker")?, database("worker")?);
-        let point = Point::apart(["load", &rate.to_string(), &topic.bootstrap, &asker, &worker]).await?;
+        let point = Point::in_child(["load", &rate.to_string(), &topic.bootstrap, &asker, &worker]).await?;
         let keeps_up = point.rate > 0.9 * rate as f64;
         charts.load.push(point);
         if !keeps_up {
@@ -41,13 +41,10 @@ pub async fn measure() -> Fallible<()> {
     }
     for rows in BACKLOGS {
         let url = database("asker")?;
-        let store = Postgres::connect(&url).await?;
-        store.migrate().await?;
-        for first in (0..rows).step_by(1_000) {
-            write(&store, (first..first + 1_000).map(|n| ping(n % 1_000, n))).await?;
-        }
-        store.once("ANALYZE").await?;
-        charts.backlog.push(Point::apart(["backlog", &rows.to_string(), &topic.bootstrap, &url]).await?);
+        let store = migrated(&url).await?;
+        write(&store, rows, 1_000).await?;
+        store.execute("ANALYZE").await?;
+        charts.backlog.push(Point::in_child(["backlog", &rows.to_string(), &topic.bootstrap, &url]).await?);
     }
     page::keep("charts", &charts)
 }

@@ -2,10 +2,10 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Place, Pong, Runs, TABLE, Topic, ping, start},
+    fixtures::{BenchStore, BenchTx, Ping, Topic, append, migrated, ping, producer, start},
 };
 use malote::{
-    Message, Outbox, Outcome, Runtime, Service, Transaction,
+    Outbox, Outcome, Runtime, Service,
     postgres::{Postgres, Tx},
 };
 use serde::{Deserialize, Serialize};
@@ -35,7 +35,7 @@ pub struct Point {
 
 impl Point {
     /// Has [`measure`] run by a process of its own.
-    pub async fn apart<const N: usize>(words: [&str; N]) -> Fallible<Self> {
+    pub async fn in_child<const N: usize>(words: [&str; N]) -> Fallible<Self> {
         let mut child = Command::new(std::env::current_exe()?);
         let ended = child.arg("point").args(words).stderr(std::process::Stdio::inherit()).kill_on_drop(true).output();
         let ended = ended.await?;
@@ -67,24 +67,20 @@ async fn take_effect(ping: Ping, tx: &mut Tx) -> Outcome {
 /// Rows with an event each, in one transaction.
 async fn write(outbox: Outbox<Postgres>, first: i64) -> Fallible<()> {
     let mut tx = outbox.begin().await?;
-    let mut sealed = Vec::new();
     for n in first..first + EACH {
         tx.insert("here", n).await?;
-        sealed.push(tx.sealer().seal(Message::of(&ping(n % 1_000, n))?)?);
     }
-    tx.append(sealed).await?;
+    append(&mut tx, (first..first + EACH).map(|n| ping(n % 1_000, n))).await?;
     Ok(tx.commit().await?)
 }
 
 /// Events at a steady rate, by a service that writes them, relay, Kafka, and a service that handles them.
 async fn load(rate: i64, topic: &Topic, asker: &str, worker: &str) -> Fallible<Point> {
-    let (from, to) = (Postgres::connect(asker).await?, Postgres::connect(worker).await?);
-    for (store, table) in [(&from, "here"), (&to, "there")] {
-        store.migrate().await?;
-        store.once(&TABLE.replace("NAME", table)).await?;
-    }
+    let (from, to) = (migrated(asker).await?, migrated(worker).await?);
+    from.create_table("here").await?;
+    to.create_table("there").await?;
     let kafka = Arc::new(topic.kafka.clone());
-    let asker = Service::new("asker", from.clone(), kafka.clone()).emits::<Ping>().terminal::<Pong>();
+    let asker = producer(from.clone(), kafka.clone());
     let outbox = asker.outbox();
     let worker = Service::new("worker", to.clone(), kafka).on(take_effect).without_relay();
     let running = start(Runtime::new().with(asker).with(worker));
@@ -124,7 +120,7 @@ async fn waits(from: &Postgres, to: &Postgres) -> Fallible<Vec<f64>> {
 /// Events that have gathered while there was no relay.
 async fn backlog(rows: i64, topic: &Topic, asker: &str) -> Fallible<Point> {
     let (store, before) = (Postgres::connect(asker).await?, topic.records().await?);
-    let service = Service::new("asker", store, Arc::new(topic.kafka.clone())).emits::<Ping>().terminal::<Pong>();
+    let service = producer(store, Arc::new(topic.kafka.clone()));
     let (began, running) = (Instant::now(), start(Runtime::new().with(service)));
     let first = topic.until(before + 1).await?;
     let [half, most, all] = [rows / 2, rows * 99 / 100, rows];

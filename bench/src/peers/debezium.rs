@@ -2,7 +2,7 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Topic},
+    fixtures::{Ping, Topic},
     relaying::{ROWS, by_relay},
     rounds::{self, Row},
 };
@@ -65,14 +65,14 @@ impl<'a> Outbox<'a> {
         self.fill(COLD).await?;
         let before = self.topic.records().await?;
         let _engine = self.engine()?;
-        Ok(self.topic.taking(before, COLD).await? * u32::try_from(ROWS / COLD)?)
+        Ok(self.topic.time_for(before, COLD).await? * u32::try_from(ROWS / COLD)?)
     }
 
     /// How long a running engine takes.
     async fn warm(&mut self) -> Fallible<Duration> {
         let before = self.topic.records().await?;
         self.fill(ROWS).await?;
-        self.topic.taking(before, ROWS).await
+        self.topic.time_for(before, ROWS).await
     }
 }
 
@@ -81,21 +81,21 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = servers::Kafka::start()?;
     let topic = Topic::on(node.bootstrap()).await?;
 
-    let cold = rounds::of(async |malote| match malote {
+    let cold = rounds::alternate(async |malote| match malote {
         true => by_relay(server, &topic.kafka).await,
         false => Outbox::fresh(server, &program, &topic).await?.cold().await,
     });
     let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Debezium's engine";
-    let cold = Row::of(format!("{what}, just started"), 50.0, &cold.await?);
+    let cold = Row::of_times(format!("{what}, just started"), 50.0, &cold.await?);
 
     let mut outbox = Outbox::fresh(server, &program, &topic).await?;
     let engine = outbox.engine()?;
     for _ in 0..WARMING / ROWS {
         outbox.warm().await?;
     }
-    let warm = rounds::of(async |malote| match malote {
-        true => super::resting(&engine, by_relay(server, &topic.kafka)).await,
+    let warm = rounds::alternate(async |malote| match malote {
+        true => super::suspended(&engine, by_relay(server, &topic.kafka)).await,
         false => outbox.warm().await,
     });
-    Ok(vec![cold, Row::of(format!("{what}, warmed up"), 50.0, &warm.await?)])
+    Ok(vec![cold, Row::of_times(format!("{what}, warmed up"), 50.0, &warm.await?)])
 }

@@ -32,7 +32,7 @@ fn start(command: &Command, folder: &Path) -> Fallible<Child> {
 }
 
 /// Has a peer rest while another works, and go on then.
-async fn resting<T>(peer: &Child, work: impl Future<Output = Fallible<T>>) -> Fallible<T> {
+async fn suspended<T>(peer: &Child, work: impl Future<Output = Fallible<T>>) -> Fallible<T> {
     let pid = peer.id().ok_or("the peer has ended")?.to_string();
     let signal = |name: &str| Command::new("kill").args([name, pid.as_str()]).status();
     signal("-STOP")?;

@@ -2,7 +2,7 @@
 
 use crate::{
     Fallible,
-    places::{Ping, Topic},
+    fixtures::{Ping, Topic},
     relaying::{self, by_relay},
     rounds::{self, Row},
 };
@@ -22,17 +22,17 @@ async fn by_forwarder(server: &servers::Postgres, program: &Path, topic: &Topic)
     }
     let before = topic.records().await?;
     let _forwarder = super::start(watermill().args(["forward", &url, &topic.bootstrap]), program)?;
-    Ok(topic.taking(before, ROWS).await? * u32::try_from(relaying::ROWS / ROWS)?)
+    Ok(topic.time_for(before, ROWS).await? * u32::try_from(relaying::ROWS / ROWS)?)
 }
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let program = super::installed("watermill").await?;
     let node = servers::Kafka::start()?;
     let topic = Topic::on(node.bootstrap()).await?;
-    let taken = rounds::of(async |malote| match malote {
+    let samples = rounds::alternate(async |malote| match malote {
         true => by_relay(server, &topic.kafka).await,
         false => by_forwarder(server, &program, &topic).await,
     });
     let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Watermill's forwarder";
-    Ok(vec![Row::of(what, 100.0, &taken.await?)])
+    Ok(vec![Row::of_times(what, 100.0, &samples.await?)])
 }

@@ -1,8 +1,8 @@
-//! Where a measurement takes place: a fresh store, a fresh log, and the events that pass.
+//! What measurements share: fresh stores and logs, the events, and writers.
 
 use crate::Fallible;
 use malote::{
-    Event, Message, Runtime, ServiceStore, Transaction, Transport,
+    Event, Message, Outbox, Runtime, Service, ServiceStore, Transaction, Transport,
     kafka::Kafka,
     postgres::Postgres,
     sqlite::{Embedded, Sqlite},
@@ -28,13 +28,6 @@ pub struct Ping {
     pub filler: String,
 }
 
-impl Event for Ping {
-    const TYPE: &'static str = "ping.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
-
 /// An answer.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Pong {
@@ -42,30 +35,29 @@ pub struct Pong {
     pub n: i64,
 }
 
-impl Event for Pong {
-    const TYPE: &'static str = "pong.v1";
-    fn key(&self) -> String {
-        self.key.clone()
-    }
-}
+malote::event!(Ping = "ping.v1", Pong = "pong.v1"; key = |event| event.key);
+
+pub const PARTITIONS: u32 = 8;
 
 pub fn ping(key: i64, n: i64) -> Ping {
     Ping { key: format!("k{key}"), n, filler: "x".repeat(250) }
 }
 
+/// The service that publishes pings.
+pub fn producer<S: ServiceStore>(store: S, transport: Arc<dyn Transport>) -> Service<S> {
+    Service::new("asker", store, transport).emits::<Ping>().terminal::<Pong>()
+}
+
 /// A transaction that a service's own statements can run in.
-pub trait Runs: Transaction {
+pub trait BenchTx: Transaction {
     fn run(&mut self, statement: &str) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
-    /// Adds a row of some length to a table that [`TABLE`] made.
+    /// Adds a row of some length to a table from [`BenchStore::create_table`].
     fn insert(&mut self, table: &str, n: i64) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
 }
 
-/// Makes a table for rows of some length, where it says `NAME`.
-pub const TABLE: &str = "CREATE TABLE NAME (id bigint PRIMARY KEY, text text NOT NULL)";
-
 macro_rules! runs {
     ($($tx:ty),+) => {$(
-        impl Runs for $tx {
+        impl BenchTx for $tx {
             async fn run(&mut self, statement: &str) -> Result<(), sqlx::Error> {
                 sqlx::query(sqlx::AssertSqlSafe(statement.to_owned())).execute(&mut **self).await.map(drop)
             }
@@ -80,7 +72,7 @@ runs!(malote::sqlite::Tx, malote::postgres::Tx);
 
 /// A store that can be made, and asked for a number.
 #[allow(async_fn_in_trait)]
-pub trait Place: ServiceStore<Tx: Runs> {
+pub trait BenchStore: ServiceStore<Tx: BenchTx> {
     /// Where fresh ones are made.
     type Home: ?Sized;
     const NAME: &'static str;
@@ -88,10 +80,14 @@ pub trait Place: ServiceStore<Tx: Runs> {
     async fn count(&self, query: &str) -> Fallible<i64>;
 
     /// Runs a statement in a transaction of its own.
-    async fn once(&self, statement: &str) -> Fallible<()> {
-        let mut tx = malote::Outbox::new("bench", self.clone()).begin().await?;
+    async fn execute(&self, statement: &str) -> Fallible<()> {
+        let mut tx = Outbox::new("bench", self.clone()).begin().await?;
         tx.run(statement).await?;
         Ok(tx.commit().await?)
+    }
+
+    async fn create_table(&self, name: &str) -> Fallible<()> {
+        self.execute(&format!("CREATE TABLE {name} (id bigint PRIMARY KEY, text text NOT NULL)")).await
     }
 
     /// Waits until a count has come to what is expected; returns when it had.
@@ -110,7 +106,7 @@ pub trait Place: ServiceStore<Tx: Runs> {
     }
 }
 
-impl Place for Sqlite {
+impl BenchStore for Sqlite {
     type Home = Path;
     const NAME: &'static str = "SQLite";
     async fn fresh(home: &Path, name: &str) -> Fallible<Self> {
@@ -125,24 +121,29 @@ impl Place for Sqlite {
     }
 }
 
-impl Place for Postgres {
+impl BenchStore for Postgres {
     type Home = PostgresAt;
     const NAME: &'static str = "PostgreSQL";
     async fn fresh(home: &PostgresAt, name: &str) -> Fallible<Self> {
         let (home, name) = (home.clone(), servers::unique(name));
         let url = tokio::task::spawn_blocking(move || home.create_database(&name)).await??;
-        let store = Postgres::connect(&url).await?;
-        store.migrate().await?;
-        Ok(store)
+        migrated(&url).await
     }
     async fn count(&self, query: &str) -> Fallible<i64> {
         Ok(sqlx::query_scalar(sqlx::AssertSqlSafe(query.to_owned())).fetch_one(self.pool()).await?)
     }
 }
 
+/// Connects to a new database, and makes malote's tables.
+pub async fn migrated(url: &str) -> Fallible<Postgres> {
+    let store = Postgres::connect(url).await?;
+    store.migrate().await?;
+    Ok(store)
+}
+
 /// A log of its own, in a folder that goes with it.
 pub async fn log(folder: &Path) -> Fallible<Arc<dyn Transport>> {
-    let log = Embedded::open(folder.join("log.db").to_str().ok_or("a path that is no text")?).await?;
+    let log = Embedded::open(folder.join("log.db")).await?;
     log.ensure(&["ping.v1".into(), "pong.v1".into()]).await?;
     Ok(Arc::new(log))
 }
@@ -155,7 +156,7 @@ pub struct Topic {
 
 impl Topic {
     pub async fn on(bootstrap: &str) -> Fallible<Self> {
-        let kafka = Kafka::builder(bootstrap).partitions(8).connect()?;
+        let kafka = Kafka::builder(bootstrap).partitions(PARTITIONS).connect()?;
         kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
         Ok(Self { bootstrap: bootstrap.to_owned(), kafka })
     }
@@ -179,26 +180,39 @@ impl Topic {
     }
 
     /// How long it takes from the first record after `before` to the last of so many.
-    pub async fn taking(&self, before: i64, rows: i64) -> Fallible<Duration> {
+    pub async fn time_for(&self, before: i64, rows: i64) -> Fallible<Duration> {
         let first = self.until(before + 1).await?;
         Ok(self.until(before + rows).await? - first)
     }
 }
 
-/// Writes pings to an outbox, in one transaction.
-pub async fn write<S: Place>(store: &S, pings: impl Iterator<Item = Ping>) -> Fallible<()> {
-    let mut tx = malote::Outbox::new("asker", store.clone()).begin().await?;
+/// Adds pings to a transaction's outbox.
+pub async fn append(tx: &mut impl Transaction, pings: impl IntoIterator<Item = Ping>) -> Fallible<()> {
     let mut sealed = Vec::new();
     for ping in pings {
         sealed.push(tx.sealer().seal(Message::of(&ping)?)?);
     }
     tx.append(sealed).await?;
-    Ok(tx.commit().await?)
+    Ok(())
 }
 
-/// Puts pings on a log past every outbox.
-pub async fn fill<S: Place>(log: &Arc<dyn Transport>, maker: &S, pings: impl Iterator<Item = Ping>) -> Fallible<()> {
-    let mut tx = malote::Outbox::new("maker", maker.clone()).begin().await?;
+/// Writes so many pings of a thousand keys to an outbox, `each` of them in one transaction.
+pub async fn write<S: BenchStore>(store: &S, rows: i64, each: i64) -> Fallible<()> {
+    for first in (0..rows).step_by(each as usize) {
+        let mut tx = Outbox::new("asker", store.clone()).begin().await?;
+        append(&mut tx, (first..first + each).map(|n| ping(n % 1_000, n))).await?;
+        tx.commit().await?;
+    }
+    Ok(())
+}
+
+/// Publishes pings directly, without an outbox.
+pub async fn fill<S: BenchStore>(
+    log: &Arc<dyn Transport>,
+    maker: &S,
+    pings: impl Iterator<Item = Ping>,
+) -> Fallible<()> {
+    let mut tx = Outbox::new("maker", maker.clone()).begin().await?;
     let mut publisher = log.publisher().await?;
     let mut batch = Vec::new();
     for ping in pings {
@@ -227,10 +241,7 @@ where
             Fallible::Ok(())
         });
     }
-    while let Some(done) = tasks.join_next().await {
-        done??;
-    }
-    Ok(())
+    tasks.join_all().await.into_iter().collect()
 }
 
 /// A runtime at work, until it is stopped.
