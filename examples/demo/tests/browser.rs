@@ -2,18 +2,12 @@
 //! first page, what is pending, the attempts, the reason and the act that helps; and the same by one command.
 #![allow(missing_docs)]
 
-#[path = "troubles/shop.rs"]
-mod shop;
+mod common;
 
-use malote::{
-    chain,
-    inspect::Inspect,
-    sqlite::{Embedded, Sqlite},
-    topology::Flow,
-};
+use common::{Client, break_service, console_services, until};
+use malote::sqlite::Embedded;
 use malote_console::{
     access::Access,
-    facts::Service,
     index::{Index, follow},
     pages::{self, Console},
 };
@@ -24,7 +18,6 @@ use malote_testkit::{
 };
 use orders::app::Name;
 use serde_json::{Value, json};
-use shop::Shop;
 use std::{
     collections::BTreeSet,
     fs,
@@ -34,16 +27,14 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 use support::settings::{from_env, read};
 use tokio_util::sync::CancellationToken;
 
-const LONG: Duration = Duration::from_secs(120);
-
-/// The processes: those that come to harm have one of their own.
+/// The processes: a service that is killed or frozen has its own.
 const PROCESSES: [&str; 4] = ["payment,fraud,order,inventory,shipping", "ledger", "billing", "notification"];
-const MOST: usize = 0;
+const EDGE: usize = 0;
 const LEDGER: usize = 1;
 
 const DOWN: &str = "its process has stopped or is frozen; the last one was";
@@ -78,8 +69,8 @@ async fn parts(names: &[&str], stop: &CancellationToken) -> (Vec<support::app::P
     let (payments, orders) = (from_env::<payments::config::Config>().unwrap(), from_env().unwrap());
     let mut parts = payments::parts(&payments).unwrap();
     parts.retain(|part| names.contains(&part.name));
-    let led: Vec<Name> = Name::ALL.into_iter().filter(|name| names.contains(&name.as_str())).collect();
-    parts.extend(orders::app::parts(&led, &orders, stop).await.unwrap().0);
+    let order_services: Vec<Name> = Name::ALL.into_iter().filter(|name| names.contains(&name.as_str())).collect();
+    parts.extend(orders::app::parts(&order_services, &orders, stop).await.unwrap().0);
     (parts, payments.common)
 }
 
@@ -88,7 +79,7 @@ struct Demonstration {
     fleet: Fleet,
     provider: Port,
     console: String,
-    shop: Shop,
+    client: Client,
     data: PathBuf,
     /// Whether the customers' notices take their time.
     webhook: Arc<AtomicBool>,
@@ -120,56 +111,45 @@ impl Demonstration {
         }
         let stop = CancellationToken::new();
         let console = console(&data, &stop).await;
-        let shop = Shop { http: reqwest::Client::new(), base: fleet.base(MOST) };
-        Some(Self { browser, fleet, provider, console, shop, data, webhook, stop, _folder: folder })
+        let client = Client::new(fleet.base(EDGE));
+        Some(Self { browser, fleet, provider, console, client, data, webhook, stop, _folder: folder })
     }
 
-    /// What `malote demo break` writes, and `malote demo mend` takes away.
-    fn fault(&self, service: &str, class: Option<&str>) {
-        let faults = self.data.join("faults");
-        fs::create_dir_all(&faults).unwrap();
-        match class {
-            Some(class) => fs::write(faults.join(service), class).unwrap(),
-            None => fs::remove_file(faults.join(service)).unwrap(),
-        }
+    fn fault(&self, service: &str, class: &str) {
+        break_service(&self.data, service, class);
+    }
+
+    fn mend(&self, service: &str) {
+        fs::remove_file(self.data.join("faults").join(service)).unwrap();
     }
 
     async fn provider(&self, faults: Value) {
         let url = format!("http://127.0.0.1:{}/faults", self.provider.number());
-        assert!(self.shop.http.put(url).json(&faults).send().await.unwrap().status().is_success());
+        assert!(self.client.http.put(url).json(&faults).send().await.unwrap().status().is_success());
     }
 
     /// Searches for an id on the first page, which is one press, and reads until all of this is there.
-    async fn finds(&mut self, trouble: &str, id: &str, says: &[&str]) {
-        let end = Instant::now() + LONG;
-        loop {
+    async fn finds(&mut self, trouble: &str, id: &str, expected: &[&str]) {
+        until(200, async || {
             self.browser.open(&self.console).await.unwrap();
             self.browser.eval("document.getElementById('q').focus()").await.unwrap();
             self.browser.write(id).await.unwrap();
             self.browser.enter().await.unwrap();
-            let text = self.browser.text().await.unwrap();
-            let missing: Vec<_> = says.iter().filter(|says| !text.contains(**says)).collect();
-            if missing.is_empty() {
-                break;
-            }
-            assert!(Instant::now() < end, "{trouble}: no {missing:?} in\n{text}\n{}", self.fleet.logs());
-            tokio::time::sleep(Duration::from_millis(200)).await; // between two looks
-        }
+            let found = contains_all(&self.browser.text().await.unwrap(), expected);
+            found.map_err(|missing| format!("{trouble}: {missing}\n{}", self.fleet.logs()))
+        })
+        .await;
         self.pictures(trouble).await;
     }
 
     /// Runs `malote` until it prints all of this.
-    async fn prints(&self, arguments: &[&str], says: &[&str]) {
-        let end = Instant::now() + LONG;
-        loop {
+    async fn prints(&self, arguments: &[&str], expected: &[&str]) {
+        until(200, async || {
             let output = malote().args(arguments).env("MALOTE_DATA", &self.data).output().unwrap();
-            let text = String::from_utf8_lossy(&output.stdout);
-            if says.iter().all(|says| text.contains(says)) {
-                return;
-            }
-            assert!(Instant::now() < end, "{arguments:?}: not all of {says:?} in {output:?}");
-            tokio::time::sleep(Duration::from_millis(200)).await; // between two looks
-        }
+            let found = contains_all(&String::from_utf8_lossy(&output.stdout), expected);
+            found.map_err(|missing| format!("{arguments:?}: {missing}\n{}", String::from_utf8_lossy(&output.stderr)))
+        })
+        .await;
     }
 
     /// Presses a button of the page, says why, and presses again.
@@ -193,6 +173,10 @@ impl Demonstration {
     }
 }
 
+fn contains_all(text: &str, expected: &[&str]) -> Result<(), String> {
+    expected.iter().find(|part| !text.contains(**part)).map_or(Ok(()), |part| Err(format!("no {part:?} in\n{text}")))
+}
+
 /// Takes the customers' notices, slowly where that is asked for.
 async fn webhook() -> (String, Arc<AtomicBool>) {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -207,7 +191,7 @@ async fn webhook() -> (String, Arc<AtomicBool>) {
     (url, is_slow)
 }
 
-/// The console of the services in a folder. It does not come to harm with them.
+/// The console of the services in a folder. It runs in this process, which is not killed.
 async fn console(data: &Path, stop: &CancellationToken) -> String {
     let payments = payments::parts(&read(|_| None).unwrap()).unwrap();
     let mut map = support::app::map(payments).await.unwrap();
@@ -220,27 +204,12 @@ async fn console(data: &Path, stop: &CancellationToken) -> String {
         flow.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
     let topics = topics.into_iter().collect();
     tokio::spawn(follow(index.clone(), Arc::new(log), topics, Duration::from_secs(3600), stop.clone()));
-    let services = services(data, &flow);
+    let services = console_services(data, &flow);
     let (access, token) = Access::inviting("ana");
     let listener = pages::listen(Some("127.0.0.1:0"), &access).await.unwrap();
     let address = listener.local_addr().unwrap();
     tokio::spawn(pages::serve(listener, Console::new(services, Some(index), flow, access), stop.clone()));
     format!("http://{address}/login?token={token}")
-}
-
-fn services(data: &Path, flow: &Flow) -> Vec<Service> {
-    let service = |name: &String| {
-        let place = data.join(format!("{name}.db")).to_string_lossy().into_owned();
-        let open = move || {
-            let place = place.clone();
-            let open = async move {
-                Ok(Arc::new(Sqlite::open(&place).await.map_err(|error| chain(&error))?) as Arc<dyn Inspect>)
-            };
-            Box::pin(open) as std::pin::Pin<Box<dyn Future<Output = _> + Send>>
-        };
-        Service::new(name, Box::new(open))
-    };
-    flow.services.iter().map(|of| service(&of.name)).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -253,9 +222,9 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.browser.follow("Log in").await.unwrap();
     demo.console = invitation.split("login").next().unwrap().to_owned();
 
-    let declined = demo.shop.order("tok_declined", "Rua das Flores 1").await;
-    let nowhere = demo.shop.order("tok_ok", "Nowhere 1").await;
-    let refund = demo.shop.order("tok_refund_fails", "Rua das Flores 1").await;
+    let declined = demo.client.order("tok_declined", "Rua das Flores 1").await;
+    let nowhere = demo.client.order("tok_ok", "Nowhere 1").await;
+    let refund = demo.client.order("tok_refund_fails", "Rua das Flores 1").await;
     demo.prints(&["show", &declined], &["ended", "the card was declined"]).await;
     demo.finds("declined-card", &declined, &["ended", "the card was declined"]).await;
     demo.prints(&["show", &nowhere], &["request delivery", "1 attempt", "nobody delivers there", "malote saga retry"])
@@ -267,44 +236,44 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.prints(&["show", &refund], &["capture payment", "takes no refunds", "malote saga skip"]).await;
     demo.finds("refused-refund", &refund, &["needs a person", "capture payment", "takes no refunds", "Skip"]).await;
 
-    demo.fault("notification", Some("transient"));
-    let untold = demo.shop.pay(5).await;
+    demo.fault("notification", "transient");
+    let untold = demo.client.pay(5).await;
     demo.prints(&["show", &untold], &["notification has been failing on", "so far", "malote retry"]).await;
     demo.finds("failing-notices", &untold, &["retrying", "notification: payment.settled.v1", "Retry now"]).await;
 
-    demo.fault("ledger", Some("transient"));
-    let waits = demo.shop.pay(1).await;
+    demo.fault("ledger", "transient");
+    let waits = demo.client.pay(1).await;
     demo.prints(&["show", &waits], &["ledger has been failing on", "for a while", "malote retry"]).await;
     demo.finds("failing-for-a-while", &waits, &["retrying", "ledger: payment.approved.v1", "Retry now"]).await;
     demo.prints(&["show", &waits], &["handled    payment.overdue.v1", "malote retry"]).await;
     demo.finds("passed-deadline", &waits, &["payment handled payment.overdue.v1"]).await;
     // for all services: the one that began the payment does not know what holds it up
     demo.prints(&["status"], &[&format!("malote show {waits}\n")]).await;
-    demo.fault("ledger", Some("final"));
-    let lost = demo.shop.pay(1).await;
+    demo.fault("ledger", "final");
+    let lost = demo.client.pay(1).await;
     demo.prints(&["show", &lost], &["ledger gave up on", "1 attempt", "for good", "malote dead redrive"]).await;
     demo.finds("failing-for-good", &lost, &["needs a person", "ledger: payment.approved.v1", "Redrive"]).await;
-    demo.fault("ledger", None);
+    demo.mend("ledger");
     demo.acts("Redrive").await;
     demo.finds("redriven", &lost, &["notification: payment.settled.v1"]).await;
 
-    demo.fault("order", Some("transient"));
-    let led = demo.shop.order("tok_ok", "Rua das Flores 1").await;
-    demo.prints(&["show", &led], &["order has been failing on stock.reserved.v1", "malote retry"]).await;
-    demo.finds("broken-coordinator", &led, &["retrying", "order: ", "Retry now"]).await;
-    demo.fault("order", None);
+    demo.fault("order", "transient");
+    let order = demo.client.order("tok_ok", "Rua das Flores 1").await;
+    demo.prints(&["show", &order], &["order has been failing on stock.reserved.v1", "malote retry"]).await;
+    demo.finds("broken-coordinator", &order, &["retrying", "order: ", "Retry now"]).await;
+    demo.mend("order");
 
     demo.provider(json!({"timeout_percent": 100, "mute_percent": 100})).await;
-    let silent = demo.shop.order("tok_ok", "Rua das Flores 1").await;
+    let silent = demo.client.order("tok_ok", "Rua das Flores 1").await;
     demo.prints(&["show", &silent], &["billing has been failing on payment.authorise.v1", "malote retry"]).await;
     demo.finds("silent-provider", &silent, &["retrying", "billing: payment.authorise.v1"]).await;
 
-    demo.fault("notification", None);
+    demo.mend("notification");
     if pictures().is_some() {
         slow_and_frozen(&mut demo).await;
     }
     demo.fleet.kill9(LEDGER);
-    let killed = demo.shop.pay(1).await;
+    let killed = demo.client.pay(1).await;
     demo.prints(&["show", &killed], &["ledger has not handled", DOWN, "restart"]).await;
     demo.finds("killed-process", &killed, &["ledger: payment.approved.v1", "not handled yet", DOWN]).await;
 
@@ -326,7 +295,7 @@ async fn slow_and_frozen(demo: &mut Demonstration) {
     demo.webhook.store(true, Ordering::Relaxed);
     let (mut charged, mut told) = (String::new(), String::new());
     for _ in 0..60 {
-        (charged, told) = (demo.shop.order("tok_ok", "Rua das Flores 1").await, demo.shop.pay(1).await);
+        (charged, told) = (demo.client.order("tok_ok", "Rua das Flores 1").await, demo.client.pay(1).await);
     }
     demo.prints(&["show", &charged], &["billing has not handled", "backlog of", "start more processes"]).await;
     demo.finds("slow-calls", &charged, &["billing: payment.", "it has a backlog of", "start more processes"]).await;
@@ -335,7 +304,7 @@ async fn slow_and_frozen(demo: &mut Demonstration) {
     demo.webhook.store(false, Ordering::Relaxed);
 
     demo.fleet.signal(LEDGER, "STOP");
-    let frozen = demo.shop.pay(1).await;
+    let frozen = demo.client.pay(1).await;
     demo.prints(&["show", &frozen], &["ledger has not handled", DOWN, "restart"]).await;
     demo.finds("frozen-process", &frozen, &["ledger: payment.approved.v1", "not handled yet", DOWN]).await;
     demo.fleet.signal(LEDGER, "CONT");
