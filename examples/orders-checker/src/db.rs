@@ -1,8 +1,9 @@
 //! One way to read a SQLite file and a PostgreSQL database: every column as text.
 
 use sqlx::{
-    AssertSqlSafe, Connection, PgConnection, Row, SqliteConnection, postgres::PgRow, sqlite::SqliteConnectOptions,
-    sqlite::SqliteRow,
+    AssertSqlSafe, Connection, PgConnection, Row, SqliteConnection,
+    postgres::PgRow,
+    sqlite::{SqliteConnectOptions, SqliteRow},
 };
 
 /// A database, to be read only.
@@ -16,11 +17,11 @@ pub enum Db {
 
 impl Db {
     /// Opens a path or a `postgres://` URL.
-    pub async fn open(place: &str) -> Result<Self, sqlx::Error> {
-        if place.starts_with("postgres") {
-            return Ok(Self::Postgres(PgConnection::connect(place).await?));
+    pub async fn open(location: &str) -> Result<Self, sqlx::Error> {
+        if location.starts_with("postgres") {
+            return Ok(Self::Postgres(PgConnection::connect(location).await?));
         }
-        let options = SqliteConnectOptions::new().filename(place).read_only(true);
+        let options = SqliteConnectOptions::new().filename(location).read_only(true);
         Ok(Self::Sqlite(SqliteConnection::connect_with(&options).await?))
     }
 
@@ -33,26 +34,18 @@ impl Db {
     ) -> Result<Vec<[String; N]>, sqlx::Error> {
         let columns = columns.map(|column| format!("coalesce(CAST({column} AS TEXT), '')")).join(", ");
         let query = format!("SELECT {columns} FROM {from}");
-        match self {
+        let texts: Vec<Vec<String>> = match self {
             Self::Sqlite(db) => {
-                let query = AssertSqlSafe(query.replace("malote.", "malote_"));
-                let rows: Vec<SqliteRow> = sqlx::query(query).fetch_all(db).await?;
-                rows.iter().map(|row| texts(|at| row.try_get(at))).collect()
+                let query = sqlx::query(AssertSqlSafe(query.replace("malote.", "malote_")));
+                query.try_map(|row: SqliteRow| (0..N).map(|at| row.try_get(at)).collect()).fetch_all(db).await?
             }
             Self::Postgres(db) => {
-                let rows: Vec<PgRow> = sqlx::query(AssertSqlSafe(query)).fetch_all(db).await?;
-                rows.iter().map(|row| texts(|at| row.try_get(at))).collect()
+                let query = sqlx::query(AssertSqlSafe(query));
+                query.try_map(|row: PgRow| (0..N).map(|at| row.try_get(at)).collect()).fetch_all(db).await?
             }
-        }
+        };
+        Ok(texts.into_iter().map(|row| row.try_into().expect("N columns were read")).collect())
     }
-}
-
-fn texts<const N: usize>(get: impl Fn(usize) -> Result<String, sqlx::Error>) -> Result<[String; N], sqlx::Error> {
-    let mut row = [const { String::new() }; N];
-    for (at, text) in row.iter_mut().enumerate() {
-        *text = get(at)?;
-    }
-    Ok(row)
 }
 
 /// A whole number that came as text.

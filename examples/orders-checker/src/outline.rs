@@ -1,4 +1,4 @@
-//! What is taken of the saga's definition: names, order, types; as the order service wrote it down.
+//! The saga's outline as the order service stored it: names, order and message types of the steps.
 
 use serde_json::Value;
 
@@ -18,7 +18,7 @@ pub struct Step {
     pub stage: u64,
     /// Up to here the saga may turn back by itself.
     pub pivot: bool,
-    /// What is said for it.
+    /// Its command.
     pub asks: Exchange,
     /// What undoes it.
     pub undone_by: Vec<Undo>,
@@ -27,7 +27,7 @@ pub struct Step {
 /// A compensation.
 #[derive(Clone, Debug)]
 pub struct Undo {
-    /// What is said.
+    /// Its command.
     pub asks: Exchange,
     /// Only when a person asks for it.
     pub on_request: bool,

@@ -5,7 +5,7 @@ use crate::{
     saga::Purchase,
 };
 use axum::{
-    http::{HeaderValue, StatusCode, header},
+    http::{StatusCode, header},
     response::{IntoResponse, Response},
 };
 use chrono::{DateTime, Utc};
@@ -16,7 +16,7 @@ use malote::{
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeSet;
-use support::text::unseen;
+use support::text::first_invisible;
 use uuid::Uuid;
 
 /// Most lines of an order.
@@ -48,20 +48,9 @@ pub struct Item {
     pub quantity: i64,
 }
 
-/// A request that may be written down, as far as can be said without a database.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Checked {
-    /// What, each item once.
-    pub lines: Vec<Line>,
-    /// The provider's token for the card.
-    pub card: String,
-    /// Where to.
-    pub address: String,
-}
-
 impl Request {
-    /// Says everything that is wrong with a request at once.
-    pub fn check(self) -> Result<Checked, Problem> {
+    /// Its lines; or all validation errors at once.
+    pub fn check(&self) -> Result<Vec<Line>, Problem> {
         let mut faults: Vec<(String, String)> = Vec::new();
         if !(1..=MAX_LINES).contains(&self.items.len()) {
             faults.push(("items".into(), format!("has {} lines, and must have 1 to {MAX_LINES}", self.items.len())));
@@ -83,20 +72,17 @@ impl Request {
         if let Some(fault) = address_fault(&self.address) {
             faults.push(("address".into(), fault));
         }
-        match faults.is_empty() {
-            true => {
-                let lines = self.items.into_iter().map(|Item { sku, quantity }| Line { sku, quantity }).collect();
-                Ok(Checked { lines, card: self.card, address: self.address })
-            }
-            false => Err(invalid(&faults)),
+        if !faults.is_empty() {
+            return Err(invalid(&faults));
         }
+        Ok(self.items.iter().map(|item| Line { sku: item.sku.clone(), quantity: item.quantity }).collect())
     }
 }
 
 fn invalid(faults: &[(String, String)]) -> Problem {
-    let said: Vec<_> = faults.iter().map(|(field, fault)| format!("`{field}` {fault}")).collect();
+    let details: Vec<_> = faults.iter().map(|(field, fault)| format!("`{field}` {fault}")).collect();
     let errors: Vec<_> = faults.iter().map(|(field, fault)| json!({"field": field, "detail": fault})).collect();
-    let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{}.", said.join("; ")));
+    let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{}.", details.join("; ")));
     problem.kind("urn:orders:problem:invalid-order").title("Invalid order").with("errors", errors)
 }
 
@@ -119,42 +105,19 @@ pub fn amount(lines: &[Line], prices: &[Option<i64>]) -> Result<i64, Problem> {
 /// The answer to an order that was written down: 202, with where to ask for its end.
 pub fn accepted(id: Uuid) -> Response {
     let body = json!({"id": id, "outcome": "IN_PROGRESS", "now": "the order is being written down"});
-    let mut answer = (StatusCode::ACCEPTED, Body(body)).into_response();
-    if let Ok(location) = HeaderValue::try_from(format!("/orders/{id}")) {
-        answer.headers_mut().insert(header::LOCATION, location);
-    }
-    answer
-}
-
-/// An order's row.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stands {
-    /// The order.
-    pub id: Uuid,
-    /// PENDING, CONFIRMED, REJECTED, CANCELLED or WITHDRAWN.
-    pub status: String,
-    /// Why it came to nothing, as a code.
-    pub reason: Option<String>,
-    /// Whole minor units.
-    pub amount: i64,
-    /// What was ordered.
-    pub items: Vec<Line>,
-    /// When.
-    pub created_at: DateTime<Utc>,
-    /// When it changed last, or its saga.
-    pub changed_at: DateTime<Utc>,
+    (StatusCode::ACCEPTED, [(header::LOCATION, format!("/orders/{id}"))], Body(body)).into_response()
 }
 
 /// What a client learns of an order.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Ordered {
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct OrderView {
     /// The order.
     pub id: Uuid,
     /// IN_PROGRESS, CONFIRMED, REJECTED, CANCELLED, WITHDRAWN, REFUNDED, NEEDS_ATTENTION, ABANDONED.
     pub outcome: &'static str,
     /// What is true now, in words.
     pub now: String,
-    /// Why it came to nothing, as a code.
+    /// Why it failed, as a code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// Whole minor units.
@@ -167,8 +130,9 @@ pub struct Ordered {
     pub created_at: DateTime<Utc>,
     /// When anything of this changed last.
     pub changed_at: DateTime<Utc>,
+    /// The row's own: PENDING, CONFIRMED, REJECTED, CANCELLED or WITHDRAWN.
     #[serde(skip)]
-    status: String,
+    pub status: String,
 }
 
 /// A step of an order.
@@ -185,19 +149,16 @@ pub struct Step {
     pub reason: Option<String>,
 }
 
-impl Ordered {
-    /// An order by its row and its saga, while that is kept.
-    pub fn new(row: Stands, saga: Option<&Instance<Purchase>>, outline: Option<&Outline>) -> Self {
-        let Stands { id, status, reason, amount, items, created_at, changed_at } = row;
-        let outcome = outcome(&status, saga.map(|saga| (saga.status, saga.state.refunded)));
+impl OrderView {
+    /// Derives outcome, words and steps from the row's status and from the saga, while that is retained.
+    pub fn with_progress(self, saga: Option<&Instance<Purchase>>, outline: Option<&Outline>) -> Self {
+        let outcome = outcome(&self.status, saga.map(|saga| (saga.status, saga.state.refunded)));
         let steps = saga.map_or_else(Vec::new, |saga| steps(saga, outline));
-        let now = now(outcome, &status, saga);
-        Self { id, outcome, now, reason, amount, items, steps, created_at, changed_at, status }
+        Self { outcome, now: now(outcome, &self.status, saga), steps, ..self }
     }
 
-    /// What to say to a customer who wants to call it off and cannot any more, or need not: it is being
-    /// called off, or has come to nothing.
-    pub fn too_late(&self) -> Result<Option<Response>, Problem> {
+    /// The answer to a cancellation that is too late or has happened already; nothing if the order can be cancelled.
+    pub fn cannot_cancel(&self) -> Result<Option<Response>, Problem> {
         let conflict = |detail: &str| Err(Problem::new(StatusCode::CONFLICT, detail.to_owned()));
         let paying = self.steps.iter().any(|step| step.step == "capture payment" && step.state != "waiting");
         match (self.status.as_str(), self.outcome) {
@@ -210,7 +171,7 @@ impl Ordered {
         }
     }
 
-    /// The answer to a customer whose order is being called off.
+    /// The answer to a customer whose order is being cancelled.
     pub fn cancelling(self) -> Response {
         (StatusCode::ACCEPTED, Body(self)).into_response()
     }
@@ -281,8 +242,8 @@ fn steps(saga: &Instance<Purchase>, outline: Option<&Outline>) -> Vec<Step> {
     reached.chain(to_come).collect()
 }
 
-/// What a customer is told: a subject and a text.
-pub fn letter(order: Uuid, about: About) -> (&'static str, String) {
+/// A notice's subject and body.
+pub fn notice_text(order: Uuid, about: About) -> (&'static str, String) {
     let (subject, text) = match about {
         About::Confirmed => ("Your order is confirmed", "is paid and confirmed; we are having it delivered"),
         About::Rejected => ("Your order was not accepted", "was not accepted: the payment was refused"),
@@ -310,8 +271,8 @@ pub fn unknown_order(id: Uuid) -> Problem {
 
 fn address_fault(address: &str) -> Option<String> {
     let length = address.chars().count();
-    match unseen(address) {
-        Some(unseen) => Some(format!("holds the control character {unseen}, which nobody can see: leave it out")),
+    match first_invisible(address) {
+        Some(code) => Some(format!("holds the control character {code}, which nobody can see: leave it out")),
         None if address.trim().is_empty() || length > MAX_ADDRESS => {
             Some(format!("has {length} characters, and must be one line of 1 to {MAX_ADDRESS}, not all white space"))
         }
@@ -342,17 +303,18 @@ mod tests {
         };
         let problem = bad.check().expect_err("refused");
         assert_eq!(problem.status(), 422);
-        for said in ["`items[0].quantity` is 0", "`items[1].quantity` is 1001", "a second time", "`card`", "`address`"]
+        for expected in
+            ["`items[0].quantity` is 0", "`items[1].quantity` is 1001", "a second time", "`card`", "`address`"]
         {
-            assert!(problem.detail().contains(said), "{}", problem.detail());
+            assert!(problem.detail().contains(expected), "{}", problem.detail());
         }
     }
 
     #[test]
     fn an_address_is_one_line_that_can_be_seen() {
-        for said in ['\n', '\u{1b}', '\u{7f}', '\u{202e}', '\u{200b}', '\u{2066}', '\u{feff}', '\u{2028}'] {
-            let fault = address_fault(&format!("Rua das {said}Flores")).expect("refused");
-            assert!(fault.contains(&format!("U+{:04X}", u32::from(said))), "{fault}");
+        for expected in ['\n', '\u{1b}', '\u{7f}', '\u{202e}', '\u{200b}', '\u{2066}', '\u{feff}', '\u{2028}'] {
+            let fault = address_fault(&format!("Rua das {expected}Flores")).expect("refused");
+            assert!(fault.contains(&format!("U+{:04X}", u32::from(expected))), "{fault}");
         }
         for address in ["", "   ", &"x".repeat(201)] {
             assert!(address_fault(address).is_some_and(|fault| fault.contains("1 to 200")), "{address:?}");
@@ -396,7 +358,7 @@ mod tests {
     #[test]
     fn the_outcome_is_the_truth_about_the_row_and_the_saga() {
         let is = |status| Some((status, false));
-        for (status, saga, said) in [
+        for (status, saga, expected) in [
             ("PENDING", is(Status::Running), "IN_PROGRESS"),
             ("CONFIRMED", is(Status::Running), "CONFIRMED"),
             ("CONFIRMED", is(Status::Completed), "CONFIRMED"),
@@ -411,7 +373,7 @@ mod tests {
             ("WITHDRAWN", None, "WITHDRAWN"),
             ("CONFIRMED", None, "CONFIRMED"),
         ] {
-            assert_eq!(outcome(status, saga), said, "{status} {saga:?}");
+            assert_eq!(outcome(status, saga), expected, "{status} {saga:?}");
         }
     }
 }

@@ -1,15 +1,15 @@
 //! The services as parts of a program.
 
 use crate::{config::Config, provider::Provider, saga::Waits, sqlite};
-use ::provider::{Book, router, serve};
-use malote::{chain, topology::Map};
+use ::provider::{Book, serve};
+use malote::topology::Map;
 use std::time::Duration;
 use support::{
     Invalid, Result,
     app::{Part, listen, make_folder},
     database::unusable,
     mailbox::Mailbox,
-    settings::read,
+    settings::from_pairs,
 };
 use tokio_util::sync::CancellationToken;
 
@@ -41,10 +41,10 @@ impl Name {
     }
 }
 
-/// What the services are given beside what all services are given.
+/// What these services need beyond the common `Kit`.
 #[derive(Clone)]
 pub struct Setup {
-    /// The way to the payment provider.
+    /// The payment provider's client.
     pub provider: Provider,
     /// How long a reservation of stock lasts.
     pub reservation: Duration,
@@ -59,12 +59,13 @@ pub struct Setup {
 pub async fn parts(names: &[Name], config: &Config, stop: &CancellationToken) -> Result<(Vec<Part>, String)> {
     let url = match &config.provider {
         Some(url) => url.clone(),
-        None if names.contains(&Name::Billing) => provider_inside(config, stop).await?,
+        None if names.contains(&Name::Billing) => embedded_provider(config, stop).await?,
         None => "http://127.0.0.1:8090".into(), // of no use to the others
     };
     let invalid = |why: String| Invalid::new("MALOTE_PROVIDER", why);
     let address = reqwest::Url::parse(&url).map_err(|error| invalid(error.to_string()))?;
-    let provider = Provider::new(address, config.patience).map_err(|error| invalid(error.without_url().to_string()))?;
+    let provider =
+        Provider::new(address, config.provider_timeout).map_err(|error| invalid(error.without_url().to_string()))?;
     let setup = Setup {
         provider,
         reservation: config.reservation,
@@ -82,7 +83,7 @@ pub async fn parts(names: &[Name], config: &Config, stop: &CancellationToken) ->
 }
 
 /// A provider for demonstrations: real HTTP, but in this process. Its address.
-async fn provider_inside(config: &Config, stop: &CancellationToken) -> Result<String> {
+async fn embedded_provider(config: &Config, stop: &CancellationToken) -> Result<String> {
     let data = &config.common.data;
     make_folder(data)?;
     let path = data.join("provider.db");
@@ -91,10 +92,7 @@ async fn provider_inside(config: &Config, stop: &CancellationToken) -> Result<St
     let address = listener.local_addr()?;
     let stop = stop.clone();
     tokio::spawn(async move {
-        let routes = router(::provider::Provider::new(book.clone()));
-        if let Err(error) = serve(listener, routes, stop).await {
-            tracing::error!("the provider has ended: {}", chain(&error));
-        }
+        serve(listener, book.clone(), stop).await;
         book.close().await;
     });
     Ok(format!("http://{address}"))
@@ -102,8 +100,8 @@ async fn provider_inside(config: &Config, stop: &CancellationToken) -> Result<St
 
 /// The map of all four services, as their handlers and the saga declare it.
 pub async fn map() -> Result<Map> {
-    // nobody is asked there
-    let config = read(|name| (name == "MALOTE_PROVIDER").then(|| "http://127.0.0.1:9".into()))?;
+    // never called
+    let config = from_pairs(&[("MALOTE_PROVIDER", "http://127.0.0.1:9")])?;
     let (parts, _) = parts(&Name::ALL, &config, &CancellationToken::new()).await?;
     support::app::map(parts).await
 }

@@ -8,7 +8,7 @@ use support::settings::{Common, milliseconds};
 /// Every setting.
 #[derive(Args, Clone)]
 pub struct Config {
-    /// What all programs are told.
+    /// The settings of all programs.
     #[command(flatten)]
     pub common: Common,
     /// Where the payment provider is, as http://…; one in this process unless set, with its book in $MALOTE_DATA
@@ -19,7 +19,7 @@ pub struct Config {
     pub provider_http: String,
     /// How many milliseconds one call to the provider may take
     #[arg(long = "MALOTE_PROVIDER_MS", default_value = "5000", value_parser = milliseconds(1..))]
-    pub patience: Duration,
+    pub provider_timeout: Duration,
     /// How many milliseconds stock is set aside for an order that is not paid
     #[arg(long = "MALOTE_RESERVATION_MS", default_value = "900000", value_parser = milliseconds(1..))]
     pub reservation: Duration,
@@ -54,15 +54,11 @@ fn http(text: &str) -> Result<String, &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn read(variables: &[(&str, &str)]) -> support::Result<Config> {
-        let found = |name: &str| variables.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned());
-        support::settings::read(found)
-    }
+    use support::settings::from_pairs;
 
     #[test]
     fn nothing_need_be_set() {
-        let config = read(&[]).expect("fine");
+        let config = from_pairs::<Config>(&[]).expect("fine");
         assert_eq!((&config.provider, config.waits()), (&None, Waits::default()));
     }
 
@@ -77,7 +73,7 @@ mod tests {
             ("MALOTE_PAYMENT_ANSWER_MS", "x"),
             ("MALOTE_PAYMENT_ASKS", "0"),
         ] {
-            let Err(error) = read(&[(name, value)]) else { panic!("{name}={value} was taken") };
+            let Err(error) = from_pairs::<Config>(&[(name, value)]) else { panic!("{name}={value} was taken") };
             assert!(error.to_string().starts_with(&format!("{name}: ")), "{error}");
         }
     }

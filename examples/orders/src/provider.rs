@@ -1,8 +1,7 @@
-//! The way to the outside payment provider.
+//! The client of the outside payment provider.
 //!
-//! A call has a key, the operation's, and may be made again at will. When no answer comes, the provider is
-//! asked what became of the key; when it does not say so either, the call is made again later. Only an
-//! answer is an answer.
+//! Each call has the idempotency key of the saga's operation. When no answer comes, the key is looked up; when that fails
+//! too, the call is retried later. A timeout is never taken for a refusal.
 
 use malote::{Failure, IdempotencyKey, Outcome};
 use serde::Deserialize;
@@ -18,7 +17,7 @@ pub struct Provider {
 
 /// A definite answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Said {
+pub enum Reply {
     /// It was done.
     Done(Done),
     /// It was not, and will not be.
@@ -44,7 +43,7 @@ pub struct Done {
 
 /// What became of a key.
 #[derive(Deserialize)]
-struct Became {
+struct Operation {
     state: String,
     #[serde(default)]
     status: u16,
@@ -54,74 +53,71 @@ struct Became {
 
 impl Provider {
     /// At an `http://` address; a call may take so long.
-    pub fn new(url: reqwest::Url, patience: Duration) -> Result<Self, reqwest::Error> {
+    pub fn new(url: reqwest::Url, timeout: Duration) -> Result<Self, reqwest::Error> {
         // a redirect would turn a POST into a GET, whose answer is none to it
-        let client = reqwest::Client::builder().timeout(patience).redirect(reqwest::redirect::Policy::none());
+        let client = reqwest::Client::builder().timeout(timeout).redirect(reqwest::redirect::Policy::none());
         Ok(Self { client: client.build()?, url })
     }
 
-    /// Has an amount held on a card.
-    pub async fn authorise(&self, key: &IdempotencyKey, order: &str, amount: i64, card: &str) -> Outcome<Said> {
+    /// Holds an amount on a card.
+    pub async fn authorise(&self, key: &IdempotencyKey, order: &str, amount: i64, card: &str) -> Outcome<Reply> {
         self.call("authorisations", key, json!({"reference": order, "amount": amount, "card": card})).await
     }
 
     /// Takes what is held.
-    pub async fn capture(&self, key: &IdempotencyKey, authorisation: &str, amount: i64) -> Outcome<Said> {
+    pub async fn capture(&self, key: &IdempotencyKey, authorisation: &str, amount: i64) -> Outcome<Reply> {
         self.call("captures", key, json!({"authorisation": authorisation, "amount": amount})).await
     }
 
-    /// Lets go what was authorised under the key `undone`, if anything was; then nothing ever will be.
-    pub async fn void(&self, key: &IdempotencyKey, undone: &IdempotencyKey) -> Outcome<Said> {
+    /// Voids the authorisation with the key `undone`; if that has not arrived yet, it will be refused.
+    pub async fn void(&self, key: &IdempotencyKey, undone: &IdempotencyKey) -> Outcome<Reply> {
         self.call("voids", key, json!({"operation": undone.0})).await
     }
 
-    /// Gives back what was captured under the key `undone`, if anything was; then nothing ever will be.
-    pub async fn refund(&self, key: &IdempotencyKey, undone: &IdempotencyKey) -> Outcome<Said> {
+    /// Refunds the capture with the key `undone`; if that has not arrived yet, it will be refused.
+    pub async fn refund(&self, key: &IdempotencyKey, undone: &IdempotencyKey) -> Outcome<Reply> {
         self.call("refunds", key, json!({"operation": undone.0})).await
     }
 
-    async fn call(&self, path: &str, key: &IdempotencyKey, body: Value) -> Outcome<Said> {
+    async fn call(&self, path: &str, key: &IdempotencyKey, body: Value) -> Outcome<Reply> {
         let mut url = self.url.clone();
         url.set_path(path);
-        let sent = self.client.post(url).header("Idempotency-Key", key.quoted()).json(&body).send().await;
-        let answer = match sent {
-            Ok(answer) => {
-                let status = answer.status().as_u16();
-                answer.json().await.map(|body| (status, body))
-            }
-            Err(silence) => Err(silence),
+        let request = self.client.post(url).header("Idempotency-Key", key.quoted()).json(&body);
+        let answer = async {
+            let answer = request.send().await?;
+            reqwest::Result::Ok((answer.status().as_u16(), answer.json().await?))
         };
-        match answer {
-            Ok((status, body)) => said(status, body),
+        match answer.await {
+            Ok((status, body)) => reply(status, body),
             // the address may hold a secret
-            Err(silence) => self.became(key, &silence.without_url().to_string()).await,
+            Err(error) => self.look_up(key, &error.without_url().to_string()).await,
         }
     }
 
     /// Asks what became of a key that was not answered.
-    async fn became(&self, key: &IdempotencyKey, silence: &str) -> Outcome<Said> {
+    async fn look_up(&self, key: &IdempotencyKey, error: &str) -> Outcome<Reply> {
         let mut url = self.url.clone();
         url.set_path("operations");
-        let unknown = || Failure::retry(format!("the provider does not answer ({silence})"));
+        let unknown = || Failure::retry(format!("the provider does not answer ({error})"));
         let found = self.client.get(url).query(&[("key", &key.0)]).send().await.map_err(|_| unknown())?;
-        let became: Became = found.json().await.map_err(|_| unknown())?;
-        match became.state.as_str() {
-            "done" => said(became.status, became.answer),
-            "called off" => Ok(Said::Refused { code: "CALLED_OFF".into(), why: "it was undone before".into() }),
-            state => Err(Failure::retry(format!("the provider did not answer ({silence}), and says: {state}"))),
+        let operation: Operation = found.json().await.map_err(|_| unknown())?;
+        match operation.state.as_str() {
+            "done" => reply(operation.status, operation.answer),
+            "called off" => Ok(Reply::Refused { code: "CALLED_OFF".into(), why: "it was undone before".into() }),
+            state => Err(Failure::retry(format!("the provider did not answer ({error}), and says: {state}"))),
         }
     }
 }
 
-fn said(status: u16, body: Value) -> Outcome<Said> {
+fn reply(status: u16, body: Value) -> Outcome<Reply> {
     let text = |name: &str| body[name].as_str().unwrap_or_default().to_owned();
     match status {
         201 => match Done::deserialize(&body) {
-            Ok(done) => Ok(Said::Done(done)),
+            Ok(done) => Ok(Reply::Done(done)),
             Err(error) => Err(Failure::reject(format!("the provider's answer cannot be read: {error}"))),
         },
-        402 | 410 => Ok(Said::Refused { code: text("code"), why: text("detail") }),
-        422 if text("code") != "KEY_REUSED" => Ok(Said::Refused { code: text("code"), why: text("detail") }),
+        402 | 410 => Ok(Reply::Refused { code: text("code"), why: text("detail") }),
+        422 if text("code") != "KEY_REUSED" => Ok(Reply::Refused { code: text("code"), why: text("detail") }),
         400..=499 if !matches!(status, 408 | 409 | 425 | 429) => {
             Err(Failure::reject(format!("the provider answers {status} {}", text("code"))))
         }
@@ -144,7 +140,7 @@ mod tests {
         let url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
         tokio::spawn(async move { axum::serve(listener, routes).await });
         let provider = Provider::new(url, Duration::from_secs(10)).unwrap();
-        let said = provider.authorise(&IdempotencyKey("k".into()), "o1", 100, "tok_ok").await;
-        assert!(matches!(said, Err(Failure::Retry(_))), "{:?}", said.is_ok());
+        let reply = provider.authorise(&IdempotencyKey("k".into()), "o1", 100, "tok_ok").await;
+        assert!(matches!(reply, Err(Failure::Retry(_))), "{:?}", reply.is_ok());
     }
 }

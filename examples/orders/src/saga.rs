@@ -12,8 +12,8 @@ use uuid::Uuid;
 /// Its name.
 pub const NAME: &str = "place-order";
 
-/// What the steps know of each other.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// The saga's state.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Purchase {
     /// The order; the saga's id, too.
     pub order: Uuid,
@@ -36,26 +36,14 @@ pub struct Purchase {
     /// Whether the money was given back: said by billing, or by a person who saw to it.
     #[serde(default)]
     pub refunded: bool,
-    /// How it comes to nothing, as far as a service said so.
+    /// How it fails, once a service has refused.
     pub ending: Option<(Ending, Reason)>,
 }
 
 impl Purchase {
     /// Of an order that was just placed.
     pub fn new(order: Uuid, lines: Vec<Line>, amount: i64, card: String, address: String) -> Self {
-        Self {
-            order,
-            lines,
-            amount,
-            card,
-            address,
-            reservation: 0,
-            authorisation: String::new(),
-            payment: 0,
-            dispatched: false,
-            refunded: false,
-            ending: None,
-        }
+        Self { order, lines, amount, card, address, ..Self::default() }
     }
 }
 

@@ -1,95 +1,84 @@
-//! Judges what the payment services left behind.
+//! Checks the invariants of what the payment services left behind.
 //!
 //! It reads their databases with plain SQL and their topics record by record, and depends on
-//! nothing that they are built with: a mistake of theirs cannot excuse itself here.
+//! nothing that they are built with, so a bug of theirs cannot hide here.
 
-mod books;
+mod snapshot;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use topics::{Event, Violations};
 
-pub use books::Books;
-pub use topics::{Topics, read_kafka};
+pub use snapshot::{Snapshot, unfinished};
+pub use topics::{Topics, read_kafka, read_log};
 
-/// Said of a payment that has no outcome in time, which may happen to any that waits for a service
-/// that was killed; it leads to nothing.
+/// Any payment that waits for a killed service may become overdue; the event causes no other.
 const OVERDUE: &str = "payment.overdue.v1";
 
-/// Everything that is wrong, in words; empty when all is well. `accepted` are the ids of the payments
-/// whose acceptance a client has seen, each with the key it was sent under.
-pub fn judge(accepted: &BTreeMap<String, String>, books: &Books, topics: &Topics) -> Vec<String> {
-    let mut wrong = Vec::new();
-    let mut check = |holds: bool, what: String| {
-        if !holds {
-            wrong.push(what);
-        }
-    };
-    for (key, id) in accepted {
-        check(books.payments.contains_key(id), format!("payment {id}, accepted under key {key}, does not exist"));
-    }
-    check(
-        books.payments.len() == accepted.len(),
-        format!("{} keys were accepted, {} payments exist", accepted.len(), books.payments.len()),
-    );
-    for (id, status) in &books.payments {
-        let approved = books.decisions.get(id);
-        let entries = books.entries.get(id).map_or(&[][..], Vec::as_slice);
-        let expected = match (status.as_str(), approved) {
-            ("SETTLED", Some(true)) => 2,
-            ("FAILED", Some(true)) | ("REJECTED", Some(false)) => 0,
-            _ => {
-                check(false, format!("payment {id} is {status}, fraud said {approved:?}"));
-                continue;
-            }
-        };
-        check(entries.len() == expected, format!("payment {id} is {status} and has {} entries", entries.len()));
-        check(entries.iter().sum::<i64>() == 0, format!("the entries of payment {id} do not sum to zero: {entries:?}"));
-        let notices = books.notices.get(id).copied().unwrap_or(0);
-        check(notices == 1, format!("payment {id} is {status} and has {notices} notifications"));
-    }
-    check(books.refused == 0, format!("{} payments were told a second outcome", books.refused));
-    for (name, [opening, balance, moved]) in &books.accounts {
-        check(opening + moved == *balance, format!("account {name}: {opening} and {moved} do not make {balance}"));
-    }
-    let sums = |at: usize| books.accounts.values().map(|a| a[at]).sum::<i64>();
-    check(sums(0) == sums(1), format!("money was made or lost: {} became {}", sums(0), sums(1)));
-    check(books.dead.is_empty(), format!("set aside: {:?}", books.dead));
-    events(books, topics, &mut check);
-    wrong
+/// The invariants that do not hold, in words. `accepted` has the payment's id for each key that a client saw accepted.
+pub fn check(accepted: &[String], db: &Snapshot, topics: &Topics) -> Vec<String> {
+    let mut violations = Violations::default();
+    let mut accepted = Vec::from_iter(accepted);
+    accepted.sort();
+    violations.check(db.payments.keys().eq(accepted.iter().copied()), || {
+        format!("the {} payments are not those of the {} accepted keys", db.payments.len(), accepted.len())
+    });
+    outcomes(db, &mut violations);
+    money(db, &mut violations);
+    causation(db, topics, &mut violations);
+    topics.check(&db.outbox, &mut violations);
+    violations.check(db.dead.is_empty(), || format!("dead letters: {:?}", db.dead));
+    violations.0
 }
 
-/// What was written to an outbox and what is on the topics are the same, each once after removing
-/// duplicates, and the events of a payment lead to each other.
-fn events(books: &Books, topics: &Topics, check: &mut impl FnMut(bool, String)) {
-    let on_topics: BTreeSet<&String> = topics.first.keys().collect();
-    let written: BTreeSet<&String> = books.outbox.iter().collect();
-    let lost: Vec<_> = written.difference(&on_topics).collect();
-    let phantom: Vec<_> = on_topics.difference(&written).collect();
-    check(lost.is_empty(), format!("{} events were written and never published: {lost:?}", lost.len()));
-    check(phantom.is_empty(), format!("{} events were published and never written: {phantom:?}", phantom.len()));
-    let mut per_payment: BTreeMap<&str, Vec<(&str, &topics::Seen)>> = BTreeMap::new();
-    for (id, seen) in topics.first.iter().filter(|(_, seen)| seen.kind != OVERDUE) {
-        per_payment.entry(&seen.key).or_default().push((id, seen));
+/// Each payment has ended once, and all four services agree on how.
+fn outcomes(db: &Snapshot, violations: &mut Violations) {
+    for (id, status) in &db.payments {
+        let (approved, notices) = (db.decisions.get(id), db.notices.get(id));
+        let entries = db.entries.get(id).map_or(0, Vec::len);
+        let agree = matches!(
+            (status.as_str(), approved, entries),
+            ("SETTLED", Some(true), 2) | ("FAILED", Some(true), 0) | ("REJECTED", Some(false), 0)
+        );
+        violations.check(agree && notices == Some(&1), || {
+            format!("payment {id} is {status}: approved {approved:?}, {entries} entries, {notices:?} notifications")
+        });
     }
-    for (payment, status) in &books.payments {
-        let events = per_payment.get(payment.as_str()).map_or(&[][..], Vec::as_slice);
-        let of = |kind: &str| events.iter().filter(|(_, seen)| seen.kind == kind).collect::<Vec<_>>();
+    for id in db.decisions.keys().chain(db.entries.keys()).chain(db.notices.keys()) {
+        violations.check(db.payments.contains_key(id), || format!("nobody made the payment {id}"));
+    }
+    violations.check(db.refused.is_empty(), || format!("a second outcome came for {:?}", db.refused));
+}
+
+/// Each payment's entries sum to zero, and they explain each balance: no money came or went.
+fn money(db: &Snapshot, violations: &mut Violations) {
+    for (id, entries) in &db.entries {
+        violations.check(entries.iter().sum::<i64>() == 0, || format!("payment {id} has the entries {entries:?}"));
+    }
+    for (name, opening, balance, moved) in &db.accounts {
+        violations.check(opening + moved == *balance, || format!("{name}: {opening} and {moved} make no {balance}"));
+    }
+    let made: i64 = db.accounts.iter().map(|(_, opening, balance, _)| balance - opening).sum();
+    violations.check(made == 0, || format!("the sum of all balances has changed by {made}"));
+}
+
+/// Each payment has the events that its status implies, once, and each was caused by the one before.
+fn causation(db: &Snapshot, topics: &Topics, violations: &mut Violations) {
+    let mut by_payment: BTreeMap<&String, Vec<(&String, &Event)>> = BTreeMap::new();
+    for (id, event) in topics.first.iter().filter(|(_, event)| event.kind != OVERDUE) {
+        by_payment.entry(&event.key).or_default().push((id, event));
+    }
+    for (payment, status) in &db.payments {
+        let events = by_payment.remove(payment).unwrap_or_default();
         let chain: &[&str] = match status.as_str() {
             "SETTLED" => &["payment.received.v1", "payment.approved.v1", "payment.settled.v1"],
             "FAILED" => &["payment.received.v1", "payment.approved.v1", "payment.failed.v1"],
             _ => &["payment.received.v1", "payment.rejected.v1"],
         };
-        check(events.len() == chain.len(), format!("payment {payment} is {status} after {} events", events.len()));
-        let mut before: Option<&str> = None;
-        for kind in chain {
-            let [(id, seen)] = of(kind)[..] else {
-                check(false, format!("payment {payment} is {status} and has {} events {kind}", of(kind).len()));
-                break;
-            };
-            check(seen.cause.as_deref() == before, format!("{kind} of payment {payment} was not caused by {before:?}"));
-            before = Some(id);
-        }
-    }
-    for (at, partitions) in &topics.partitions_of_key {
-        check(partitions.len() == 1, format!("{at:?} lies in partitions {partitions:?}"));
+        let last = chain.iter().try_fold(None, |cause, kind| {
+            let (id, _) = events.iter().find(|(_, event)| event.kind == *kind && event.cause.as_ref() == cause)?;
+            Some(Some(*id))
+        });
+        let is_chain = last.is_some() && events.len() == chain.len();
+        violations.check(is_chain, || format!("payment {payment} is {status} after {events:?}"));
     }
 }

@@ -1,4 +1,4 @@
-//! The ways out: how a notice reaches a person or a program.
+//! Channels: how a notice reaches a person or a program.
 //!
 //! Each carries the notice's key, so that whoever receives it recognises a repeat: as the file's name in the mailbox, as
 //! the Message-ID of a mail, as the `Idempotency-Key` of a webhook.
@@ -14,7 +14,7 @@ use support::{Invalid, Result, mailbox::Mailbox, settings::address};
 use uuid::Uuid;
 
 /// How long the other side may take.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Where notices go. A webhook's address may be secret, so there is no `Debug`.
 #[derive(Args, Clone)]
@@ -44,10 +44,10 @@ fn mail(setting: &str, address: &str) -> Result<message::Mailbox, Invalid> {
     address.parse().map_err(|_| Invalid::new(setting, "a mail address is expected"))
 }
 
-/// What is told about a payment that has ended.
+/// The message about a payment that has ended.
 #[derive(Serialize)]
 pub struct Notice {
-    /// The same for every attempt to tell it.
+    /// The same for every attempt to send it.
     #[serde(skip)]
     pub key: IdempotencyKey,
     /// The payment.
@@ -61,9 +61,15 @@ pub struct Notice {
 }
 
 impl Notice {
-    /// A payment's outcome in words, and why it came to nothing, if it did.
-    pub fn new(key: IdempotencyKey, event: &'static str, of: &Payment, outcome: &str, reason: Option<&str>) -> Self {
-        let Payment { id, amount, from, to } = of;
+    /// A payment's outcome in words, and why it failed, if it did.
+    pub fn new(
+        key: IdempotencyKey,
+        event: &'static str,
+        payment: &Payment,
+        outcome: &str,
+        reason: Option<&str>,
+    ) -> Self {
+        let Payment { id, amount, from, to } = payment;
         let amount = money::readable(*amount);
         let because = reason.map(|reason| format!(" Reason: {reason}.")).unwrap_or_default();
         let body = format!("The payment {id} of {amount} from {from} to {to} was {outcome}.{because}");
@@ -71,7 +77,7 @@ impl Notice {
     }
 }
 
-/// A way out.
+/// How notices are sent.
 #[derive(Clone)]
 pub enum Channel {
     /// A folder with a file for each notice.
@@ -95,18 +101,18 @@ impl Channel {
                 let (from, to) = (mail("MALOTE_MAIL_FROM", &from)?, mail("MALOTE_MAIL_TO", &to)?);
                 let (host, port) = server.rsplit_once(':').unwrap_or_default();
                 let server = AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(host).port(port.parse()?);
-                Self::Smtp(server.timeout(Some(PATIENCE)).build(), from, to)
+                Self::Smtp(server.timeout(Some(TIMEOUT)).build(), from, to)
             }
             (None, Some(url)) => {
                 // a redirect would turn the POST into a GET, whose answer is none to it
-                let client = reqwest::Client::builder().timeout(PATIENCE).redirect(reqwest::redirect::Policy::none());
+                let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(reqwest::redirect::Policy::none());
                 Self::Webhook(client.build()?, url)
             }
             (None, None) => Self::Mailbox(Mailbox::new(data.join("mailbox"), "payments.malote")),
         })
     }
 
-    /// Sends a notice, and says by which way.
+    /// Sends a notice, and returns the channel's name.
     pub async fn send(&self, notice: &Notice) -> Outcome<&'static str> {
         match self {
             Self::Mailbox(mailbox) => {
@@ -127,10 +133,10 @@ impl Channel {
                 let call = client.post(url.clone()).header("Idempotency-Key", notice.key.quoted()).json(notice);
                 // the address may hold a secret
                 let answer = call.send().await.map_err(reqwest::Error::without_url)?.status();
-                let passes = !answer.is_client_error() || matches!(answer.as_u16(), 408 | 409 | 425 | 429);
+                let is_transient = !answer.is_client_error() || matches!(answer.as_u16(), 408 | 409 | 425 | 429);
                 match answer.is_success() {
                     true => Ok("webhook"),
-                    false if passes => Err(Failure::retry(format!("the webhook answers {answer}"))),
+                    false if is_transient => Err(Failure::retry(format!("the webhook answers {answer}"))),
                     false => Err(Failure::reject(format!("the webhook refuses with {answer}"))),
                 }
             }

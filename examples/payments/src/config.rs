@@ -8,13 +8,13 @@ use support::settings::{Common, milliseconds};
 /// Every setting.
 #[derive(Args, Clone)]
 pub struct Config {
-    /// What all programs are told.
+    /// The settings of all programs.
     #[command(flatten)]
     pub common: Common,
-    /// What the payment service holds to.
+    /// The payment service's limits.
     #[command(flatten)]
     pub limits: Limits,
-    /// What fraud holds payments against.
+    /// The fraud service's rules.
     #[command(flatten)]
     pub rules: Rules,
     /// Where notices go.
@@ -22,7 +22,7 @@ pub struct Config {
     pub notices: Notices,
 }
 
-/// What the payment service holds to.
+/// The payment service's limits.
 #[derive(Args, Clone, Copy)]
 pub struct Limits {
     /// How many milliseconds a payment may be without an outcome; then it is UNDER_REVIEW
@@ -40,8 +40,7 @@ mod tests {
     use support::Result;
 
     fn read(variables: &[(&str, &str)]) -> Result<()> {
-        let found = |name: &str| variables.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned());
-        let config: Config = support::settings::read(found)?;
+        let config: Config = support::settings::from_pairs(variables)?;
         Channel::open(&config.notices, &config.common.data).map(drop)
     }
 

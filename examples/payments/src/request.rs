@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use malote::edge::Problem;
 use serde::{Deserialize, Deserializer, de::Error as _};
 use serde_json::{Number, json};
-use support::text::unseen;
+use support::text::first_invisible;
 use uuid::Uuid;
 
 /// The longest name of an account, in characters.
@@ -29,27 +29,27 @@ fn whole<'de, D: Deserializer<'de>>(deserializer: D) -> Result<i64, D::Error> {
 }
 
 impl PaymentRequest {
-    /// The payment, under a new id; or everything that is wrong with it at once. `most` is the largest amount.
-    pub fn check(self, most: i64) -> Result<Payment, Problem> {
+    /// The payment, under a new id; or all validation errors at once.
+    pub fn check(self, max_amount: i64) -> Result<Payment, Problem> {
         let Self { amount, from, to } = self;
         for (field, name) in [("from", &from), ("to", &to)] {
-            if let Some(unseen) = unseen(name) {
+            if let Some(code) = first_invisible(name) {
                 let detail =
-                    format!("`{field}` holds the control character {unseen}, which nobody can see: leave it out.");
+                    format!("`{field}` holds the control character {code}, which nobody can see: leave it out.");
                 return Err(Problem::new(StatusCode::BAD_REQUEST, detail));
             }
         }
-        let is_payable = (1..=most).contains(&amount);
-        let fault = || format!("is {amount}, and must be from 1 to {most} minor units (cents)");
+        let is_payable = (1..=max_amount).contains(&amount);
+        let fault = || format!("is {amount}, and must be from 1 to {max_amount} minor units (cents)");
         let amount_fault = (!is_payable).then(fault);
         let faults = [("amount", amount_fault), ("from", name_fault(&from)), ("to", name_fault(&to))];
         let faults: Vec<_> = faults.into_iter().filter_map(|(field, fault)| Some((field, fault?))).collect();
         if faults.is_empty() {
             return Ok(Payment { id: Uuid::now_v7(), amount, from, to });
         }
-        let said: Vec<_> = faults.iter().map(|(field, fault)| format!("`{field}` {fault}")).collect();
+        let details: Vec<_> = faults.iter().map(|(field, fault)| format!("`{field}` {fault}")).collect();
         let errors: Vec<_> = faults.iter().map(|(field, fault)| json!({"field": field, "detail": fault})).collect();
-        let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{}.", said.join("; ")));
+        let problem = Problem::new(StatusCode::UNPROCESSABLE_ENTITY, format!("{}.", details.join("; ")));
         Err(problem.kind("urn:payments:problem:invalid-payment").title("Invalid payment").with("errors", errors))
     }
 }

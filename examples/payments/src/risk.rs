@@ -28,7 +28,7 @@ impl Rules {
     pub fn refusal(&self, payment: Uuid, amount: i64, earlier: i64) -> Option<&'static str> {
         if amount > self.limit {
             Some("OVER_LIMIT")
-        } else if self.per_minute.is_some_and(|most| earlier >= i64::from(most)) {
+        } else if self.per_minute.is_some_and(|limit| earlier >= i64::from(limit)) {
             Some("VELOCITY")
         } else if self.score(payment) >= self.approve_percent {
             Some("RISK")

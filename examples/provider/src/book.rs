@@ -1,7 +1,6 @@
 //! The provider's database: one SQLite file, one writer, each change durable when it is answered.
 
 use crate::Faults;
-use serde::Serialize;
 use serde_json::{Value, json};
 use sqlx::{
     SqlitePool,
@@ -9,30 +8,9 @@ use sqlx::{
 };
 use std::path::Path;
 
-/// Only one process may work on a file: that a key's first work still runs is kept in its memory.
+/// Only one process may work on a file: the keys in progress are kept in its memory.
 #[derive(Clone, Debug)]
 pub struct Book(pub(crate) SqlitePool);
-
-/// Something that was done.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Effect {
-    /// Its number.
-    pub n: i64,
-    /// `authorise`, `capture`, `void` or `refund`.
-    pub kind: String,
-    /// To which authorisation.
-    pub authorisation: String,
-    /// The merchant's name for what is paid.
-    pub reference: String,
-    /// Whole minor units.
-    pub amount: i64,
-    /// What it cost the merchant.
-    pub fee: i64,
-    /// Under which key.
-    pub key: String,
-    /// When.
-    pub at: String,
-}
 
 impl Book {
     /// Opens a file, and makes its tables.
@@ -49,20 +27,14 @@ impl Book {
     }
 
     /// Everything that was done, in order.
-    pub async fn effects(&self) -> Result<Vec<Effect>, sqlx::Error> {
+    pub(crate) async fn effects(&self) -> Result<Vec<Value>, sqlx::Error> {
         let effects = "SELECT n, kind, authorisation, reference, effects.amount, fee, effects.key, at
                          FROM effects JOIN authorisations ON id = authorisation ORDER BY n";
         type Row = (i64, String, String, String, i64, i64, String, String);
         let rows: Vec<Row> = sqlx::query_as(effects).fetch_all(&self.0).await?;
-        let effect = |(n, kind, authorisation, reference, amount, fee, key, at)| Effect {
-            n,
-            kind,
-            authorisation,
-            reference,
-            amount,
-            fee,
-            key,
-            at,
+        let effect = |(n, kind, authorisation, reference, amount, fee, key, at): Row| {
+            json!({"n": n, "kind": kind, "authorisation": authorisation, "reference": reference,
+                   "amount": amount, "fee": fee, "key": key, "at": at})
         };
         Ok(rows.into_iter().map(effect).collect())
     }
@@ -81,7 +53,7 @@ impl Book {
         })
     }
 
-    /// Counts a request under a key: which one it is.
+    /// Counts a request under a key, and returns the count.
     pub(crate) async fn count(&self, key: &str) -> Result<i64, sqlx::Error> {
         let count = "INSERT INTO asked (key, times) VALUES ($1, 1)
                      ON CONFLICT (key) DO UPDATE SET times = times + 1 RETURNING times";
@@ -94,7 +66,7 @@ impl Book {
         Ok(kept.and_then(|text: String| serde_json::from_str(&text).ok()).unwrap_or_default())
     }
 
-    /// Keeps the faults.
+    /// Stores the faults.
     pub async fn set_faults(&self, faults: &Faults) -> Result<(), sqlx::Error> {
         let set = "INSERT INTO faults (one, settings) VALUES (1, $1)
                    ON CONFLICT (one) DO UPDATE SET settings = excluded.settings";
@@ -102,7 +74,7 @@ impl Book {
         Ok(())
     }
 
-    /// Gives the file back in good order.
+    /// Closes the file.
     pub async fn close(&self) {
         self.0.close().await;
     }

@@ -56,7 +56,7 @@ pub(crate) struct Drawn {
 }
 
 impl Faults {
-    /// Says what cannot be meant.
+    /// Checks that no percentage is above 100.
     pub fn check(&self) -> Result<(), String> {
         let percentages = [
             ("slow_percent", self.slow_percent),
@@ -83,9 +83,9 @@ impl Faults {
         }
     }
 
-    /// Whether whoever asks for the `times`-th time what became of a key is told.
-    pub(crate) fn tells(&self, key: &str, times: i64) -> bool {
-        !self.roll(&format!("mute:{key}:{times}"), self.mute_percent)
+    /// Whether the `times`-th lookup of a key fails.
+    pub(crate) fn mutes(&self, key: &str, times: i64) -> bool {
+        self.roll(&format!("mute:{key}:{times}"), self.mute_percent)
     }
 
     /// Whether an authorisation is declined by chance.
@@ -117,7 +117,7 @@ mod tests {
     #[test]
     fn percentages_are_percentages() {
         assert!(Faults { error_percent: 100, ..Faults::default() }.check().is_ok());
-        let told = Faults { error_percent: 101, ..Faults::default() }.check();
-        assert!(told.is_err_and(|why| why.contains("error_percent is 101")));
+        let checked = Faults { error_percent: 101, ..Faults::default() }.check();
+        assert!(checked.is_err_and(|why| why.contains("error_percent is 101")));
     }
 }

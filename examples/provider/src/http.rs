@@ -1,16 +1,16 @@
-//! The interface: takes a request, lets it suffer its faults, and answers.
+//! The interface: takes a request, injects its faults, and answers.
 
 use crate::{
     Book, Faults,
-    perform::{Answer, Authorise, Capture, Request, Undo},
+    perform::{Answer, Request},
     serve::Lost,
 };
 use axum::{
-    Json, Router,
+    Extension, Json, Router,
     extract::{Query, State, rejection::JsonRejection},
     http::{HeaderMap, StatusCode},
     response::{IntoResponse, Response},
-    routing::{get, post},
+    routing::{MethodRouter, get, post},
 };
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ use std::{
 
 /// The provider: its book, and which keys are being worked on.
 #[derive(Clone)]
-pub struct Provider {
+struct Provider {
     book: Book,
     running: Arc<Mutex<HashSet<String>>>,
 }
@@ -36,19 +36,7 @@ impl Drop for Running {
     }
 }
 
-/// What a client sees of a request.
-enum Seen {
-    Answer(Answer),
-    /// The answer is lost.
-    Nothing,
-}
-
 impl Provider {
-    /// On this book.
-    pub fn new(book: Book) -> Self {
-        Self { book, running: Arc::default() }
-    }
-
     fn enter(&self, key: &str) -> Option<Running> {
         let free = self.running.lock().unwrap_or_else(PoisonError::into_inner).insert(key.to_owned());
         free.then(|| Running(self.running.clone(), key.to_owned()))
@@ -58,10 +46,10 @@ impl Provider {
         self.running.lock().unwrap_or_else(PoisonError::into_inner).contains(key)
     }
 
-    /// What became of a key; nothing where that is not told.
-    async fn became(&self, key: &str) -> Result<Option<Value>, sqlx::Error> {
+    /// What became of a key; nothing if the lookup is muted.
+    async fn lookup(&self, key: &str) -> Result<Option<Value>, sqlx::Error> {
         let faults = self.book.faults().await?;
-        if faults.mute_percent > 0 && !faults.tells(key, self.book.count(&format!("?{key}")).await?) {
+        if faults.mute_percent > 0 && faults.mutes(key, self.book.count(&format!("?{key}")).await?) {
             return Ok(None);
         }
         // in this order: what ends in between is found in the book
@@ -73,11 +61,11 @@ impl Provider {
         }))
     }
 
-    /// A request with everything that happens to it.
-    async fn work(self, key: String, request: Request) -> Result<Seen, sqlx::Error> {
+    /// Performs a request, with its faults; nothing if the answer is lost.
+    async fn work(self, key: String, request: Request) -> Result<Option<Answer>, sqlx::Error> {
         let Some(running) = self.enter(&key) else {
             let detail = "a request under this key is still being worked on";
-            return Ok(Seen::Answer(Answer::refused(409, "KEY_RUNNING", detail)));
+            return Ok(Some(Answer::refused(409, "KEY_RUNNING", detail)));
         };
         let faults = self.book.faults().await?;
         let drawn = faults.draw(&key, self.book.count(&key).await?);
@@ -86,18 +74,15 @@ impl Provider {
             tokio::time::sleep(Duration::from_millis(faults.slow_ms)).await;
         }
         if drawn.error {
-            return Ok(Seen::Answer(Answer::refused(503, "UNAVAILABLE", "nothing was done; try again")));
+            return Ok(Some(Answer::refused(503, "UNAVAILABLE", "nothing was done; try again")));
         }
         let answer = self.book.perform(&key, &request, &faults).await?;
         drop(running); // the work is done; only its answer may be late
         if drawn.timeout || (card == "tok_timeout" && answer.fresh) {
             tokio::time::sleep(Duration::from_millis(faults.timeout_ms)).await;
-            return Ok(Seen::Nothing);
+            return Ok(None);
         }
-        if drawn.lose {
-            return Ok(Seen::Nothing);
-        }
-        Ok(Seen::Answer(answer))
+        Ok((!drawn.lose).then_some(answer))
     }
 }
 
@@ -108,73 +93,66 @@ impl IntoResponse for Answer {
     }
 }
 
-/// Everything that the provider answers.
-pub fn router(provider: Provider) -> Router {
-    Router::new()
-        .route("/authorisations", post(authorise))
-        .route("/captures", post(capture))
-        .route("/voids", post(void))
-        .route("/refunds", post(refund))
-        .route("/operations", get(operation))
-        .route("/book", get(book))
-        .route("/faults", get(faults).put(set_faults))
-        .route("/health", get(|| async { Json(json!({"status": "alive"})) }))
-        .with_state(provider)
+/// An internal error. Its cause is for whoever runs the provider, not for its clients.
+struct Broken(String);
+
+impl<E: std::error::Error> From<E> for Broken {
+    fn from(error: E) -> Self {
+        Self(error.to_string())
+    }
+}
+
+impl IntoResponse for Broken {
+    fn into_response(self) -> Response {
+        eprintln!("provider: {}", self.0);
+        let detail = "it is not known whether anything was done; ask again under the same key";
+        Answer::refused(500, "BROKEN", detail).into_response()
+    }
 }
 
 type Body<T> = Result<Json<T>, JsonRejection>;
+type Reply = Result<Response, Broken>;
 
-async fn authorise(State(provider): State<Provider>, headers: HeaderMap, body: Body<Authorise>) -> Response {
-    answer(provider, &headers, body, Request::Authorise).await
+fn refuse(status: u16, code: &str, detail: &str) -> Reply {
+    Ok(Answer::refused(status, code, detail).into_response())
 }
 
-async fn capture(State(provider): State<Provider>, headers: HeaderMap, body: Body<Capture>) -> Response {
-    answer(provider, &headers, body, Request::Capture).await
+/// All routes of the provider.
+pub(crate) fn router(book: Book) -> Router {
+    Router::new()
+        .route("/authorisations", keyed(Request::Authorise))
+        .route("/captures", keyed(Request::Capture))
+        .route("/voids", keyed(Request::Void))
+        .route("/refunds", keyed(Request::Refund))
+        .route("/operations", get(operation))
+        .route("/book", get(effects))
+        .route("/faults", get(faults).put(set_faults))
+        .route("/health", get(|| async { Json(json!({"status": "alive"})) }))
+        .with_state(Provider { book, running: Arc::default() })
 }
 
-async fn void(State(provider): State<Provider>, headers: HeaderMap, body: Body<Undo>) -> Response {
-    answer(provider, &headers, body, Request::Void).await
+/// The route of one kind of request with an idempotency key.
+fn keyed<T: DeserializeOwned + Send + 'static>(kind: fn(T) -> Request) -> MethodRouter<Provider> {
+    post(move |State(provider), headers, body: Body<T>| answer(provider, headers, body.map(|Json(body)| kind(body))))
 }
 
-async fn refund(State(provider): State<Provider>, headers: HeaderMap, body: Body<Undo>) -> Response {
-    answer(provider, &headers, body, Request::Refund).await
-}
-
-async fn answer<T: DeserializeOwned>(
-    provider: Provider,
-    headers: &HeaderMap,
-    body: Body<T>,
-    request: impl Fn(T) -> Request,
-) -> Response {
+async fn answer(provider: Provider, headers: HeaderMap, request: Result<Request, JsonRejection>) -> Reply {
     let key = headers.get("idempotency-key").and_then(|key| key.to_str().ok());
     // quoted or not, it is the same key
     let key = key.map(|key| key.strip_prefix('"').and_then(|key| key.strip_suffix('"')).unwrap_or(key));
-    let key = key.filter(|key| !key.is_empty());
-    let (key, body) = match (key, body) {
-        (Some(key), Ok(Json(body))) => (key.to_owned(), request(body)),
-        (None, _) => {
-            return Answer::refused(400, "KEY_MISSING", "the header Idempotency-Key is missing").into_response();
-        }
-        (_, Err(bad)) => return Answer::refused(400, "BAD_REQUEST", &bad.body_text()).into_response(),
+    let Some(key) = key.filter(|key| !key.is_empty()) else {
+        return refuse(400, "KEY_MISSING", "the header Idempotency-Key is missing");
     };
-    if matches!(&body, Request::Void(undo) | Request::Refund(undo) if undo.operation == key) {
-        return Answer::refused(400, "BAD_REQUEST", "a request cannot undo itself: use a key of its own")
-            .into_response();
+    match request {
+        Err(bad) => refuse(400, "BAD_REQUEST", &bad.body_text()),
+        Ok(Request::Void(undo) | Request::Refund(undo)) if undo.operation == key => {
+            refuse(400, "BAD_REQUEST", "a request cannot undo itself: use a key of its own")
+        }
+        // in a task of its own: a client that has gone away does not stop what it has asked for
+        Ok(request) => {
+            Ok(tokio::spawn(provider.work(key.to_owned(), request)).await??.ok_or(Extension(Lost)).into_response())
+        }
     }
-    // in a task of its own: a client that has gone away does not stop what it has asked for
-    match tokio::spawn(provider.work(key, body)).await {
-        Ok(Ok(Seen::Answer(answer))) => answer.into_response(),
-        Ok(Ok(Seen::Nothing)) => Lost::response(),
-        Ok(Err(error)) => broken(&error),
-        Err(error) => broken(&error),
-    }
-}
-
-/// The cause is for whoever runs the provider, not for its clients.
-fn broken(error: &dyn std::error::Error) -> Response {
-    eprintln!("provider: {error}");
-    Answer::refused(500, "BROKEN", "it is not known whether anything was done; ask again under the same key")
-        .into_response()
 }
 
 #[derive(Deserialize)]
@@ -182,37 +160,27 @@ struct Key {
     key: String,
 }
 
-async fn operation(State(provider): State<Provider>, Query(Key { key }): Query<Key>) -> Response {
-    match provider.became(&key).await {
-        Ok(None) => Answer::refused(503, "UNAVAILABLE", "ask again").into_response(),
-        Ok(Some(found)) => Json(found).into_response(),
-        Err(error) => broken(&error),
+async fn operation(State(provider): State<Provider>, Query(Key { key }): Query<Key>) -> Reply {
+    match provider.lookup(&key).await? {
+        None => refuse(503, "UNAVAILABLE", "ask again"),
+        Some(found) => Ok(Json(found).into_response()),
     }
 }
 
-async fn book(State(provider): State<Provider>) -> Response {
-    match provider.book.effects().await {
-        Ok(effects) => Json(json!({"effects": effects})).into_response(),
-        Err(error) => broken(&error),
-    }
+async fn effects(State(provider): State<Provider>) -> Reply {
+    Ok(Json(json!({"effects": provider.book.effects().await?})).into_response())
 }
 
-async fn faults(State(provider): State<Provider>) -> Response {
-    match provider.book.faults().await {
-        Ok(faults) => Json(faults).into_response(),
-        Err(error) => broken(&error),
-    }
+async fn faults(State(provider): State<Provider>) -> Reply {
+    Ok(Json(provider.book.faults().await?).into_response())
 }
 
-/// What is not said is as when nothing is set.
-async fn set_faults(State(provider): State<Provider>, body: Body<Value>) -> Response {
+/// Members that are left out get their defaults.
+async fn set_faults(State(provider): State<Provider>, body: Body<Value>) -> Reply {
     let read = |Json(body)| serde_json::from_value::<Faults>(body).map_err(|error| error.to_string());
     let faults = body.map_err(|bad| bad.body_text()).and_then(read).and_then(|f| f.check().map(|()| f));
     match faults {
-        Ok(faults) => match provider.book.set_faults(&faults).await {
-            Ok(()) => Json(faults).into_response(),
-            Err(error) => broken(&error),
-        },
-        Err(why) => Answer::refused(400, "BAD_FAULTS", &why).into_response(),
+        Ok(faults) => Ok(provider.book.set_faults(&faults).await.map(|()| Json(faults).into_response())?),
+        Err(why) => refuse(400, "BAD_FAULTS", &why),
     }
 }

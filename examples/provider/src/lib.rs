@@ -1,9 +1,8 @@
-//! An outside payment provider: what a merchant's services cannot look into, and have to get along with.
+//! An outside payment provider: a system that the merchant's services can only call.
 //!
-//! It is slow at times, answers 5xx, does the work and loses the answer, and declines; which of these how
-//! often can be set while it runs. What it never does is the same thing twice: a request names its
-//! intention with an `Idempotency-Key`, the answer to a key is written down in one transaction with the
-//! effect, and whoever asks again gets that answer.
+//! It is slow at times, answers 5xx, does the work and loses the answer, and declines; how often can be set while it runs.
+//! It never does the same thing twice: each request has an `Idempotency-Key`, the answer is stored in one transaction with
+//! the effect, and a repeat gets that answer.
 //!
 //! | request | body | answers |
 //! |---|---|---|
@@ -25,7 +24,6 @@ mod http;
 mod perform;
 mod serve;
 
-pub use book::{Book, Effect};
+pub use book::Book;
 pub use faults::Faults;
-pub use http::{Provider, router};
 pub use serve::serve;

@@ -1,7 +1,7 @@
 //! The program: the provider, on a file and an address.
 
 use clap::Parser;
-use provider::{Book, Provider, router, serve};
+use provider::{Book, serve};
 use std::{io, path::PathBuf, process::ExitCode};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -38,7 +38,7 @@ async fn run(cli: Cli) -> Result<(), Box<dyn std::error::Error>> {
     println!("the provider is at http://{} (/book, /faults)", listener.local_addr()?);
     let stop = CancellationToken::new();
     tokio::spawn(stop_on_signals(stop.clone()));
-    serve(listener, router(Provider::new(book.clone())), stop).await?;
+    serve(listener, book.clone(), stop).await;
     book.close().await;
     Ok(())
 }

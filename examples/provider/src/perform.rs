@@ -10,7 +10,7 @@ use uuid::Uuid;
 /// What a refund costs the merchant, in minor units.
 const REFUND_FEE: i64 = 30;
 
-/// What is asked.
+/// What a client asks for.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Request {
@@ -61,7 +61,7 @@ impl Answer {
 }
 
 /// An effect that goes with an answer.
-struct Done {
+struct Effect {
     kind: &'static str,
     authorisation: String,
     amount: i64,
@@ -70,26 +70,22 @@ struct Done {
     becomes: &'static str,
 }
 
-type Tx = Transaction<'static, Sqlite>;
-type Decided = (Answer, Option<Done>);
-
-type Row = (String, i64, String, String);
-
-struct Authorisation {
-    id: String,
-    amount: i64,
-    card: String,
-    status: String,
-}
-
-impl From<Row> for Authorisation {
-    fn from((id, amount, card, status): Row) -> Self {
-        Self { id, amount, card, status }
+impl Effect {
+    /// The effect, and the answer that reports it.
+    fn done(kind: &'static str, authorisation: String, amount: i64, becomes: &'static str) -> Decided {
+        let body = json!({"authorisation": authorisation, "status": becomes, "amount": amount});
+        (Answer::new(201, body), Some(Self { kind, authorisation, amount, fee: 0, becomes }))
     }
 }
 
+type Tx = Transaction<'static, Sqlite>;
+type Decided = (Answer, Option<Effect>);
+
+/// Id, amount, card and status of an authorisation.
+type Authorisation = (String, i64, String, String);
+
 impl Book {
-    /// Does what is asked, unless it was done under this key; answer and effect are one transaction.
+    /// Performs a request, unless its key is known; answer and effect are one transaction.
     pub(crate) async fn perform(&self, key: &str, request: &Request, faults: &Faults) -> Result<Answer, sqlx::Error> {
         let mut tx = self.0.begin().await?;
         let hash = hash(request);
@@ -101,15 +97,15 @@ impl Book {
                 false => Answer::refused(422, "KEY_REUSED", "the key was used for another request"),
             });
         }
-        let (answer, done) = match request {
-            Request::Authorise(asked) => authorise(asked, key, faults),
-            Request::Capture(asked) => capture(&mut tx, asked).await?,
-            Request::Void(asked) => void(&mut tx, asked).await?,
-            Request::Refund(asked) => refund(&mut tx, asked, faults).await?,
+        let (answer, effect) = match request {
+            Request::Authorise(request) => authorise(request, key, faults),
+            Request::Capture(request) => capture(&mut tx, request).await?,
+            Request::Void(request) => void(&mut tx, request).await?,
+            Request::Refund(request) => refund(&mut tx, request, faults).await?,
         };
         write_operation(&mut tx, key, &hash, &answer).await?;
-        if let Some(done) = done {
-            write_effect(&mut tx, key, request, &done).await?;
+        if let Some(effect) = effect {
+            write_effect(&mut tx, key, request, &effect).await?;
         }
         tx.commit().await?;
         Ok(answer)
@@ -118,18 +114,18 @@ impl Book {
     /// The card that a request is about, where it is known.
     pub(crate) async fn card(&self, request: &Request) -> Result<Option<String>, sqlx::Error> {
         let (by, name) = match request {
-            Request::Authorise(asked) => return Ok(Some(asked.card.clone())),
-            Request::Capture(asked) => ("SELECT card FROM authorisations WHERE id = $1", &asked.authorisation),
-            Request::Void(asked) | Request::Refund(asked) => (
+            Request::Authorise(request) => return Ok(Some(request.card.clone())),
+            Request::Capture(request) => ("SELECT card FROM authorisations WHERE id = $1", &request.authorisation),
+            Request::Void(request) | Request::Refund(request) => (
                 "SELECT card FROM authorisations JOIN effects ON authorisation = id WHERE effects.key = $1",
-                &asked.operation,
+                &request.operation,
             ),
         };
         sqlx::query_scalar(by).bind(name).fetch_optional(&self.0).await
     }
 }
 
-/// Of what is asked, whatever the order of its members was.
+/// A fingerprint that does not depend on the order of the members.
 fn hash(request: &Request) -> String {
     let digest = Sha256::digest(json!(request).to_string());
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
@@ -141,102 +137,85 @@ async fn write_operation(tx: &mut Tx, key: &str, hash: &str, answer: &Answer) ->
     insert.execute(&mut **tx).await.map(drop)
 }
 
-async fn write_effect(tx: &mut Tx, key: &str, request: &Request, done: &Done) -> Result<(), sqlx::Error> {
+async fn write_effect(tx: &mut Tx, key: &str, request: &Request, effect: &Effect) -> Result<(), sqlx::Error> {
     let authorisation = match request {
-        Request::Authorise(asked) => {
+        Request::Authorise(request) => {
             sqlx::query("INSERT INTO authorisations (id, reference, amount, card, key) VALUES ($1, $2, $3, $4, $5)")
-                .bind(&done.authorisation)
-                .bind(&asked.reference)
-                .bind(asked.amount)
-                .bind(&asked.card)
+                .bind(&effect.authorisation)
+                .bind(&request.reference)
+                .bind(request.amount)
+                .bind(&request.card)
                 .bind(key)
         }
         _ => sqlx::query("UPDATE authorisations SET status = $2 WHERE id = $1")
-            .bind(&done.authorisation)
-            .bind(done.becomes),
+            .bind(&effect.authorisation)
+            .bind(effect.becomes),
     };
     authorisation.execute(&mut **tx).await?;
     sqlx::query("INSERT INTO effects (kind, authorisation, amount, fee, key) VALUES ($1, $2, $3, $4, $5)")
-        .bind(done.kind)
-        .bind(&done.authorisation)
-        .bind(done.amount)
-        .bind(done.fee)
+        .bind(effect.kind)
+        .bind(&effect.authorisation)
+        .bind(effect.amount)
+        .bind(effect.fee)
         .bind(key)
         .execute(&mut **tx)
         .await
         .map(drop)
 }
 
-fn authorise(asked: &Authorise, key: &str, faults: &Faults) -> Decided {
-    if asked.amount <= 0 {
+fn authorise(request: &Authorise, key: &str, faults: &Faults) -> Decided {
+    if request.amount <= 0 {
         return (Answer::refused(422, "INVALID_AMOUNT", "the amount must be positive"), None);
     }
-    if faults.declines(key) || (faults.cards && asked.card == "tok_declined") {
+    if faults.declines(key) || (faults.cards && request.card == "tok_declined") {
         return (Answer::refused(402, "DECLINED", "the card was declined"), None);
     }
     let id = format!("auth_{}", Uuid::now_v7().simple());
-    let body = json!({"authorisation": id, "status": "AUTHORISED", "amount": asked.amount});
-    let done = Done { kind: "authorise", authorisation: id, amount: asked.amount, fee: 0, becomes: "AUTHORISED" };
-    (Answer::new(201, body), Some(done))
+    Effect::done("authorise", id, request.amount, "AUTHORISED")
 }
 
-async fn capture(tx: &mut Tx, asked: &Capture) -> Result<Decided, sqlx::Error> {
-    let find = sqlx::query_as("SELECT id, amount, card, status FROM authorisations WHERE id = $1");
-    let found: Option<Row> = find.bind(&asked.authorisation).fetch_optional(&mut **tx).await?;
-    Ok(match found.map(Authorisation::from) {
-        Some(it) if it.status == "AUTHORISED" && it.amount == asked.amount => {
-            let body = json!({"authorisation": it.id, "status": "CAPTURED", "amount": it.amount});
-            let done = Done { kind: "capture", authorisation: it.id, amount: it.amount, fee: 0, becomes: "CAPTURED" };
-            (Answer::new(201, body), Some(done))
-        }
-        Some(it) if it.status == "AUTHORISED" => {
-            (Answer::refused(422, "NOT_CAPTURABLE", &format!("{} were authorised", it.amount)), None)
-        }
-        Some(it) => (Answer::refused(422, "NOT_CAPTURABLE", &format!("the authorisation is {}", it.status)), None),
-        None => (Answer::refused(422, "NOT_CAPTURABLE", "there is no such authorisation"), None),
-    })
-}
-
-async fn void(tx: &mut Tx, asked: &Undo) -> Result<Decided, sqlx::Error> {
-    let Some(it) = done_under(tx, &asked.operation, "authorise").await? else {
-        return nothing_done(tx, &asked.operation).await;
+async fn capture(tx: &mut Tx, request: &Capture) -> Result<Decided, sqlx::Error> {
+    let find = sqlx::query_as("SELECT amount, status FROM authorisations WHERE id = $1");
+    let found: Option<(i64, String)> = find.bind(&request.authorisation).fetch_optional(&mut **tx).await?;
+    let why = match found {
+        None => "there is no such authorisation".into(),
+        Some((_, status)) if status != "AUTHORISED" => format!("the authorisation is {status}"),
+        Some((amount, _)) if amount != request.amount => format!("{amount} were authorised"),
+        Some((amount, _)) => return Ok(Effect::done("capture", request.authorisation.clone(), amount, "CAPTURED")),
     };
-    let body = |status: &str| json!({"authorisation": it.id, "status": status, "amount": it.amount});
-    Ok(match it.status.as_str() {
-        "AUTHORISED" => {
-            let body = body("VOIDED");
-            let done = Done { kind: "void", authorisation: it.id, amount: it.amount, fee: 0, becomes: "VOIDED" };
-            (Answer::new(201, body), Some(done))
-        }
+    Ok((Answer::refused(422, "NOT_CAPTURABLE", &why), None))
+}
+
+async fn void(tx: &mut Tx, request: &Undo) -> Result<Decided, sqlx::Error> {
+    let Some((id, amount, _, status)) = find_by_key(tx, &request.operation, "authorise").await? else {
+        return nothing_done(tx, &request.operation).await;
+    };
+    Ok(match status.as_str() {
+        "AUTHORISED" => Effect::done("void", id, amount, "VOIDED"),
         "CAPTURED" => (Answer::refused(422, "CAPTURED", "it was captured: refund it"), None),
-        status => (Answer::new(201, body(status)), None), // nothing of it is left
+        // nothing of it is left
+        _ => (Answer::new(201, json!({"authorisation": id, "status": status, "amount": amount})), None),
     })
 }
 
-async fn refund(tx: &mut Tx, asked: &Undo, faults: &Faults) -> Result<Decided, sqlx::Error> {
-    let Some(it) = done_under(tx, &asked.operation, "capture").await? else {
-        return nothing_done(tx, &asked.operation).await;
+async fn refund(tx: &mut Tx, request: &Undo, faults: &Faults) -> Result<Decided, sqlx::Error> {
+    let Some((id, amount, card, status)) = find_by_key(tx, &request.operation, "capture").await? else {
+        return nothing_done(tx, &request.operation).await;
     };
-    let body = json!({"authorisation": it.id, "status": "REFUNDED", "amount": it.amount, "fee": REFUND_FEE});
-    Ok(match it.status.as_str() {
-        "CAPTURED" if faults.cards && it.card == "tok_refund_fails" => {
-            (Answer::refused(422, "REFUND_FAILED", "the card's bank takes no refunds"), None)
-        }
-        "CAPTURED" => {
-            let done =
-                Done { kind: "refund", authorisation: it.id, amount: it.amount, fee: REFUND_FEE, becomes: "REFUNDED" };
-            (Answer::new(201, body), Some(done))
-        }
-        _ => (Answer::new(201, body), None), // was refunded before
-    })
+    let is_due = status == "CAPTURED"; // otherwise it was refunded before
+    if is_due && faults.cards && card == "tok_refund_fails" {
+        return Ok((Answer::refused(422, "REFUND_FAILED", "the card's bank takes no refunds"), None));
+    }
+    let body = json!({"authorisation": id, "status": "REFUNDED", "amount": amount, "fee": REFUND_FEE});
+    let effect = Effect { kind: "refund", authorisation: id, amount, fee: REFUND_FEE, becomes: "REFUNDED" };
+    Ok((Answer::new(201, body), is_due.then_some(effect)))
 }
 
 /// The authorisation to which something was done under a key.
-async fn done_under(tx: &mut Tx, key: &str, kind: &str) -> Result<Option<Authorisation>, sqlx::Error> {
+async fn find_by_key(tx: &mut Tx, key: &str, kind: &str) -> Result<Option<Authorisation>, sqlx::Error> {
     let find = "SELECT id, authorisations.amount, card, status FROM authorisations
                   JOIN effects ON authorisation = id WHERE effects.key = $1 AND kind = $2";
-    let found: Option<Row> = sqlx::query_as(find).bind(key).bind(kind).fetch_optional(&mut **tx).await?;
-    Ok(found.map(Authorisation::from))
+    sqlx::query_as(find).bind(key).bind(kind).fetch_optional(&mut **tx).await
 }
 
 /// Nothing was done under a key, and nothing will be: where it has not come yet, it is called off.

@@ -60,6 +60,15 @@ impl Provider {
         body["authorisation"].as_str().unwrap().to_owned()
     }
 
+    /// Begins an authorisation with the slow card, and waits until it is being worked on.
+    async fn begin_slow(&self, key: &'static str) -> tokio::task::JoinHandle<Answer> {
+        let (http, url) = (self.http.clone(), self.url("/authorisations"));
+        let body = json!({"reference": "o1", "amount": 1500, "card": "tok_slow"});
+        let slow = tokio::spawn(async move { post(&http, url, key, body).await });
+        until("it is being worked on", async || self.lookup(key).await["state"] == "running").await;
+        slow
+    }
+
     async fn capture(&self, key: &str, authorisation: &str) -> Answer {
         self.post("/captures", key, json!({"authorisation": authorisation, "amount": 1500})).await
     }
@@ -68,7 +77,7 @@ impl Provider {
         self.post(path, key, json!({"operation": operation})).await
     }
 
-    async fn became(&self, key: &str) -> Value {
+    async fn lookup(&self, key: &str) -> Value {
         let found = self.http.get(self.url("/operations")).query(&[("key", key)]).send().await.unwrap();
         found.json().await.unwrap()
     }
@@ -79,10 +88,10 @@ impl Provider {
     }
 
     /// Kind and key of every effect.
-    async fn book(&self) -> Vec<(String, String)> {
+    async fn book(&self) -> Vec<String> {
         let book: Value = self.http.get(self.url("/book")).send().await.unwrap().json().await.unwrap();
         let text = |value: &Value| value.as_str().unwrap().to_owned();
-        book["effects"].as_array().unwrap().iter().map(|e| (text(&e["kind"]), text(&e["key"]))).collect()
+        book["effects"].as_array().unwrap().iter().map(|e| text(&e["kind"]) + " " + &text(&e["key"])).collect()
     }
 }
 
@@ -94,13 +103,15 @@ async fn post(http: &reqwest::Client, url: String, key: &str, body: Value) -> An
 async fn until(what: &str, is: impl AsyncFn() -> bool) {
     let end = Instant::now() + PATIENCE;
     while !is().await {
-        assert!(Instant::now() < end, "in vain: {what}");
+        assert!(Instant::now() < end, "timed out: {what}");
         tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
     }
 }
 
-fn effects(list: &[(&str, &str)]) -> Vec<(String, String)> {
-    list.iter().map(|(kind, key)| ((*kind).to_owned(), (*key).to_owned())).collect()
+#[track_caller]
+fn assert_refused(answer: Answer, status: u16, code: &str) {
+    let (found, body) = answer.unwrap();
+    assert!(found == status && body["code"] == code, "{found} {body}");
 }
 
 #[tokio::test]
@@ -109,29 +120,22 @@ async fn a_key_gets_one_answer_and_is_worked_on_once() {
     let first = provider.authorise("k1", "tok_ok").await.unwrap();
     assert_eq!((first.0, &first.1["status"]), (201, &json!("AUTHORISED")));
     assert_eq!(provider.authorise("k1", "tok_ok").await.unwrap(), first);
-    let (status, other) = provider.authorise("k1", "tok_declined").await.unwrap();
-    assert_eq!((status, &other["code"]), (422, &json!("KEY_REUSED")));
+    assert_refused(provider.authorise("k1", "tok_declined").await, 422, "KEY_REUSED");
     let authorisation = first.1["authorisation"].as_str().unwrap();
     assert_eq!(provider.capture("k2", authorisation).await.unwrap().0, 201);
-    let (status, second) = provider.capture("k3", authorisation).await.unwrap();
-    assert_eq!((status, &second["code"]), (422, &json!("NOT_CAPTURABLE")));
-    let (status, none) = provider.post("/captures", "", json!({})).await.unwrap();
-    assert_eq!((status, &none["code"]), (400, &json!("KEY_MISSING")));
-    assert_eq!(provider.book().await, effects(&[("authorise", "k1"), ("capture", "k2")]));
+    assert_refused(provider.capture("k3", authorisation).await, 422, "NOT_CAPTURABLE");
+    assert_refused(provider.post("/captures", "", json!({})).await, 400, "KEY_MISSING");
+    assert_eq!(provider.book().await, ["authorise k1", "capture k2"]);
 }
 
 #[tokio::test]
 async fn a_key_whose_first_work_still_runs_is_told_so() {
     let provider = Provider::start().await;
     provider.faults(json!({"slow_ms": 3_000})).await;
-    let (http, url) = (provider.http.clone(), provider.url("/authorisations"));
-    let body = json!({"reference": "o1", "amount": 1500, "card": "tok_slow"});
-    let first = tokio::spawn(async move { post(&http, url, "k1", body).await });
-    until("it is being worked on", async || provider.became("k1").await["state"] == "running").await;
-    let (status, again) = provider.authorise("\"k1\"", "tok_slow").await.unwrap();
-    assert_eq!((status, &again["code"]), (409, &json!("KEY_RUNNING")));
+    let first = provider.begin_slow("k1").await;
+    assert_refused(provider.authorise("\"k1\"", "tok_slow").await, 409, "KEY_RUNNING");
     assert_eq!(first.await.unwrap().unwrap().0, 201);
-    assert_eq!(provider.book().await, effects(&[("authorise", "k1")]));
+    assert_eq!(provider.book().await, ["authorise k1"]);
 }
 
 #[tokio::test]
@@ -142,15 +146,15 @@ async fn an_answer_that_never_comes_is_had_by_asking_again() {
     let body = json!({"reference": "o1", "amount": 1500, "card": "tok_timeout"});
     let silence = post(&impatient, provider.url("/authorisations"), "k1", body).await;
     assert!(silence.is_err_and(|error| error.is_timeout()));
-    until("it was done all the same", async || provider.became("k1").await["state"] == "done").await;
+    until("it was done all the same", async || provider.lookup("k1").await["state"] == "done").await;
     let (status, body) = provider.authorise("k1", "tok_timeout").await.unwrap();
-    assert_eq!((status, &body), (201, &provider.became("k1").await["answer"]));
+    assert_eq!((status, &body), (201, &provider.lookup("k1").await["answer"]));
     provider.faults(json!({"lose_percent": 100})).await;
     assert!(provider.authorise("k2", "tok_ok").await.is_err(), "an answer");
     assert!(provider.authorise("k2", "tok_ok").await.is_err(), "an answer");
     provider.faults(json!({})).await;
     assert_eq!(provider.authorise("k2", "tok_ok").await.unwrap().0, 201);
-    assert_eq!(provider.book().await, effects(&[("authorise", "k1"), ("authorise", "k2")]));
+    assert_eq!(provider.book().await, ["authorise k1", "authorise k2"]);
 }
 
 #[tokio::test]
@@ -158,8 +162,8 @@ async fn an_error_before_the_work_leaves_nothing() {
     let provider = Provider::start().await;
     provider.faults(json!({"error_percent": 100})).await;
     assert_eq!(provider.authorise("k1", "tok_ok").await.unwrap().0, 503);
-    assert_eq!(provider.became("k1").await["state"], "unknown");
-    assert_eq!(provider.book().await, []);
+    assert_eq!(provider.lookup("k1").await["state"], "unknown");
+    assert_eq!(provider.book().await, [""; 0]);
     let bad = provider.http.put(provider.url("/faults")).json(&json!({"error_percent": 101})).send().await.unwrap();
     assert_eq!(bad.status(), 400);
     provider.faults(json!({"decline_percent": 100})).await;
@@ -167,7 +171,7 @@ async fn an_error_before_the_work_leaves_nothing() {
     provider.faults(json!({})).await;
     assert_eq!(provider.authorise("k1", "tok_ok").await.unwrap().0, 402, "an answer stands");
     assert_eq!(provider.authorise("k2", "tok_declined").await.unwrap().1["code"], "DECLINED");
-    assert_eq!(provider.book().await, []);
+    assert_eq!(provider.book().await, [""; 0]);
 }
 
 #[tokio::test]
@@ -176,8 +180,7 @@ async fn what_was_done_is_undone_by_the_key_that_did_it() {
     provider.authorised("a1", "tok_ok").await;
     assert_eq!(provider.undo("/voids", "v1", "a1").await.unwrap().1["status"], "VOIDED");
     assert_eq!(provider.undo("/voids", "v2", "a1").await.unwrap().1["status"], "VOIDED");
-    let (status, itself) = provider.undo("/voids", "v1b", "v1b").await.unwrap();
-    assert_eq!((status, &itself["code"]), (400, &json!("BAD_REQUEST")));
+    assert_refused(provider.undo("/voids", "v1b", "v1b").await, 400, "BAD_REQUEST");
     let authorisation = provider.authorised("a2", "tok_ok").await;
     provider.capture("c2", &authorisation).await.unwrap();
     assert_eq!(provider.undo("/voids", "v3", "a2").await.unwrap().1["code"], "CAPTURED");
@@ -190,28 +193,22 @@ async fn what_was_done_is_undone_by_the_key_that_did_it() {
     provider.faults(json!({"cards": false})).await;
     assert_eq!(provider.undo("/refunds", "r4", "c4").await.unwrap().0, 422, "an answer stands");
     assert_eq!(provider.undo("/refunds", "r5", "c4").await.unwrap().0, 201);
-    let book = provider.book().await;
-    let done = [("authorise", "a1"), ("void", "v1"), ("authorise", "a2"), ("capture", "c2"), ("refund", "r2")];
-    let then = [("authorise", "a4"), ("capture", "c4"), ("refund", "r5")];
-    assert_eq!(book, effects(&[done.as_slice(), then.as_slice()].concat()));
+    let book = "authorise a1, void v1, authorise a2, capture c2, refund r2, authorise a4, capture c4, refund r5";
+    assert_eq!(provider.book().await.join(", "), book);
 }
 
 #[tokio::test]
 async fn what_is_undone_before_it_came_is_not_done_when_it_comes() {
     let provider = Provider::start().await;
     assert_eq!(provider.undo("/voids", "v1", "a1").await.unwrap().1["status"], "NOTHING_DONE");
-    assert_eq!(provider.became("a1").await["state"], "called off");
-    let (status, late) = provider.authorise("a1", "tok_ok").await.unwrap();
-    assert_eq!((status, &late["code"]), (410, &json!("CALLED_OFF")));
+    assert_eq!(provider.lookup("a1").await["state"], "called off");
+    assert_refused(provider.authorise("a1", "tok_ok").await, 410, "CALLED_OFF");
     // also where it is being worked on
     provider.faults(json!({"slow_ms": 1_000})).await;
-    let (http, url) = (provider.http.clone(), provider.url("/authorisations"));
-    let body = json!({"reference": "o1", "amount": 1500, "card": "tok_slow"});
-    let slow = tokio::spawn(async move { post(&http, url, "a2", body).await });
-    until("it is being worked on", async || provider.became("a2").await["state"] == "running").await;
+    let slow = provider.begin_slow("a2").await;
     assert_eq!(provider.undo("/voids", "v2", "a2").await.unwrap().1["status"], "NOTHING_DONE");
     assert_eq!(slow.await.unwrap().unwrap().0, 410);
-    assert_eq!(provider.book().await, []);
+    assert_eq!(provider.book().await, [""; 0]);
 }
 
 /// Authorises and captures until both are answered.
@@ -246,11 +243,11 @@ async fn killed_at_any_moment_it_does_nothing_twice() {
     for client in clients {
         client.await.unwrap();
     }
-    let mut keys: Vec<String> = provider.book().await.into_iter().map(|(_, key)| key).collect();
-    keys.sort();
-    let mut wanted: Vec<String> = (0..40).flat_map(|n| [format!("a{n}"), format!("c{n}")]).collect();
+    let mut effects = provider.book().await;
+    let mut wanted: Vec<_> = (0..40).flat_map(|n| [format!("authorise a{n}"), format!("capture c{n}")]).collect();
+    effects.sort();
     wanted.sort();
-    assert_eq!(keys, wanted);
+    assert_eq!(effects, wanted);
 }
 
 #[tokio::test]

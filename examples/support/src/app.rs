@@ -17,9 +17,9 @@ use tokio::{net::TcpListener, time};
 use tokio_util::sync::CancellationToken;
 
 /// How long closing files may take at the end.
-const CLOSING: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What every service is given, whatever it does and wherever its data is.
+/// What all services of a process share.
 pub struct Kit {
     /// What carries the events.
     pub transport: Arc<dyn Transport>,
@@ -29,14 +29,15 @@ pub struct Kit {
 }
 
 impl Kit {
-    /// The layer that has a request of a service take effect once.
-    pub fn once<S: IdempotencyStore>(&self, service: &str, db: S) -> edge::Idempotency<S> {
+    /// The layer that makes a service's requests idempotent.
+    pub fn idempotency<S: IdempotencyStore>(&self, service: &str, db: S) -> edge::Idempotency<S> {
         let work_time = self.settings.request;
         let limits = edge::Limits { work_time, lease: 3 * work_time, ..edge::Limits::default() };
-        let once = edge::Idempotency::new(db, service).limits(limits).expect("the lease is longer than the work");
+        let idempotency =
+            edge::Idempotency::new(db, service).limits(limits).expect("the lease is longer than the work");
         #[cfg(feature = "servers")]
-        let once = self.redis.iter().cloned().fold(once, edge::Idempotency::redis);
-        once
+        let idempotency = self.redis.iter().cloned().fold(idempotency, edge::Idempotency::redis);
+        idempotency
     }
 }
 
@@ -56,13 +57,13 @@ type Open = dyn for<'a> FnOnce(&'a Kit, &'a mut Opened) -> BoxFuture<'a, Result<
 struct Opened {
     runtime: Runtime,
     routes: Router,
-    /// Gives their files back in good order.
+    /// Closes their files.
     closing: Vec<BoxFuture<'static, ()>>,
 }
 
 impl Part {
-    /// A service with a port and tables of its own. `make` is given its open database, and gives it its handlers and what
-    /// it serves over HTTP.
+    /// A service with a port and tables of its own. `make` gets the open database, and returns the service and its
+    /// HTTP routes.
     pub fn new<S: Database>(
         name: &'static str,
         port: u16,
@@ -74,7 +75,7 @@ impl Part {
                 let db: S = database::open(name, schema, &kit.settings).await?;
                 let (service, routes) = make(db.clone(), kit);
                 let fault = kit.settings.data.join("faults").join(name);
-                let service = service.guard(move |_| check(&fault));
+                let service = service.guard(move |_| injected_fault(&fault));
                 let service = kit.settings.lease.into_iter().fold(service, Service::lease);
                 all.runtime = std::mem::take(&mut all.runtime).with(service);
                 all.routes = std::mem::take(&mut all.routes).merge(routes);
@@ -85,8 +86,7 @@ impl Part {
         Self { name, port, open }
     }
 
-    /// What runs beside the services, without a database. `make` is given what all of them share, and returns what is to
-    /// be done at the end.
+    /// A part without a database. `make` returns what is to be done at shutdown.
     pub fn beside(
         name: &'static str,
         make: impl FnOnce(&Kit) -> BoxFuture<'static, ()> + Send + Sync + 'static,
@@ -111,8 +111,8 @@ impl Part {
     }
 }
 
-/// Fails as `malote demo break SERVICE` wants it, by a file that `malote demo mend` takes away.
-fn check(fault: &Path) -> Outcome {
+/// Fails while the file is there that `malote demo break SERVICE` writes and `malote demo mend` removes.
+fn injected_fault(fault: &Path) -> Outcome {
     match fs::read_to_string(fault) {
         Err(_) => Ok(()),
         Ok(class) if class.trim() == "final" => Err(Failure::reject("told to fail for good (malote demo break)")),
@@ -190,7 +190,7 @@ pub struct App {
 
 impl App {
     /// Opens everything that `parts` need; waits for databases that are not there yet, and says over
-    /// HTTP what it waits for. Nothing when it was told to stop before that.
+    /// HTTP what it waits for. Returns nothing if it is stopped before that.
     ///
     /// # Errors
     /// An [`Invalid`] for a setting by which they cannot run.
@@ -203,15 +203,15 @@ impl App {
         let listener = listen("MALOTE_HTTP", settings.http.as_ref().unwrap_or(&default)).await?.into_std()?;
         make_folder(&settings.data)?;
 
-        let (health, over) = (Health::default(), stop.child_token());
-        let _over_in_any_case = over.clone().drop_guard();
-        let meanwhile = edge::Server { grace: Duration::from_millis(500), ..edge::Server::default() };
+        let (health, started) = (Health::default(), stop.child_token());
+        let _stop_in_any_case = started.clone().drop_guard();
+        let startup_server = edge::Server { grace: Duration::from_millis(500), ..edge::Server::default() };
         let routes = edge::operations(health.clone()).fallback(not_ready);
-        let serving = meanwhile.serve(TcpListener::from_std(listener.try_clone()?)?, routes, over.clone());
+        let serving = startup_server.serve(TcpListener::from_std(listener.try_clone()?)?, routes, started.clone());
         let serving = tokio::spawn(serving);
         let opened = stop.run_until_cancelled(Opened::all(parts, settings, &health)).await.transpose()?;
-        over.cancel();
-        // whoever is being answered; an error of that server is one of the next one, too
+        started.cancel();
+        // lets requests in progress end; an error here shows again in the main server
         let _ = serving.await;
         let listener = TcpListener::from_std(listener)?;
         Ok(opened.map(|opened| Self { opened, listener, stop: stop.clone() }))
@@ -237,8 +237,8 @@ impl App {
         let serving = edge::serve(self.listener, routes, self.stop.clone());
         let (ran, served) = tokio::join!(runtime.run_until(self.stop.cancelled()), serving);
         // a file that somebody still holds is no reason to hang: the next start finds it as a crash leaves it
-        if time::timeout(CLOSING, futures::future::join_all(closing)).await.is_err() {
-            tracing::warn!("not every file could be closed within {CLOSING:?}; nothing is lost by that");
+        if time::timeout(CLOSE_TIMEOUT, futures::future::join_all(closing)).await.is_err() {
+            tracing::warn!("not every file could be closed within {CLOSE_TIMEOUT:?}; nothing is lost by that");
         }
         ran?;
         Ok(served?)
@@ -257,7 +257,7 @@ async fn not_ready() -> edge::Problem {
 /// When no file can be made there.
 pub async fn map(parts: Vec<Part>) -> Result<Map> {
     let folder = tempfile::tempdir()?;
-    let settings = crate::settings::read(|name| (name == "MALOTE_DATA").then(|| folder.path().display().to_string()))?;
+    let settings = crate::settings::from_pairs(&[("MALOTE_DATA", &folder.path().to_string_lossy())])?;
     Ok(Opened::all(parts, &settings, &Health::default()).await?.runtime.map().clone())
 }
 

@@ -7,24 +7,24 @@ use malote::{
 };
 use std::{error::Error, future::Future, path::Path, time::Duration};
 
-/// What services need of a store beside what malote does.
+/// A store that can be opened with a schema, and closed.
 pub trait Database: ServiceStore + IdempotencyStore {
     /// Opens it, and brings malote's tables and the service's own up to date. `schema` may be run again at any time, by
     /// any number of processes.
-    fn open(place: &str, schema: &'static str) -> impl Future<Output = Result<Self, StoreError>> + Send;
+    fn open(location: &str, schema: &'static str) -> impl Future<Output = Result<Self, StoreError>> + Send;
 
-    /// Gives it back in good order.
+    /// Closes it gracefully.
     fn close(self) -> impl Future<Output = ()> + Send;
 }
 
-/// An error of a service's own query, with what was being done; the store knows what it means.
+/// Wraps the error of a service's own query; the store classifies it.
 pub fn failed<S: Store>(db: &S, doing: &str, error: impl Error + Send + Sync + 'static) -> StoreError {
     StoreError { doing: doing.into(), class: db.classify(&error), source: error.into() }
 }
 
 impl Database for Sqlite {
-    async fn open(place: &str, schema: &'static str) -> Result<Self, StoreError> {
-        let db = Sqlite::open(place).await?;
+    async fn open(location: &str, schema: &'static str) -> Result<Self, StoreError> {
+        let db = Sqlite::open(location).await?;
         db.migrate().await?;
         let mut tx = Outbox::new("schema", db.clone()).begin().await?;
         let made = sqlx::raw_sql(schema).execute(&mut *tx).await;
@@ -40,8 +40,8 @@ impl Database for Sqlite {
 
 #[cfg(feature = "servers")]
 impl Database for malote::postgres::Postgres {
-    async fn open(place: &str, schema: &'static str) -> Result<Self, StoreError> {
-        let db = Self::connect(place).await?;
+    async fn open(location: &str, schema: &'static str) -> Result<Self, StoreError> {
+        let db = Self::connect(location).await?;
         db.migrate().await?;
         // two `CREATE TABLE IF NOT EXISTS` at once may collide. Statements that are sent together are one transaction
         let schema = format!("SELECT pg_advisory_xact_lock(hashtextextended('schema', 0)); {schema}");
@@ -53,24 +53,24 @@ impl Database for malote::postgres::Postgres {
     async fn close(self) {}
 }
 
-/// Opens a service's database, however long its server is away; gives up on what waiting will not mend.
+/// Opens a service's database, retrying for as long as the error is transient.
 ///
 /// # Errors
 /// The setting that says where it is.
 pub async fn open<S: Database>(service: &str, schema: &'static str, settings: &Common) -> Result<S, Invalid> {
-    let (place, is_file) = (settings.place(service), !matches!(settings.store, Some(StoreUrl::Postgres(_))));
+    let (location, is_file) = (settings.place(service), !matches!(settings.store, Some(StoreUrl::Postgres(_))));
     let mut attempt = 0;
     loop {
-        let error = match S::open(&place, schema).await {
+        let error = match S::open(&location, schema).await {
             Ok(db) => return Ok(db),
             Err(error) => error,
         };
-        // a lock passes; a file that cannot be used now cannot be used later
-        let passes = error.class == Class::Conflict || (!is_file && error.class != Class::Final);
-        if !passes {
+        // with a file only a lock is transient
+        let is_transient = error.class == Class::Conflict || (!is_file && error.class != Class::Final);
+        if !is_transient {
             let setting = if settings.store.is_some() { "MALOTE_STORE" } else { "MALOTE_DATA" };
             return Err(match is_file {
-                true => unusable(setting, &Sqlite::path_of(&place), chain(&error)),
+                true => unusable(setting, &Sqlite::path_of(&location), chain(&error)),
                 false => Invalid::new(setting, format!("{service}: {}", chain(&error))),
             });
         }

@@ -12,7 +12,7 @@ pub mod text;
 /// Whatever goes wrong before the services run ends the program.
 pub type Result<T, E = Box<dyn std::error::Error + Send + Sync>> = std::result::Result<T, E>;
 
-/// A setting that cannot be used. Its value is not told, as it may be secret.
+/// A setting that cannot be used. Its value is not shown, as it may be secret.
 #[derive(Debug, thiserror::Error)]
 #[error("{name}: {why}")]
 pub struct Invalid {

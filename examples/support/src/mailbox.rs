@@ -8,18 +8,18 @@ use tokio::fs;
 #[derive(Clone, Debug)]
 pub struct Mailbox {
     folder: PathBuf,
-    of: &'static str,
+    domain: &'static str,
 }
 
 impl Mailbox {
-    /// In a folder; `of` is the sender's place in the Message-ID, such as `payments.malote`.
-    pub fn new(folder: PathBuf, of: &'static str) -> Self {
-        Self { folder, of }
+    /// In a folder; `domain` ends the Message-ID, such as `payments.malote`.
+    pub fn new(folder: PathBuf, domain: &'static str) -> Self {
+        Self { folder, domain }
     }
 
     /// Puts a notice into it. The file's name is the key, so a repeat replaces it.
     pub async fn put(&self, key: &IdempotencyKey, subject: &str, body: &str) -> io::Result<()> {
-        let text = format!("Message-ID: <{}@{}>\nSubject: {subject}\n\n{body}\n", key.0, self.of);
+        let text = format!("Message-ID: <{}@{}>\nSubject: {subject}\n\n{body}\n", key.0, self.domain);
         let file = self.folder.join(format!("{}.txt", key.0));
         // a kill may leave it empty, but then the notice does not count as sent, and is written again
         match fs::write(&file, &text).await {

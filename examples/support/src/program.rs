@@ -1,4 +1,4 @@
-//! What a program does around its services: it says things, hears signals, and ends with a code.
+//! What a program does around its services: banner, signals and exit code.
 
 use crate::{
     Invalid, Result,
@@ -15,8 +15,7 @@ use std::{
 };
 use tokio_util::sync::CancellationToken;
 
-/// Runs `work` to its end; what goes wrong is said on standard error, and told by the code: 2 for a
-/// setting, 1 for anything else.
+/// Runs `work` to its end; an error goes to standard error, with exit code 2 for a setting and 1 for anything else.
 pub fn finish(name: &str, work: impl Future<Output = Result<()>>) -> ExitCode {
     let runtime = tokio::runtime::Runtime::new().expect("threads can be had");
     let code = match runtime.block_on(work) {
@@ -31,7 +30,7 @@ pub fn finish(name: &str, work: impl Future<Output = Result<()>>) -> ExitCode {
     code.into()
 }
 
-/// Opens services, says `banner` of their address and flow, and runs them until a signal or `stop`.
+/// Opens services, prints `banner` of their address and flow, and runs them until a signal or `stop`.
 ///
 /// # Errors
 /// See [`App`].
@@ -69,14 +68,14 @@ pub async fn run_with_banner(
     tokio::spawn(async move {
         shutdown_signal().await;
         signalled.cancel();
-        // the first one stops in good order, a second one at once
+        // the first one shuts down gracefully, a second one at once
         shutdown_signal().await;
         std::process::exit(130);
     });
     let Some(app) = App::open(parts, settings, &stop).await? else { return Ok(()) };
-    say(&banner(&app.address()?.to_string(), app.map()));
+    write_stdout(&banner(&app.address()?.to_string(), app.map()));
     app.run().await?;
-    say("stopped\n");
+    write_stdout("stopped\n");
     Ok(())
 }
 
@@ -96,7 +95,7 @@ pub enum Format {
 
 /// Prints a map.
 pub fn print(map: &Map, format: Format) {
-    say(&match format {
+    write_stdout(&match format {
         Format::Text => map.flow.text(),
         Format::Mermaid => map.flow.mermaid(),
         Format::Dot => map.flow.dot(),
@@ -104,8 +103,8 @@ pub fn print(map: &Map, format: Format) {
     });
 }
 
-/// Prints, for whoever still listens: a reader that has left is no reason to end.
-fn say(text: &str) {
+/// Unlike `print!`, it does not panic on a closed pipe.
+fn write_stdout(text: &str) {
     let mut out = io::stdout();
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }

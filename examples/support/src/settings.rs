@@ -8,7 +8,7 @@ use malote::{
 };
 use std::{convert::Infallible, error::Error, ops::RangeBounds, path::PathBuf, time::Duration};
 
-/// What every program is told. Some of it may be secret, so there is no `Debug`.
+/// The settings of every program. Some of it may be secret, so there is no `Debug`.
 #[derive(Args, Clone)]
 pub struct Common {
     /// Where HTTP is served; unless set, each service has a port of its own on 127.0.0.1, from 8080 on
@@ -48,7 +48,7 @@ pub struct Common {
 }
 
 impl Common {
-    /// The place of a service's database: a path or a URL.
+    /// The location of a service's database: a path or a URL.
     pub fn place(&self, service: &str) -> String {
         match &self.store {
             Some(StoreUrl::Sqlite(place) | StoreUrl::Postgres(place)) => place.replace("{service}", service),
@@ -65,8 +65,16 @@ pub fn from_env<T: Args>() -> Result<T> {
     read(|name| std::env::var(name).ok())
 }
 
-/// Reads settings by `lookup`. An empty one counts as unset, and blanks and quotes that files leave around a value are
-/// no part of it.
+/// Reads settings from names and values; of two with one name the later one counts.
+///
+/// # Errors
+/// See [`read`].
+pub fn from_pairs<T: Args>(pairs: &[(&str, &str)]) -> Result<T> {
+    read(|name| pairs.iter().rfind(|pair| pair.0 == name).map(|pair| pair.1.to_owned()))
+}
+
+/// Reads settings by `lookup`. An empty value counts as unset; blanks and quotes around a value, as `.env` files have
+/// them, are stripped.
 ///
 /// # Errors
 /// An [`Invalid`] for the first one that cannot be used.
@@ -91,12 +99,12 @@ pub fn read<T: Args>(lookup: impl Fn(&str) -> Option<String>) -> Result<T> {
 
 /// The variables and what they do, for `--help`.
 pub fn help<T: Args>() -> String {
-    let of = |arg: &Arg| {
+    let describe = |arg: &Arg| {
         let default = arg.get_default_values().first().filter(|default| !default.is_empty());
         let default = default.map(|default| format!(" [{}]", default.display()));
         Some(format!("\n  {}\n          {}{}", arg.get_long()?, arg.get_help()?, default.unwrap_or_default()))
     };
-    format!("Environment:{}", options::<T>().get_arguments().filter_map(of).collect::<String>())
+    format!("Environment:{}", options::<T>().get_arguments().filter_map(describe).collect::<String>())
 }
 
 /// Settings as options that clap knows.
@@ -131,7 +139,7 @@ fn store(text: &str) -> Result<StoreUrl> {
     Ok(url)
 }
 
-/// Why a server is refused where the feature `servers` is missing: it is not passed over in silence.
+/// Why a server is refused where the feature `servers` is missing: it must not be ignored silently.
 pub(crate) const FILES_ONLY: &str =
     "this program was built for files only, without the feature `servers`; `make up` runs the services with servers";
 
@@ -143,12 +151,8 @@ fn server(text: &str) -> Result<String, &'static str> {
 mod tests {
     use super::*;
 
-    fn read(variables: &[(&str, &str)]) -> Result<Common> {
-        super::read(|name| variables.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned()))
-    }
-
     fn place(variables: &[(&str, &str)]) -> String {
-        read(variables).expect("fine").place("ledger")
+        from_pairs::<Common>(variables).expect("fine").place("ledger")
     }
 
     #[test]
@@ -161,7 +165,7 @@ mod tests {
     #[test]
     fn settings_are_read_as_files_leave_them() {
         assert_eq!(place(&[("MALOTE_STORE", "\"x-{service}.db\"\r")]), "x-ledger.db");
-        let lease = read(&[("MALOTE_LEASE_MS", " 5000\r")]).expect("fine").lease;
+        let lease = from_pairs::<Common>(&[("MALOTE_LEASE_MS", " 5000\r")]).expect("fine").lease;
         assert_eq!(lease, Some(Duration::from_secs(5)));
         #[cfg(feature = "servers")]
         for (text, url) in [
@@ -188,7 +192,7 @@ mod tests {
             ("MALOTE_REQUEST_MS", "-5"),
             ("MALOTE_KAFKA_SESSION_MS", "-1"),
         ] {
-            let Err(error) = read(&[(name, value)]) else { panic!("{name}={value} was taken") };
+            let Err(error) = from_pairs::<Common>(&[(name, value)]) else { panic!("{name}={value} was taken") };
             let error = error.to_string();
             assert!(error.starts_with(&format!("{name}: ")) && !error.contains("canary"), "{error}");
         }

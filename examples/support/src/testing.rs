@@ -1,107 +1,178 @@
-//! For the examples' own tests: waiting, stores of their own, and a look into databases by plain SQL. What cannot be
-//! had or read fails the test.
+//! Fixtures for the examples' own tests: polling, throw-away storage, services in this process, and plain SQL. Whatever
+//! goes wrong here fails the test.
 #![allow(clippy::missing_panics_doc, clippy::expect_used, clippy::panic)]
 
-use malote_testkit::servers;
+use crate::{
+    app::{App, Part},
+    settings::{Common, from_pairs},
+};
+use malote_testkit::servers::{self, PostgresAt};
 use sqlx::{AssertSqlSafe, PgPool, SqlitePool, sqlite::SqliteConnectOptions};
 use std::{
-    future::Future,
-    path::Path,
+    path::{Path, PathBuf},
+    process::Command,
     time::{Duration, Instant},
 };
+use tempfile::TempDir;
+use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
 
-/// How long anything may take that has to happen: far more than it does. Where a protection is taken
-/// out, it is expected not to happen, and need not be waited for as long.
-pub fn patience() -> Duration {
+/// A generous limit for anything that has to happen. It is shorter for mutants, whose tests are expected to time out.
+pub fn timeout() -> Duration {
     let planted = std::env::var("MALOTE_PLANTED").is_ok_and(|switch| !switch.is_empty());
     Duration::from_secs(if planted { 20 } else { 120 })
 }
 
-/// Asks until the answer is there.
-///
-/// # Panics
-/// When it never is, with what was asked for.
-pub async fn until<T, F: Future<Output = Option<T>>>(what: &str, mut ask: impl FnMut() -> F) -> T {
-    let end = Instant::now() + patience();
+/// Polls until there is a value.
+pub async fn until<T, F: Future<Output = Option<T>>>(what: &str, mut poll: impl FnMut() -> F) -> T {
+    let end = Instant::now() + timeout();
     loop {
-        if let Some(answer) = ask().await {
-            return answer;
+        if let Some(value) = poll().await {
+            return value;
         }
-        assert!(Instant::now() < end, "in vain: {what}");
+        assert!(Instant::now() < end, "timed out: {what}");
         tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
     }
 }
 
-/// Where services keep their state.
-#[derive(Clone, Debug)]
-pub enum Store {
-    /// In SQLite files, in their folder.
-    Files,
-    /// In PostgreSQL databases of their own, by a URL in which `{service}` stands for the service.
-    Postgres(String),
+/// Polls until a condition holds.
+pub async fn eventually(what: &str, holds: impl AsyncFn() -> bool) {
+    until(what, || async { holds().await.then_some(()) }).await;
 }
 
-impl Store {
-    /// Both stores, as far as they are there.
-    pub fn both(services: &[&str]) -> Vec<Self> {
-        [Some(Self::Files), Self::postgres(services)].into_iter().flatten().collect()
+/// Where the services of one test keep their state: a temporary folder, and databases in it or on PostgreSQL.
+pub struct Storage {
+    folder: TempDir,
+    /// A URL in which `{service}` stands for the service.
+    postgres: Option<String>,
+}
+
+impl Storage {
+    /// SQLite files.
+    pub fn sqlite() -> Self {
+        Self { folder: tempfile::tempdir().expect("a folder"), postgres: None }
     }
 
-    /// New databases, or nothing after a `malote-skip:` line.
+    /// New databases on the shared server, or nothing after a `malote-skip:` line.
     pub fn postgres(services: &[&str]) -> Option<Self> {
-        let (server, ending) = (servers::postgres()?, servers::unique("examples"));
+        Some(Self::on(&servers::postgres()?, services))
+    }
+
+    /// New databases on this server.
+    pub fn on(server: &PostgresAt, services: &[&str]) -> Self {
+        let suffix = servers::unique("examples");
         for service in services {
-            server.create_database(&format!("{service}_{ending}")).expect("a database");
+            server.create_database(&format!("{service}_{suffix}")).expect("a database");
         }
-        Some(Self::Postgres(server.url(&format!("{{service}}_{ending}"))))
+        Self { postgres: Some(server.url(&format!("{{service}}_{suffix}"))), ..Self::sqlite() }
     }
 
-    /// As `MALOTE_STORE` has it.
-    pub fn setting(&self) -> Option<String> {
-        match self {
-            Self::Files => None,
-            Self::Postgres(url) => Some(url.clone()),
-        }
+    /// SQLite, and PostgreSQL if it is there.
+    pub fn both(services: &[&str]) -> impl Iterator<Item = Self> + use<> {
+        [Some(Self::sqlite()), Self::postgres(services)].into_iter().flatten()
     }
-    /// Where a service's database is; files are in `folder`.
-    pub fn place(&self, folder: &Path, service: &str) -> String {
-        match self {
-            Self::Files => folder.join(format!("{service}.db")).to_str().expect("a plain path").to_owned(),
-            Self::Postgres(url) => url.replace("{service}", service),
+
+    /// Whether the databases are on PostgreSQL.
+    pub fn is_postgres(&self) -> bool {
+        self.postgres.is_some()
+    }
+
+    /// The folder.
+    pub fn folder(&self) -> &Path {
+        self.folder.path()
+    }
+
+    /// A file in the folder.
+    pub fn path(&self, file: &str) -> PathBuf {
+        self.folder().join(file)
+    }
+
+    /// The path or URL of the databases, in which `{service}` stands for the service.
+    pub fn pattern(&self) -> String {
+        self.postgres.clone().unwrap_or_else(|| self.path("{service}.db").display().to_string())
+    }
+
+    /// The path or URL of a service's database.
+    pub fn location(&self, service: &str) -> String {
+        self.pattern().replace("{service}", service)
+    }
+
+    /// Connects to a service's database.
+    pub async fn db(&self, service: &str) -> TestDb {
+        match self.postgres {
+            None => TestDb::sqlite(Path::new(&self.location(service))).await,
+            Some(_) => TestDb::Postgres(PgPool::connect(&self.location(service)).await.expect("connects")),
         }
     }
 
-    /// A look into a service's database.
-    pub async fn book(&self, folder: &Path, service: &str) -> Book {
-        let place = self.place(folder, service);
-        match self {
-            Self::Files => Book::file(Path::new(&place)).await,
-            Self::Postgres(_) => Book::url(&place).await,
+    /// The settings for this storage and any free port, followed by `overrides`.
+    pub fn env<'a>(&'a self, overrides: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
+        let folder = self.folder().to_str().expect("a plain path");
+        let store = self.postgres.as_deref().unwrap_or_default();
+        [&[("MALOTE_DATA", folder), ("MALOTE_STORE", store), ("MALOTE_HTTP", "127.0.0.1:0")], overrides].concat()
+    }
+
+    /// [`Self::env`], as a program reads it.
+    pub fn config<T: clap::Args>(&self, overrides: &[(&str, &str)]) -> T {
+        from_pairs(&self.env(overrides)).expect("good settings")
+    }
+
+    /// How a `Fleet` starts one service of a program on this storage.
+    pub fn launcher(
+        &self,
+        program: &'static str,
+        service: &'static str,
+        overrides: &[(&str, &str)],
+    ) -> impl Fn(&str) -> Command + use<> {
+        let env: Vec<_> =
+            self.env(overrides).iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+        move |address| {
+            let mut command = Command::new(program);
+            command.arg(service).envs(env.clone()).env("MALOTE_HTTP", address).env("RUST_LOG", "info");
+            command
         }
     }
 }
 
-/// A database to look into.
-pub enum Book {
+/// Services that run in this process.
+pub struct InProcess {
+    /// Where they serve HTTP: `http://127.0.0.1:20001`.
+    pub base: String,
+    stop: CancellationToken,
+    task: JoinHandle<()>,
+}
+
+impl InProcess {
+    /// Opens them, and runs them until `stop`.
+    pub async fn start(parts: Vec<Part>, settings: &Common, stop: CancellationToken) -> Self {
+        let app = App::open(parts, settings, &stop).await.expect("opens").expect("not stopped");
+        let base = format!("http://{}", app.address().expect("an address"));
+        Self { base, stop, task: tokio::spawn(async move { app.run().await.expect("runs") }) }
+    }
+
+    /// Shuts them down gracefully.
+    pub async fn stop(self) {
+        self.stop.cancel();
+        self.task.await.expect("ends well");
+    }
+}
+
+/// A database of either kind, for plain SQL. Malote's own tables are written `malote.x` for both.
+pub enum TestDb {
     /// A file.
     Sqlite(SqlitePool),
     /// On a server.
     Postgres(PgPool),
 }
 
-impl Book {
-    /// A SQLite file; it keeps to foreign keys, as services do.
-    pub async fn file(path: &Path) -> Self {
+impl TestDb {
+    /// A SQLite file; it enforces foreign keys, as services do.
+    pub async fn sqlite(path: &Path) -> Self {
         let options = SqliteConnectOptions::new().filename(path).foreign_keys(true);
         Self::Sqlite(SqlitePool::connect_with(options).await.expect("opens"))
     }
 
-    /// A PostgreSQL database.
-    pub async fn url(url: &str) -> Self {
-        Self::Postgres(PgPool::connect(url).await.expect("connects"))
-    }
-
-    /// A query for this database. Malote's own tables are written `malote.x`; SQLite has no schemas.
+    /// SQLite has no schemas.
     fn sql(&self, sql: &str) -> AssertSqlSafe<String> {
         AssertSqlSafe(match self {
             Self::Sqlite(_) => sql.replace("malote.", "malote_"),
@@ -128,7 +199,7 @@ impl Book {
     }
 
     /// Runs a statement.
-    pub async fn run(&self, sql: &str) -> Result<u64, sqlx::Error> {
+    pub async fn execute(&self, sql: &str) -> Result<u64, sqlx::Error> {
         match self {
             Self::Sqlite(pool) => sqlx::query(self.sql(sql)).execute(pool).await.map(|done| done.rows_affected()),
             Self::Postgres(pool) => sqlx::query(self.sql(sql)).execute(pool).await.map(|done| done.rows_affected()),

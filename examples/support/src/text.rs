@@ -2,15 +2,14 @@
 
 use icu_properties::props::{BinaryProperty as _, DefaultIgnorableCodePoint, JoinControl, VariationSelector};
 
-/// The first character that shows nothing of itself, as `U+202E`: control characters, and those that change
-/// the direction of what is around them, join it, or take no room. With them two names look the same and are
-/// not, or a line of a log is not what it seems.
+/// The first invisible character, as `U+202E`: a control, direction or zero-width character. With them two names can look
+/// the same, or a line of a log can be forged.
 ///
 /// A joiner or a variation selector is part of how a name is written where it follows a character that it shapes, as
 /// in Persian, Hindi and emoji.
-pub fn unseen(text: &str) -> Option<String> {
+pub fn first_invisible(text: &str) -> Option<String> {
     let mut before = ' ';
-    let is_unseen = |c: &char| {
+    let is_refused = |c: &char| {
         let before = std::mem::replace(&mut before, *c);
         // Latin, Greek and Cyrillic letters look the same with one behind them
         let is_shaped = before >= '\u{590}' && !is_invisible(before);
@@ -20,7 +19,7 @@ pub fn unseen(text: &str) -> Option<String> {
         };
         is_invisible(*c) && !shapes
     };
-    text.chars().find(is_unseen).map(|c| format!("U+{:04X}", u32::from(c)))
+    text.chars().find(is_refused).map(|c| format!("U+{:04X}", u32::from(c)))
 }
 
 fn is_invisible(c: char) -> bool {
@@ -36,9 +35,9 @@ mod tests {
     fn names_are_written_as_their_scripts_have_them() {
         for fine in ["علی\u{200c}رضا", "क्\u{200d}ष", "👩\u{200d}🚀", "❤\u{fe0f}\u{200d}🔥", "Ana Müller", "王小明"]
         {
-            assert_eq!(unseen(fine), None, "{fine}");
+            assert_eq!(first_invisible(fine), None, "{fine}");
         }
-        for (bad, said) in [
+        for (bad, code) in [
             ("al\u{200c}ice", "U+200C"),
             ("\u{200d}علی", "U+200D"),
             ("علی\u{200c}\u{200c}رضا", "U+200C"),
@@ -47,7 +46,7 @@ mod tests {
             ("a\u{2028}b", "U+2028"),
             ("\u{3164}", "U+3164"),
         ] {
-            assert_eq!(unseen(bad).as_deref(), Some(said), "{bad:?}");
+            assert_eq!(first_invisible(bad).as_deref(), Some(code), "{bad:?}");
         }
     }
 }

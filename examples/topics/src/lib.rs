@@ -1,5 +1,4 @@
-//! What lies on the topics, in either of the places where they may be: for those who judge what services left behind,
-//! and so without a line of the code that put it there.
+//! What the checkers share: reads the topics of Kafka or of the embedded log, without any of the code that wrote them.
 
 use rdkafka::{
     ClientConfig, Message, Offset, TopicPartitionList,
@@ -10,23 +9,24 @@ use rdkafka::{
 use sqlx::{Connection, SqliteConnection, sqlite::SqliteConnectOptions};
 use std::{
     collections::{BTreeMap, BTreeSet},
+    path::Path,
     time::Duration,
 };
 
-/// What lies on the topics, after removing duplicates.
+/// The events on the topics, after removing duplicates.
 #[derive(Debug, Default)]
 pub struct Topics {
     /// The first record of each event id.
-    pub first: BTreeMap<String, Seen>,
+    pub first: BTreeMap<String, Event>,
     /// Records that were duplicates.
     pub duplicates: usize,
     /// The partitions in which each (topic, key) was seen.
-    pub partitions_of_key: BTreeMap<(String, String), BTreeSet<i64>>,
+    partitions_of_key: BTreeMap<(String, String), BTreeSet<i64>>,
 }
 
 /// One event as its record shows it.
 #[derive(Debug)]
-pub struct Seen {
+pub struct Event {
     /// Its type.
     pub kind: String,
     /// Its record's key.
@@ -35,32 +35,47 @@ pub struct Seen {
     pub cause: Option<String>,
 }
 
-/// A record, whose headers are found by name.
-struct Found<'a> {
-    topic: &'a str,
-    partition: i64,
-    key: &'a [u8],
-    header: &'a dyn Fn(&str) -> Option<String>,
+/// The invariants that do not hold, in words.
+#[derive(Debug, Default)]
+pub struct Violations(pub Vec<String>);
+
+impl Violations {
+    /// Adds one, unless the invariant holds.
+    pub fn check(&mut self, holds: bool, describe: impl FnOnce() -> String) {
+        if !holds {
+            self.0.push(describe());
+        }
+    }
 }
 
 impl Topics {
-    fn see(&mut self, record: &Found<'_>) {
-        let key = String::from_utf8_lossy(record.key).into_owned();
-        let at = (record.topic.to_owned(), key.clone());
-        self.partitions_of_key.entry(at).or_default().insert(record.partition);
-        let id = (record.header)("ce_id").unwrap_or_else(|| format!("a record on {} without an id", record.topic));
+    /// The topics hold exactly the events with these outbox ids, and each key stays in one partition.
+    pub fn check(&self, outbox: &BTreeSet<String>, violations: &mut Violations) {
+        let lost: Vec<_> = outbox.iter().filter(|id| !self.first.contains_key(*id)).collect();
+        let phantom: Vec<_> = self.first.keys().filter(|id| !outbox.contains(*id)).collect();
+        violations.check(lost.is_empty(), || format!("written and never published: {lost:?}"));
+        violations.check(phantom.is_empty(), || format!("published and never written: {phantom:?}"));
+        for (key, partitions) in &self.partitions_of_key {
+            violations.check(partitions.len() == 1, || format!("{key:?} is in partitions {partitions:?}"));
+        }
+    }
+
+    fn add(&mut self, topic: &str, partition: i64, key: &[u8], header: impl Fn(&str) -> Option<String>) {
+        let key = String::from_utf8_lossy(key).into_owned();
+        self.partitions_of_key.entry((topic.to_owned(), key.clone())).or_default().insert(partition);
+        let id = header("ce_id").unwrap_or_else(|| format!("a record on {topic} without an id"));
         if self.first.contains_key(&id) {
             self.duplicates += 1;
             return;
         }
-        let kind = (record.header)("ce_type").unwrap_or_default();
-        self.first.insert(id, Seen { kind, key, cause: (record.header)("ce_causationid") });
+        let kind = header("ce_type").unwrap_or_default();
+        self.first.insert(id, Event { kind, key, cause: header("ce_causationid") });
     }
 }
 
 /// Reads every topic of a log that is a SQLite file. A record lies at its partition's number * 2^40 + its offset;
 /// its headers are names and values in turn, each behind its length, in 32 bits, little-endian.
-pub async fn read_log(path: &str) -> Result<Topics, sqlx::Error> {
+pub async fn read_log(path: &Path) -> Result<Topics, sqlx::Error> {
     let options = SqliteConnectOptions::new().filename(path).read_only(true);
     let mut log = SqliteConnection::connect_with(&options).await?;
     let records = "SELECT topic.name, partition.number, record.key, record.headers FROM record
@@ -70,14 +85,14 @@ pub async fn read_log(path: &str) -> Result<Topics, sqlx::Error> {
     let rows: Vec<Row> = sqlx::query_as(records).fetch_all(&mut log).await?;
     let mut topics = Topics::default();
     for (topic, partition, key, headers) in rows {
-        let headers = split(&headers);
+        let headers = decode_headers(&headers);
         let header = |name: &str| headers.iter().find(|(found, _)| found == name).map(|(_, value)| value.clone());
-        topics.see(&Found { topic: &topic, partition, key: &key.unwrap_or_default(), header: &header });
+        topics.add(&topic, partition, &key.unwrap_or_default(), header);
     }
     Ok(topics)
 }
 
-fn split(mut bytes: &[u8]) -> Vec<(String, String)> {
+fn decode_headers(mut bytes: &[u8]) -> Vec<(String, String)> {
     let mut next = || {
         let (length, rest) = bytes.split_first_chunk::<4>()?;
         let (part, rest) = rest.split_at_checked(u32::from_le_bytes(*length) as usize)?;
@@ -120,12 +135,7 @@ pub fn read_kafka(bootstrap: &str) -> Result<Topics, KafkaError> {
             let found = record.headers()?.iter().find(|header| header.key == name)?;
             Some(String::from_utf8_lossy(found.value?).into_owned())
         };
-        topics.see(&Found {
-            topic: record.topic(),
-            partition: i64::from(record.partition()),
-            key: record.key().unwrap_or_default(),
-            header: &header,
-        });
+        topics.add(record.topic(), record.partition().into(), record.key().unwrap_or_default(), header);
     }
     Ok(topics)
 }

@@ -16,7 +16,7 @@ use crate::{
         AuthorisationVoided, AuthorisePayment, CapturePayment, CaptureRefused, PaymentAuthorised, PaymentCaptured,
         PaymentDeclined, PaymentRefunded, RefundPayment, RefundRefused, VoidAuthorisation, VoidRefused,
     },
-    provider::{Done, Provider, Said},
+    provider::{Done, Provider, Reply},
 };
 use malote::{
     Failure, IdempotencyKey, Outcome, Received, Service, Transport,
@@ -35,41 +35,41 @@ pub const SCHEMA: &str = concat!(include_str!("../../schema/refused.sql"), inclu
 pub fn service(db: Db, transport: Arc<dyn Transport>, provider: Provider) -> Service<Db> {
     // an outage of the provider is waited for, some minutes at most; then the saga decides
     let policy = Policy::default().backoff(Duration::from_millis(200), Duration::from_secs(15));
-    let desk = Desk { db: db.clone(), provider: provider.clone() };
+    let lookup = Lookup { db: db.clone(), provider: provider.clone() };
     Service::new("billing", db, transport)
         .command_effect(retrying(policy, with(provider.clone(), authorise)), authorised)
         .command_effect(retrying(policy, with(provider.clone(), void)), voided)
-        .command_effect(retrying(policy, with(desk, capture)), captured)
+        .command_effect(retrying(policy, with(lookup, capture)), captured)
         .command_effect(retrying(policy, with(provider, refund)), refunded)
 }
 
-/// For an effect that looks before it calls.
-struct Desk {
+/// For an effect that reads the payment before it calls the provider.
+struct Lookup {
     db: Db,
     provider: Provider,
 }
 
-/// A command, what the provider said to it, and under which key.
-struct Told<C> {
+/// A command, the provider's reply, and under which key.
+struct Called<C> {
     command: C,
-    said: Said,
+    reply: Reply,
     key: IdempotencyKey,
 }
 
 async fn authorise(
-    asked: AuthorisePayment,
+    command: AuthorisePayment,
     key: IdempotencyKey,
     provider: &Provider,
-) -> Outcome<Told<AuthorisePayment>> {
-    let said = provider.authorise(&key, &asked.order.to_string(), asked.amount, &asked.card).await?;
-    Ok(Told { command: asked, said, key })
+) -> Outcome<Called<AuthorisePayment>> {
+    let reply = provider.authorise(&key, &command.order.to_string(), command.amount, &command.card).await?;
+    Ok(Called { command, reply, key })
 }
 
-async fn authorised(told: Told<AuthorisePayment>, tx: &mut Tx) -> Outcome<Answer<AuthorisePayment>> {
-    let AuthorisePayment { order, amount, .. } = told.command;
-    let (status, authorisation, why) = match told.said {
-        Said::Done(done) => ("AUTHORISED", Some(done.authorisation), String::new()),
-        Said::Refused { why, .. } => ("DECLINED", None, why),
+async fn authorised(called: Called<AuthorisePayment>, tx: &mut Tx) -> Outcome<Answer<AuthorisePayment>> {
+    let AuthorisePayment { order, amount, .. } = called.command;
+    let (status, authorisation, why) = match called.reply {
+        Reply::Done(done) => ("AUTHORISED", Some(done.authorisation), String::new()),
+        Reply::Refused { why, .. } => ("DECLINED", None, why),
     };
     let insert = "INSERT INTO payments (order_id, amount, status, authorisation) VALUES ($1, $2, $3, $4)
                   ON CONFLICT (order_id) DO UPDATE
@@ -87,29 +87,28 @@ async fn authorised(told: Told<AuthorisePayment>, tx: &mut Tx) -> Outcome<Answer
         (Some(version), Some(authorisation)) => Ok(PaymentAuthorised { order, authorisation, version }),
         (Some(_), None) => Err(PaymentDeclined { order, why }),
         (None, _) => {
-            let stands = stands(order, tx).await?;
-            refuse(order, stands, status, tx).await?;
+            refuse(order, current(order, tx).await?, status, tx).await?;
             Err(PaymentDeclined { order, why: "there is another payment for the order".into() })
         }
     })
 }
 
 async fn void(
-    asked: Received<VoidAuthorisation>,
+    command: Received<VoidAuthorisation>,
     key: IdempotencyKey,
     provider: &Provider,
-) -> Outcome<Told<VoidAuthorisation>> {
-    let said = provider.void(&key, &undone(&asked)?).await?;
-    Ok(Told { command: asked.event, said, key })
+) -> Outcome<Called<VoidAuthorisation>> {
+    let reply = provider.void(&key, &undone(&command)?).await?;
+    Ok(Called { command: command.event, reply, key })
 }
 
 /// Nothing is held for the order: it was let go, was never held, or was taken.
-async fn voided(told: Told<VoidAuthorisation>, tx: &mut Tx) -> Outcome<Answer<VoidAuthorisation>> {
-    let order = told.command.order;
-    Ok(match told.said {
-        Said::Refused { code, why } if code != "CAPTURED" => Err(VoidRefused { order, why }),
-        Said::Refused { .. } => Ok(AuthorisationVoided { order }),
-        Said::Done(_) => {
+async fn voided(called: Called<VoidAuthorisation>, tx: &mut Tx) -> Outcome<Answer<VoidAuthorisation>> {
+    let order = called.command.order;
+    Ok(match called.reply {
+        Reply::Refused { code, why } if code != "CAPTURED" => Err(VoidRefused { order, why }),
+        Reply::Refused { .. } => Ok(AuthorisationVoided { order }),
+        Reply::Done(_) => {
             change(order, "AUTHORISED", "VOIDED", tx).await?;
             Ok(AuthorisationVoided { order })
         }
@@ -117,35 +116,34 @@ async fn voided(told: Told<VoidAuthorisation>, tx: &mut Tx) -> Outcome<Answer<Vo
 }
 
 /// Looks first: a payment that has moved on since it was authorised is not taken.
-async fn capture(asked: CapturePayment, key: IdempotencyKey, desk: &Desk) -> Outcome<Told<CapturePayment>> {
+async fn capture(command: CapturePayment, key: IdempotencyKey, lookup: &Lookup) -> Outcome<Called<CapturePayment>> {
     let find = "SELECT status, version FROM payments WHERE order_id = $1";
-    let stands: Option<(String, i64)> =
-        sqlx::query_as(find).bind(asked.order.to_string()).fetch_optional(desk.db.pool()).await?;
-    let said = match stands {
-        Some((status, version)) if status == "AUTHORISED" && version == asked.version => {
-            desk.provider.capture(&key, &asked.authorisation, asked.amount).await?
+    let current: Option<(String, i64)> =
+        sqlx::query_as(find).bind(command.order.to_string()).fetch_optional(lookup.db.pool()).await?;
+    let reply = match current {
+        Some((status, version)) if status == "AUTHORISED" && version == command.version => {
+            lookup.provider.capture(&key, &command.authorisation, command.amount).await?
         }
-        Some((status, version)) => Said::Refused {
+        Some((status, version)) => Reply::Refused {
             code: "VERSION".into(),
-            why: format!("the payment is {status} at version {version}, not at {}", asked.version),
+            why: format!("the payment is {status} at version {version}, not at {}", command.version),
         },
-        None => Said::Refused { code: "VERSION".into(), why: "nothing was authorised".into() },
+        None => Reply::Refused { code: "VERSION".into(), why: "nothing was authorised".into() },
     };
-    Ok(Told { command: asked, said, key })
+    Ok(Called { command, reply, key })
 }
 
-async fn captured(told: Told<CapturePayment>, tx: &mut Tx) -> Outcome<Answer<CapturePayment>> {
-    let CapturePayment { order, amount, authorisation, .. } = told.command;
-    if let Said::Refused { why, .. } = told.said {
-        let stands = stands(order, tx).await?;
-        refuse(order, stands, "CAPTURED", tx).await?;
+async fn captured(called: Called<CapturePayment>, tx: &mut Tx) -> Outcome<Answer<CapturePayment>> {
+    let CapturePayment { order, amount, authorisation, .. } = called.command;
+    if let Reply::Refused { why, .. } = called.reply {
+        refuse(order, current(order, tx).await?, "CAPTURED", tx).await?;
         return Ok(Err(CaptureRefused { order, why }));
     }
     if !change(order, "AUTHORISED", "CAPTURED", tx).await? {
         // the provider took it all the same: that is not for a program to settle
         return Err(Failure::reject("the provider took what is not held here: see what became of it"));
     }
-    write_capture(order, &authorisation, &told.key, tx).await?;
+    write_capture(order, &authorisation, &called.key, tx).await?;
     Ok(Ok(PaymentCaptured { order, amount }))
 }
 
@@ -157,23 +155,23 @@ async fn write_capture(order: Uuid, authorisation: &str, key: &IdempotencyKey, t
 }
 
 async fn refund(
-    asked: Received<RefundPayment>,
+    command: Received<RefundPayment>,
     key: IdempotencyKey,
     provider: &Provider,
-) -> Outcome<(Told<RefundPayment>, IdempotencyKey)> {
-    let captured_by = undone(&asked)?;
-    let said = provider.refund(&key, &captured_by).await?;
-    Ok((Told { command: asked.event, said, key }, captured_by))
+) -> Outcome<(Called<RefundPayment>, IdempotencyKey)> {
+    let captured_by = undone(&command)?;
+    let reply = provider.refund(&key, &captured_by).await?;
+    Ok((Called { command: command.event, reply, key }, captured_by))
 }
 
 async fn refunded(
-    (told, captured_by): (Told<RefundPayment>, IdempotencyKey),
+    (called, captured_by): (Called<RefundPayment>, IdempotencyKey),
     tx: &mut Tx,
 ) -> Outcome<Answer<RefundPayment>> {
-    let order = told.command.order;
-    let (authorisation, fee) = match told.said {
-        Said::Refused { why, .. } => return Ok(Err(RefundRefused { order, why })),
-        Said::Done(Done { authorisation, fee, .. }) => (authorisation, fee),
+    let order = called.command.order;
+    let (authorisation, fee) = match called.reply {
+        Reply::Refused { why, .. } => return Ok(Err(RefundRefused { order, why })),
+        Reply::Done(Done { authorisation, fee, .. }) => (authorisation, fee),
     };
     // the provider took it, and its answer never came: what was given back was taken before
     if !authorisation.is_empty() && change(order, "AUTHORISED", "CAPTURED", tx).await? {
@@ -182,19 +180,19 @@ async fn refunded(
     if change(order, "CAPTURED", "REFUNDED", tx).await? {
         let insert = "INSERT INTO refunds (order_id, amount, fee, key)
                       SELECT order_id, amount, $2, $3 FROM captures WHERE order_id = $1";
-        sqlx::query(insert).bind(order.to_string()).bind(fee).bind(told.key.0).execute(&mut **tx).await?;
+        sqlx::query(insert).bind(order.to_string()).bind(fee).bind(called.key.0).execute(&mut **tx).await?;
     }
     Ok(Ok(PaymentRefunded { order, fee }))
 }
 
 /// The key of the operation that is to be undone.
-fn undone<C: Command>(asked: &Received<C>) -> Outcome<IdempotencyKey> {
-    let undoes = asked.address().and_then(|address| address.undoes);
+fn undone<C: Command>(command: &Received<C>) -> Outcome<IdempotencyKey> {
+    let undoes = command.address().and_then(|address| address.undoes);
     let none = || Failure::reject(format!("{} does not say what it undoes", C::TYPE));
     undoes.map(|operation| operation.idempotency_key()).ok_or_else(none)
 }
 
-async fn stands(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
+async fn current(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let find = "SELECT status, version FROM payments WHERE order_id = $1";
     Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut **tx).await?)
 }

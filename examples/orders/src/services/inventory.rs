@@ -23,20 +23,22 @@ use uuid::Uuid;
 /// What it owns.
 pub const SCHEMA: &str = concat!(include_str!("../../schema/refused.sql"), include_str!("../../schema/inventory.sql"));
 
-/// The service and its handlers; a reservation `lasts` so long.
-pub fn service(db: Db, transport: Arc<dyn Transport>, lasts: Duration) -> Service<Db> {
+const UNRESERVE: &str = "UPDATE items SET reserved = reserved - $2, available = available + $2 WHERE sku = $1";
+
+/// The service and its handlers; a reservation expires after `ttl`.
+pub fn service(db: Db, transport: Arc<dyn Transport>, ttl: Duration) -> Service<Db> {
     Service::new("inventory", db, transport)
-        .command(with(lasts, reserve))
+        .command(with(ttl, reserve))
         .command(keep)
         .command(release)
         .emits::<ExpireReservation>()
         .on(expire)
 }
 
-async fn reserve(asked: ReserveStock, tx: &mut Tx, lasts: &Duration) -> Outcome<Answer<ReserveStock>> {
-    let ReserveStock { order, mut lines } = asked;
+async fn reserve(command: ReserveStock, tx: &mut Tx, ttl: &Duration) -> Outcome<Answer<ReserveStock>> {
+    let ReserveStock { order, mut lines } = command;
     let refused = |why| Ok(Err(StockRefused { order, why }));
-    if let Some((status, version)) = stands(order, tx).await? {
+    if let Some((status, version)) = lock(order, tx).await? {
         if status == "RESERVED" {
             return Ok(Ok(StockReserved { order, version }));
         }
@@ -52,7 +54,7 @@ async fn reserve(asked: ReserveStock, tx: &mut Tx, lasts: &Duration) -> Outcome<
             None => return refused(format!("{sku}: no such item")),
         }
     }
-    let expiry = tx.schedule(ExpireReservation { order, version: 1 }, *lasts).await?;
+    let expiry = tx.schedule(ExpireReservation { order, version: 1 }, *ttl).await?;
     sqlx::query("INSERT INTO reservations (order_id, expiry) VALUES ($1, $2)")
         .bind(order.to_string())
         .bind(expiry.to_string())
@@ -66,16 +68,17 @@ async fn reserve(asked: ReserveStock, tx: &mut Tx, lasts: &Duration) -> Outcome<
             .execute(&mut **tx)
             .await?;
     }
-    shift(order, "UPDATE items SET available = available - $2, reserved = reserved + $2 WHERE sku = $1", tx).await?;
+    move_stock(order, "UPDATE items SET available = available - $2, reserved = reserved + $2 WHERE sku = $1", tx)
+        .await?;
     Ok(Ok(StockReserved { order, version: 1 }))
 }
 
-async fn keep(asked: KeepStock, tx: &mut Tx) -> Outcome<Answer<KeepStock>> {
-    let KeepStock { order, version } = asked;
-    match stands(order, tx).await? {
+async fn keep(command: KeepStock, tx: &mut Tx) -> Outcome<Answer<KeepStock>> {
+    let KeepStock { order, version } = command;
+    match lock(order, tx).await? {
         Some((status, now)) if status == "RESERVED" && now == version => {
             end(order, "KEPT", tx).await?;
-            shift(order, "UPDATE items SET reserved = reserved - $2, sold = sold + $2 WHERE sku = $1", tx).await?;
+            move_stock(order, "UPDATE items SET reserved = reserved - $2, sold = sold + $2 WHERE sku = $1", tx).await?;
             Ok(Ok(StockKept { order }))
         }
         Some((status, _)) if status == "KEPT" => Ok(Ok(StockKept { order })),
@@ -91,37 +94,33 @@ async fn keep(asked: KeepStock, tx: &mut Tx) -> Outcome<Answer<KeepStock>> {
 }
 
 /// Whatever was set aside is given back; where nothing was, nothing is.
-async fn release(asked: ReleaseStock, tx: &mut Tx) -> Outcome<Answer<ReleaseStock>> {
-    let order = asked.order;
-    let back = match stands(order, tx).await?.as_ref().map(|(status, _)| status.as_str()) {
-        Some("RESERVED") => "UPDATE items SET reserved = reserved - $2, available = available + $2 WHERE sku = $1",
+async fn release(command: ReleaseStock, tx: &mut Tx) -> Outcome<Answer<ReleaseStock>> {
+    let order = command.order;
+    let back = match lock(order, tx).await?.as_ref().map(|(status, _)| status.as_str()) {
+        Some("RESERVED") => UNRESERVE,
         Some("KEPT") => "UPDATE items SET sold = sold - $2, available = available + $2 WHERE sku = $1",
         _ => return Ok(Ok(StockReleased { order })),
     };
     end(order, "RELEASED", tx).await?;
-    shift(order, back, tx).await?;
+    move_stock(order, back, tx).await?;
     Ok(Ok(StockReleased { order }))
 }
 
 /// Gives back what is still only set aside.
 pub async fn expire(due: ExpireReservation, tx: &mut Tx) -> Outcome {
     let ExpireReservation { order, version } = due;
-    match stands(order, tx).await? {
+    match lock(order, tx).await? {
         Some((status, now)) if status == "RESERVED" && now == version => {
             end(order, "EXPIRED", tx).await?;
-            let back = match status.as_str() {
-                "KEPT" => "UPDATE items SET sold = sold - $2, available = available + $2 WHERE sku = $1",
-                _ => "UPDATE items SET reserved = reserved - $2, available = available + $2 WHERE sku = $1",
-            };
-            shift(order, back, tx).await
+            move_stock(order, UNRESERVE, tx).await
         }
         other => refuse(order, other, "EXPIRED", tx).await,
     }
 }
 
-/// Locks an order's reservation and tells its status and version. An update that changes nothing is the
+/// Locks an order's reservation and returns its status and version. An update that changes nothing is the
 /// lock that both stores have.
-async fn stands(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
+async fn lock(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let locked = "UPDATE reservations SET version = version WHERE order_id = $1 RETURNING status, version";
     Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut **tx).await?)
 }
@@ -142,14 +141,14 @@ async fn end(order: Uuid, status: &str, tx: &mut Tx) -> Outcome {
     Ok(())
 }
 
-/// Locks an item and tells how many are free.
+/// Locks an item and returns how many are free.
 async fn available(sku: &str, tx: &mut Tx) -> Outcome<Option<i64>> {
     let locked = "UPDATE items SET total = total WHERE sku = $1 RETURNING available";
     Ok(sqlx::query_scalar(locked).bind(sku).fetch_optional(&mut **tx).await?)
 }
 
 /// Moves what an order has between the columns of its items, in the order of their names.
-async fn shift(order: Uuid, update: &'static str, tx: &mut Tx) -> Outcome {
+async fn move_stock(order: Uuid, update: &'static str, tx: &mut Tx) -> Outcome {
     let lines: Vec<(String, i64)> =
         sqlx::query_as("SELECT sku, quantity FROM reservation_lines WHERE order_id = $1 ORDER BY sku")
             .bind(order.to_string())

@@ -43,10 +43,9 @@ pub fn part(name: Name, setup: Setup) -> Part {
     })
 }
 
-/// Keeps what was to become of an order, where its status does not expect that. What stands is its
-/// status and version; none where it is not known.
-async fn refuse(order: Uuid, stands: Option<(String, i64)>, wanted: &str, tx: &mut Tx) -> Outcome {
-    let (status, version) = stands.unzip();
+/// Records a change that the row's status and version do not allow; `current` is empty if there is no row.
+async fn refuse(order: Uuid, current: Option<(String, i64)>, wanted: &str, tx: &mut Tx) -> Outcome {
+    let (status, version) = current.unzip();
     tracing::warn!(%order, status, version, wanted, "not expected: refused and recorded");
     sqlx::query("INSERT INTO refused_changes (order_id, status, version, wanted) VALUES ($1, $2, $3, $4)")
         .bind(order.to_string())

@@ -12,7 +12,7 @@
 
 use super::{Db, Tx, refuse};
 use crate::{
-    api::{self, Ordered, Stands},
+    api::{self, OrderView},
     contracts::{
         About, CancelOrder, ConfirmOrder, CorrectOrder, CreateOrder, Ending, Line, Notice, OrderCancelled,
         OrderConfirmed, OrderCorrected, OrderCreated,
@@ -28,7 +28,7 @@ use axum::{
 };
 use chrono::{DateTime, Utc};
 use malote::{
-    IdempotencyKey, Outbox, Outcome, Service, StoreError, Transport,
+    IdempotencyKey, Outbox, Outcome, Service, Transport,
     edge::{Attempt, Body, Problem},
     inspect::{Act, Inspect},
     saga::{Answer, EntryKind, SagaAction, Sagas, Stored},
@@ -51,11 +51,11 @@ pub fn sagas(db: Db, waits: Waits) -> Sagas<Db> {
 
 /// The service, its sagas and its effects; notices go to `mailbox`.
 pub fn service(db: Db, transport: Arc<dyn Transport>, sagas: Sagas<Db>, mailbox: Mailbox) -> Service<Db> {
-    Service::new(NAME, db, transport).sagas(sagas).emits::<Notice>().effect(with(mailbox, tell), keep)
+    Service::new(NAME, db, transport).sagas(sagas).emits::<Notice>().effect(with(mailbox, send), record)
 }
 
-async fn create(asked: CreateOrder, tx: &mut Tx) -> Outcome<Answer<CreateOrder>> {
-    let CreateOrder { order, lines, amount } = asked;
+async fn create(command: CreateOrder, tx: &mut Tx) -> Outcome<Answer<CreateOrder>> {
+    let CreateOrder { order, lines, amount } = command;
     let id = order.to_string();
     sqlx::query("INSERT INTO orders (id, amount) VALUES ($1, $2)").bind(&id).bind(amount).execute(&mut **tx).await?;
     for Line { sku, quantity } in lines {
@@ -70,8 +70,8 @@ async fn create(asked: CreateOrder, tx: &mut Tx) -> Outcome<Answer<CreateOrder>>
 }
 
 /// An order that was confirmed meanwhile and withdrawn stays what the customer was told.
-async fn cancel(asked: CancelOrder, tx: &mut Tx) -> Outcome<Answer<CancelOrder>> {
-    let CancelOrder { order, ending, reason } = asked;
+async fn cancel(command: CancelOrder, tx: &mut Tx) -> Outcome<Answer<CancelOrder>> {
+    let CancelOrder { order, ending, reason } = command;
     let change = "UPDATE orders SET status = $2, version = version + 1, changed_at = CURRENT_TIMESTAMP,
                          reason = CASE WHEN unwanted AND $3 = 'NOT_FINISHED' THEN 'CUSTOMER' ELSE $3 END
                    WHERE id = $1 AND status = 'PENDING'";
@@ -84,28 +84,28 @@ async fn cancel(asked: CancelOrder, tx: &mut Tx) -> Outcome<Answer<CancelOrder>>
         tx.publish(Notice { order, about }).await?;
         return Ok(Ok(OrderCancelled { order }));
     }
-    match stands(order, tx).await? {
+    match current(order, tx).await? {
         Some((status, _)) if status == "WITHDRAWN" => {}
         other => refuse(order, other, ending.as_str(), tx).await?,
     }
     Ok(Ok(OrderCancelled { order }))
 }
 
-async fn confirm(asked: ConfirmOrder, tx: &mut Tx) -> Outcome<Answer<ConfirmOrder>> {
-    let order = asked.order;
-    become_or_refuse(order, ("PENDING", "CONFIRMED"), About::Confirmed, tx).await?;
+async fn confirm(command: ConfirmOrder, tx: &mut Tx) -> Outcome<Answer<ConfirmOrder>> {
+    let order = command.order;
+    transition(order, ("PENDING", "CONFIRMED"), About::Confirmed, tx).await?;
     Ok(Ok(OrderConfirmed { order }))
 }
 
-async fn correct(asked: CorrectOrder, tx: &mut Tx) -> Outcome<Answer<CorrectOrder>> {
-    let order = asked.order;
-    become_or_refuse(order, ("CONFIRMED", "WITHDRAWN"), About::Correction, tx).await?;
+async fn correct(command: CorrectOrder, tx: &mut Tx) -> Outcome<Answer<CorrectOrder>> {
+    let order = command.order;
+    transition(order, ("CONFIRMED", "WITHDRAWN"), About::Correction, tx).await?;
     Ok(Ok(OrderCorrected { order }))
 }
 
 /// Brings an order from one status to the next and has the customer told; or records that it was in
 /// another one.
-async fn become_or_refuse(order: Uuid, (from, to): (&str, &str), about: About, tx: &mut Tx) -> Outcome {
+async fn transition(order: Uuid, (from, to): (&str, &str), about: About, tx: &mut Tx) -> Outcome {
     let change = "UPDATE orders SET status = $3, version = version + 1, changed_at = CURRENT_TIMESTAMP
                    WHERE id = $1 AND status = $2";
     let changed = sqlx::query(change).bind(order.to_string()).bind(from).bind(to).execute(&mut **tx).await?;
@@ -113,34 +113,33 @@ async fn become_or_refuse(order: Uuid, (from, to): (&str, &str), about: About, t
         tx.publish(Notice { order, about }).await?;
         return Ok(());
     }
-    let stands = stands(order, tx).await?;
-    refuse(order, stands, to, tx).await
+    refuse(order, current(order, tx).await?, to, tx).await
 }
 
-async fn stands(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
+async fn current(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let find = "SELECT status, version FROM orders WHERE id = $1";
     Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut **tx).await?)
 }
 
-/// What a customer was told, and under which key.
-struct Told {
+/// A notice that was sent, and its key.
+struct Sent {
     notice: Notice,
     key: IdempotencyKey,
     body: String,
 }
 
-async fn tell(notice: Notice, key: IdempotencyKey, mailbox: &Mailbox) -> Outcome<Told> {
-    let (subject, body) = api::letter(notice.order, notice.about);
+async fn send(notice: Notice, key: IdempotencyKey, mailbox: &Mailbox) -> Outcome<Sent> {
+    let (subject, body) = api::notice_text(notice.order, notice.about);
     mailbox.put(&key, subject, &body).await?;
-    Ok(Told { notice, key, body })
+    Ok(Sent { notice, key, body })
 }
 
-async fn keep(told: Told, tx: &mut Tx) -> Outcome {
+async fn record(sent: Sent, tx: &mut Tx) -> Outcome {
     sqlx::query("INSERT INTO notices (key, order_id, about, body) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING")
-        .bind(told.key.0)
-        .bind(told.notice.order.to_string())
-        .bind(told.notice.about.as_str())
-        .bind(told.body)
+        .bind(sent.key.0)
+        .bind(sent.notice.order.to_string())
+        .bind(sent.notice.about.as_str())
+        .bind(sent.body)
         .execute(&mut **tx)
         .await?;
     Ok(())
@@ -148,8 +147,8 @@ async fn keep(told: Told, tx: &mut Tx) -> Outcome {
 
 /// The service's HTTP interface.
 pub fn router(db: Db, sagas: Sagas<Db>, kit: &Kit) -> Router {
-    let placing = Router::new().route("/orders", post(place)).route_layer(kit.once(NAME, db.clone()));
-    let others = Router::new().route("/orders/{id}", get(show)).route("/orders/{id}/cancel", post(call_off));
+    let placing = Router::new().route("/orders", post(place)).route_layer(kit.idempotency(NAME, db.clone()));
+    let others = Router::new().route("/orders/{id}", get(show)).route("/orders/{id}/cancel", post(cancel_order));
     placing.merge(others).with_state(Edge { outbox: Outbox::new(NAME, db.clone()), db, sagas })
 }
 
@@ -165,7 +164,7 @@ async fn place(
     attempt: Attempt<Db>,
     Body(request): Body<api::Request>,
 ) -> Result<Response, Problem> {
-    let api::Checked { lines, card, address } = request.check()?;
+    let lines = request.check()?;
     let mut tx = attempt.begin().await?;
     let mut prices = Vec::new();
     for line in &lines {
@@ -176,21 +175,21 @@ async fn place(
     }
     let amount = api::amount(&lines, &prices)?;
     let order = Uuid::now_v7();
-    let purchase = Purchase::new(order, lines, amount, card, address);
+    let purchase = Purchase::new(order, lines, amount, request.card, request.address);
     edge.sagas.start(&mut tx, saga::NAME, order, &purchase).await?;
     Ok(attempt.commit(tx, api::accepted(order)).await)
 }
 
-async fn show(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejection>) -> Result<Body<Ordered>, Problem> {
+async fn show(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejection>) -> Result<Body<OrderView>, Problem> {
     let Ok(Path(id)) = id else { return Err(api::malformed_id()) };
-    edge.find(id).await?.map(Body).ok_or_else(|| api::unknown_order(id))
+    edge.find(id).await.map(Body)
 }
 
-/// The customer calls the order off: possible until the money is being taken. Again, it is the same.
-async fn call_off(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejection>) -> Result<Response, Problem> {
+/// The customer cancels: possible until the capture begins, and idempotent.
+async fn cancel_order(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejection>) -> Result<Response, Problem> {
     let Ok(Path(id)) = id else { return Err(api::malformed_id()) };
-    let found = edge.find(id).await?.ok_or_else(|| api::unknown_order(id))?;
-    if let Some(settled) = found.too_late()? {
+    let found = edge.find(id).await?;
+    if let Some(settled) = found.cannot_cancel()? {
         return Ok(settled);
     }
     let mut tx = edge.outbox.begin().await?;
@@ -199,9 +198,9 @@ async fn call_off(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejection
     tx.commit().await?;
     let act = Act { actor: "customer".into(), reason: "asked for it by POST /orders/ID/cancel".into() };
     let outcome = edge.sagas.act(&act, id, &SagaAction::TurnBack).await?;
-    let now = edge.find(id).await?.ok_or_else(|| api::unknown_order(id))?;
+    let now = edge.find(id).await?;
     match outcome.denied {
-        true => match now.too_late()? {
+        true => match now.cannot_cancel()? {
             Some(settled) => Ok(settled),
             None => Err(Problem::new(StatusCode::CONFLICT, format!("It cannot be cancelled: {}.", outcome.says))),
         },
@@ -213,33 +212,27 @@ type Row = (i64, String, Option<String>, DateTime<Utc>, DateTime<Utc>);
 
 impl Edge {
     /// An order as it stands: its row, and its saga as far as it is kept.
-    async fn find(&self, id: Uuid) -> Result<Option<Ordered>, StoreError> {
+    async fn find(&self, id: Uuid) -> Result<OrderView, Problem> {
         let doing = "looking an order up";
         let row = "SELECT amount, status, reason, created_at, changed_at FROM orders WHERE id = $1";
-        let row: Option<Row> = sqlx::query_as(row)
-            .bind(id.to_string())
-            .fetch_optional(self.db.pool())
-            .await
-            .map_err(|error| store_error(&self.db, doing, error))?;
-        let Some((amount, status, reason, created_at, changed_at)) = row else { return Ok(None) };
+        let row = sqlx::query_as(row).bind(id.to_string()).fetch_optional(self.db.pool()).await;
+        let row: Option<Row> = row.map_err(|error| store_error(&self.db, doing, error))?;
+        let (amount, status, reason, created_at, changed_at) = row.ok_or_else(|| api::unknown_order(id))?;
         // before the saga itself: whoever asks again must see a later time where more has changed
         let history = self.db.saga_log(id).await?;
         let changes = history.iter().filter(|line| line.entry.what != EntryKind::Ignored).map(|line| line.at);
         let changed_at = changes.fold(changed_at, DateTime::max);
-        let lines: Vec<(String, i64)> =
-            sqlx::query_as("SELECT sku, quantity FROM order_lines WHERE order_id = $1 ORDER BY sku")
-                .bind(id.to_string())
-                .fetch_all(self.db.pool())
-                .await
-                .map_err(|error| store_error(&self.db, doing, error))?;
+        let lines = sqlx::query_as("SELECT sku, quantity FROM order_lines WHERE order_id = $1 ORDER BY sku");
+        let lines = lines.bind(id.to_string()).fetch_all(self.db.pool()).await;
+        let lines: Vec<(String, i64)> = lines.map_err(|error| store_error(&self.db, doing, error))?;
         let items = lines.into_iter().map(|(sku, quantity)| Line { sku, quantity }).collect();
-        let stands = Stands { id, status, reason, amount, items, created_at, changed_at };
+        let order = OrderView { id, status, reason, amount, items, created_at, changed_at, ..OrderView::default() };
         let saga = self.sagas.find(id).await?.map(Stored::into_typed::<Purchase>).transpose();
         let saga = saga.map_err(|error| store_error(&self.db, doing, error))?;
         let outlines = self.sagas.outlines();
         let outline = saga
             .as_ref()
             .and_then(|saga| outlines.iter().find(|o| (&o.saga, o.version) == (&saga.definition, saga.version)));
-        Ok(Some(Ordered::new(stands, saga.as_ref(), outline)))
+        Ok(order.with_progress(saga.as_ref(), outline))
     }
 }

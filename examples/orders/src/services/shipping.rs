@@ -38,11 +38,11 @@ const NOWHERE: &str = "Nowhere";
 
 /// The service and its handlers.
 pub fn service(db: Db, transport: Arc<dyn Transport>) -> Service<Db> {
-    Service::new("shipping", db, transport).command(request).command(cancel).command(take_back)
+    Service::new("shipping", db, transport).command(request).command(cancel).command(request_return)
 }
 
-async fn request(asked: RequestShipment, tx: &mut Tx) -> Outcome<Answer<RequestShipment>> {
-    let RequestShipment { order, lines, address } = asked;
+async fn request(command: RequestShipment, tx: &mut Tx) -> Outcome<Answer<RequestShipment>> {
+    let RequestShipment { order, lines, address } = command;
     if address.starts_with(NOWHERE) {
         return Ok(Err(ShipmentRefused { order, why: "nobody delivers there".into() }));
     }
@@ -54,7 +54,7 @@ async fn request(asked: RequestShipment, tx: &mut Tx) -> Outcome<Answer<RequestS
         .execute(&mut **tx)
         .await?;
     if made.rows_affected() == 0 {
-        return again(order, shipment, tx).await;
+        return request_again(order, shipment, tx).await;
     }
     for Line { sku, quantity } in lines {
         sqlx::query("INSERT INTO shipment_lines (order_id, sku, quantity) VALUES ($1, $2, $3)")
@@ -67,26 +67,26 @@ async fn request(asked: RequestShipment, tx: &mut Tx) -> Outcome<Answer<RequestS
     Ok(Ok(ShipmentRequested { order, shipment }))
 }
 
-/// It was requested before, as another intention.
-async fn again(order: Uuid, shipment: Uuid, tx: &mut Tx) -> Outcome<Answer<RequestShipment>> {
-    let stands = stands(order, tx).await?;
-    match &stands {
+/// Another operation has requested it before.
+async fn request_again(order: Uuid, shipment: Uuid, tx: &mut Tx) -> Outcome<Answer<RequestShipment>> {
+    let current = lock(order, tx).await?;
+    match &current {
         Some((status, _)) if status == "REQUESTED" || status == "DISPATCHED" => {
             Ok(Ok(ShipmentRequested { order, shipment }))
         }
         _ => {
-            refuse(order, stands, "REQUESTED", tx).await?;
+            refuse(order, current, "REQUESTED", tx).await?;
             Ok(Err(ShipmentRefused { order, why: "its delivery was called off before".into() }))
         }
     }
 }
 
-async fn cancel(asked: CancelShipment, tx: &mut Tx) -> Outcome<Answer<CancelShipment>> {
-    let order = asked.order;
-    let stands = stands(order, tx).await?;
-    match stands.as_ref().map(|(status, _)| status.as_str()) {
+async fn cancel(command: CancelShipment, tx: &mut Tx) -> Outcome<Answer<CancelShipment>> {
+    let order = command.order;
+    let current = lock(order, tx).await?;
+    match current.as_ref().map(|(status, _)| status.as_str()) {
         Some("DISPATCHED" | "RETURNING") => {
-            refuse(order, stands, "CANCELLED", tx).await?;
+            refuse(order, current, "CANCELLED", tx).await?;
             Ok(Err(AlreadyDispatched { order, why: "the carrier has taken it".into() }))
         }
         Some("REQUESTED") => {
@@ -97,24 +97,24 @@ async fn cancel(asked: CancelShipment, tx: &mut Tx) -> Outcome<Answer<CancelShip
     }
 }
 
-async fn take_back(asked: RequestReturn, tx: &mut Tx) -> Outcome<Answer<RequestReturn>> {
-    let order = asked.order;
-    let stands = stands(order, tx).await?;
-    match stands.as_ref().map(|(status, _)| status.as_str()) {
+async fn request_return(command: RequestReturn, tx: &mut Tx) -> Outcome<Answer<RequestReturn>> {
+    let order = command.order;
+    let current = lock(order, tx).await?;
+    match current.as_ref().map(|(status, _)| status.as_str()) {
         Some("DISPATCHED") => {
             change(order, "RETURNING", tx).await?;
             Ok(Ok(ReturnRequested { order }))
         }
         Some("RETURNING") => Ok(Ok(ReturnRequested { order })),
         _ => {
-            refuse(order, stands, "RETURNING", tx).await?;
+            refuse(order, current, "RETURNING", tx).await?;
             Ok(Err(ReturnRefused { order, why: "it was not dispatched".into() }))
         }
     }
 }
 
-/// Locks an order's shipment and tells its status and version.
-async fn stands(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
+/// Locks an order's shipment and returns its status and version.
+async fn lock(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let locked = "UPDATE shipments SET version = version WHERE order_id = $1 RETURNING status, version";
     Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut **tx).await?)
 }

@@ -1,5 +1,4 @@
-//! One program, for each further one takes as long to build as all of this. Beside this folder stands what needs a process
-//! for itself.
+//! One test program, because each further one would take as long to build.
 #![allow(missing_docs)]
 
 mod support;

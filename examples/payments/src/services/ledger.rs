@@ -20,7 +20,7 @@ pub(super) fn service(db: Db, transport: Arc<dyn Transport>) -> Service<Db> {
     Service::new("ledger", db, transport).on(settle)
 }
 
-/// A payment is answered once, however often the ledger is told of it: by then the balances may say something else.
+/// A payment is answered once, however often it is approved: by then the balances may say something else.
 pub async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> Outcome<Option<Settlement>> {
     let (from, to) = lock(&payment.from, &payment.to, tx).await?;
     if was_answered(&payment, tx).await? {
@@ -44,7 +44,7 @@ pub async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> O
 }
 
 /// Locks both accounts in the order of their names, so that two single payments never wait for each other in a circle
-/// (batches may; malote then runs them in turns), and tells their balances in the order given.
+/// (batches may; malote then runs them in turns), and returns their balances in the order given.
 async fn lock(from: &str, to: &str, tx: &mut Tx) -> Outcome<(Option<i64>, Option<i64>)> {
     if from < to {
         let from = balance(from, tx).await?;
@@ -55,14 +55,14 @@ async fn lock(from: &str, to: &str, tx: &mut Tx) -> Outcome<(Option<i64>, Option
     }
 }
 
-/// Locks an account and tells its balance. An update that changes nothing is the lock that both
+/// Locks an account and returns its balance. An update that changes nothing is the lock that both
 /// stores have.
 async fn balance(account: &str, tx: &mut Tx) -> Outcome<Option<i64>> {
     let locked = sqlx::query_scalar("UPDATE accounts SET balance = balance WHERE name = $1 RETURNING balance");
     Ok(locked.bind(account).fetch_optional(&mut **tx).await?)
 }
 
-/// Asked with both accounts locked, so that of two who are told at once the second sees what the first did.
+/// Asked with both accounts locked, so that of two concurrent handlers the second sees what the first did.
 async fn was_answered(payment: &Payment, tx: &mut Tx) -> Outcome<bool> {
     let answer = sqlx::query_scalar::<_, String>(
         "SELECT payment_id FROM entries WHERE payment_id = $1 UNION

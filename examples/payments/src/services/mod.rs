@@ -25,7 +25,7 @@ pub fn parts(config: &Config) -> Result<Vec<Part>> {
     let (rules, limits) = (config.rules.clone(), config.limits);
     Ok(vec![
         Part::new("payment", 8080, include_str!("../../schema/payment.sql"), move |db: Db, kit| {
-            let routes = payment::routes(db.clone(), limits, kit.once("payment", db.clone()));
+            let routes = payment::routes(db.clone(), limits, kit.idempotency("payment", db.clone()));
             (payment::service(db, kit.transport.clone(), limits.deadline), routes)
         }),
         Part::new("fraud", 8081, include_str!("../../schema/fraud.sql"), move |db, kit| {

@@ -1,6 +1,6 @@
-//! The notification service: tells the outside how a payment ended, and keeps what it told.
+//! The notification service: sends a notice when a payment has ended, and records it.
 //!
-//! Telling is an effect: it runs with no transaction open and may be repeated when the process dies
+//! Sending is an effect: it runs with no transaction open and may be repeated when the process dies
 //! before it has written down that it was done. So it carries a key that stays the same.
 
 use super::{Db, Tx};
@@ -14,35 +14,35 @@ use std::sync::Arc;
 /// It emits nothing, so nothing of its own is relayed.
 pub fn service(db: Db, transport: Arc<dyn Transport>, channel: Channel) -> Service<Db> {
     Service::new("notification", db, transport)
-        .effect(with(channel.clone(), settled), keep)
-        .effect(with(channel.clone(), rejected), keep)
-        .effect(with(channel, failed), keep)
+        .effect(with(channel.clone(), settled), record)
+        .effect(with(channel.clone(), rejected), record)
+        .effect(with(channel, failed), record)
         .without_relay()
 }
 
-/// A notice that was sent, and by which way.
-type Told = (Notice, &'static str);
+/// A notice that was sent, and the name of its channel.
+type Sent = (Notice, &'static str);
 
-async fn settled(PaymentSettled(payment): PaymentSettled, key: IdempotencyKey, channel: &Channel) -> Outcome<Told> {
-    tell(Notice::new(key, PaymentSettled::TYPE, &payment, "settled", None), channel).await
+async fn settled(PaymentSettled(payment): PaymentSettled, key: IdempotencyKey, channel: &Channel) -> Outcome<Sent> {
+    send(Notice::new(key, PaymentSettled::TYPE, &payment, "settled", None), channel).await
 }
 
-async fn rejected(event: PaymentRejected, key: IdempotencyKey, channel: &Channel) -> Outcome<Told> {
+async fn rejected(event: PaymentRejected, key: IdempotencyKey, channel: &Channel) -> Outcome<Sent> {
     let PaymentRejected { payment, reason } = event;
-    tell(Notice::new(key, PaymentRejected::TYPE, &payment, "rejected", Some(&reason)), channel).await
+    send(Notice::new(key, PaymentRejected::TYPE, &payment, "rejected", Some(&reason)), channel).await
 }
 
-async fn failed(event: PaymentFailed, key: IdempotencyKey, channel: &Channel) -> Outcome<Told> {
+async fn failed(event: PaymentFailed, key: IdempotencyKey, channel: &Channel) -> Outcome<Sent> {
     let PaymentFailed { payment, reason } = event;
-    tell(Notice::new(key, PaymentFailed::TYPE, &payment, "not made", Some(&reason)), channel).await
+    send(Notice::new(key, PaymentFailed::TYPE, &payment, "not made", Some(&reason)), channel).await
 }
 
-async fn tell(notice: Notice, channel: &Channel) -> Outcome<Told> {
-    let way = channel.send(&notice).await?;
-    Ok((notice, way))
+async fn send(notice: Notice, channel: &Channel) -> Outcome<Sent> {
+    let channel_name = channel.send(&notice).await?;
+    Ok((notice, channel_name))
 }
 
-async fn keep((notice, way): Told, tx: &mut Tx) -> Outcome {
+async fn record((notice, channel_name): Sent, tx: &mut Tx) -> Outcome {
     sqlx::query(
         "INSERT INTO notifications (key, payment_id, event, channel, body) VALUES ($1, $2, $3, $4, $5)
          ON CONFLICT DO NOTHING",
@@ -50,7 +50,7 @@ async fn keep((notice, way): Told, tx: &mut Tx) -> Outcome {
     .bind(notice.key.0)
     .bind(notice.payment.to_string())
     .bind(notice.event)
-    .bind(way)
+    .bind(channel_name)
     .bind(notice.body)
     .execute(&mut **tx)
     .await?;

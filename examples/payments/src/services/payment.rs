@@ -63,8 +63,7 @@ pub async fn failed(event: PaymentFailed, tx: &mut Tx) -> Outcome {
     end(event.payment.id, "FAILED", Some(event.reason), tx).await
 }
 
-/// A payment that has no outcome yet is put before people; one that has ended, or that nobody made, is
-/// none of them.
+/// Puts a payment under review, unless it has ended or does not exist.
 async fn overdue(PaymentOverdue(payment): PaymentOverdue, tx: &mut Tx) -> Outcome {
     let id = payment.id.to_string();
     let review = sqlx::query(
@@ -102,10 +101,10 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
     Ok(())
 }
 
-/// What it serves over HTTP. `once` has a request take effect once, however often it is sent.
-pub fn routes(db: Db, limits: Limits, once: Idempotency<Db>) -> Router {
+/// Its HTTP routes.
+pub fn routes(db: Db, limits: Limits, idempotency: Idempotency<Db>) -> Router {
     let pay = Router::new().route("/payment", post(create)).route("/payments", post(create));
-    let pay = pay.route_layer(once.alias("/payments", "/payment"));
+    let pay = pay.route_layer(idempotency.alias("/payments", "/payment"));
     let look = Router::new().route("/payment/{id}", get(show)).route("/payments/{id}", get(show));
     pay.merge(look).with_state((db, limits))
 }
@@ -137,7 +136,7 @@ async fn create(
 
 /// What a client learns of a payment.
 #[derive(Serialize)]
-struct Shown {
+struct PaymentView {
     #[serde(flatten)]
     payment: Payment,
     status: String,
@@ -152,7 +151,7 @@ type Row = (i64, String, String, String, Option<String>, DateTime<Utc>, DateTime
 async fn show(
     State((db, _)): State<(Db, Limits)>,
     id: Result<Path<Uuid>, PathRejection>,
-) -> Result<Body<Shown>, Problem> {
+) -> Result<Body<PaymentView>, Problem> {
     let Ok(Path(id)) = id else {
         return Err(Problem::new(StatusCode::BAD_REQUEST, "The path must end in a payment's id, which is a UUID."));
     };
@@ -162,5 +161,5 @@ async fn show(
     let Some((amount, from, to, status, reason, created_at, changed_at)) = found else {
         return Err(Problem::new(StatusCode::NOT_FOUND, format!("There is no payment {id}.")));
     };
-    Ok(Body(Shown { payment: Payment { id, amount, from, to }, status, reason, created_at, changed_at }))
+    Ok(Body(PaymentView { payment: Payment { id, amount, from, to }, status, reason, created_at, changed_at }))
 }

@@ -1,9 +1,8 @@
 //! Notices over a real channel: what goes out, under which key, and what happens when it is refused.
 
-use crate::support::{SERVICES, Services, Store, until};
+use crate::support::{APPROVE_ALL, SERVICES, Services, Storage, assert_consistent, eventually, until};
 use axum::{
     Json, Router,
-    extract::State,
     http::{HeaderMap, StatusCode},
     routing::post,
 };
@@ -14,74 +13,53 @@ use tokio::{
     net::{TcpListener, TcpStream},
 };
 
-/// What a receiver got, and what it answers, in order; the last answer stays.
-#[derive(Clone, Default)]
-struct Receiver {
-    got: Arc<Mutex<Vec<(String, Value)>>>,
-    answers: Vec<u16>,
-}
+/// The key and the body of each call.
+type Calls = Arc<Mutex<Vec<(String, Value)>>>;
 
-impl Receiver {
-    fn got(&self) -> Vec<(String, Value)> {
-        self.got.lock().expect("whole").clone()
-    }
-}
-
-/// A GET that a redirect leads to is answered well, and is no notice.
-async fn elsewhere() -> StatusCode {
-    StatusCode::OK
-}
-
-async fn receive(
-    State(receiver): State<Receiver>,
-    headers: HeaderMap,
-    Json(notice): Json<Value>,
-) -> (StatusCode, [(&'static str, &'static str); 1]) {
-    let key = headers["idempotency-key"].to_str().expect("text").to_owned();
-    let mut got = receiver.got.lock().expect("whole");
-    let answer = receiver.answers[got.len().min(receiver.answers.len() - 1)];
-    got.push((key, notice));
-    (StatusCode::from_u16(answer).expect("a status"), [("location", "/notices")])
-}
-
-/// A webhook that answers so; its address.
-async fn webhook(answers: &[u16]) -> (Receiver, String) {
-    let receiver = Receiver { answers: answers.to_vec(), ..Receiver::default() };
+/// A webhook that answers with these statuses in turn, and then always with the last; its calls and its address.
+async fn webhook(statuses: &'static [u16]) -> (Calls, String) {
+    let calls = Calls::default();
+    let recorded = calls.clone();
+    let receive = async move |headers: HeaderMap, Json(notice): Json<Value>| {
+        let mut calls = recorded.lock().expect("whole");
+        let status = statuses[calls.len().min(statuses.len() - 1)];
+        calls.push((headers["idempotency-key"].to_str().expect("text").to_owned(), notice));
+        (StatusCode::from_u16(status).expect("a status"), [("location", "/notices")])
+    };
+    // a GET that a redirect leads to succeeds, and is no notice
+    let routes = Router::new().route("/notices", post(receive).get(async || StatusCode::OK));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = format!("http://{}/notices", listener.local_addr().expect("an address"));
-    let routes = Router::new().route("/notices", post(receive).get(elsewhere)).with_state(receiver.clone());
     tokio::spawn(async move { axum::serve(listener, routes).await });
-    (receiver, address)
+    (calls, address)
 }
 
 #[tokio::test]
 async fn a_webhook_that_fails_for_a_while_is_called_again_under_the_same_key() {
-    let (receiver, address) = webhook(&[503, 429, 301, 204]).await;
-    let services = Services::run(Store::Files, SERVICES, &[("MALOTE_WEBHOOK", &address)]).await;
+    let (calls, address) = webhook(&[503, 429, 301, 204]).await;
+    let services = Services::run(Storage::sqlite(), SERVICES, &[("MALOTE_WEBHOOK", &address)]).await;
     let id = services.client.accepted(999_999_999, "carol", "bob").await;
-    services.client.ended(&id).await;
-    let books = services.books().await;
-    books.quiet(1).await;
-    books.check(1).await;
-    let got = receiver.got();
-    assert_eq!(got.len(), 4);
-    assert!(got.iter().all(|call| *call == got[0]), "{got:?}");
-    assert_eq!(got[0].1["payment"], id);
-    let keys = books.notification.texts("SELECT key FROM notifications").await;
-    assert_eq!(keys.iter().map(|key| format!("\"{key}\"")).collect::<Vec<_>>(), [got[0].0.clone()]);
+    assert_consistent(&services.storage, std::slice::from_ref(&id)).await;
+    let calls = calls.lock().expect("whole").clone();
+    assert_eq!(calls.len(), 4);
+    assert!(calls.iter().all(|call| *call == calls[0]), "{calls:?}");
+    assert_eq!(calls[0].1["payment"], id);
+    let keys = services.storage.db("notification").await.texts("SELECT key FROM notifications").await;
+    assert_eq!(keys.iter().map(|key| format!("\"{key}\"")).collect::<Vec<_>>(), [calls[0].0.clone()]);
 }
 
 #[tokio::test]
-async fn a_webhook_that_refuses_is_not_called_again_and_the_notice_is_set_aside() {
-    let (receiver, address) = webhook(&[400, 204]).await;
-    let services = Services::run(Store::Files, SERVICES, &[("MALOTE_WEBHOOK", &address)]).await;
+async fn a_webhook_that_refuses_is_not_called_again_and_the_notice_is_a_dead_letter() {
+    let (calls, address) = webhook(&[400, 204]).await;
+    let services = Services::run(Storage::sqlite(), SERVICES, &[("MALOTE_WEBHOOK", &address)]).await;
     services.client.accepted(999_999_999, "carol", "bob").await;
-    let book = services.book("notification").await;
-    let reason = until("it is set aside", || async { book.texts("SELECT reason FROM malote.dead").await.pop() }).await;
+    let db = services.storage.db("notification").await;
+    let reason =
+        until("it is a dead letter", || async { db.texts("SELECT reason FROM malote.dead").await.pop() }).await;
     assert!(reason.contains("400") && !reason.contains(&address), "{reason}");
     // the next one goes out
     services.client.accepted(999_999_999, "carol", "bob").await;
-    until("the next notice is sent", || async { (receiver.got().len() == 2).then_some(()) }).await;
+    eventually("the next notice is sent", async || calls.lock().expect("whole").len() == 2).await;
 }
 
 /// Takes mails as a mail server does; what came as data.
@@ -125,23 +103,16 @@ async fn take_mail(stream: TcpStream, mails: Arc<Mutex<Vec<String>>>) -> std::io
 #[tokio::test]
 async fn a_mail_carries_the_key_as_its_message_id() {
     let (mails, address) = mail_server().await;
-    let services = Services::run(
-        Store::Files,
-        SERVICES,
-        &[("MALOTE_FRAUD_APPROVE_PERCENT", "100"), ("MALOTE_SMTP", &address), ("MALOTE_MAIL_TO", "carol@localhost")],
-    )
-    .await;
+    let settings = [APPROVE_ALL, ("MALOTE_SMTP", &address), ("MALOTE_MAIL_TO", "carol@localhost")];
+    let services = Services::run(Storage::sqlite(), SERVICES, &settings).await;
     let id = services.client.accepted(999_999_999, "carol", "bob").await;
-    services.client.ended(&id).await;
-    let books = services.books().await;
-    books.quiet(1).await;
-    books.check(1).await;
+    assert_consistent(&services.storage, std::slice::from_ref(&id)).await;
     let mails = mails.lock().expect("whole").clone();
-    let key = books.notification.texts("SELECT key FROM notifications").await.remove(0);
+    let key = services.storage.db("notification").await.texts("SELECT key FROM notifications").await.remove(0);
     assert_eq!(mails.len(), 1);
     let text = mails[0].replace("=\n", "");
     assert!(text.contains("Payment not made") && text.contains("INSUFFICIENT_FUNDS"), "{text}");
-    for said in [&*format!("Message-ID: <{key}@"), "To: carol@localhost", "9999999.99 from carol to bob", &id] {
-        assert!(text.contains(said), "{said} is not in {text}");
+    for expected in [&*format!("Message-ID: <{key}@"), "To: carol@localhost", "9999999.99 from carol to bob", &id] {
+        assert!(text.contains(expected), "{expected} is not in {text}");
     }
 }

@@ -1,8 +1,9 @@
 //! The demonstration as a newcomer meets it: one process, nothing installed.
 
 use crate::support::{
-    books::{Books, mails},
+    APPROVE_ALL, Storage, assert_consistent,
     client::{Client, body},
+    mails,
     program::Program,
 };
 use reqwest::Method;
@@ -33,54 +34,47 @@ async fn two_requests(client: &Client) -> [String; 2] {
 
 #[tokio::test]
 async fn the_two_requests_end_and_the_next_start_remembers_them() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &[]).await;
-    for said in ["\"amount\": 1500", "\"amount\": 999999999", "(edge)", "payment.approved.v1", "mailbox"] {
-        assert!(program.banner.contains(said), "{}", program.banner);
+    let storage = Storage::sqlite();
+    let program = Program::start(&storage, &[]).await;
+    for expected in ["\"amount\": 1500", "\"amount\": 999999999", "(edge)", "payment.approved.v1", "mailbox"] {
+        assert!(program.banner.contains(expected), "{}", program.banner);
     }
     let ids = two_requests(&program.client).await;
     let before = [program.client.ended(&ids[0]).await, program.client.ended(&ids[1]).await];
-    let (ended, printed) = program.signal("INT").await;
-    assert!(ended.success() && printed.contains("stopped"), "{ended} {printed}");
+    assert!(program.stop("INT").await.contains("stopped"));
 
-    let program = Program::start(folder.path(), &[]).await;
+    let program = Program::start(&storage, &[]).await;
     assert_eq!([program.client.ended(&ids[0]).await, program.client.ended(&ids[1]).await], before);
     let again =
         program.client.pay(FIRST, r#"{"amount": 1500, "from": "alice", "to": "bob"}"#).await.expect("an answer");
     assert!(again.replayed && again.id() == ids[0], "{again:?}");
-    let books = Books::files(folder.path()).await;
-    books.quiet(2).await;
-    books.check(2).await;
-    assert_eq!(mails(&folder.path().join("mailbox")).len(), 2);
-    let (ended, _) = program.signal("TERM").await;
-    assert!(ended.success(), "{ended}");
+    assert_consistent(&storage, &ids).await;
+    assert_eq!(mails(&storage).len(), 2);
+    program.stop("TERM").await;
 }
 
 #[tokio::test]
 async fn four_processes_do_what_one_does() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let storage = Storage::sqlite();
     // each with its own port; the events go through one log
     let mut programs = Vec::new();
     for service in ["notification", "ledger", "fraud", "payment"] {
-        let program = Program::start_one(service, folder.path(), &[]).await;
+        let program = Program::start_one(service, &storage, &[]).await;
         program.client.ready().await;
         assert_eq!(program.client.get("/health").await.expect("an answer").status, 200);
         programs.push(program);
     }
-    two_requests(&programs[3].client).await;
-    let books = Books::files(folder.path()).await;
-    books.quiet(2).await;
-    books.check(2).await;
+    let ids = two_requests(&programs[3].client).await;
+    assert_consistent(&storage, &ids).await;
     for program in programs {
-        let (ended, _) = program.signal("TERM").await;
-        assert!(ended.success(), "{ended}");
+        program.stop("TERM").await;
     }
 }
 
 #[tokio::test]
 async fn one_key_is_one_payment() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = Program::start(folder.path(), &[("MALOTE_FRAUD_APPROVE_PERCENT", "100")]).await;
+    let storage = Storage::sqlite();
+    let program = Program::start(&storage, &[APPROVE_ALL]).await;
     let request = body(1500, "alice", "bob");
     let first = program.client.pay("key", request.clone()).await.expect("an answer");
     let again = program.client.pay("\"key\"", request.clone()).await.expect("an answer");
@@ -91,7 +85,5 @@ async fn one_key_is_one_payment() {
     let other = program.client.pay("key", body(1501, "alice", "bob")).await.expect("an answer");
     assert_eq!((other.status, other.content_type.as_str()), (422, "application/problem+json"), "{other:?}");
     assert_eq!(program.client.ended(&first.id()).await["status"], "SETTLED");
-    let books = Books::files(folder.path()).await;
-    books.quiet(1).await;
-    books.check(1).await;
+    assert_consistent(&storage, &[first.id()]).await;
 }

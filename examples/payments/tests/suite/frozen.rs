@@ -3,11 +3,12 @@
 //! Two processes of the payment service; the embedded log is kept locked while the leader hands rows over, so that
 //! they are in its producer's queue when it is frozen.
 
+use crate::support::{Storage, eventually};
 use malote::{Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, inspect::Inspect, postgres, sqlite};
-use malote_testkit::{fleet::Fleet, servers};
+use malote_testkit::fleet::Fleet;
 use serde::{Deserialize, Serialize};
 use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
-use std::{ops::Range, path::Path, process::Command, sync::Arc, time::Duration};
+use std::{ops::Range, path::Path, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
 
 /// Long enough for a busy machine to renew it in time.
@@ -25,20 +26,6 @@ struct Step {
     n: i64,
 }
 malote::event!(Step = "step.v1"; key = |event| event.key);
-
-fn payment(store: &str, folder: &Path) -> impl Fn(&str) -> Command + use<> {
-    let (store, folder) = (store.to_owned(), folder.to_owned());
-    move |address| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_payments"));
-        command.arg("payment").env("MALOTE_HTTP", address).env("MALOTE_DATA", &folder).env("MALOTE_STORE", &store);
-        command.env("MALOTE_LEASE_MS", LEASE.as_millis().to_string()).env("RUST_LOG", "info");
-        command
-    }
-}
-
-async fn until(what: &str, is: impl AsyncFn() -> bool) {
-    crate::support::until(what, || async { is().await.then_some(()) }).await;
-}
 
 /// Writes steps of four keys in one transaction; with an unreadable row behind them, if wanted.
 async fn write<S: ServiceStore>(store: &S, steps: Range<i64>, unreadable: bool) {
@@ -93,7 +80,7 @@ impl Listener {
     }
 
     async fn until_effects(&self, count: i64) {
-        until("what was written takes effect", async || self.effects().await.len() as i64 >= count).await;
+        eventually("what was written takes effect", async || self.effects().await.len() as i64 >= count).await;
     }
 }
 
@@ -109,15 +96,20 @@ const UNHANDLED: &str =
     "SELECT coalesce(sum(p.next - a.next), 0) FROM assignment a JOIN partition p ON p.id = a.partition
                            JOIN consumer_group g ON g.id = a.consumer_group WHERE g.name = 'listener'";
 
-async fn a_frozen_relay<S: ServiceStore>(place: &str, folder: &Path, open: impl AsyncFnOnce() -> S) {
+async fn a_frozen_relay<S: ServiceStore>(storage: &Storage, open: impl AsyncFnOnce(String) -> S) {
+    let (folder, lease) = (storage.folder(), LEASE.as_millis().to_string());
     let mut fleet = Fleet::new(folder);
     for (at, name) in ["frozen", "other"].into_iter().enumerate() {
-        fleet.add(name, "/ready", payment(place, folder));
+        fleet.add(
+            name,
+            "/ready",
+            storage.launcher(env!("CARGO_BIN_EXE_payments"), "payment", &[("MALOTE_LEASE_MS", &lease)]),
+        );
         fleet.ready(at).await;
     }
-    let said = || std::fs::read_to_string(folder.join("frozen.log")).unwrap_or_default();
-    assert_eq!(said().matches(LEADS).count(), 1, "the first one leads:\n{}", said());
-    let (store, log) = (open().await, folder.join("log.db"));
+    let stderr = || std::fs::read_to_string(folder.join("frozen.log")).unwrap_or_default();
+    assert_eq!(stderr().matches(LEADS).count(), 1, "the first one leads:\n{}", stderr());
+    let (store, log) = (open(storage.location("payment")).await, folder.join("log.db"));
 
     let listener = Listener::open(folder).await;
     let transport = Arc::new(sqlite::Embedded::open(log.to_str().unwrap()).await.unwrap());
@@ -139,7 +131,7 @@ async fn a_frozen_relay<S: ServiceStore>(place: &str, folder: &Path, open: impl 
         let cursor = cursor(&store).await;
         (cursor.high, cursor.gaps) == (2 * ROWS + 1, ROWS.cast_unsigned())
     };
-    until("the rows are handed over", handed_over).await;
+    eventually("the rows are handed over", handed_over).await;
     loop {
         fleet.signal(FROZEN, "STOP");
         // whoever is frozen in the middle of a write holds SQLite's only write lock; and at the beginning of a read,
@@ -161,7 +153,7 @@ async fn a_frozen_relay<S: ServiceStore>(place: &str, folder: &Path, open: impl 
         let cursor = cursor(&store).await;
         (cursor.high, cursor.gaps) == (3 * ROWS + 1, 0)
     };
-    until("another one has published everything", all_settled).await;
+    eventually("another one has published everything", all_settled).await;
     let after = cursor(&store).await;
     assert!(after.epoch > before.epoch && after.leader != before.leader, "{before:?} {after:?}");
     // more than was written if a stalled disk has cost the new leader its lease, too
@@ -172,11 +164,11 @@ async fn a_frozen_relay<S: ServiceStore>(place: &str, folder: &Path, open: impl 
         let metrics = reqwest::get(format!("{}/metrics", fleet.base(FROZEN))).await.unwrap().text().await.unwrap();
         metrics.lines().any(|line| line == "malote_fenced_total{service=\"payment\"} 1")
     };
-    until("the one that wakes is fenced, once", fenced).await;
-    until("its queue is sent", async || number(&log, RECORDS).await == published + ROWS).await;
-    until("the duplicates are passed over", async || number(&log, UNHANDLED).await == 0).await;
+    eventually("the one that wakes is fenced, once", fenced).await;
+    eventually("its queue is sent", async || number(&log, RECORDS).await == published + ROWS).await;
+    eventually("the duplicates are passed over", async || number(&log, UNHANDLED).await == 0).await;
     assert_eq!(cursor(&store).await, after, "it changed the cursor");
-    assert!(said().contains("another process publishes now") && said().matches(LEADS).count() == 1, "{}", said());
+    assert!(stderr().contains("another process publishes now") && stderr().matches(LEADS).count() == 1, "{}", stderr());
     let effects = listener.effects().await;
     for key in 0..4 {
         let of_key: Vec<i64> = effects.iter().filter(|step| step.0 == format!("k{key}")).map(|step| step.1).collect();
@@ -188,14 +180,11 @@ async fn a_frozen_relay<S: ServiceStore>(place: &str, folder: &Path, open: impl 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_001_a_frozen_relay_changes_nothing_when_it_wakes_sqlite() {
-    let folder = tempfile::tempdir().unwrap();
-    let place = folder.path().join("payment.db").to_str().unwrap().to_owned();
-    a_frozen_relay(&place, folder.path(), async || sqlite::Sqlite::open(&place).await.unwrap()).await;
+    a_frozen_relay(&Storage::sqlite(), async |path| sqlite::Sqlite::open(&path).await.unwrap()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn ac_001_a_frozen_relay_changes_nothing_when_it_wakes_postgres() {
-    let Some(url) = servers::fresh_database("frozen") else { return };
-    let folder = tempfile::tempdir().unwrap();
-    a_frozen_relay(&url, folder.path(), async || postgres::Postgres::connect(&url).await.unwrap()).await;
+    let Some(storage) = Storage::postgres(&["payment"]) else { return };
+    a_frozen_relay(&storage, async |url| postgres::Postgres::connect(&url).await.unwrap()).await;
 }

@@ -1,41 +1,41 @@
-//! One program, for each further one takes as long to build as all of this. Beside this folder stands what needs a process
-//! for itself.
+//! One test program, because each further one would take as long to build.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
-#[path = "../support/mod.rs"]
 mod support;
 
 mod bad_input;
 mod channels;
 mod demo;
 mod frozen;
-mod killed;
 mod kills;
+mod metrics;
+mod otlp;
 mod program;
 mod servers;
+mod soak;
 mod stuck;
 
 // the handlers are compiled for each store, and so are their tests
 #[path = "."]
 mod sqlite {
-    use crate::support::Store;
+    use crate::support::Storage;
     use malote::sqlite::Sqlite as Db;
     use payments::sqlite as services;
     mod handlers;
 
-    fn store(_: &[&str]) -> Option<Store> {
-        Some(Store::Files)
+    fn storage(_: &[&str]) -> Option<Storage> {
+        Some(Storage::sqlite())
     }
 }
 
 #[path = "."]
 mod postgres {
-    use crate::support::Store;
+    use crate::support::Storage;
     use malote::postgres::Postgres as Db;
     use payments::postgres as services;
     mod handlers;
 
-    fn store(services: &[&str]) -> Option<Store> {
-        Store::postgres(services)
+    fn storage(services: &[&str]) -> Option<Storage> {
+        Storage::postgres(services)
     }
 }

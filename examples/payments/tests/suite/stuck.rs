@@ -1,21 +1,26 @@
 //! A payment without an outcome, as the person on call sees it.
 
-use crate::support::{SERVICES, Services, both, until};
+use crate::support::{APPROVE_ALL, SERVICES, Services, Storage, until};
+use malote::{inspect::Inspect, postgres::Postgres, sqlite::Sqlite};
 use std::fs;
 
 /// Fraud fails at every message, as `malote demo break fraud` has it, until it is mended.
 #[tokio::test]
 async fn a_payment_is_listed_while_fraud_stands_still() {
-    for store in both() {
-        let settings = [("MALOTE_PAYMENT_DEADLINE_MS", "100"), ("MALOTE_FRAUD_APPROVE_PERCENT", "100")];
-        let services = Services::run(store.clone(), SERVICES, &settings).await;
-        let fault = services.path("faults/fraud");
-        fs::create_dir_all(services.path("faults")).expect("made");
+    for storage in Storage::both(SERVICES) {
+        let settings = [("MALOTE_PAYMENT_DEADLINE_MS", "100"), APPROVE_ALL];
+        let services = Services::run(storage, SERVICES, &settings).await;
+        let fault = services.storage.path("faults/fraud");
+        fs::create_dir_all(services.storage.path("faults")).expect("made");
         fs::write(&fault, "transient").expect("written");
         let id = services.client.accepted(1500, "alice", "bob").await;
 
-        let payment = services.inspect("payment").await;
-        let flows = || async { payment.flows().await.expect("told").pop() };
+        let location = services.storage.location("payment");
+        let payment: Box<dyn Inspect> = match services.storage.is_postgres() {
+            true => Box::new(Postgres::connect(&location).await.expect("connects")),
+            false => Box::new(Sqlite::open(&location).await.expect("opens")),
+        };
+        let flows = || async { payment.flows().await.expect("listed").pop() };
         let stuck = until("it is listed", || async { flows().await.filter(|flow| flow.stuck == 1) }).await;
         assert_eq!((&*stuck.consumer, &*stuck.kind), ("payment", "payment.received.v1"));
         assert!(stuck.oldest_seconds.is_some_and(|age| age >= 0.1), "{stuck:?}");

@@ -1,27 +1,27 @@
-//! The customers: each sends an order under its key until it is accepted; some call it off at once, and
+//! The customers: each sends an order under its key until it is accepted; some cancel it at once, and
 //! some send back what they got.
 
-use super::{patience, shop::Shop};
+use super::poll;
 use orders_checker::Placed;
 use serde_json::{Value, json};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 #[derive(Clone)]
 pub struct Client {
     http: reqwest::Client,
-    door: String,
+    base: String,
     accepted: Arc<Mutex<BTreeMap<String, Placed>>>,
     unwanted: Arc<Mutex<Vec<String>>>,
 }
 
 impl Client {
-    pub fn new(door: String) -> Self {
+    pub fn new(base: String) -> Self {
         let http = reqwest::Client::builder().timeout(Duration::from_secs(5)).build().expect("a client");
-        Self { http, door, accepted: Arc::default(), unwanted: Arc::default() }
+        Self { http, base, accepted: Arc::default(), unwanted: Arc::default() }
     }
 
     pub async fn place(self, number: usize) {
@@ -29,50 +29,21 @@ impl Client {
         let (lines, card) = wanted(number);
         let items: Vec<Value> = lines.iter().map(|(sku, quantity)| json!({"sku": sku, "quantity": quantity})).collect();
         let body = json!({"items": items, "card": card, "address": "Rua das Flores 1, Porto"});
-        let what = format!("order {number} is accepted");
-        let answer = self.until(&what, || {
-            let request = self.http.post(format!("{}/orders", self.door));
-            (request.header("Idempotency-Key", &key).json(&body), [202].as_slice())
-        });
-        let id = answer.await["id"].as_str().expect("an id").to_owned();
+        let request = self.http.post(format!("{}/orders", self.base)).header("Idempotency-Key", &key).json(&body);
+        let id = send_until(request, &[202]).await["id"].as_str().expect("an id").to_owned();
         let placed = Placed { id: id.clone(), lines };
-        let before = self.accepted.lock().expect("no panic").insert(key, placed);
-        assert_eq!(before.map(|it| it.id), None, "one key, two orders");
+        self.accepted.lock().expect("no panic").insert(key, placed);
         match number % 20 {
-            7 => self.call_off(&id).await,
+            // in time or not: there is an answer
+            7 => drop(send_until(self.http.post(format!("{}/orders/{id}/cancel", self.base)), &[200, 202, 409]).await),
             3 | 13 => self.unwanted.lock().expect("no panic").push(id),
             _ => {}
         }
     }
 
-    /// Possible or not: there is an answer. The order may not be written down yet when it is asked for.
-    async fn call_off(&self, id: &str) {
-        let url = format!("{}/orders/{id}/cancel", self.door);
-        self.until("the order can be called off", || (self.http.post(&url), [200, 202, 409].as_slice())).await;
-    }
-
-    async fn until<'a>(&self, what: &str, ask: impl Fn() -> (reqwest::RequestBuilder, &'a [u16])) -> Value {
-        let end = Instant::now() + patience();
-        loop {
-            let (request, good) = ask();
-            let said = match request.send().await {
-                Ok(answer) => (answer.status().as_u16(), answer.text().await.unwrap_or_default()),
-                Err(silence) => (0, silence.to_string()),
-            };
-            if good.contains(&said.0)
-                && let Ok(body) = serde_json::from_str(&said.1)
-            {
-                return body;
-            }
-            assert!(Instant::now() < end, "in vain: {what}; the last answer was {said:?}");
-            tokio::time::sleep(Duration::from_millis(100)).await; // a client's own pause
-        }
-    }
-
-    /// Has those orders taken back that are confirmed and not wanted; how many were asked for so far.
-    pub async fn send_back(&self, shop: &Shop) -> usize {
-        let unwanted = self.unwanted.lock().expect("no panic").clone();
-        shop.take_back(&unwanted).await
+    /// The orders that their customers want to send back.
+    pub fn unwanted(&self) -> Vec<String> {
+        self.unwanted.lock().expect("no panic").clone()
     }
 
     pub fn accepted(&self) -> BTreeMap<String, Placed> {
@@ -80,7 +51,19 @@ impl Client {
     }
 }
 
-/// What is ordered, always the same: one or two items, and a card; every third card has its ways.
+/// Repeats a request until it gets one of these statuses; the answer's body.
+async fn send_until(request: reqwest::RequestBuilder, statuses: &[u16]) -> Value {
+    let attempt = || async {
+        let answer = request.try_clone().expect("no stream").send().await.map_err(|error| error.to_string())?;
+        if !statuses.contains(&answer.status().as_u16()) {
+            return Err(format!("{answer:?}"));
+        }
+        answer.json::<Value>().await.map_err(|error| error.to_string())
+    };
+    poll(Duration::from_millis(100), attempt).await.unwrap_or_else(|last| panic!("{request:?}: {last}"))
+}
+
+/// What is ordered, always the same: one or two items, and a card; about every third card has a fault.
 fn wanted(number: usize) -> (BTreeMap<String, i64>, &'static str) {
     let mut dice = fastrand::Rng::with_seed(number as u64);
     let lines = (0..dice.usize(1..=2)).map(|_| (item(dice.usize(..ITEMS)), dice.i64(1..=2))).collect();

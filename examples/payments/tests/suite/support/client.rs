@@ -1,8 +1,9 @@
 //! An HTTP client that knows the payments' interface.
 
-use super::until;
+use super::{timeout, until};
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
+use std::time::{Duration, Instant};
 
 /// An answer, whole.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,8 +32,8 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn new(address: &str) -> Self {
-        Self { http: reqwest::Client::new(), base: format!("http://{address}") }
+    pub fn new(base: &str) -> Self {
+        Self { http: reqwest::Client::new(), base: base.to_owned() }
     }
 
     /// Host and port.
@@ -101,6 +102,19 @@ impl Client {
     pub async fn ready(&self) {
         until("the services are ready", || async { self.get("/ready").await.ok().filter(|a| a.status == 200) }).await;
     }
+}
+
+/// Sends a payment under its number as key, to one server after the other, until it is accepted; its id.
+pub async fn pay_until_accepted(servers: &[Client], number: usize, body: String) -> String {
+    let (key, end) = (format!("payment-{number}"), Instant::now() + timeout());
+    for server in servers.iter().cycle().skip(number % servers.len()) {
+        match tokio::time::timeout(Duration::from_secs(5), server.pay(&key, body.clone())).await {
+            Ok(Ok(answer)) if answer.status == 202 => return answer.id(),
+            other => assert!(Instant::now() < end, "{key} was never accepted: {other:?}"),
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await; // a client's own pause
+    }
+    panic!("there is no server")
 }
 
 pub fn body(amount: i64, from: &str, to: &str) -> String {

@@ -1,33 +1,35 @@
 //! What the databases hold.
 
 use crate::{
-    Lines, Outline,
+    Lines,
     db::{Db, number},
-    path::Entry,
+    history::Entry,
+    outline::Outline,
 };
-use std::collections::BTreeMap;
+use sqlx::Result;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The services, by the names of their databases.
 const SERVICES: [&str; 4] = ["order", "inventory", "billing", "shipping"];
 
 /// Where the databases are.
 #[derive(Clone, Debug)]
-pub struct Places {
+pub struct Locations {
     /// Each service's: a path or a URL in which `{service}` stands for the service's name.
     pub services: String,
     /// The provider's: a path.
     pub provider: String,
 }
 
-impl Places {
-    fn of(&self, service: &str) -> String {
-        self.services.replace("{service}", service)
+impl Locations {
+    async fn open(&self, service: &str) -> Result<Db> {
+        Db::open(&self.services.replace("{service}", service)).await
     }
 }
 
-/// Everything that is judged.
+/// Everything that is checked.
 #[derive(Debug, Default)]
-pub struct Books {
+pub struct Snapshot {
     pub(crate) outline: Outline,
     pub(crate) orders: BTreeMap<String, Order>,
     pub(crate) sagas: BTreeMap<String, Saga>,
@@ -45,7 +47,7 @@ pub struct Books {
     pub(crate) refunds: BTreeMap<String, [String; 2]>,
     pub(crate) provider: Provider,
     /// Ids in the outboxes.
-    pub(crate) outbox: Vec<String>,
+    pub(crate) outbox: BTreeSet<String>,
     /// What was given up or still waits, with its key (the order), in words.
     pub(crate) left: Vec<(String, String)>,
 }
@@ -94,25 +96,25 @@ pub(crate) struct Authorisation {
     pub effects: Vec<[String; 3]>,
 }
 
-impl Books {
+impl Snapshot {
     /// Reads them all.
-    pub async fn read(places: &Places) -> Result<Self, sqlx::Error> {
-        let mut books = Self::default();
-        books.read_order(&mut Db::open(&places.of("order")).await?).await?;
-        books.read_inventory(&mut Db::open(&places.of("inventory")).await?).await?;
-        books.read_billing(&mut Db::open(&places.of("billing")).await?).await?;
-        let mut shipping = Db::open(&places.of("shipping")).await?;
-        books.shipments = with_lines(&mut shipping, "shipments", "shipment_lines").await?;
+    pub async fn read(locations: &Locations) -> Result<Self> {
+        let mut all = Self::default();
+        all.read_order(&mut locations.open("order").await?).await?;
+        all.read_inventory(&mut locations.open("inventory").await?).await?;
+        all.read_billing(&mut locations.open("billing").await?).await?;
+        let mut shipping = locations.open("shipping").await?;
+        all.shipments = with_lines(&mut shipping, "shipments", "shipment_lines").await?;
         for service in SERVICES {
-            books.read_malote(service, &mut Db::open(&places.of(service)).await?).await?;
+            all.read_malote(service, &mut locations.open(service).await?).await?;
         }
-        books.read_provider(&mut Db::open(&places.provider).await?).await?;
-        Ok(books)
+        all.read_provider(&mut Db::open(&locations.provider).await?).await?;
+        Ok(all)
     }
 
     /// How many sagas neither have ended nor stand still, by the service that is waited for.
-    pub async fn under_way(places: &Places) -> Result<BTreeMap<String, usize>, sqlx::Error> {
-        let mut db = Db::open(&places.of("order")).await?;
+    pub async fn open_sagas(locations: &Locations) -> Result<BTreeMap<String, usize>> {
+        let mut db = locations.open("order").await?;
         let outline = outline(&mut db).await?;
         let open = "malote.saga WHERE status IN ('running', 'compensating')";
         let mut services = BTreeMap::new();
@@ -124,32 +126,33 @@ impl Books {
         Ok(services)
     }
 
-    /// What still moves, or has not been told yet, in words; nothing when all is quiet.
-    pub async fn restless(places: &Places) -> Result<Vec<String>, sqlx::Error> {
-        let mut moving = Vec::new();
+    /// The work that is still pending, in words; nothing when the system is idle.
+    pub async fn pending_work(locations: &Locations) -> Result<Vec<String>> {
+        let mut pending = Vec::new();
         // in the order in which one leads to the other: what has moved on meanwhile is met further down
-        let acts = count(&mut Db::open(&places.of("order")).await?, "malote.saga_act WHERE done_at IS NULL").await?;
-        moving.extend((acts > 0).then(|| format!("{acts} acts are open")));
-        for (service, sagas) in Self::under_way(places).await? {
-            moving.push(format!("{sagas} sagas wait for {service}"));
+        let acts = count(&mut locations.open("order").await?, "malote.saga_act WHERE done_at IS NULL").await?;
+        pending.extend((acts > 0).then(|| format!("{acts} acts are open")));
+        for (service, sagas) in Self::open_sagas(locations).await? {
+            pending.push(format!("{sagas} sagas wait for {service}"));
         }
         for service in SERVICES {
-            let mut db = Db::open(&places.of(service)).await?;
+            let mut db = locations.open(service).await?;
             for (what, from) in [
                 ("messages wait", "malote.parked"),
                 ("messages are scheduled", "malote.scheduled"),
                 ("events are unpublished", "malote.outbox_status WHERE NOT published"),
             ] {
                 let count = count(&mut db, from).await?;
-                moving.extend((count > 0).then(|| format!("{count} {what} in {service}")));
+                pending.extend((count > 0).then(|| format!("{count} {what} in {service}")));
             }
         }
-        let mut db = Db::open(&places.of("order")).await?;
+        let mut db = locations.open("order").await?;
         let ended = count(&mut db, "orders WHERE status <> 'PENDING'").await?;
         let withdrawn = count(&mut db, "orders WHERE status = 'WITHDRAWN'").await?;
-        let told = count(&mut db, "notices").await?;
-        moving.extend((told < ended + withdrawn).then(|| format!("{} customers are told", ended + withdrawn - told)));
-        Ok(moving)
+        let notices = count(&mut db, "notices").await?;
+        pending
+            .extend((notices < ended + withdrawn).then(|| format!("{} notices are due", ended + withdrawn - notices)));
+        Ok(pending)
     }
 
     /// In a line: how the sagas ended, and what the provider did.
@@ -161,15 +164,15 @@ impl Books {
         }
         let ends: Vec<_> = ends.iter().map(|((saga, order), n)| format!("{n} {saga} {order}")).collect();
         let Provider { effects, requests, .. } = self.provider;
-        let told = |what: &str| self.histories.values().flatten().filter(|entry| entry.what == what).count();
-        let (silent, ignored) = (told("silent"), told("ignored"));
+        let count_of = |what: &str| self.histories.values().flatten().filter(|entry| entry.what == what).count();
+        let (silent, ignored) = (count_of("silent"), count_of("ignored"));
         format!(
             "{}; {silent} times silence, {ignored} answers too late; {effects} effects of {requests} requests",
             ends.join(", ")
         )
     }
 
-    async fn read_order(&mut self, db: &mut Db) -> Result<(), sqlx::Error> {
+    async fn read_order(&mut self, db: &mut Db) -> Result<()> {
         self.outline = outline(db).await?;
         let mut lines = lines(db, "order_lines").await?;
         for [id, status, amount] in db.rows(["id", "status", "amount"], "orders").await? {
@@ -194,7 +197,7 @@ impl Books {
         Ok(())
     }
 
-    async fn read_inventory(&mut self, db: &mut Db) -> Result<(), sqlx::Error> {
+    async fn read_inventory(&mut self, db: &mut Db) -> Result<()> {
         for [sku, total, available, reserved, sold] in
             db.rows(["sku", "total", "available", "reserved", "sold"], "items").await?
         {
@@ -205,7 +208,7 @@ impl Books {
         Ok(())
     }
 
-    async fn read_billing(&mut self, db: &mut Db) -> Result<(), sqlx::Error> {
+    async fn read_billing(&mut self, db: &mut Db) -> Result<()> {
         for [order, status, amount, authorisation] in
             db.rows(["order_id", "status", "amount", "authorisation"], "payments").await?
         {
@@ -222,9 +225,9 @@ impl Books {
         Ok(())
     }
 
-    async fn read_malote(&mut self, service: &str, db: &mut Db) -> Result<(), sqlx::Error> {
+    async fn read_malote(&mut self, service: &str, db: &mut Db) -> Result<()> {
         for [id] in db.rows(["id"], "malote.outbox").await? {
-            self.outbox.push(id);
+            self.outbox.insert(id);
         }
         for [key, by, kind, reason] in db.rows(["key", "\"by\"", "type", "reason"], "malote.dead").await? {
             self.left.push((key, format!("{by} of {service} gave up {kind}: {reason}")));
@@ -238,7 +241,7 @@ impl Books {
         Ok(())
     }
 
-    async fn read_provider(&mut self, db: &mut Db) -> Result<(), sqlx::Error> {
+    async fn read_provider(&mut self, db: &mut Db) -> Result<()> {
         let mut effects: BTreeMap<String, Vec<[String; 3]>> = BTreeMap::new();
         for [authorisation, kind, amount, key] in
             db.rows(["authorisation", "kind", "amount", "key"], "effects ORDER BY n").await?
@@ -264,18 +267,18 @@ fn decode(error: serde_json::Error) -> sqlx::Error {
     sqlx::Error::Decode(Box::new(error))
 }
 
-async fn count(db: &mut Db, from: &str) -> Result<i64, sqlx::Error> {
+async fn count(db: &mut Db, from: &str) -> Result<i64> {
     let rows = db.rows(["count(*)"], from).await?;
     number(rows.first().map_or("0", |[count]| count))
 }
 
-async fn outline(db: &mut Db) -> Result<Outline, sqlx::Error> {
+async fn outline(db: &mut Db) -> Result<Outline> {
     let rows = db.rows(["outline"], "malote.saga_definition ORDER BY version DESC").await?;
     let [json] = rows.into_iter().next().ok_or(sqlx::Error::RowNotFound)?;
     Outline::read(&json).map_err(decode)
 }
 
-async fn lines(db: &mut Db, table: &str) -> Result<BTreeMap<String, Lines>, sqlx::Error> {
+async fn lines(db: &mut Db, table: &str) -> Result<BTreeMap<String, Lines>> {
     let mut orders: BTreeMap<String, Lines> = BTreeMap::new();
     for [order, sku, quantity] in db.rows(["order_id", "sku", "quantity"], table).await? {
         orders.entry(order).or_default().insert(sku, number(&quantity)?);
@@ -283,14 +286,9 @@ async fn lines(db: &mut Db, table: &str) -> Result<BTreeMap<String, Lines>, sqlx
     Ok(orders)
 }
 
-async fn with_lines(db: &mut Db, table: &str, of: &str) -> Result<BTreeMap<String, (String, Lines)>, sqlx::Error> {
-    let mut lines = lines(db, of).await?;
+async fn with_lines(db: &mut Db, table: &str, lines_table: &str) -> Result<BTreeMap<String, (String, Lines)>> {
+    let mut lines = lines(db, lines_table).await?;
     let rows = db.rows(["order_id", "status"], table).await?;
-    Ok(rows
-        .into_iter()
-        .map(|[order, status]| {
-            let lines = lines.remove(&order).unwrap_or_default();
-            (order, (status, lines))
-        })
-        .collect())
+    let with_lines = |[order, status]: [String; 2]| (order.clone(), (status, lines.remove(&order).unwrap_or_default()));
+    Ok(rows.into_iter().map(with_lines).collect())
 }

@@ -1,4 +1,4 @@
-//! What a network may do to messages: one in ten comes twice, the second time later and in another order.
+//! Duplicates and reordering on the transport: one record in ten comes twice, the second time later and out of order.
 
 use rdkafka::{
     ClientConfig, Message, Offset, TopicPartitionList,
@@ -9,6 +9,7 @@ use rdkafka::{
 use sqlx::{Connection, SqliteConnection, sqlite::SqliteConnectOptions};
 use std::{
     collections::{BTreeMap, BTreeSet},
+    path::{Path, PathBuf},
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -21,13 +22,13 @@ use tokio::task::JoinHandle;
 const HELD: usize = 8;
 
 /// Repeats records until it is stopped.
-pub struct Mischief {
+pub struct Duplicator {
     stop: Arc<AtomicBool>,
     done: JoinHandle<usize>,
 }
 
-impl Mischief {
-    pub fn on_log(path: String) -> Self {
+impl Duplicator {
+    pub fn on_log(path: PathBuf) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         Self { stop: stop.clone(), done: tokio::spawn(repeat_on_log(path, stop)) }
     }
@@ -49,14 +50,14 @@ fn chosen() -> bool {
     fastrand::u8(..10) == 0
 }
 
-async fn open(path: &str) -> SqliteConnection {
+async fn open(path: &Path) -> SqliteConnection {
     SqliteConnection::connect_with(&SqliteConnectOptions::new().filename(path)).await.expect("the log opens")
 }
 
-/// A record of the embedded log: its partition, and the rest as it lies there.
-type Lying = (i64, Option<Vec<u8>>, Vec<u8>, Option<Vec<u8>>);
+/// A record of the embedded log: its partition, and its key, headers and payload.
+type Record = (i64, Option<Vec<u8>>, Vec<u8>, Option<Vec<u8>>);
 
-async fn repeat_on_log(path: String, stop: Arc<AtomicBool>) -> usize {
+async fn repeat_on_log(path: PathBuf, stop: Arc<AtomicBool>) -> usize {
     let mut log = open(&path).await;
     let (mut seen, mut own, mut held, mut count) = (BTreeMap::new(), BTreeSet::new(), Vec::new(), 0);
     loop {
@@ -90,7 +91,7 @@ async fn new_records(log: &mut SqliteConnection, seen: &mut BTreeMap<i64, i64>) 
     new
 }
 
-async fn append(log: &mut SqliteConnection, records: Vec<Lying>) -> Vec<i64> {
+async fn append(log: &mut SqliteConnection, records: Vec<Record>) -> Vec<i64> {
     let mut tx = log.begin_with("BEGIN IMMEDIATE").await.expect("begins");
     let mut places = Vec::new();
     for (partition, key, headers, payload) in records {
@@ -108,7 +109,7 @@ async fn append(log: &mut SqliteConnection, records: Vec<Lying>) -> Vec<i64> {
 
 /// Answers that the order service has not handled, and nobody reads now: shuffles them within their
 /// partitions; how many lie elsewhere then.
-pub async fn reorder_answers(path: &str) -> usize {
+pub async fn reorder_answers(path: &Path) -> usize {
     let mut log = open(path).await;
     let mut tx = log.begin_with("BEGIN IMMEDIATE").await.expect("begins");
     let unread = "SELECT at, at >> 40, key, headers, payload FROM record
@@ -117,20 +118,14 @@ pub async fn reorder_answers(path: &str) -> usize {
                    WHERE topic.name = 'order.replies.v1' AND at - (partition.id << 40) >= assignment.next ORDER BY at";
     type Row = (i64, i64, Option<Vec<u8>>, Vec<u8>, Option<Vec<u8>>);
     let rows: Vec<Row> = sqlx::query_as(unread).fetch_all(&mut *tx).await.expect("the log is there");
-    let mut partitions: BTreeMap<i64, Vec<(i64, Lying)>> = BTreeMap::new();
-    for (at, partition, key, headers, payload) in rows {
-        partitions.entry(partition).or_default().push((at, (partition, key, headers, payload)));
-    }
     let mut moved = 0;
-    for records in partitions.into_values() {
-        let mut order: Vec<usize> = (0..records.len()).collect();
-        fastrand::shuffle(&mut order);
-        for (to, from) in order.into_iter().enumerate().filter(|(to, from)| to != from) {
-            let (_, (_, key, headers, payload)) = records[from].clone();
+    for partition in rows.chunk_by(|one, next| one.1 == next.1) {
+        let mut shuffled = partition.to_vec();
+        fastrand::shuffle(&mut shuffled);
+        for ((at, ..), (from, _, key, headers, payload)) in partition.iter().zip(shuffled) {
             let update = sqlx::query("UPDATE record SET key = ?2, headers = ?3, payload = ?4 WHERE at = ?1");
-            let update = update.bind(records[to].0).bind(key).bind(headers).bind(payload);
-            update.execute(&mut *tx).await.expect("moves");
-            moved += 1;
+            update.bind(at).bind(key).bind(headers).bind(payload).execute(&mut *tx).await.expect("moves");
+            moved += usize::from(*at != from);
         }
     }
     tx.commit().await.expect("commits");
@@ -138,7 +133,7 @@ pub async fn reorder_answers(path: &str) -> usize {
 }
 
 /// What groups have not read yet, in words.
-pub async fn unread(path: &str) -> Option<String> {
+pub async fn unread(path: &Path) -> Option<String> {
     let mut log = open(path).await;
     let count =
         "SELECT coalesce(sum(p.next - a.next), 0) FROM assignment AS a JOIN partition AS p ON p.id = a.partition";
@@ -147,13 +142,9 @@ pub async fn unread(path: &str) -> Option<String> {
 }
 
 fn repeat_on_kafka(bootstrap: &str, stop: &AtomicBool) -> usize {
-    let settings = |group: &str| {
-        let mut settings = ClientConfig::new();
-        settings.set("bootstrap.servers", bootstrap).set("group.id", group);
-        settings
-    };
-    let consumer: BaseConsumer = settings("mischief").create().expect("a consumer");
-    let producer: BaseProducer = ClientConfig::new().set("bootstrap.servers", bootstrap).create().expect("a producer");
+    let mut settings = ClientConfig::new();
+    let producer: BaseProducer = settings.set("bootstrap.servers", bootstrap).create().expect("a producer");
+    let consumer: BaseConsumer = settings.set("group.id", "duplicator").create().expect("a consumer");
     let metadata = consumer.fetch_metadata(None, Duration::from_secs(20)).expect("topics");
     let mut all = TopicPartitionList::new();
     for topic in metadata.topics().iter().filter(|topic| !topic.name().starts_with("__")) {

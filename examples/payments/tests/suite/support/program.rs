@@ -1,11 +1,8 @@
 //! The program itself, in a process that can be killed.
 
-use super::{client::Client, until};
+use super::{Storage, client::Client, timeout};
 use malote_testkit::servers;
-use std::{
-    path::Path,
-    process::{ExitStatus, Stdio},
-};
+use std::process::Stdio;
 use tokio::{
     io::{AsyncBufReadExt, AsyncReadExt, BufReader},
     process::{Child, ChildStdout, Command},
@@ -19,8 +16,8 @@ pub struct Program {
     pub client: Client,
 }
 
-/// The program with these arguments and settings, not started yet; it dies with the test. What the
-/// surroundings set does not count.
+/// The program with these arguments and settings, not started yet; it dies with the test. It inherits no
+/// settings.
 pub fn command(arguments: &[&str], settings: &[(&str, &str)]) -> Command {
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_payments"));
     command.args(arguments).env("RUST_LOG", "warn");
@@ -36,18 +33,16 @@ pub fn command(arguments: &[&str], settings: &[(&str, &str)]) -> Command {
 }
 
 impl Program {
-    /// Starts all four services on a folder, and waits until they are ready.
-    pub async fn start(folder: &Path, settings: &[(&str, &str)]) -> Self {
-        let program = Self::start_one("all", folder, settings).await;
+    /// Starts all four services, and waits until they are ready.
+    pub async fn start(storage: &Storage, settings: &[(&str, &str)]) -> Self {
+        let program = Self::start_one("all", storage, settings).await;
         program.client.ready().await;
         program
     }
 
-    /// Starts one service, or `all`, on a folder, and waits until it serves HTTP.
-    pub async fn start_one(service: &str, folder: &Path, settings: &[(&str, &str)]) -> Self {
-        let data = folder.to_str().expect("a plain path");
-        let settings = [&[("MALOTE_DATA", data), ("MALOTE_HTTP", "127.0.0.1:0")], settings].concat();
-        let mut child = command(&[service], &settings).stdout(Stdio::piped()).spawn().expect("starts");
+    /// Starts one service, or `all`,, and waits until it serves HTTP.
+    pub async fn start_one(service: &str, storage: &Storage, settings: &[(&str, &str)]) -> Self {
+        let mut child = command(&[service], &storage.env(settings)).stdout(Stdio::piped()).spawn().expect("starts");
         let mut out = BufReader::new(child.stdout.take().expect("is piped"));
         let (mut banner, mut line) = (String::new(), String::new());
         while !line.starts_with("Ctrl-C stops") {
@@ -56,7 +51,7 @@ impl Program {
             banner.push_str(&line);
         }
         let address = banner.split("http://").nth(1).and_then(|rest| rest.split_whitespace().next());
-        let client = Client::new(address.expect("the banner names the address"));
+        let client = Client::new(&format!("http://{}", address.expect("the banner names the address")));
         Self { child, out, banner, client }
     }
 
@@ -70,18 +65,15 @@ impl Program {
         self.child.kill().await.expect("dies");
     }
 
-    /// Sends it a signal by name, and waits for its end: how it ended, and what it printed at last.
-    pub async fn signal(mut self, name: &str) -> (ExitStatus, String) {
-        let pid = self.pid().to_string();
-        let sent = Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", name, &pid]).status().await;
+    /// Sends it a signal, and waits until it has ended with success; what it printed last.
+    pub async fn stop(mut self, signal: &str) -> String {
+        let sent =
+            Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", signal, &self.pid().to_string()]).status().await;
         assert!(sent.expect("a shell").success());
-        let ended = until("the program stops", || {
-            let ended = self.child.try_wait().expect("can be waited for");
-            std::future::ready(ended)
-        });
-        let ended = ended.await;
+        let status = tokio::time::timeout(timeout(), self.child.wait()).await.expect("it stops").expect("it is ours");
+        assert!(status.success(), "{status}");
         let mut rest = String::new();
         self.out.read_to_string(&mut rest).await.expect("readable");
-        (ended, rest)
+        rest
     }
 }
