@@ -8,11 +8,11 @@ use std::{
     process::{Child, ChildStdout, Command, Stdio},
 };
 
-const TOLD: &str = "MALOTE_TEST_CHILD";
+const ARGUMENTS_ENV: &str = "MALOTE_TEST_CHILD";
 
-/// What this process was told, when it is a child: words.
+/// The arguments from the parent; `None` unless this process is a child.
 pub fn told() -> Option<Vec<String>> {
-    std::env::var(TOLD).ok().map(|words| words.split('\n').map(str::to_owned).collect())
+    std::env::var(ARGUMENTS_ENV).ok().map(|words| words.split('\n').map(str::to_owned).collect())
 }
 
 /// The test `child` of a file, as the test program calls it.
@@ -23,7 +23,7 @@ fn child_of(file: &str) -> String {
     modules.chain(["child"]).collect::<Vec<_>>().join("::")
 }
 
-/// What starts the caller's test `child` with some words.
+/// The command that runs the caller's test `child` with these arguments.
 ///
 /// # Panics
 /// When this program cannot be found.
@@ -32,7 +32,7 @@ pub fn command(words: &[&str]) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
         .args(["--exact", &child_of(Location::caller().file()), "--nocapture", "--test-threads=1"])
-        .env(TOLD, words.join("\n"));
+        .env(ARGUMENTS_ENV, words.join("\n"));
     command
 }
 
@@ -63,7 +63,7 @@ impl Other {
         Self { child, lines }
     }
 
-    /// The next line that it says with `say`; none when it has ended.
+    /// The next line that it writes with [`say`]; `None` when it has exited.
     pub fn hear(&mut self) -> Option<String> {
         self.lines.by_ref().map_while(Result::ok).find_map(|line| {
             let (_, said) = line.split_once("said: ")?;
@@ -71,7 +71,7 @@ impl Other {
         })
     }
 
-    /// Whether it has come to an end, whichever.
+    /// Whether it has exited, with any status.
     pub fn has_ended(&mut self) -> bool {
         !matches!(self.child.try_wait(), Ok(None))
     }
@@ -90,16 +90,16 @@ impl Other {
         signal(self.child.id(), name);
     }
 
-    /// Waits for its end, and says whether it was a good one.
+    /// Waits until it exits, and returns whether it succeeded.
     pub fn ends_well(&mut self) -> bool {
         while self.hear().is_some() {}
         self.child.wait().is_ok_and(|status| status.success())
     }
 
-    /// Waits for its end, which has to be a good one.
+    /// Waits until it exits.
     ///
     /// # Panics
-    /// When it was not.
+    /// When it has failed.
     pub fn finish(mut self) {
         assert!(self.ends_well(), "the other process came to a bad end");
     }
@@ -111,7 +111,7 @@ impl Drop for Other {
     }
 }
 
-/// Says a line to the parent.
+/// Writes a line that the parent reads with [`Other::hear`].
 ///
 /// # Panics
 /// When nobody listens.

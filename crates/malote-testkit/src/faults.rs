@@ -1,4 +1,4 @@
-//! A transport that misbehaves to order, in front of a real one, and shows what passes.
+//! Fault injection in front of a real transport.
 //!
 //! The window between "the broker has it" and "the sender knows" cannot be hit by chance often
 //! enough; here a test says, envelope by envelope, what the sender gets to know.
@@ -39,10 +39,10 @@ pub enum Fate {
 
 type Decide = dyn Fn(&Envelope) -> Fate + Send + Sync;
 
-/// What is told of the records that a group has not handled.
+/// The answer to a query for a group's backlog.
 pub type WaitingRecords<'a> = BoxFuture<'a, Result<Option<Vec<PartitionBacklog>>, TransportError>>;
 
-type Tell = dyn for<'a> Fn(&'a dyn Transport, &'a str, &'a [String]) -> WaitingRecords<'a> + Send + Sync;
+type ReportBacklog = dyn for<'a> Fn(&'a dyn Transport, &'a str, &'a [String]) -> WaitingRecords<'a> + Send + Sync;
 
 /// A transport whose publishers do to each envelope what a test decides.
 #[derive(Clone)]
@@ -56,10 +56,10 @@ pub struct Faulty {
     apart: i64,
     /// A topic, and where what comes of it waits.
     late: Option<(String, Gate)>,
-    tell: Arc<Tell>,
+    report_backlog: Arc<ReportBacklog>,
 }
 
-/// Something that waits while a test wants it to, and tells how many wait.
+/// Blocks callers while it is closed, and counts those that wait.
 #[derive(Clone, Debug)]
 pub struct Gate {
     open: watch::Sender<bool>,
@@ -78,7 +78,7 @@ impl Gate {
         Self { open: watch::Sender::new(open), waiting: watch::Sender::new(0) }
     }
 
-    /// Lets nobody through any more, or everybody.
+    /// Opens or closes the gate.
     pub fn set_open(&self, open: bool) {
         self.open.send_replace(open);
     }
@@ -89,7 +89,7 @@ impl Gate {
         let _ = self.waiting.subscribe().wait_for(|waiting| *waiting > 0).await;
     }
 
-    /// Looks whenever somebody comes, until there is what is looked for; none if that does not come.
+    /// Calls `look` whenever a caller arrives, until it returns a value; `None` after a minute.
     pub async fn until<T>(&self, look: impl AsyncFn() -> Option<T>) -> Option<T> {
         let mut waiting = self.waiting.subscribe();
         let found = async {
@@ -113,11 +113,11 @@ impl Gate {
 impl Faulty {
     /// Puts `decide` between the senders and `inner`; it is asked once for each sending.
     pub fn new(inner: Arc<dyn Transport>, decide: impl Fn(&Envelope) -> Fate + Send + Sync + 'static) -> Self {
-        let (decide, gate, tell) = (Arc::new(decide), Gate::default(), Arc::new(truth));
-        Self { inner, decide, publishers: Arc::default(), gate, apart: 1, late: None, tell }
+        let (decide, gate, report_backlog) = (Arc::new(decide), Gate::default(), Arc::new(real_backlog));
+        Self { inner, decide, publishers: Arc::default(), gate, apart: 1, late: None, report_backlog }
     }
 
-    /// Changes nothing, and shows at its gate when something was handled.
+    /// Injects no faults. Its gate still shows each acknowledgement.
     pub fn none(inner: Arc<dyn Transport>) -> Self {
         Self::new(inner, |_| Fate::Pass)
     }
@@ -137,13 +137,13 @@ impl Faulty {
         (self, gate)
     }
 
-    /// Has `tell` answer when somebody asks what a group has not handled; it is given the real transport.
+    /// Has `ask` answer queries for a group's backlog; it is given the real transport.
     #[must_use]
     pub fn telling(
         mut self,
-        tell: impl for<'a> Fn(&'a dyn Transport, &'a str, &'a [String]) -> WaitingRecords<'a> + Send + Sync + 'static,
+        ask: impl for<'a> Fn(&'a dyn Transport, &'a str, &'a [String]) -> WaitingRecords<'a> + Send + Sync + 'static,
     ) -> Self {
-        self.tell = Arc::new(tell);
+        self.report_backlog = Arc::new(ask);
         self
     }
 
@@ -153,7 +153,7 @@ impl Faulty {
     }
 }
 
-fn truth<'a>(transport: &'a dyn Transport, group: &'a str, topics: &'a [String]) -> WaitingRecords<'a> {
+fn real_backlog<'a>(transport: &'a dyn Transport, group: &'a str, topics: &'a [String]) -> WaitingRecords<'a> {
     transport.waiting(group, topics)
 }
 
@@ -180,9 +180,9 @@ impl Transport for Faulty {
 
     fn waiting<'a>(&'a self, group: &'a str, topics: &'a [String]) -> WaitingRecords<'a> {
         Box::pin(async move {
-            let mut told = (self.tell)(&*self.inner, group, topics).await?;
-            told.iter_mut().flatten().for_each(|waiting| waiting.unread.offset *= self.apart);
-            Ok(told)
+            let mut backlog = (self.report_backlog)(&*self.inner, group, topics).await?;
+            backlog.iter_mut().flatten().for_each(|waiting| waiting.unread.offset *= self.apart);
+            Ok(backlog)
         })
     }
 
@@ -202,7 +202,7 @@ impl Transport for Faulty {
         Box::pin(async move {
             let inner = self.inner.subscribe(group, topics).await?;
             let late =
-                self.late.clone().map(|(topic, gate)| Late { open: gate.open.subscribe(), topic, gate, kept: vec![] });
+                self.late.clone().map(|(topic, gate)| Late { open: gate.open.subscribe(), topic, gate, held: vec![] });
             let (gate, apart) = (self.gate.clone(), self.apart);
             Ok(Box::new(FaultySubscription { inner, gate, apart, late }) as Box<dyn Subscription>)
         })
@@ -221,25 +221,25 @@ struct Late {
     topic: String,
     gate: Gate,
     open: watch::Receiver<bool>,
-    kept: Vec<Delivery>,
+    held: Vec<Delivery>,
 }
 
 impl Late {
     /// What comes of other topics; and of this one, once the gate is open.
-    async fn next(&mut self, from: &mut dyn Subscription, most: usize) -> Result<Vec<Delivery>, TransportError> {
+    async fn next(&mut self, from: &mut dyn Subscription, max: usize) -> Result<Vec<Delivery>, TransportError> {
         loop {
             let is_open = *self.open.borrow_and_update();
-            if is_open && !self.kept.is_empty() {
-                return Ok(std::mem::take(&mut self.kept));
+            if is_open && !self.held.is_empty() {
+                return Ok(std::mem::take(&mut self.held));
             }
-            let came = tokio::select! {
-                came = from.next(most) => came?,
+            let received = tokio::select! {
+                received = from.next(max) => received?,
                 _ = self.open.changed() => continue,
             };
             let is_late = |delivery: &Delivery| !is_open && delivery.place.topic == self.topic;
-            let (late, others): (Vec<_>, Vec<_>) = came.into_iter().partition(is_late);
+            let (late, others): (Vec<_>, Vec<_>) = received.into_iter().partition(is_late);
             self.gate.waiting.send_modify(|waiting| *waiting += late.len());
-            self.kept.extend(late);
+            self.held.extend(late);
             if !others.is_empty() {
                 return Ok(others);
             }
@@ -248,11 +248,11 @@ impl Late {
 }
 
 impl Subscription for FaultySubscription {
-    fn next(&mut self, most: usize) -> BoxFuture<'_, Result<Vec<Delivery>, TransportError>> {
+    fn next(&mut self, max: usize) -> BoxFuture<'_, Result<Vec<Delivery>, TransportError>> {
         Box::pin(async move {
             let mut deliveries = match &mut self.late {
-                Some(late) => late.next(&mut *self.inner, most).await?,
-                None => self.inner.next(most).await?,
+                Some(late) => late.next(&mut *self.inner, max).await?,
+                None => self.inner.next(max).await?,
             };
             deliveries.iter_mut().for_each(|delivery| delivery.place.offset *= self.apart);
             Ok(deliveries)
@@ -306,7 +306,7 @@ impl Publisher for FaultyPublisher {
                     std::future::pending::<()>().await;
                 }
                 let mut real = reports.await.into_iter();
-                let tell = |fate| match fate {
+                let report = |fate| match fate {
                     Fate::Pass => real.next().unwrap_or_else(|| Report::Unknown("no report came".into())),
                     Fate::LoseAnswer => {
                         real.next();
@@ -316,7 +316,7 @@ impl Publisher for FaultyPublisher {
                     Fate::Duplicate => Report::Stored,
                     Fate::Refuse(why) => Report::Refused(why),
                 };
-                fates.into_iter().map(tell).collect()
+                fates.into_iter().map(report).collect()
             });
             Ok(reports)
         })

@@ -39,7 +39,7 @@ impl Drop for Member {
 }
 
 impl Fleet {
-    /// Of none yet; what they write to standard error goes to files in the folder `logs`.
+    /// An empty fleet. The standard error of its programs goes to files in the folder `logs`.
     pub fn new(logs: &Path) -> Self {
         Self { logs: logs.to_owned(), members: Vec::new() }
     }

@@ -21,11 +21,11 @@ use tokio::signal::unix::{SignalKind, signal};
 const USAGE: &str = "usage: malote-servers run [--without postgres|redis|kafka]... -- COMMAND...";
 
 fn main() -> ExitCode {
-    let Some(order) = parse(std::env::args_os().skip(1)) else {
+    let Some(arguments) = parse(std::env::args_os().skip(1)) else {
         eprintln!("{USAGE}");
         return ExitCode::from(2);
     };
-    match run(&order) {
+    match run(&arguments) {
         Ok(code) => ExitCode::from(code),
         Err(error) => {
             eprintln!("malote-servers: {error}");
@@ -34,12 +34,12 @@ fn main() -> ExitCode {
     }
 }
 
-struct Order {
+struct Arguments {
     without: Vec<String>,
     command: Vec<OsString>,
 }
 
-fn parse(mut words: impl Iterator<Item = OsString>) -> Option<Order> {
+fn parse(mut words: impl Iterator<Item = OsString>) -> Option<Arguments> {
     if words.next()? != "run" {
         return None;
     }
@@ -54,11 +54,11 @@ fn parse(mut words: impl Iterator<Item = OsString>) -> Option<Order> {
     let command: Vec<OsString> = words.collect();
     let known = ["postgres", "redis", "kafka"];
     (!command.is_empty() && without.iter().all(|name| known.contains(&name.as_str())))
-        .then_some(Order { without, command })
+        .then_some(Arguments { without, command })
 }
 
-fn run(order: &Order) -> io::Result<u8> {
-    let wanted = |name: &str| !order.without.iter().any(|left_out| left_out == name);
+fn run(arguments: &Arguments) -> io::Result<u8> {
+    let wanted = |name: &str| !arguments.without.iter().any(|left_out| left_out == name);
     // Side by side: Kafka takes several times as long as the others.
     let (postgres, redis, kafka) = thread::scope(|scope| {
         let postgres = scope.spawn(|| wanted("postgres").then(Postgres::start).transpose());
@@ -69,21 +69,21 @@ fn run(order: &Order) -> io::Result<u8> {
     let (postgres, redis, kafka) = (postgres?, redis?, kafka?);
 
     // Empty means "there is none": the command is not to start its own.
-    let mut command = Command::new(&order.command[0]);
+    let mut command = Command::new(&arguments.command[0]);
     command
-        .args(&order.command[1..])
+        .args(&arguments.command[1..])
         .env(POSTGRES_ENV, postgres.as_ref().map(|server| server.at().base()).unwrap_or_default())
         .env(REDIS_ENV, redis.as_ref().map(Redis::url).unwrap_or_default())
         .env(KAFKA_ENV, kafka.as_ref().map(Kafka::bootstrap).unwrap_or_default());
-    let status = to_its_end(&command)
-        .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", order.command[0].display())))?;
+    let status = run_forwarding_signals(&command)
+        .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", arguments.command[0].display())))?;
     // A command ended by a signal gets the code that a shell would give it.
     let code = status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default());
     Ok(u8::try_from(code).unwrap_or(u8::MAX))
 }
 
 /// Runs the command in a group of its own, which gets the signals that are meant to end us.
-fn to_its_end(command: &Command) -> io::Result<ExitStatus> {
+fn run_forwarding_signals(command: &Command) -> io::Result<ExitStatus> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let mut terminated = signal(SignalKind::terminate())?;

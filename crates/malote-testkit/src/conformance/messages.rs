@@ -1,7 +1,7 @@
 //! Messages on their way through a store, moved by hand as a consumer and its retrier move them.
 
 use super::{
-    parking::{ask, one, settle},
+    parking::{claim_one, claim_up_to, settle},
     store::{WallClock, message, sealer},
 };
 use malote_core::{
@@ -19,17 +19,17 @@ pub const LONG: Duration = Duration::from_secs(600);
 /// A redrive without conditions.
 pub const AT_ONCE: Redrive = Redrive { dry: false, per_second: 0, although_newer: false };
 
-/// What a person says who acts.
+/// An operator and a reason.
 pub fn act() -> Act {
     Act { actor: "ana".into(), reason: "the bank is back".into() }
 }
 
-/// Everything.
+/// A filter that matches everything.
 pub fn all() -> Filter {
     Filter::default()
 }
 
-/// What belongs to a key.
+/// A filter for one key.
 pub fn of_key(key: &str) -> Filter {
     Filter { key: Some(key.into()), ..Filter::default() }
 }
@@ -65,7 +65,7 @@ pub fn failed(history: &History, attempts: u32, why: &str) -> RetryState {
     RetryState { class: Class::Transient, error: why.into(), attempts, history, wait: Duration::ZERO }
 }
 
-/// An event that was given up.
+/// The dead letter of an event.
 pub fn letter(by: GivenUpBy, envelope: &Envelope, history: History, attempts: u32, why: &str) -> DeadLetter {
     DeadLetter {
         by,
@@ -86,12 +86,12 @@ pub fn letter(by: GivenUpBy, envelope: &Envelope, history: History, attempts: u3
     }
 }
 
-/// Whether an event is new.
+/// Admits an event to the inbox, and returns whether it is new.
 pub async fn admit<S: Store>(store: &S, tx: &mut S::Tx, envelope: &Envelope) -> bool {
     store.admit(tx, CONSUMER, &[Admission::of(envelope)]).await.unwrap() == [true]
 }
 
-/// A delivery: handled, or put behind, as a consumer does it.
+/// Handles an event as a consumer does, or parks it if its key is busy.
 pub async fn deliver<S: ServiceStore>(store: &S, envelope: &Envelope) -> LaneState {
     let mut tx = store.begin(sealer()).await.unwrap();
     assert!(admit(store, &mut tx, envelope).await);
@@ -105,7 +105,7 @@ pub async fn deliver<S: ServiceStore>(store: &S, envelope: &Envelope) -> LaneSta
     state
 }
 
-/// Fails for good at the first attempt.
+/// Makes an event a dead letter at its first attempt.
 pub async fn dies<S: ServiceStore>(store: &S, envelope: &Envelope, why: &str) {
     let mut history = History::default();
     history.push(FailureRecord::failed(WallClock.now(), 1, Class::Final, why));
@@ -116,7 +116,7 @@ pub async fn dies<S: ServiceStore>(store: &S, envelope: &Envelope, why: &str) {
     tx.commit().await.unwrap();
 }
 
-/// Fails for now, and waits.
+/// Parks an event after one transient failure.
 pub async fn waits<S: ServiceStore>(store: &S, envelope: &Envelope, wait: Duration) {
     let mut tx = store.begin(sealer()).await.unwrap();
     assert!(admit(store, &mut tx, envelope).await);
@@ -125,17 +125,17 @@ pub async fn waits<S: ServiceStore>(store: &S, envelope: &Envelope, wait: Durati
     tx.commit().await.unwrap();
 }
 
-/// All that is due.
+/// Claims all heads that are due.
 pub async fn claim<S: ServiceStore>(store: &S) -> Vec<Parked> {
-    store.claim_due(CONSUMER, &ask(100, LONG)).await.unwrap().heads
+    store.claim_due(CONSUMER, &claim_up_to(100, LONG)).await.unwrap().heads
 }
 
-/// The next head that is due.
+/// Claims one head as soon as it is due.
 pub async fn head<S: ServiceStore>(store: &S) -> Parked {
-    one(store).await
+    claim_one(store).await
 }
 
-/// Gives a head up after one more attempt; its key may be held.
+/// Makes a claimed head a dead letter; `hold` blocks its key.
 pub async fn gives_up<S: ServiceStore>(store: &S, head: &Parked, why: &str, hold: bool) {
     let envelope = wire::decode(&head.lane.topic, &head.record).unwrap();
     let setback = failed(&head.history, head.attempts, why);
@@ -149,7 +149,7 @@ pub async fn dead<S: ServiceStore>(store: &S, filter: &Filter) -> Vec<DeadRow> {
     store.dead(filter, 100).await.unwrap()
 }
 
-/// Handles all that is due, and what follows; in which order.
+/// Handles all that is due and what is parked behind it, and returns the ids in that order.
 pub async fn handled<S: ServiceStore>(store: &S) -> Vec<String> {
     let mut keys = Vec::new();
     let mut heads = claim(store).await;

@@ -1,5 +1,5 @@
-//! What every adapter of a port has to do, as tests that each adapter runs: [`store`] for a store, [`inspect`] for what
-//! operators see of it and do to it, [`transport`] for a transport.
+//! Conformance tests that each adapter of a port runs: [`store`] for a store, [`inspect`] for what operators see and do in
+//! it, [`transport`] for a transport.
 
 mod clock;
 mod crash_tracking;
@@ -10,5 +10,6 @@ mod release;
 mod retention;
 mod saga;
 pub mod store;
+mod support;
 mod timer;
 pub mod transport;

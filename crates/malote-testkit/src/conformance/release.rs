@@ -12,15 +12,15 @@ fn unhandled(attempts: u32, wait: Duration) -> RetryState {
     RetryState { class: Class::Unhandled, error: "nobody here".into(), attempts, history: History::default(), wait }
 }
 
-fn of(kind: &str, letter: ToPark) -> ToPark {
+fn of_type(kind: &str, letter: ToPark) -> ToPark {
     ToPark { kind: Some(kind.into()), ..letter }
 }
 
 async fn take<S: ParkingStore>(store: &S, kinds: &[&str]) -> Vec<Parked> {
-    store.claim_unhandled(CONSUMER, &types(kinds), &ask(10, LONG)).await.unwrap().heads
+    store.claim_unhandled(CONSUMER, &types(kinds), &claim_up_to(10, LONG)).await.unwrap().heads
 }
 
-/// Each set of types once, in whatever order they are told, and to its own consumer only.
+/// A release is the set of types that it handles, in any order, and belongs to one consumer.
 pub async fn releases_are_known<S: ServiceStore>(store: S) {
     assert_eq!(store.releases(CONSUMER).await.unwrap(), []);
     for kinds in [&["a", "b"][..], &["b", "a"], &["a 'quoted\"", "b"]] {
@@ -37,11 +37,19 @@ pub async fn releases_are_known<S: ServiceStore>(store: S) {
     assert!(Release::handle(&known, "b") && !Release::handle(&known, "c"));
 }
 
-/// At once, and before it is due for all: then it is like any other.
+/// A message that waits for a handler is claimed at once by a process that has one.
 pub async fn what_nobody_handled_is_claimed_by_who_does<S: ServiceStore>(store: S) {
     let waits = || Some(unhandled(0, LONG));
-    park(&store, &[of("new", letter("a", "1", waits())), of("old", letter("a", "2", None))]).await;
-    park(&store, &[of("newer", letter("b", "3", waits())), of("old", letter("c", "4", Some(failed(1, LONG))))]).await;
+    park(&store, &[of_type("new", parked_message("a", "1", waits())), of_type("old", parked_message("a", "2", None))])
+        .await;
+    park(
+        &store,
+        &[
+            of_type("newer", parked_message("b", "3", waits())),
+            of_type("old", parked_message("c", "4", Some(failed(1, LONG)))),
+        ],
+    )
+    .await;
     nothing_is_due(&store).await;
     assert!(take(&store, &["old", "other"]).await.is_empty());
     let waiting = store.unhandled().await.unwrap();
@@ -50,34 +58,31 @@ pub async fn what_nobody_handled_is_claimed_by_who_does<S: ServiceStore>(store: 
     let heads = take(&store, &["old", "new"]).await;
     assert_eq!(heads.iter().map(|head| (&*head.what, head.attempts)).collect::<Vec<_>>(), [("1", 1)]);
     assert!(take(&store, &["new"]).await.is_empty(), "somebody is at it");
-    let second = next(&store, &heads[0], AttemptOutcome::Done).await;
+    let second = settle_next(&store, &heads[0], AttemptOutcome::Done).await;
     assert_eq!(second.what, "2");
-    rest(&store, &second, AttemptOutcome::Done).await;
+    settle_last(&store, &second, AttemptOutcome::Done).await;
     assert_eq!(store.unhandled().await.unwrap().len(), 1);
     assert!(store.unhandled().await.unwrap().iter().all(|of| of.consumer == CONSUMER && of.oldest_seconds < 600.0));
 }
 
-/// It fails in a process that has the handler; one that has none puts it back.
+/// A process without the handler puts a message back, which counts as no attempt.
 pub async fn what_is_put_back_has_not_been_tried<S: ServiceStore>(store: S) {
-    park(&store, &[of("new", letter("a", "1", Some(failed(1, Duration::ZERO))))]).await;
+    park(&store, &[of_type("new", due_head("a", "1"))]).await;
     // its process dies
-    let lost = claim(&store, &ask(1, SHORT)).await.remove(0);
+    let lost = claim(&store, &claim_up_to(1, SHORT)).await.remove(0);
     assert_eq!((lost.attempts, lost.begun), (2, 1));
-    let head = one(&store).await;
+    let head = claim_one(&store).await;
     assert_eq!((head.attempts, head.begun), (2, 2));
-    rest(&store, &head, AttemptOutcome::Again(unhandled(1, LONG))).await;
+    settle_last(&store, &head, AttemptOutcome::Again(unhandled(1, LONG))).await;
     let head = take(&store, &["new"]).await.remove(0);
     assert_eq!((head.attempts, head.begun, head.age), (2, 2, Duration::ZERO), "what it was suspected of, it still is");
-    rest(&store, &head, AttemptOutcome::Done).await;
+    settle_last(&store, &head, AttemptOutcome::Done).await;
 }
 
-/// What a person puts in front of it has its own time.
+/// A message that waits for a handler does not overtake the head of its lane.
 pub async fn what_waits_for_a_handler_keeps_its_place<S: ServiceStore>(store: S) {
-    park(
-        &store,
-        &[of("old", letter("a", "1", Some(failed(1, LONG)))), of("new", letter("a", "2", Some(unhandled(0, LONG))))],
-    )
-    .await;
+    let behind = of_type("new", parked_message("a", "2", Some(unhandled(0, LONG))));
+    park(&store, &[of_type("old", parked_message("a", "1", Some(failed(1, LONG)))), behind]).await;
     assert!(take(&store, &["new"]).await.is_empty());
     assert_eq!(take(&store, &["old"]).await.len(), 0);
 }

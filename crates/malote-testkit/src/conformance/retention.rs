@@ -1,22 +1,24 @@
-//! What leaves: in bounded steps, and never what somebody still waits for.
+//! Pruning: in bounded steps, and never of what is still needed.
 
 use super::{
-    parking::{failed, given_up, letter, next, one, park, rest, settle, states},
-    store::{PATIENCE, WallClock, sealer},
+    parking::{
+        CONSUMER, claim_one, due_head, given_up, park, parked_message, settle, settle_last, settle_next, states,
+    },
+    store::{PATIENCE, WallClock},
+    support::committed,
 };
 use chrono::{Days, NaiveDate};
 use malote_core::{
     Admission, AttemptOutcome, Claim, Clock, IdempotencyStore, LaneState, Prune, RequestKey, RetentionStore,
-    ServiceStore, Store, StoredResponse, Transaction,
+    ServiceStore, Store, StoredResponse,
     inspect::{Act, Filter},
 };
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-const CONSUMER: &str = "ledger";
 const LONG: Duration = Duration::from_secs(365 * 24 * 3600);
 
-/// Asks, then removes step by step; both say the same number.
+/// Prunes step by step, and checks that a dry run predicted the number.
 pub(super) async fn prune<S: RetentionStore>(store: &S, what: Prune, most: u32) -> u64 {
     let asked = store.prune(what, u32::MAX, true).await.unwrap();
     assert!(!asked.more);
@@ -35,9 +37,7 @@ pub(super) async fn prune<S: RetentionStore>(store: &S, what: Prune, most: u32) 
 }
 
 async fn admit<S: Store>(store: &S, events: &[Admission]) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.admit(&mut tx, CONSUMER, events).await.unwrap();
-    tx.commit().await.unwrap();
+    committed(store, async |tx| store.admit(tx, CONSUMER, events).await).await;
 }
 
 /// By the event's own day and by when it was handled: an event may come long after its day, and a duplicate of
@@ -49,13 +49,13 @@ pub async fn old_inbox_rows_go_when_they_are_done<S: ServiceStore>(store: S) {
     let done: Vec<Admission> = (0..25).map(|n| event(old + Days::new(n % 3))).collect();
     let young: Vec<Admission> = (0..5).map(|n| event(today + Days::new(n % 2))).collect();
     admit(&store, &[done.clone(), young.clone()].concat()).await;
-    let mut waiting = [letter("a", "1", Some(failed(1, Duration::ZERO))), letter("a", "2", None)];
+    let mut waiting = [due_head("a", "1"), parked_message("a", "2", None)];
     for letter in &mut waiting {
         letter.admission = Some(event(old));
     }
     park(&store, &waiting).await;
-    let dead = one(&store).await;
-    let second = next(&store, &dead, AttemptOutcome::Dead { dead: given_up(&dead), hold: false }).await;
+    let dead = claim_one(&store).await;
+    let second = settle_next(&store, &dead, AttemptOutcome::Dead { dead: given_up(&dead), hold: false }).await;
 
     let keep = Prune::Inbox(Duration::ZERO);
     assert_eq!(prune(&store, Prune::Inbox(Duration::from_secs(100 * 365 * 24 * 3600)), 10).await, 0);
@@ -75,18 +75,18 @@ pub async fn old_inbox_rows_go_when_they_are_done<S: ServiceStore>(store: S) {
 pub async fn what_waited_is_kept_from_its_end_on<S: ServiceStore>(store: S) {
     let keep = Prune::Inbox(Duration::from_secs(3));
     let event = || Admission { event_id: Uuid::now_v7(), day: NaiveDate::from_ymd_opt(2020, 1, 1).unwrap() };
-    let mut waiting = letter("a", "1", Some(failed(1, Duration::ZERO)));
+    let mut waiting = due_head("a", "1");
     waiting.admission = Some(event());
     park(&store, std::slice::from_ref(&waiting)).await;
     let (done, waited) = ([event()], [waiting.admission.unwrap()]);
     admit(&store, &done).await;
-    let head = one(&store).await;
+    let head = claim_one(&store).await;
     let end = Instant::now() + PATIENCE;
     while store.prune(keep, 10, true).await.unwrap().rows == 0 {
         assert!(Instant::now() < end, "nothing is old");
         tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
     }
-    rest(&store, &head, AttemptOutcome::Done).await;
+    settle_last(&store, &head, AttemptOutcome::Done).await;
     while store.prune(keep, 10, false).await.unwrap().more {}
     assert_eq!(store.seen(CONSUMER, &done).await.unwrap(), [false]);
     assert_eq!(store.seen(CONSUMER, &waited).await.unwrap(), [true], "it was handled just now");
@@ -96,8 +96,8 @@ pub async fn what_waited_is_kept_from_its_end_on<S: ServiceStore>(store: S) {
 pub async fn old_dead_letters_go<S: ServiceStore>(store: S) {
     for n in 0..6 {
         let key = format!("key {}", n % 3);
-        park(&store, &[letter(&key, &n.to_string(), Some(failed(1, Duration::ZERO)))]).await;
-        let head = one(&store).await;
+        park(&store, &[due_head(&key, &n.to_string())]).await;
+        let head = claim_one(&store).await;
         settle(&store, &head, AttemptOutcome::Dead { dead: given_up(&head), hold: n == 5 }).await;
     }
     assert_eq!(prune(&store, Prune::Dead(LONG), 2).await, 0);
@@ -108,22 +108,20 @@ pub async fn old_dead_letters_go<S: ServiceStore>(store: S) {
     assert_eq!(states(&store, CONSUMER, &["key 0", "key 1", "key 2"]).await, [free, free, LaneState::Busy]);
 }
 
-/// Ones that are old enough.
+/// Stored responses are pruned once they are old enough.
 pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
     for n in 0..5 {
         let request = RequestKey { caller: "c".into(), scope: "POST /".into(), key: n.to_string() };
         let owner = Uuid::now_v7();
         assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), Claim::Won);
         let answer = StoredResponse { status: 200, headers: Vec::new(), body: Default::default() };
-        let mut tx = store.begin(sealer()).await.unwrap();
-        assert!(store.finish(&mut tx, &request, owner, &answer).await.unwrap());
-        tx.commit().await.unwrap();
+        assert!(committed(&store, async |tx| store.finish(tx, &request, owner, &answer).await).await);
     }
     assert_eq!(prune(&store, Prune::Answers(LONG), 2).await, 0);
     assert_eq!(prune(&store, Prune::Answers(Duration::ZERO), 2).await, 5);
 }
 
-/// Ones that are old enough.
+/// Audit rows are pruned once they are old enough.
 pub async fn old_acts_go<S: ServiceStore>(store: S) {
     for n in 0..5 {
         let act = Act { actor: "conformance".into(), reason: format!("act {n}") };
@@ -162,15 +160,15 @@ pub async fn acts_under_way_stay<S: ServiceStore>(store: S) {
     assert_eq!(begun().await, ["rui", "rui"]);
 }
 
-/// For whoever has only the database; until nothing waits any more.
+/// A consumer's backlog is stored for tools that have only the database, until it is empty.
 pub async fn what_waits_is_written_down<S: ServiceStore>(store: S) {
     let minute = Duration::from_secs(60);
     store.keep_backlog(CONSUMER, 7, minute).await.unwrap();
     store.keep_backlog("since:", 1, Duration::ZERO).await.unwrap();
     store.keep_backlog(CONSUMER, 12, 2 * minute).await.unwrap();
     let waits = store.backlogs().await.unwrap();
-    let told: Vec<_> = waits.iter().map(|of| (&*of.consumer, of.messages, of.oldest_seconds >= 120.0)).collect();
-    assert_eq!(told, [(CONSUMER, 12, true), ("since:", 1, false)]);
+    let listed: Vec<_> = waits.iter().map(|of| (&*of.consumer, of.messages, of.oldest_seconds >= 120.0)).collect();
+    assert_eq!(listed, [(CONSUMER, 12, true), ("since:", 1, false)]);
     store.keep_backlog(CONSUMER, 0, Duration::ZERO).await.unwrap();
     assert_eq!(store.backlogs().await.unwrap().len(), 1);
 }

@@ -1,13 +1,13 @@
-//! Envelopes that wait for their time: once, in order, never early.
+//! Scheduled messages fire once, in order, and never early.
 
-use super::store::{PATIENCE, WallClock, message, sealer};
-use chrono::{DateTime, TimeDelta, Utc};
-use malote_core::{
-    Clock, Envelope, Read, ServiceStore, Store, Transaction, When,
-    relay::{Ranges, Window},
+use crate::conformance::{
+    store::{PATIENCE, WallClock, message, sealer},
+    support::{outbox_after, poll, race, rolled_back},
 };
+use chrono::{DateTime, TimeDelta, Utc};
+use malote_core::{Clock, Fired, ServiceStore, Store, Transaction, When};
 use std::time::{Duration, Instant};
-use tokio::{task::JoinSet, time::timeout};
+use tokio::time::timeout;
 use uuid::Uuid;
 
 const LONG: Duration = Duration::from_secs(3600);
@@ -25,12 +25,12 @@ async fn schedule<S: Store>(store: &S, key: &str, when: impl Into<When>) -> Uuid
     id
 }
 
-async fn read<S: Store>(store: &S) -> Vec<Envelope> {
-    let Read { rows, .. } = store.read(&Window { high: 0, gaps: Ranges::new(), limit: 10_000 }).await.unwrap();
-    rows.into_iter().map(|row| row.envelope.unwrap()).collect()
+/// Fires as soon as a timer is due.
+pub(super) async fn fire_when_due<S: ServiceStore>(store: &S) -> Fired {
+    poll("a due timer", || async { Some(store.fire(10).await.unwrap()).filter(|fired| fired.moved > 0) }).await
 }
 
-/// As it was sealed, but with the time of its moving: that is when it is said.
+/// A due envelope moves to the outbox unchanged, except that its time is that of the move.
 pub async fn what_is_due_moves_to_the_outbox<S: ServiceStore>(store: S) {
     let before = now();
     let mut tx = store.begin(sealer()).await.unwrap();
@@ -40,20 +40,13 @@ pub async fn what_is_due_moves_to_the_outbox<S: ServiceStore>(store: S) {
     tx.schedule(When::After(Duration::ZERO), envelope.clone()).await.unwrap();
     tx.commit().await.unwrap();
     let later = schedule(&store, "later", LONG).await;
-    assert_eq!(read(&store).await.len(), 0);
+    assert_eq!(outbox_after(&store, 0).await.len(), 0);
 
-    let deadline = Instant::now() + PATIENCE;
-    let fired = loop {
-        let fired = store.fire(10).await.unwrap();
-        if fired.moved > 0 {
-            break fired;
-        }
-        assert!(Instant::now() < deadline, "it is never due");
-    };
+    let fired = fire_when_due(&store).await;
     assert_eq!(fired.moved, 1);
     assert!(fired.next.is_some_and(|next| next > LONG / 2 && next <= LONG + Duration::from_secs(1)), "{fired:?}");
     timeout(PATIENCE, store.woken()).await.expect("the relay is woken");
-    let out = read(&store).await;
+    let out = outbox_after(&store, 0).await;
     assert_eq!(out.len(), 1);
     assert!(out[0].time >= before - TimeDelta::milliseconds(2) && out[0].time <= now() + TimeDelta::milliseconds(2));
     (envelope.time, envelope.sequence) = (out[0].time, out[0].sequence);
@@ -68,16 +61,12 @@ pub async fn nothing_fires_early<S: ServiceStore>(store: S) {
         let (wait, from) = (Duration::from_millis(wait), Instant::now());
         let until = now() + TimeDelta::from_std(wait).unwrap();
         schedule(&store, "k", if at { When::At(until) } else { When::After(wait) }).await;
-        let deadline = Instant::now() + PATIENCE;
-        while store.fire(10).await.unwrap().moved == 0 {
-            assert!(Instant::now() < deadline, "it is never due");
-            tokio::task::yield_now().await;
-        }
+        fire_when_due(&store).await;
         assert!(from.elapsed() >= wait, "fired after {:?} of {wait:?}", from.elapsed());
     }
 }
 
-/// With the transaction that says so, and not with one that is rolled back.
+/// Scheduling and cancelling take effect only if their transaction commits.
 pub async fn schedule_and_cancel_belong_to_the_transaction<S: ServiceStore>(store: S) {
     let mut tx = store.begin(sealer()).await.unwrap();
     let envelope = tx.sealer().seal(message("never")).unwrap();
@@ -87,9 +76,7 @@ pub async fn schedule_and_cancel_belong_to_the_transaction<S: ServiceStore>(stor
     assert_eq!(store.fire(10).await.unwrap(), Default::default());
 
     let (kept, gone) = (schedule(&store, "kept", LONG).await, schedule(&store, "gone", LONG).await);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(tx.cancel(kept).await.unwrap());
-    tx.rollback().await.unwrap();
+    assert!(rolled_back(&store, async |tx| tx.cancel(kept).await).await);
     let mut tx = store.begin(sealer()).await.unwrap();
     assert!(tx.cancel(gone).await.unwrap(), "singly: the other stays");
     assert!(!tx.cancel(gone).await.unwrap(), "once");
@@ -108,9 +95,7 @@ pub async fn schedule_and_cancel_belong_to_the_transaction<S: ServiceStore>(stor
 
     let past = schedule(&store, "past", now() - TimeDelta::hours(1)).await;
     assert_eq!(store.fire(10).await.unwrap().moved, 1);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(!tx.cancel(past).await.unwrap(), "it has been sent");
-    tx.rollback().await.unwrap();
+    assert!(!rolled_back(&store, async |tx| tx.cancel(past).await).await, "it has been sent");
 }
 
 /// In the order in which they were due, however many fire at once and wherever they stop.
@@ -129,40 +114,29 @@ pub async fn late_ones_fire_once_and_in_order<S: ServiceStore>(store: S) {
     let some = store.fire(3).await.unwrap();
     assert_eq!((some.moved, some.next), (3, Some(Duration::ZERO)), "more is due");
 
-    let mut firing = JoinSet::new();
-    for _ in 0..4 {
-        let store = store.clone();
-        firing.spawn(async move {
-            let mut moved = 0;
-            loop {
-                let fired = store.fire(7).await.unwrap();
-                assert!(fired.moved <= 7);
-                moved += i64::from(fired.moved);
-                if fired.next.is_none() {
-                    return moved;
-                }
-                tokio::task::yield_now().await;
+    let fire_all = |store: S| async move {
+        let mut moved = 0;
+        loop {
+            let fired = store.fire(7).await.unwrap();
+            assert!(fired.moved <= 7);
+            moved += i64::from(fired.moved);
+            if fired.next.is_none() {
+                return moved;
             }
-        });
-    }
-    let moved = timeout(PATIENCE, firing.join_all()).await.expect("all of it fires");
+            tokio::task::yield_now().await;
+        }
+    };
+    let moved = race((0..4).map(|_| fire_all(store.clone()))).await;
     assert_eq!(moved.iter().sum::<i64>(), MANY - 3);
-    let keys: Vec<String> = read(&store).await.into_iter().map(|envelope| envelope.key).collect();
+    let keys: Vec<String> = outbox_after(&store, 0).await.into_iter().map(|envelope| envelope.key).collect();
     assert_eq!(keys, (0..MANY).map(|n| n.to_string()).collect::<Vec<_>>());
 }
 
 /// So that a deadline can be held back while answers are read that had come before it.
 pub async fn what_was_not_due_by_then_stays<S: ServiceStore>(store: S) {
     let due = async |wanted: u64| {
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            let schedule = store.due().await.unwrap();
-            if schedule.due == wanted {
-                return schedule;
-            }
-            assert!(Instant::now() < deadline, "{schedule:?}, not {wanted}");
-            tokio::task::yield_now().await;
-        }
+        poll("the timers", || async { Some(store.due().await.unwrap()).filter(|schedule| schedule.due == wanted) })
+            .await
     };
     assert_eq!(due(0).await.next, None);
     schedule(&store, "later", LONG).await;
@@ -177,6 +151,6 @@ pub async fn what_was_not_due_by_then_stays<S: ServiceStore>(store: S) {
     assert_eq!((fired.moved, fired.next), (1, Some(Duration::ZERO)), "the second is due, too");
     assert_eq!(store.fire_until(by_then.now, 10).await.unwrap().moved, 0);
     assert_eq!(store.fire_until(now() + TimeDelta::days(1), 10).await.unwrap().moved, 1, "never early");
-    let keys: Vec<String> = read(&store).await.into_iter().map(|envelope| envelope.key).collect();
+    let keys: Vec<String> = outbox_after(&store, 0).await.into_iter().map(|envelope| envelope.key).collect();
     assert_eq!(keys, ["first", "second"]);
 }

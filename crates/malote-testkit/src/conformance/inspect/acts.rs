@@ -1,22 +1,29 @@
-//! Acts: what comes back, what goes, and what is sent again; each written down in its own transaction.
+//! Operator actions: redrive, discard, retry, replay and erase. Each is audited in its own transaction.
 
 use crate::conformance::{
     messages::{
         AT_ONCE, CONSUMER, LONG, act, admit, all, claim, dead, deliver, dies, envelope, gives_up, handled, head, lane,
         letter, of_key, waits,
     },
-    parking::rest,
+    parking::settle_last,
     store::{WallClock, commit, sealer},
+    support::{committed, cursor, outbox_after, relay_at},
 };
 use malote_core::{
-    Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, GivenUpBy, History, LaneState, LeaseOutcome,
-    ProcessId, RawRecord, ServiceStore, Transaction,
+    Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, GivenUpBy, History, LaneState, RawRecord,
+    ServiceStore, Transaction,
     inspect::{Act, AuditFilter, Filter, ONLY_FOR, Redrive, Replay},
-    relay::{Cursor, Ranges, Window},
     wire,
 };
 use std::time::Duration;
-use uuid::Uuid;
+
+/// A redelivery would be skipped, and the event's key is free.
+async fn assert_settled<S: ServiceStore>(store: &S, envelope: &Envelope) {
+    let mut tx = store.begin(sealer()).await.unwrap();
+    assert!(!admit(store, &mut tx, envelope).await, "it is not handled when it comes again");
+    assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(envelope)]).await.unwrap(), [LaneState::Free]);
+    tx.rollback().await.unwrap();
+}
 
 /// Fail, dead letter, redrive, fail again, redrive, succeed: one id, every attempt in the history, one effect.
 pub async fn ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history<S: ServiceStore>(store: S) {
@@ -40,17 +47,11 @@ pub async fn ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history<S: Se
     let whys: Vec<(&str, &str)> = last.history.entries().iter().map(|e| (e.what.as_str(), e.why.as_str())).collect();
     let redriven = ("redriven", "ana: the bank is back");
     assert_eq!(whys, [("final", "first"), redriven, ("transient", "second"), redriven]);
-    rest(&store, &last, AttemptOutcome::Done).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(!admit(&store, &mut tx, &envelope).await, "what was handled is not handled again");
-    assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(&envelope)]).await.unwrap(), [LaneState::Free]);
-    tx.rollback().await.unwrap();
+    settle_last(&store, &last, AttemptOutcome::Done).await;
+    assert_settled(&store, &envelope).await;
     let acts = store.audit(10).await.unwrap();
     assert_eq!(acts.len(), 2);
-    assert!(
-        acts.iter()
-            .all(|a| (a.act.as_str(), a.actor.as_str(), a.reason.as_str()) == ("redrive", "ana", "the bank is back"))
-    );
+    assert!(acts.iter().all(|a| [&a.act, &a.actor, &a.reason] == ["redrive", "ana", "the bank is back"]));
     assert!(acts[0].target.contains(&envelope.id.to_string()));
 }
 
@@ -77,7 +78,7 @@ pub async fn ac_047_a_stale_letter_is_refused_and_audited<S: ServiceStore>(store
     assert_eq!(handled(&store).await, [second.id.to_string()]);
 }
 
-/// Also when the first is handled before the second has been put back; what came later goes behind.
+/// Redriven dead letters keep their order, and later messages queue behind them.
 pub async fn letters_of_a_key_come_back_in_their_order<S: ServiceStore>(store: S) {
     let letters = [envelope("k"), envelope("other"), envelope("k"), envelope("k")];
     for letter in &letters {
@@ -92,7 +93,7 @@ pub async fn letters_of_a_key_come_back_in_their_order<S: ServiceStore>(store: S
     assert_eq!(dead(&store, &all()).await.len(), 1);
 }
 
-/// Those that came meanwhile wait, and go on behind it.
+/// Messages for a held key wait, and follow its dead letter after the redrive.
 pub async fn a_held_key_is_let_go_with_its_letter_in_front<S: ServiceStore>(store: S) {
     let (first, second, third) = (envelope("k"), envelope("k"), envelope("k"));
     waits(&store, &first, Duration::ZERO).await;
@@ -111,7 +112,7 @@ pub async fn a_held_key_is_let_go_with_its_letter_in_front<S: ServiceStore>(stor
     assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(&first)]).await.unwrap(), [LaneState::Free]);
 }
 
-/// A thousand at once would be the next storm.
+/// A redrive with a rate gives its keys different due times, so that it causes no retry storm.
 pub async fn a_redrive_is_spread_over_time<S: ServiceStore>(store: S) {
     for key in ["a", "b", "c"] {
         dies(&store, &envelope(key), "never").await;
@@ -127,7 +128,7 @@ pub async fn a_redrive_is_spread_over_time<S: ServiceStore>(store: S) {
     }
 }
 
-/// To the outbox, under their own id; what cannot be read cannot be sent.
+/// A relay's dead letters go back to the outbox under their own id. Unreadable ones are refused.
 pub async fn letters_of_a_relay_are_sent_again<S: ServiceStore>(store: S) {
     let envelope = envelope("k");
     let by = GivenUpBy::Relay("ledger".into());
@@ -150,13 +151,12 @@ pub async fn letters_of_a_relay_are_sent_again<S: ServiceStore>(store: S) {
         record.why.contains("is missing") && (acted.done, row.stale, record.stale) == (1, false, false),
         "{acted:?}"
     );
-    let rows = store.read(&Window { high: 0, gaps: Ranges::new(), limit: 10 }).await.unwrap().rows;
-    let sent = rows[0].envelope.clone().unwrap();
-    assert_eq!(Envelope { sequence: None, ..sent }, envelope);
-    assert_eq!((rows.len(), dead(&store, &all()).await.len()), (1, 2));
+    let sent = outbox_after(&store, 0).await;
+    assert_eq!(Envelope { sequence: None, ..sent[0].clone() }, envelope);
+    assert_eq!((sent.len(), dead(&store, &all()).await.len()), (1, 2));
 }
 
-/// And is not handled when it comes again.
+/// Discarding frees the key, and a redelivery of the message is skipped.
 pub async fn a_discarded_letter_lets_its_key_go<S: ServiceStore>(store: S) {
     let (first, second) = (envelope("k"), envelope("k"));
     waits(&store, &first, Duration::ZERO).await;
@@ -166,15 +166,12 @@ pub async fn a_discarded_letter_lets_its_key_go<S: ServiceStore>(store: S) {
     assert_eq!((acted.done, acted.refused.len()), (1, 0));
     assert_eq!(handled(&store).await, [second.id.to_string()]);
     assert_eq!(dead(&store, &all()).await.len(), 0);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(!admit(&store, &mut tx, &first).await);
-    assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(&first)]).await.unwrap(), [LaneState::Free]);
-    tx.rollback().await.unwrap();
+    assert_settled(&store, &first).await;
     let acts = store.audit(10).await.unwrap();
     assert_eq!((acts.len(), acts[0].act.as_str(), acts[0].actor.as_str()), (1, "discard", "ana"));
 }
 
-/// Without waiting for its time.
+/// An operator's retry makes a parked message due at once.
 pub async fn the_next_attempt_can_be_made_now<S: ServiceStore>(store: S) {
     let (wanted, other) = (envelope("k"), envelope("l"));
     waits(&store, &wanted, LONG).await;
@@ -202,7 +199,7 @@ pub async fn a_retry_is_of_what_is_in_front_and_may_be_repeated<S: ServiceStore>
     assert_eq!(store.retry_now(&act(), &all(), false).await.unwrap().done, 0, "somebody is at it");
 }
 
-/// The latest first; all that is given has to hold. Those of a key are found by its name, or that of its event.
+/// Audit rows come newest first and match every part of the filter. A key is found by its name or its event's id.
 pub async fn acts_of_people_are_found<S: ServiceStore>(store: S) {
     let dead = envelope("k");
     dies(&store, &dead, "never").await;
@@ -240,18 +237,11 @@ pub async fn acts_of_people_are_found<S: ServiceStore>(store: S) {
     assert_eq!(found(AuditFilter { since: Some(first.at), ..none() }, 10).await, 5);
 }
 
-/// With its own time; to another topic or for one consumer where asked. What the relay has not come to is left to it.
+/// A replay keeps id and time, and may name another topic or one consumer. Unpublished rows are left to the relay.
 pub async fn what_was_published_is_sent_again_under_its_id<S: ServiceStore>(store: S) {
     let old: Vec<Envelope> = ["a", "b", "a", "c"].map(envelope).into();
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.append(old.clone()).await.unwrap();
-    tx.commit().await.unwrap();
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
-    let cursor = Cursor { high: 3, gaps: [(2, 2)].into_iter().collect() };
-    store.save(&lease, &cursor, LONG).await.unwrap();
+    committed(&store, async |tx| tx.append(old.clone()).await).await;
+    let lease = relay_at(&store, cursor(3, &[(2, 2)])).await;
     let plain = Replay { dry: false, topic: None, consumer: None, most: 100, although_forgotten: false };
     let aimed = Replay { topic: Some("again".into()), consumer: Some("audit".into()), ..plain.clone() };
     for (topic, consumer) in [(Some("no topic!"), None), (Some(""), None), (Some(".."), None), (None, Some(" "))] {
@@ -262,19 +252,17 @@ pub async fn what_was_published_is_sent_again_under_its_id<S: ServiceStore>(stor
     }
     assert_eq!(store.replay(&act(), &all(), plain.clone()).await.unwrap().done, 2);
     assert_eq!(store.replay(&act(), &of_key("a"), Replay { most: 1, ..aimed }).await.unwrap().done, 1);
-    let rows = store.read(&Window { high: 4, gaps: Ranges::new(), limit: 10 }).await.unwrap().rows;
-    let sent: Vec<Envelope> =
-        rows.into_iter().map(|row| Envelope { sequence: None, ..row.envelope.unwrap() }).collect();
+    let sent = outbox_after(&store, 4).await.into_iter();
+    let sent: Vec<Envelope> = sent.map(|sent| Envelope { sequence: None, ..sent }).collect();
     assert_eq!(sent[..2], [old[0].clone(), old[2].clone()]);
     let only = (ONLY_FOR.to_owned(), "audit".to_owned());
     assert_eq!((sent.len(), sent[2].id, sent[2].topic.as_str()), (3, old[0].id, "again"));
     assert!(sent[2].headers.contains(&only) && sent[2].time == old[0].time);
 
     // of an event that lies there twice, one goes; and a copy is no copy of a copy
-    store.save(&lease, &Cursor { high: 7, gaps: Ranges::new() }, LONG).await.unwrap();
+    store.save(&lease, &cursor(7, &[]), LONG).await.unwrap();
     assert_eq!(store.replay(&act(), &of_key("a"), plain).await.unwrap().done, 2);
-    let rows = store.read(&Window { high: 7, gaps: Ranges::new(), limit: 10 }).await.unwrap().rows;
-    assert!(rows.iter().all(|row| !row.envelope.as_ref().unwrap().headers.contains(&only)));
+    assert!(outbox_after(&store, 7).await.iter().all(|sent| !sent.headers.contains(&only)));
     assert_eq!(store.audit(10).await.unwrap().len(), 3);
 }
 
@@ -284,14 +272,8 @@ pub async fn what_consumers_may_have_forgotten_is_not_sent_again_unasked<S: Serv
     let day = Duration::from_secs(24 * 3600);
     let aged = |days: u32| Envelope { time: WallClock.now() - day * days, ..envelope("k") };
     let events = [aged(200), aged(6), aged(4), aged(0)];
-    let mut tx = store.begin(sealer()).await.unwrap();
-    tx.append(events.to_vec()).await.unwrap();
-    tx.commit().await.unwrap();
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
-    store.save(&lease, &Cursor { high: 4, gaps: Ranges::new() }, LONG).await.unwrap();
+    committed(&store, async |tx| tx.append(events.to_vec()).await).await;
+    relay_at(&store, cursor(4, &[])).await;
     let replay = async |although_forgotten: bool| {
         let how = Replay { dry: true, topic: None, consumer: None, most: 100, although_forgotten };
         let acted = store.replay(&act(), &all(), how).await.unwrap();
@@ -310,16 +292,15 @@ pub async fn what_consumers_may_have_forgotten_is_not_sent_again_unasked<S: Serv
 /// What a saga asks for waits in a lane of its own within its key.
 pub async fn an_act_is_found_by_the_key_of_the_event_and_of_its_lane<S: ServiceStore>(store: S) {
     let dead = letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope("k"), History::default(), 1, "never");
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.set_aside(&mut tx, &DeadLetter { key: Some("k (saga 7)".into()), ..dead }).await.unwrap();
-    tx.commit().await.unwrap();
+    committed(&store, async |tx| store.set_aside(tx, &DeadLetter { key: Some("k (saga 7)".into()), ..dead }).await)
+        .await;
     assert_eq!(store.discard(&act(), &all(), false).await.unwrap().done, 1);
     let discarded = store.audit(10).await.unwrap().remove(0);
     let is_found = |key: &str| AuditFilter { key: Some(key.into()), ..AuditFilter::default() }.has(&discarded);
     assert_eq!(["k", "k (saga 7)", "l"].map(is_found), [true, true, false], "{discarded:?}");
 }
 
-/// In payload, headers, key or error; also not in what was written down about it.
+/// An erased key remains in no payload, header, key or error, nor in the audit.
 pub async fn an_erased_key_is_nowhere<S: ServiceStore>(store: S) {
     let (first, other) = (envelope("maria@example.org"), envelope("l"));
     waits(&store, &first, Duration::ZERO).await;
@@ -333,29 +314,25 @@ pub async fn an_erased_key_is_nowhere<S: ServiceStore>(store: S) {
     let unreadable =
         letter(GivenUpBy::Consumer(CONSUMER.into()), &envelope("maria@example.org"), History::default(), 1, "no event");
     let unreadable = DeadLetter { admission: None, key: None, record, ..unreadable };
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.set_aside(&mut tx, &unreadable).await.unwrap();
-    tx.commit().await.unwrap();
+    committed(&store, async |tx| store.set_aside(tx, &unreadable).await).await;
     // what a saga waits for has a lane of its own within its key
     waits(&store, &envelope("maria@example.org (saga 7)"), LONG).await;
     let acted = store.erase(&act(), "maria@example.org", false).await.unwrap();
     assert_eq!(acted.done, 4);
     let rows = dead(&store, &all()).await;
     let (_, erased) = store.dead_letter(rows[0].id).await.unwrap().unwrap();
-    let told = format!("{rows:?} {erased:?} {:?} {:?}", store.parked(&all(), 10).await, store.audit(10).await);
-    assert!(!told.contains("maria@example.org"), "{told}");
+    let listed = format!("{rows:?} {erased:?} {:?} {:?}", store.parked(&all(), 10).await, store.audit(10).await);
+    assert!(!listed.contains("maria@example.org"), "{listed}");
     assert_eq!((erased.record, rows[0].payload_bytes, rows[0].key.as_deref()), (RawRecord::default(), None, None));
     assert_eq!(store.parked(&all(), 10).await.unwrap().len(), 0);
     let (_, kept) = store.dead_letter(rows[1].id).await.unwrap().unwrap();
     assert_eq!(kept.record, wire::encode(&other));
     let acted = store.redrive(&act(), &Filter { ids: Some(vec![rows[0].id]), ..all() }, AT_ONCE).await.unwrap();
     assert!(acted.done == 0 && acted.refused[0].why.contains("erased"), "{acted:?}");
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(!admit(&store, &mut tx, &behind).await, "it is not handled when it comes again");
-    assert_eq!(store.lanes(&mut tx, CONSUMER, &[lane(&first)]).await.unwrap(), [LaneState::Free]);
+    assert_settled(&store, &behind).await;
 }
 
-/// Who acts and why is written down, so both are asked for, of every act.
+/// Every action needs an actor and a reason for the audit.
 pub async fn an_act_without_a_name_or_a_reason_is_refused<S: ServiceStore>(store: S) {
     dies(&store, &envelope("k"), "never").await;
     waits(&store, &envelope("l"), LONG).await;
@@ -378,14 +355,10 @@ pub async fn an_act_without_a_name_or_a_reason_is_refused<S: ServiceStore>(store
     assert_eq!(store.audit(10).await.unwrap().len(), 0);
 }
 
-/// It says what it would do, and writes nothing down.
+/// A dry run reports what it would do, and is not audited.
 pub async fn a_dry_run_changes_nothing<S: ServiceStore>(store: S) {
     commit(&store, &["a"]).await;
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
-    store.save(&lease, &Cursor { high: 1, gaps: Ranges::new() }, LONG).await.unwrap();
+    relay_at(&store, cursor(1, &[])).await;
     dies(&store, &envelope("k"), "never").await;
     waits(&store, &envelope("l"), LONG).await;
     let before = format!("{:?} {:?}", store.dead(&all(), 10).await, store.parked(&all(), 10).await);
@@ -399,5 +372,5 @@ pub async fn a_dry_run_changes_nothing<S: ServiceStore>(store: S) {
     let after = format!("{:?} {:?}", store.dead(&all(), 10).await, store.parked(&all(), 10).await);
     assert_eq!(before, after);
     assert_eq!(store.audit(10).await.unwrap().len(), 0);
-    assert_eq!(store.read(&Window { high: 1, gaps: Ranges::new(), limit: 10 }).await.unwrap().rows.len(), 0);
+    assert_eq!(outbox_after(&store, 1).await.len(), 0);
 }

@@ -4,6 +4,7 @@ use crate::conformance::{
     messages::{AT_ONCE, LONG, act, all, deliver, dies, envelope, handled, waits},
     retention::prune,
     store::{commit, message, sealer},
+    support::committed,
 };
 use malote_core::{
     Claim, IdempotencyStore, Prune, RequestKey, ServiceStore, StoredResponse, Transaction, inspect::Filter,
@@ -11,18 +12,18 @@ use malote_core::{
 use std::time::Duration;
 use uuid::Uuid;
 
-/// By the ids of the events, in the order in which they came; of what is parked the attempts, too.
+/// The inbox state of events is found by their ids, oldest first, and so are the failed attempts of parked ones.
 pub async fn what_became_of_events_is_told<S: ServiceStore>(store: S) {
     let (done, waiting, given_up, unknown) = (envelope("a"), envelope("b"), envelope("c"), envelope("d"));
     deliver(&store, &done).await;
     waits(&store, &waiting, LONG).await;
     dies(&store, &given_up, "never").await;
     let rows = store.handled(&[given_up.id, unknown.id, waiting.id, done.id]).await.unwrap();
-    let told: Vec<_> = rows.iter().map(|row| (row.consumer.as_str(), row.event, row.state.as_str())).collect();
+    let listed: Vec<_> = rows.iter().map(|row| (row.consumer.as_str(), row.event, row.state.as_str())).collect();
     for expected in [("ledger", done.id, "done"), ("ledger", waiting.id, "parked"), ("ledger", given_up.id, "dead")] {
-        assert!(told.contains(&expected), "{expected:?}: {told:?}");
+        assert!(listed.contains(&expected), "{expected:?}: {listed:?}");
     }
-    assert!(told.len() == 3 && rows.is_sorted_by_key(|row| row.at), "{told:?}");
+    assert!(listed.len() == 3 && rows.is_sorted_by_key(|row| row.at), "{listed:?}");
     assert!(store.handled(&[]).await.unwrap().is_empty());
 
     let failed_attempts = store.failed_attempts(&[waiting.id.to_string(), done.id.to_string()]).await.unwrap();
@@ -30,7 +31,7 @@ pub async fn what_became_of_events_is_told<S: ServiceStore>(store: S) {
     assert_eq!((failed_attempts[0].consumer.as_str(), &failed_attempts[0].what), ("ledger", &waiting.id.to_string()));
 }
 
-/// As long as it is known that it was handled; but not what was erased. What only waited behind it has none.
+/// The failure history of a recovered message stays until it is pruned or erased. A message that only waited has none.
 pub async fn how_it_failed_is_told_after_a_message_was_handled<S: ServiceStore>(store: S) {
     let (retried, redriven, erased) = (envelope("a"), envelope("b"), envelope("c"));
     let behind = envelope("a");
@@ -44,19 +45,19 @@ pub async fn how_it_failed_is_told_after_a_message_was_handled<S: ServiceStore>(
     assert_eq!(store.parked(&all(), 10).await.unwrap().len(), 0);
     store.erase(&act(), "c", false).await.unwrap();
     let what = [&retried, &behind, &redriven, &erased].map(|envelope| envelope.id.to_string());
-    let told = async || {
+    let listed = async || {
         let mut rows = store.recovered(&what).await.unwrap();
         rows.sort_by_key(|row| row.what.clone());
         let whys = rows.iter().map(|row| row.history.entries().iter().map(|entry| entry.why.clone()).collect());
         whys.collect::<Vec<Vec<String>>>()
     };
-    assert_eq!(told().await, [vec!["away"], vec!["no such account", "ana: the bank is back"]]);
+    assert_eq!(listed().await, [vec!["away"], vec!["no such account", "ana: the bank is back"]]);
     assert_eq!(prune(&store, Prune::Recovered(LONG), 1).await, 0);
     assert_eq!(prune(&store, Prune::Recovered(Duration::ZERO), 1).await, 2);
-    assert!(told().await.is_empty());
+    assert!(listed().await.is_empty());
 }
 
-/// By position, byte for byte where it is text.
+/// Payloads are read by outbox position, and text is unchanged.
 pub async fn payloads_are_read<S: ServiceStore>(store: S) {
     commit(&store, &["a", "b"]).await;
     let rows = store.outbox(&Filter::default(), 10).await.unwrap();
@@ -65,7 +66,7 @@ pub async fn payloads_are_read<S: ServiceStore>(store: S) {
     assert_eq!(said[0].payload.as_bytes(), &message("b").payload[..]);
 }
 
-/// Whoever asked; with what the answer may name.
+/// The answered requests of all callers are found by their idempotency key, with the ids that their responses name.
 pub async fn a_request_is_found_by_its_key<S: ServiceStore + IdempotencyStore>(store: S) {
     for (caller, key) in [("a", "cart 7"), ("b", "cart 7"), ("a", "other")] {
         let request = RequestKey { caller: caller.into(), scope: "POST /orders".into(), key: key.into() };
@@ -75,9 +76,7 @@ pub async fn a_request_is_found_by_its_key<S: ServiceStore + IdempotencyStore>(s
         assert!(store.requests(key).await.unwrap().iter().all(|row| !row.names.contains(&own)), "it has no answer yet");
         let headers = vec![("location".into(), format!("/orders/{own}"))];
         let answer = StoredResponse { status: 201, headers, body: r#"{"payment": "payment-7"}"#.into() };
-        let mut tx = store.begin(sealer()).await.unwrap();
-        assert!(store.finish(&mut tx, &request, owner, &answer).await.unwrap());
-        tx.commit().await.unwrap();
+        assert!(committed(&store, async |tx| store.finish(tx, &request, owner, &answer).await).await);
     }
     let found = store.requests("cart 7").await.unwrap();
     let mut names: Vec<_> = found.iter().map(|row| (row.status, &*row.scope, row.names.join(" "))).collect();
@@ -87,7 +86,7 @@ pub async fn a_request_is_found_by_its_key<S: ServiceStore + IdempotencyStore>(s
     assert!(store.requests("cart").await.unwrap().is_empty());
 }
 
-/// The next one first; not those of other keys.
+/// Scheduled messages are found by key, the earliest first.
 pub async fn deadlines_are_found_by_key<S: ServiceStore>(store: S) {
     let mut tx = store.begin(sealer()).await.unwrap();
     let mut ids: Vec<Uuid> = Vec::new();

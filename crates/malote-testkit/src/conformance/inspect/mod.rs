@@ -13,17 +13,15 @@ pub use self::{acts::*, flow::*, redrive::*, stuck::*};
 use super::{
     messages::{CONSUMER, LONG, all, dead, deliver, dies, envelope, letter, of_key, waits},
     store::{WallClock, commit, sealer},
+    support::{cursor, poll, relay_at},
 };
 use bytes::Bytes;
 use malote_core::{
-    Admission, Clock, DeadLetter, GivenUpBy, History, LaneState, LeaseOutcome, ProcessId, RawRecord, ServiceStore,
-    Transaction,
+    Admission, Clock, DeadLetter, GivenUpBy, History, LaneState, RawRecord, ServiceStore, Transaction,
     inspect::{Filter, Grade, Named, Rows, Status},
-    relay::{Cursor, Ranges},
     wire,
 };
 use std::time::Duration;
-use uuid::Uuid;
 
 /// Makes a test of each promise. `$open` is an `async fn() -> Option<impl ServiceStore>` that gives a fresh,
 /// migrated store, or `None` where its server cannot be had.
@@ -82,7 +80,7 @@ macro_rules! inspect_conformance {
     };
 }
 
-/// Counts, and the oldest of each.
+/// The status counts what is unpublished, parked, dead and scheduled, and gives the age of the oldest.
 pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     let status = store.status().await.unwrap();
     assert_eq!((status.outbox.pending, status.outbox.last, status.consumers.len()), (0, 0, 0));
@@ -92,12 +90,7 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     let status = store.status().await.unwrap();
     assert_eq!((status.consumers[0].dead, status.consumers[0].oldest_parked_seconds), (1, None));
     commit(&store, &["a", "b", "c"]).await;
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
-    let cursor = Cursor { high: 2, gaps: [(1, 1)].into_iter().collect() };
-    store.save(&lease, &cursor, LONG).await.unwrap();
+    let who = relay_at(&store, cursor(2, &[(1, 1)])).await.who;
     // a lease like another, and no relay that is far behind
     store.take_lease("janitor ledger", who, LONG).await.unwrap();
     let (first, other) = (envelope("k"), envelope("l"));
@@ -111,7 +104,8 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     store.set_aside(&mut tx, &refused).await.unwrap();
     tx.commit().await.unwrap();
 
-    let status = until_late(&store).await;
+    let is_late = |status: &Status| status.scheduled_late_seconds.is_some();
+    let status = poll("a due timer", || async { Some(store.status().await.unwrap()).filter(is_late) }).await;
     assert_eq!((status.outbox.pending, status.outbox.last, status.outbox.gaps), (2, 3, 1), "{status:?}");
     assert_eq!(status.outbox.oldest, Some(("thing.happened.v1".into(), "a".into())));
     assert!(status.outbox.oldest_seconds.is_some_and(|age| (0.0..600.0).contains(&age)));
@@ -128,30 +122,12 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     assert!(scheduled[0].due_at < scheduled[1].due_at && scheduled[0].key == "m");
 }
 
-/// The status, once the first of what is scheduled is due by the store's clock.
-async fn until_late<S: ServiceStore>(store: &S) -> Status {
-    for _ in 0..10_000 {
-        let status = store.status().await.unwrap();
-        if status.scheduled_late_seconds.is_some() {
-            return status;
-        }
-        tokio::time::sleep(Duration::from_millis(1)).await; // between two looks
-    }
-    panic!("it is never due")
-}
-
 /// By key, by number, by event, and by whether they are published.
 pub async fn outbox_rows_are_found<S: ServiceStore>(store: S) {
     commit(&store, &["a", "b", "a"]).await;
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
-    store.save(&lease, &Cursor { high: 2, gaps: Ranges::new() }, LONG).await.unwrap();
-    let found = |filter: Filter| {
-        let store = store.clone();
-        async move { store.outbox(&filter, 10).await.unwrap().iter().map(|row| row.seq).collect::<Vec<_>>() }
-    };
+    relay_at(&store, cursor(2, &[])).await;
+    let found =
+        async |filter: Filter| store.outbox(&filter, 10).await.unwrap().iter().map(|row| row.seq).collect::<Vec<_>>();
     assert_eq!(found(all()).await, [1, 2, 3]);
     assert_eq!(found(of_key("a")).await, [1, 3]);
     assert_eq!(found(Filter { pending: true, ..all() }).await, [3]);
@@ -172,7 +148,7 @@ pub async fn outbox_rows_are_found<S: ServiceStore>(store: S) {
     assert_eq!(found(Filter { event: Some(rows[0].id.clone()), ..all() }).await, [1]);
 }
 
-/// In the order of their lanes; only the head has a time.
+/// Parked messages are listed in the order of their lanes; only a head has a due time.
 pub async fn parked_messages_are_found<S: ServiceStore>(store: S) {
     let (first, mut second, other) = (envelope("k"), envelope("k"), envelope("a"));
     second.correlation_id = Some("order-17".into());
@@ -201,7 +177,7 @@ pub async fn parked_messages_are_found<S: ServiceStore>(store: S) {
     }
 }
 
-/// What others have said stays, also where its names begin almost alike.
+/// Settings replace all earlier ones of their prefix, and leave similar prefixes alone.
 pub async fn what_a_process_says_of_itself_replaces_what_was_said_before<S: ServiceStore>(store: S) {
     let said = |all: &[(&str, i64)]| all.iter().map(|(name, value)| ((*name).to_owned(), *value)).collect::<Vec<_>>();
     store.keep_settings("pid_", &said(&[("pid_1", 1), ("pid_2", 2)])).await.unwrap();
@@ -212,13 +188,9 @@ pub async fn what_a_process_says_of_itself_replaces_what_was_said_before<S: Serv
     assert_eq!(store.settings("pid").await.unwrap(), said(&[("pid:1", 7)]));
 }
 
-/// Neither what the transport refused, nor what nobody could read; their dead letters say what they are.
+/// Rows that the transport refused or that are unreadable do not count as published. Their dead letters name the event.
 pub async fn what_was_refused_is_not_published<S: ServiceStore>(store: S) {
     commit(&store, &["a", "b", "c", "d"]).await;
-    let who = ProcessId(Uuid::now_v7());
-    let LeaseOutcome::Mine { lease, .. } = store.take_lease("ledger", who, LONG).await.unwrap() else {
-        panic!("not free")
-    };
     let refused = letter(GivenUpBy::Relay("ledger".into()), &envelope("a"), History::default(), 1, "too large");
     let refused = DeadLetter { offset: Some(1), ..refused };
     let unreadable = DeadLetter {
@@ -235,7 +207,7 @@ pub async fn what_was_refused_is_not_published<S: ServiceStore>(store: S) {
     store.set_aside(&mut tx, &refused).await.unwrap();
     store.set_aside(&mut tx, &unreadable).await.unwrap();
     tx.commit().await.unwrap();
-    store.save(&lease, &Cursor { high: 3, gaps: Ranges::default() }, LONG).await.unwrap();
+    relay_at(&store, cursor(3, &[])).await;
 
     let rows = store.outbox(&all(), 10).await.unwrap();
     assert_eq!(rows.iter().map(|row| row.published).collect::<Vec<_>>(), [false, false, true, false]);
@@ -243,12 +215,12 @@ pub async fn what_was_refused_is_not_published<S: ServiceStore>(store: S) {
     let pending = store.outbox(&Filter { pending: true, ..all() }, 10).await.unwrap();
     assert_eq!(pending.iter().map(|row| row.seq).collect::<Vec<_>>(), [4]);
     let letters = dead(&store, &all()).await;
-    let told: Vec<_> = letters.iter().map(|row| (row.kind.as_deref(), &*row.topic, row.key.as_deref())).collect();
+    let listed: Vec<_> = letters.iter().map(|row| (row.kind.as_deref(), &*row.topic, row.key.as_deref())).collect();
     let kind = "thing.happened.v1";
-    assert_eq!(told, [(Some(kind), &*letters[0].topic, Some("a")), (Some(kind), &*rows[1].topic, Some("b"))]);
+    assert_eq!(listed, [(Some(kind), &*letters[0].topic, Some("a")), (Some(kind), &*rows[1].topic, Some("b"))]);
 }
 
-/// With everything that came with them.
+/// A dead letter is found by each filter, and keeps its whole record.
 pub async fn dead_letters_are_found_with_their_record<S: ServiceStore>(store: S) {
     let envelope = envelope("k");
     dies(&store, &envelope, "no such account").await;
@@ -289,7 +261,7 @@ pub async fn dead_letters_are_found_with_their_record<S: ServiceStore>(store: S)
     }
 }
 
-/// And says so, thing by thing.
+/// The doctor finds clock and tables in order, and explains each finding.
 pub async fn a_healthy_store_has_no_fault<S: ServiceStore>(store: S) {
     commit(&store, &["a"]).await;
     let findings = store.doctor().await.unwrap();

@@ -37,7 +37,7 @@ pub async fn ac_047_a_letter_comes_back_in_front_of_what_waits<S: ServiceStore>(
     assert_eq!(head(&store).await.what, sent[0].id.to_string());
 }
 
-/// Whoever confirms it has it go next. When the attempt has failed, nothing newer was handled.
+/// A redrive needs confirmation while a newer message is being handled, but not after that attempt has failed.
 pub async fn ac_047_a_message_that_is_being_handled_counts_as_newer<S: ServiceStore>(store: S) {
     let sent = ["k"; 2].map(envelope);
     dies(&store, &sent[0], "the bank is away").await;
@@ -54,7 +54,7 @@ pub async fn ac_047_a_message_that_is_being_handled_counts_as_newer<S: ServiceSt
     assert_eq!(head(&store).await.what, sent[0].id.to_string());
 }
 
-/// Also when they are redriven one by one, the later one first.
+/// Dead letters return to their original order, in whatever order they are redriven.
 pub async fn letters_that_are_redriven_one_by_one_keep_their_order<S: ServiceStore>(store: S) {
     let sent = ["k"; 4].map(envelope);
     for letter in &sent[..3] {

@@ -1,17 +1,17 @@
-//! What people ask to be done to sagas: refused or written down, dealt with once, and answered.
+//! Operator actions on sagas: refused or stored, carried out once, and answered.
 
 use crate::conformance::{
     retention::prune,
-    saga::{MANY, bring, insert, instance},
-    store::{PATIENCE, sealer},
+    saga::{MANY, insert, instance, set_status},
+    store::sealer,
+    support::race,
 };
 use malote_core::{
     Class, Prune, ServiceStore, Transaction,
     inspect::Act,
     saga::{ActionOutcome, RequestedAction, SagaAction, Status},
 };
-use std::{sync::Arc, time::Duration};
-use tokio::{sync::Barrier, task::JoinSet, time::timeout};
+use std::time::Duration;
 use uuid::Uuid;
 
 fn by(actor: &str, reason: &str) -> Act {
@@ -22,7 +22,7 @@ fn skip() -> SagaAction {
     SagaAction::Skip { step: "reserve#porto".into(), answer: Some(r#"{ "n": 1.50 }"#.into()) }
 }
 
-/// Takes it and answers; whether it was to be had.
+/// Takes an action and stores its outcome; `None` if it is not open.
 async fn deal<S: ServiceStore>(store: &S, id: i64, says: &str, denied: bool) -> Option<RequestedAction> {
     let mut tx = store.begin(sealer()).await.unwrap();
     let asked = store.take_act(&mut tx, id).await.unwrap();
@@ -34,7 +34,7 @@ async fn deal<S: ServiceStore>(store: &S, id: i64, says: &str, denied: bool) -> 
     asked
 }
 
-/// By whoever takes it first; whoever asked hears what came of it, and so does the audit, in that transaction.
+/// The first process to take an action carries it out. Outcome and audit row are written in its transaction.
 pub async fn an_act_is_dealt_with_once<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Stuck);
     assert!(insert(&store, &saga).await);
@@ -55,16 +55,11 @@ pub async fn an_act_is_dealt_with_once<S: ServiceStore>(store: S) {
     assert_eq!(store.open_acts(0, 1).await.unwrap(), [id]);
     assert!(store.audit(10).await.unwrap().is_empty());
 
-    let (start, mut racers) = (Arc::new(Barrier::new(MANY)), JoinSet::new());
-    for n in 0..MANY {
-        let (store, start) = (store.clone(), start.clone());
-        racers.spawn(async move {
-            start.wait().await;
-            deal(&store, id, &format!("running, says {n}"), false).await.map(|_| n)
-        });
-    }
-    let dealt = timeout(PATIENCE, racers.join_all()).await.expect("nobody waits for ever");
-    let dealt: Vec<usize> = dealt.into_iter().flatten().collect();
+    let racers = (0..MANY).map(|n| {
+        let store = store.clone();
+        async move { deal(&store, id, &format!("running, says {n}"), false).await.map(|_| n) }
+    });
+    let dealt: Vec<usize> = race(racers).await.into_iter().flatten().collect();
     assert_eq!(dealt.len(), 1, "{dealt:?}");
     assert_eq!(deal(&store, id, "again", true).await, None);
     assert_eq!(deal(&store, later + 1, "no such act", true).await, None);
@@ -76,18 +71,18 @@ pub async fn an_act_is_dealt_with_once<S: ServiceStore>(store: S) {
     deal(&store, later, "it has ended", true).await.unwrap();
     assert!(store.deed_outcome(later).await.unwrap().unwrap().denied);
     let audit = store.audit(10).await.unwrap();
-    let told =
+    let listed =
         audit.iter().map(|row| [&row.actor, &row.act, &row.target, &row.reason, &row.outcome].map(String::as_str));
     let (whole, step) = (format!("saga {}", saga.id), format!("saga {}, step reserve#porto", saga.id));
     let expected = [
         ["ana", "saga compensate", &whole, "enough", "denied: it has ended"],
         ["ana", "saga skip", &step, "the bank says so", &says],
     ];
-    assert_eq!(told.collect::<Vec<_>>(), expected);
+    assert_eq!(listed.collect::<Vec<_>>(), expected);
     assert_eq!(store.status().await.unwrap().open_acts, 0);
 }
 
-/// Without a name or a reason, and for what is not there or only remembered.
+/// An action is refused without an actor or a reason, and for a saga that is unknown or pruned.
 pub async fn an_act_that_cannot_be_is_refused<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Completed);
     assert!(insert(&store, &saga).await);
@@ -114,7 +109,7 @@ pub async fn an_act_that_cannot_be_is_refused<S: ServiceStore>(store: S) {
 
     let again = instance("buy", 1, Status::Running);
     assert!(insert(&store, &again).await);
-    bring(&store, again.id, Status::Stuck).await;
+    set_status(&store, again.id, Status::Stuck).await;
     let next = store.ask_deed(&good, again.id, &SagaAction::Retry { step: None }).await.unwrap();
     assert!(next > open, "a number is not used twice");
 }

@@ -1,8 +1,9 @@
 //! Sagas are found and counted, and their definitions are known, by whoever has no code for them.
 
 use crate::conformance::{
-    saga::{LONG, bring, insert, instance, leg},
+    saga::{LONG, insert, instance, leg, set_status},
     store::PATIENCE,
+    support::race,
 };
 use malote_core::{
     EventType, ServiceStore,
@@ -12,16 +13,12 @@ use malote_core::{
     },
 };
 use std::time::Duration;
-use tokio::{task::JoinSet, time::timeout};
 use uuid::Uuid;
 
 /// Two versions of one definition, and another one whose name begins like it.
 async fn several<S: ServiceStore>(store: &S) -> Vec<Stored> {
     let refused = || StepState::Refused { reason: "no".into() };
-    let with = |mut saga: Stored, legs| {
-        saga.legs = legs;
-        saga
-    };
+    let with = |saga: Stored, legs| Stored { legs, ..saga };
     let stuck = Stored { reason: Some("nobody answers".into()), ..instance("buy", 2, Status::Stuck) };
     let back = Stored { heading: Direction::Undo, ..instance("buy", 2, Status::Compensating) };
     let all = vec![
@@ -42,7 +39,7 @@ async fn several<S: ServiceStore>(store: &S) -> Vec<Stored> {
 /// By all that a filter can say, the longest unchanged first.
 pub async fn sagas_are_found<S: ServiceStore>(store: S) {
     let all = several(&store).await;
-    bring(&store, all[0].id, Status::Running).await;
+    set_status(&store, all[0].id, Status::Running).await;
     let order = [1, 2, 3, 4, 5, 6, 0];
     let find = async |filter: SagaFilter, most: u32| -> Vec<usize> {
         let rows = store.sagas(&filter, most).await.unwrap();
@@ -87,7 +84,7 @@ pub async fn sagas_are_found<S: ServiceStore>(store: S) {
     assert_eq!(store.saga_log(Uuid::now_v7()).await.unwrap(), []);
 }
 
-/// Not why it has turned back.
+/// The reason of a stuck saga is that of its failed compensation, not why it began to compensate.
 pub async fn a_list_says_why_a_saga_was_not_undone<S: ServiceStore>(store: S) {
     let stuck = |why: &str| {
         let refused = leg("pay", StepState::Refused { reason: "no money".into() });
@@ -126,7 +123,7 @@ pub async fn sagas_are_counted<S: ServiceStore>(store: S) {
     assert_eq!(counts.iter().map(plain).collect::<Vec<_>>(), expected);
     let under_way = |n| vec![("buy".to_owned(), 1, n), ("buy".to_owned(), 2, 2), ("buy ahead".to_owned(), 1, 1)];
     assert_eq!(store.sagas_under_way().await.unwrap(), under_way(2));
-    bring(&store, all[0].id, Status::Compensated).await;
+    set_status(&store, all[0].id, Status::Compensated).await;
     assert_eq!(store.sagas_under_way().await.unwrap(), under_way(1));
 }
 
@@ -148,7 +145,7 @@ fn outline(saga: &str, version: u32, step: &str) -> Outline {
     Outline { saga: saga.into(), version, steps: vec![step] }
 }
 
-/// By name and version, as the process said that spoke last; several may speak at once, in any order.
+/// Definitions are stored by name and version. The last writer wins, and concurrent writers do not deadlock.
 pub async fn definitions_are_known<S: ServiceStore>(store: S) {
     assert_eq!(store.saga_definitions().await.unwrap(), []);
     store.define_sagas(&[]).await.unwrap();
@@ -161,14 +158,13 @@ pub async fn definitions_are_known<S: ServiceStore>(store: S) {
     let sorted = |[b, a, alone]: [Outline; 3]| vec![alone, a, b];
     assert_eq!(store.saga_definitions().await.unwrap(), sorted(first.clone()));
     let later = first.map(|of| outline(&of.saga, of.version, "settle"));
-    let mut all = JoinSet::new();
-    for n in 0..8 {
+    let definers = (0..8).map(|n| {
         let (store, mut mine) = (store.clone(), later.clone());
         if n % 2 == 0 {
             mine.reverse();
         }
-        all.spawn(async move { store.define_sagas(&mine).await.unwrap() });
-    }
-    timeout(PATIENCE, all.join_all()).await.expect("nobody waits for ever");
+        async move { store.define_sagas(&mine).await.unwrap() }
+    });
+    race(definers).await;
     assert_eq!(store.saga_definitions().await.unwrap(), sorted(later));
 }

@@ -8,7 +8,8 @@ pub use self::{acts::*, found::*, operations::*};
 
 use super::{
     retention::prune,
-    store::{PATIENCE, WallClock, sealer},
+    store::{WallClock, sealer},
+    support::{race, rolled_back},
 };
 use chrono::TimeDelta;
 use malote_core::{
@@ -18,8 +19,7 @@ use malote_core::{
         StepRequest, StepState, Stored,
     },
 };
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
-use tokio::{sync::Barrier, task::JoinSet, time::timeout};
+use std::{collections::BTreeSet, time::Duration};
 use uuid::Uuid;
 
 /// Longer than anything here is old.
@@ -62,10 +62,7 @@ pub(super) async fn insert<S: ServiceStore>(store: &S, instance: &Stored) -> boo
 }
 
 async fn load<S: ServiceStore>(store: &S, id: Uuid) -> Loaded {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    let loaded = store.load_saga(&mut tx, id).await.unwrap();
-    tx.rollback().await.unwrap();
-    loaded
+    rolled_back(store, async |tx| store.load_saga(tx, id).await).await
 }
 
 async fn present<S: ServiceStore>(store: &S, id: Uuid) -> Stored {
@@ -88,8 +85,8 @@ async fn save<S: ServiceStore>(store: &S, mut instance: Stored, what: EntryKind)
     saved
 }
 
-/// Brings it to a status.
-pub(super) async fn bring<S: ServiceStore>(store: &S, id: Uuid, status: Status) {
+/// Changes the status of a stored saga.
+pub(super) async fn set_status<S: ServiceStore>(store: &S, id: Uuid, status: Status) {
     let instance = Stored { status, ..present(store, id).await };
     assert!(save(store, instance, EntryKind::Done).await);
 }
@@ -148,12 +145,12 @@ pub async fn an_instance_survives_as_it_was<S: ServiceStore>(store: S) {
     assert_eq!(present(&store, saga.id).await, saga);
     assert_eq!(store.saga(saga.id).await.unwrap().as_ref(), Some(&saga));
 
-    let told = store.saga_log(saga.id).await.unwrap();
-    assert!(told.iter().all(|row| row.at >= before && row.at <= WallClock.now() + TimeDelta::milliseconds(2)));
+    let log = store.saga_log(saga.id).await.unwrap();
+    assert!(log.iter().all(|row| row.at >= before && row.at <= WallClock.now() + TimeDelta::milliseconds(2)));
     let plain = |row: &LogRow| (row.trace.clone(), row.entry.clone());
     let trace = Some(parent.to_owned());
     assert_eq!(
-        told.iter().map(plain).collect::<Vec<_>>(),
+        log.iter().map(plain).collect::<Vec<_>>(),
         [(trace.clone(), entry(1, EntryKind::LeftOut)), (trace, full)]
     );
 
@@ -171,12 +168,10 @@ fn cause(parent: &str) -> malote_core::Cause {
     malote_core::Cause { trace, ..Default::default() }
 }
 
-/// Neither an instance nor a line of its history.
+/// A rollback leaves neither the instance nor an entry of its history.
 pub async fn a_saga_that_is_rolled_back_is_not_there<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Running);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(store.insert_saga(&mut tx, &saga, &[entry(1, EntryKind::Started)]).await.unwrap());
-    tx.rollback().await.unwrap();
+    assert!(rolled_back(&store, async |tx| store.insert_saga(tx, &saga, &[entry(1, EntryKind::Started)]).await).await);
     assert_eq!(load(&store, saga.id).await, Loaded::Absent);
     assert_eq!(store.saga_log(saga.id).await.unwrap(), []);
     assert!(!save(&store, saga.clone(), EntryKind::Done).await, "there is nothing to change");
@@ -198,56 +193,40 @@ pub async fn ac_053_of_all_that_read_a_revision_one_writes<S: ServiceStore>(stor
     for round in 1..=10 {
         let read = present(&store, saga.id).await;
         assert_eq!((read.revision, read.entries), (round - 1, round));
-        let (start, mut racers) = (Arc::new(Barrier::new(MANY)), JoinSet::new());
-        for n in 0..MANY {
-            let (store, start, mut mine) = (store.clone(), start.clone(), read.clone());
-            mine.status = if n % 2 == 0 { Status::Completed } else { Status::Running };
-            mine.state = n.to_string();
-            racers.spawn(async move {
-                start.wait().await;
-                save(&store, mine, if n % 2 == 0 { EntryKind::Completed } else { EntryKind::Asked }).await.then_some(n)
-            });
-        }
-        let all = timeout(PATIENCE, racers.join_all()).await.expect("nobody waits for ever");
-        let won: Vec<usize> = all.into_iter().flatten().collect();
-        assert_eq!(won.len(), 1, "in round {round}");
-        winners.extend(won);
+        let racers = (0..MANY).map(|n| {
+            let (status, what) =
+                [(Status::Completed, EntryKind::Completed), (Status::Running, EntryKind::Asked)][n % 2];
+            let (store, mine) = (store.clone(), Stored { status, state: n.to_string(), ..read.clone() });
+            async move { save(&store, mine, what).await.then_some(n) }
+        });
+        let won: Vec<usize> = race(racers).await.into_iter().flatten().collect();
+        let [winner] = won[..] else { panic!("{won:?} won round {round}") };
+        winners.push(winner);
         let now = present(&store, saga.id).await;
-        assert_eq!(
-            (now.state, now.status.is_final()),
-            (winners[winners.len() - 1].to_string(), winners[winners.len() - 1] % 2 == 0)
-        );
+        assert_eq!((now.state, now.status.is_final()), (winner.to_string(), winner % 2 == 0));
     }
-    let told = store.saga_log(saga.id).await.unwrap();
-    assert_eq!(told.iter().map(|row| row.entry.n).collect::<Vec<_>>(), (1..=11).collect::<Vec<_>>());
-    let ends: Vec<bool> = told[1..].iter().map(|row| row.entry.what == EntryKind::Completed).collect();
+    let log = store.saga_log(saga.id).await.unwrap();
+    assert_eq!(log.iter().map(|row| row.entry.n).collect::<Vec<_>>(), (1..=11).collect::<Vec<_>>());
+    let ends: Vec<bool> = log[1..].iter().map(|row| row.entry.what == EntryKind::Completed).collect();
     assert_eq!(ends, winners.iter().map(|n| n % 2 == 0).collect::<Vec<_>>());
 }
 
-/// Whoever reads in order to change has it to itself until the transaction ends: nobody's work is in vain.
+/// Loading a saga locks it until the transaction ends, so no save fails.
 pub async fn those_who_change_a_saga_take_turns<S: ServiceStore>(store: S) {
     let saga = Stored { state: "0".into(), ..instance("buy", 1, Status::Running) };
     assert!(insert(&store, &saga).await);
-    let mut all = JoinSet::new();
-    for _ in 0..MANY {
-        let (store, id) = (store.clone(), saga.id);
-        all.spawn(async move {
-            for _ in 0..5 {
-                let mut tx = store.begin(sealer()).await.unwrap();
-                let Loaded::Present(mut it) = store.load_saga(&mut tx, id).await.unwrap() else {
-                    panic!("it is there")
-                };
-                it.state = (it.state.parse::<u32>().unwrap() + 1).to_string();
-                it.entries += 1;
-                assert!(
-                    store.save_saga(&mut tx, &it, &[entry(it.entries, EntryKind::Asked)]).await.unwrap(),
-                    "in vain"
-                );
-                tx.commit().await.unwrap();
-            }
-        });
-    }
-    timeout(PATIENCE, all.join_all()).await.expect("nobody waits for ever");
+    let increment = |store: S, id| async move {
+        for _ in 0..5 {
+            let mut tx = store.begin(sealer()).await.unwrap();
+            let Loaded::Present(mut saga) = store.load_saga(&mut tx, id).await.unwrap() else { panic!("it is there") };
+            saga.state = (saga.state.parse::<u32>().unwrap() + 1).to_string();
+            saga.entries += 1;
+            let saved = store.save_saga(&mut tx, &saga, &[entry(saga.entries, EntryKind::Asked)]).await.unwrap();
+            assert!(saved, "in vain");
+            tx.commit().await.unwrap();
+        }
+    };
+    race((0..MANY).map(|_| increment(store.clone(), saga.id))).await;
     let now = present(&store, saga.id).await;
     let turns = MANY as u64 * 5;
     assert_eq!((now.state, now.revision, now.entries), (turns.to_string(), turns, turns + 1));
@@ -256,20 +235,16 @@ pub async fn those_who_change_a_saga_take_turns<S: ServiceStore>(store: S) {
 /// The first one of several at once begins it; later ones meet it, and when it is gone its tombstone.
 pub async fn ac_056_a_late_start_meets_the_tombstone<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Running);
-    let (start, mut racers) = (Arc::new(Barrier::new(MANY)), JoinSet::new());
-    for n in 0..MANY {
-        let (store, start, mine) = (store.clone(), start.clone(), Stored { state: n.to_string(), ..saga.clone() });
-        racers.spawn(async move {
-            start.wait().await;
-            insert(&store, &mine).await
-        });
-    }
-    let began = timeout(PATIENCE, racers.join_all()).await.expect("nobody waits for ever");
+    let racers = (0..MANY).map(|n| {
+        let (store, mine) = (store.clone(), Stored { state: n.to_string(), ..saga.clone() });
+        async move { insert(&store, &mine).await }
+    });
+    let began = race(racers).await;
     assert_eq!(began.iter().filter(|began| **began).count(), 1);
     assert_eq!(store.saga_log(saga.id).await.unwrap().len(), 1, "the others have written nothing");
 
     assert_eq!(prune(&store, Prune::Sagas(Duration::ZERO), 10).await, 0, "it is under way");
-    bring(&store, saga.id, Status::Completed).await;
+    set_status(&store, saga.id, Status::Completed).await;
     assert!(!insert(&store, &saga).await);
     assert_eq!(prune(&store, Prune::Sagas(LONG), 10).await, 0, "it is not old enough");
     let ended = present(&store, saga.id).await;
@@ -290,7 +265,7 @@ pub async fn ac_056_a_late_start_meets_the_tombstone<S: ServiceStore>(store: S) 
     assert!(insert(&store, &saga).await);
 }
 
-/// In steps, and only what has ended and not gone on since.
+/// Only sagas that have ended are pruned, in steps, and each leaves a tombstone.
 pub async fn old_sagas_go<S: ServiceStore>(store: S) {
     let mut ids = Vec::new();
     for status in [Status::Running, Status::Compensating, Status::Stuck, Status::Completed, Status::Compensated] {
@@ -302,7 +277,7 @@ pub async fn old_sagas_go<S: ServiceStore>(store: S) {
     }
     // a person turns one back that had ended
     let (turned, _) = ids[9];
-    bring(&store, turned, Status::Compensating).await;
+    set_status(&store, turned, Status::Compensating).await;
     assert_eq!(prune(&store, Prune::Tombstones(Duration::ZERO), 2).await, 0);
     assert_eq!(prune(&store, Prune::Sagas(LONG), 2).await, 0);
     assert_eq!(prune(&store, Prune::Sagas(Duration::ZERO), 2).await, 5);

@@ -4,13 +4,14 @@ use crate::conformance::{
     retention::prune,
     saga::{LONG, MANY},
     store::{PATIENCE, message, sealer},
+    support::{committed, race, rolled_back},
 };
 use malote_core::{
     Message, Prune, ServiceStore, Transaction,
     saga::{Direction, LegId, OperationId, Recalled},
 };
 use std::{sync::Arc, time::Duration};
-use tokio::{sync::Barrier, task::JoinSet, time::timeout};
+use tokio::{sync::Barrier, time::timeout};
 use uuid::Uuid;
 
 const CONSUMER: &str = "stock";
@@ -26,22 +27,15 @@ fn answer(text: &str) -> Message {
 }
 
 async fn recall<S: ServiceStore>(store: &S, consumer: &str, operation: &OperationId) -> Recalled {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    let recalled = store.recall(&mut tx, consumer, operation).await.unwrap();
-    tx.rollback().await.unwrap();
-    recalled
+    rolled_back(store, async |tx| store.recall(tx, consumer, operation).await).await
 }
 
 async fn remember<S: ServiceStore>(store: &S, operation: &OperationId, answer: &Message) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.remember(&mut tx, CONSUMER, operation, answer).await.unwrap();
-    tx.commit().await.unwrap();
+    committed(store, async |tx| store.remember(tx, CONSUMER, operation, answer).await).await;
 }
 
 async fn call_off<S: ServiceStore>(store: &S, operation: &OperationId) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.call_off(&mut tx, CONSUMER, operation).await.unwrap();
-    tx.commit().await.unwrap();
+    committed(store, async |tx| store.call_off(tx, CONSUMER, operation).await).await;
 }
 
 /// Byte for byte, by the consumer that was asked, for this operation and no other; the first answer stays.
@@ -72,12 +66,10 @@ pub async fn an_answer_is_remembered<S: ServiceStore>(store: S) {
     }
 }
 
-/// What has not come does not come any more; what was answered stays answered.
+/// An operation that is called off before it arrives is never done. One that was answered keeps its answer.
 pub async fn what_is_called_off_is_not_done<S: ServiceStore>(store: S) {
     let (never, done) = (operation("reserve"), operation("reserve"));
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.call_off(&mut tx, CONSUMER, &never).await.unwrap();
-    tx.rollback().await.unwrap();
+    rolled_back(&store, async |tx| store.call_off(tx, CONSUMER, &never).await).await;
     assert_eq!(recall(&store, CONSUMER, &never).await, Recalled::Unknown);
     call_off(&store, &never).await;
     call_off(&store, &never).await;
@@ -94,27 +86,21 @@ pub async fn what_is_called_off_is_not_done<S: ServiceStore>(store: S) {
 /// Of many that come with the same command at once one does it, and the others give its answer.
 pub async fn an_operation_is_done_once<S: ServiceStore>(store: S) {
     for round in 0..5 {
-        let (asked, start) = (operation("reserve"), Arc::new(Barrier::new(MANY)));
-        let mut racers = JoinSet::new();
-        for n in 0..MANY {
-            let (store, asked, start) = (store.clone(), asked.clone(), start.clone());
-            racers.spawn(async move {
-                start.wait().await;
-                let mut tx = store.begin(sealer()).await.unwrap();
-                let mine = answer(&n.to_string());
-                let done = match store.recall(&mut tx, CONSUMER, &asked).await.unwrap() {
-                    Recalled::Unknown => {
-                        store.remember(&mut tx, CONSUMER, &asked, &mine).await.unwrap();
-                        (true, mine)
-                    }
-                    Recalled::Answered(known) => (false, known),
-                    Recalled::CalledOff => panic!("nobody called it off"),
-                };
-                tx.commit().await.unwrap();
-                done
-            });
-        }
-        let all = timeout(PATIENCE, racers.join_all()).await.expect("nobody waits for ever");
+        let asked = operation("reserve");
+        let handle = |store: S, asked: OperationId, mine: Message| async move {
+            let mut tx = store.begin(sealer()).await.unwrap();
+            let done = match store.recall(&mut tx, CONSUMER, &asked).await.unwrap() {
+                Recalled::Unknown => {
+                    store.remember(&mut tx, CONSUMER, &asked, &mine).await.unwrap();
+                    (true, mine)
+                }
+                Recalled::Answered(known) => (false, known),
+                Recalled::CalledOff => panic!("nobody called it off"),
+            };
+            tx.commit().await.unwrap();
+            done
+        };
+        let all = race((0..MANY).map(|n| handle(store.clone(), asked.clone(), answer(&n.to_string())))).await;
         let did: Vec<&Message> = all.iter().filter(|(did, _)| *did).map(|(_, mine)| mine).collect();
         assert_eq!(did.len(), 1, "in round {round}");
         assert!(all.iter().all(|(_, said)| said == did[0]), "all say the same");
@@ -156,14 +142,14 @@ pub async fn an_operation_is_done_or_called_off<S: ServiceStore>(store: S) {
         };
         let (doing, undoing) = (tokio::spawn(doing), tokio::spawn(undoing));
         let both = async { (doing.await.unwrap(), undoing.await.unwrap()) };
-        let (did, told) = timeout(PATIENCE, both).await.expect("nobody waits for ever");
+        let (did, listed) = timeout(PATIENCE, both).await.expect("nobody waits for ever");
         let expected = if did { Recalled::Answered(answer("done")) } else { Recalled::CalledOff };
-        assert_eq!(told, expected, "in round {round}");
+        assert_eq!(listed, expected, "in round {round}");
         assert_eq!(recall(&store, CONSUMER, &asked).await, expected);
     }
 }
 
-/// Answered or called off, when it is old enough.
+/// Operations are pruned once they are old enough, whether answered or called off.
 pub async fn old_operations_go<S: ServiceStore>(store: S) {
     let all: Vec<OperationId> = (0..5).map(|_| operation("reserve")).collect();
     for (n, asked) in all.iter().enumerate() {

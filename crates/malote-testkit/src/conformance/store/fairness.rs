@@ -9,7 +9,7 @@ use tokio::time::{sleep, timeout};
 /// How long the store has no place left for anybody.
 const QUIET: Duration = Duration::from_millis(300);
 
-/// When one of those from outside is done, a task of the service's own has its turn.
+/// A background task gets the next free connection, however many requests are queued.
 pub async fn a_task_has_its_turn_however_many_wait<S: Store>(store: S) {
     let mut clients: FuturesUnordered<_> = (0..64).map(|_| store.begin(sealer())).collect();
     // as many as get in; the others wait in their queue

@@ -1,12 +1,15 @@
 //! Requests at the edge: one of many wins, and a late one changes nothing.
 
-use crate::conformance::store::{PATIENCE, sealer};
+use crate::conformance::{
+    messages::LONG,
+    store::{PATIENCE, sealer},
+    support::{poll, race, rolled_back},
+};
 use bytes::Bytes;
 use malote_core::{Claim, IdempotencyStore, Prune, RequestKey, RetentionStore, StoredResponse, Transaction};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-const LONG: Duration = Duration::from_secs(600);
 const SHORT: Duration = Duration::from_millis(50);
 const BODY: [u8; 32] = [7; 32];
 
@@ -43,26 +46,21 @@ async fn finish<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uui
 
 /// Claims until the lease that is in the way has ended.
 async fn await_claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uuid, lease: Duration) {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
+    let won = || async {
         match claim(store, request, owner, lease).await {
-            Claim::Won => return,
-            Claim::Running(left) => assert!(left <= LONG),
+            Claim::Won => Some(()),
+            Claim::Running(left) if left <= LONG => None,
             other => panic!("{other:?}"),
         }
-        assert!(Instant::now() < deadline, "the lease never ended");
-        tokio::task::yield_now().await;
-    }
+    };
+    poll("the end of the lease", won).await;
 }
 
-/// Of a hundred that come at once.
+/// Of a hundred concurrent claims of one key, one wins.
 pub async fn ac_070_one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
-    let mut tasks = tokio::task::JoinSet::new();
-    for _ in 0..100 {
-        let store = store.clone();
-        tasks.spawn(async move { claim(&store, &request("alice", "POST /payment", "1"), Uuid::now_v7(), LONG).await });
-    }
-    let claims = tasks.join_all().await;
+    let claimer =
+        |store: S| async move { claim(&store, &request("alice", "POST /payment", "1"), Uuid::now_v7(), LONG).await };
+    let claims = race((0..100).map(|_| claimer(store.clone()))).await;
     assert_eq!(claims.iter().filter(|claim| **claim == Claim::Won).count(), 1);
     assert!(claims.iter().all(|claim| match claim {
         Claim::Won => true,
@@ -90,27 +88,17 @@ pub async fn ac_071_a_late_owner_changes_nothing<S: IdempotencyStore>(store: S) 
 pub async fn ac_068_names_do_not_cross<S: IdempotencyStore>(store: S) {
     let long = "x".repeat(20_000);
     let parts = ["", "a", "b", "a\u{1f}b", "a:b", "a/b", "a b", "'; DROP TABLE outbox", "\u{1f511}", &long];
-    let mut names = Vec::new();
     for caller in parts {
         for scope in parts {
             for key in parts {
-                names.push(request(caller, scope, key));
+                let claimed = claim(&store, &request(caller, scope, key), Uuid::now_v7(), LONG).await;
+                assert_eq!(claimed, Claim::Won, "{caller:.30} {scope:.30} {key:.30}");
             }
         }
     }
-    for name in &names {
-        assert_eq!(
-            claim(&store, name, Uuid::now_v7(), LONG).await,
-            Claim::Won,
-            "{:.30} {:.30} {:.30}",
-            name.caller,
-            name.scope,
-            name.key
-        );
-    }
 }
 
-/// Another request first, then an answer, then a claim that lives.
+/// A claim checks for another fingerprint first, then for a stored response, then for a live claim.
 pub async fn a_claim_checks_in_order<S: IdempotencyStore>(store: S) {
     let (a, b) = (Uuid::now_v7(), Uuid::now_v7());
     let request = request("alice", "POST /payment", "1");
@@ -130,13 +118,11 @@ pub async fn a_claim_checks_in_order<S: IdempotencyStore>(store: S) {
     // an answer that was rolled back is none
     let request = RequestKey { key: "2".into(), ..request };
     assert_eq!(claim(&store, &request, a, LONG).await, Claim::Won);
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(store.finish(&mut tx, &request, a, &answer(202)).await.unwrap());
-    tx.rollback().await.unwrap();
+    assert!(rolled_back(&store, async |tx| store.finish(tx, &request, a, &answer(202)).await).await);
     assert!(matches!(claim(&store, &request, b, LONG).await, Claim::Running(_)));
 }
 
-/// And claims that came to nothing are forgotten, too; a few at a time.
+/// Old responses and expired claims are pruned in steps; live claims stay.
 pub async fn answers_are_kept_as_long_as_asked<S: IdempotencyStore + RetentionStore>(store: S) {
     let forget = async |keep, most| store.prune(Prune::Answers(keep), most, false).await.unwrap().rows;
     let (owner, next) = (Uuid::now_v7(), Uuid::now_v7());

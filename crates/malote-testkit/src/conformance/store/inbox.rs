@@ -1,6 +1,9 @@
 //! Inbox and what is set aside.
 
-use crate::conformance::store::{PATIENCE, sealer};
+use crate::conformance::{
+    store::{PATIENCE, sealer},
+    support::committed,
+};
 use bytes::Bytes;
 use chrono::{Days, NaiveDate};
 use malote_core::{
@@ -15,10 +18,7 @@ fn event(day: u64) -> Admission {
 }
 
 async fn admit<S: Store>(store: &S, consumer: &str, events: &[Admission]) -> Vec<bool> {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    let new = store.admit(&mut tx, consumer, events).await.unwrap();
-    tx.commit().await.unwrap();
-    new
+    committed(store, async |tx| store.admit(tx, consumer, events).await).await
 }
 
 /// In the caller's order; of an event that comes twice in a batch the first is new; the day belongs to
@@ -34,7 +34,7 @@ pub async fn each_event_is_admitted_once_per_consumer<S: Store>(store: S) {
     assert_eq!(admit(&store, "ledger", &many).await, [false; 2_000]);
 }
 
-/// So it may come again.
+/// An event whose transaction is rolled back is new when it comes again.
 pub async fn what_is_rolled_back_was_not_admitted<S: Store>(store: S) {
     let a = event(0);
     let mut tx = store.begin(sealer()).await.unwrap();
@@ -65,7 +65,7 @@ pub async fn batches_in_any_order_do_not_deadlock<S: Store>(store: S) {
     }
 }
 
-/// Only after the commit.
+/// `seen` reports the events that this consumer has admitted.
 pub async fn what_is_admitted_is_seen<S: Store>(store: S) {
     let (a, b, c) = (event(0), event(1), event(2));
     admit(&store, "ledger", &[a, c]).await;
@@ -74,7 +74,7 @@ pub async fn what_is_admitted_is_seen<S: Store>(store: S) {
     assert_eq!(store.seen("ledger", &[]).await.unwrap(), [false; 0]);
 }
 
-/// Whatever it holds: setting aside never fails over what is set aside, and twice is once.
+/// Storing a dead letter never fails because of its content, and may be repeated.
 pub async fn whatever_is_set_aside_is_kept<S: Store>(store: S) {
     let bytes = Bytes::from_static(b"\0\xff\xfe");
     let mut history = History::default();
@@ -111,9 +111,7 @@ pub async fn whatever_is_set_aside_is_kept<S: Store>(store: S) {
         ..worst.clone()
     };
     for dead in [&worst, &worst, &bare] {
-        let mut tx = store.begin(sealer()).await.unwrap();
-        store.set_aside(&mut tx, dead).await.unwrap();
-        tx.commit().await.unwrap();
+        committed(&store, async |tx| store.set_aside(tx, dead).await).await;
     }
     let foreign = std::io::Error::other("a handler's own");
     assert_ne!(store.classify(&foreign), Class::Final, "an error that says nothing is tried again");

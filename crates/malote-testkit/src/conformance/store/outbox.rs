@@ -83,7 +83,7 @@ pub async fn an_envelope_survives_byte_for_byte<S: Store>(store: S) {
     }
 }
 
-/// Neither by a rollback, nor by a drop, nor by a future that was given up.
+/// Nothing stays after a rollback, a dropped transaction or a cancelled `begin`.
 pub async fn what_is_not_committed_leaves_nothing<S: Store>(store: S) {
     let mut tx = store.begin(sealer()).await.unwrap();
     append(&mut tx, vec![message("rolled back")]).await.unwrap();
@@ -127,7 +127,7 @@ pub async fn an_attempt_ends_by_itself<S: Store>(store: S) {
     assert_eq!(keys(&store.read(&all()).await.unwrap()), ["first", "fifth"]);
 }
 
-/// An attempt that never ended belongs to nothing, whatever is undone after it.
+/// A transaction with an attempt that never ended cannot commit, whatever is undone after it.
 pub async fn what_was_left_half_done_is_not_committed<S: Store>(store: S) {
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.begin_attempt().await.unwrap();
@@ -222,7 +222,7 @@ pub async fn ac_025_a_large_event_commits_and_wakes<S: Store>(store: S) {
     assert_eq!(store.read(&all()).await.unwrap().rows.len(), 6);
 }
 
-/// Also when the relay begins to wait only after the commit.
+/// A commit wakes the relay, also if it begins to wait only afterwards.
 pub async fn commit_wakes_the_relay<S: Store>(store: S) {
     commit(&store, &["before"]).await;
     timeout(PATIENCE, store.woken()).await.expect("a commit before the waiting counts");

@@ -1,22 +1,21 @@
 //! Lease and cursor: one holder at a time, and whoever lost the lease changes nothing.
 
-use crate::conformance::store::{PATIENCE, append, commit, message, sealer};
+use crate::conformance::{
+    messages::LONG,
+    store::{append, commit, message, sealer},
+    support::{cursor, outbox_after, poll},
+};
 use malote_core::{
     Lease, LeaseOutcome, ProcessId, SaveOutcome, ServiceStore, Store, Transaction,
     relay::{Cursor, Ranges, Window},
 };
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use uuid::Uuid;
 
-const LONG: Duration = Duration::from_secs(600);
 const SHORT: Duration = Duration::from_millis(50);
 
 fn somebody() -> ProcessId {
     ProcessId(Uuid::now_v7())
-}
-
-fn cursor(high: i64, gaps: &[(i64, i64)]) -> Cursor {
-    Cursor { high, gaps: gaps.iter().copied().collect() }
 }
 
 async fn take<S: Store>(store: &S, who: ProcessId, lasts: Duration) -> Option<(Lease, Cursor)> {
@@ -31,14 +30,7 @@ async fn take<S: Store>(store: &S, who: ProcessId, lasts: Duration) -> Option<(L
 
 /// Takes it as soon as it is free.
 async fn await_lease<S: Store>(store: &S, who: ProcessId) -> (Lease, Cursor) {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        if let Some(taken) = take(store, who, LONG).await {
-            return taken;
-        }
-        assert!(Instant::now() < deadline, "the lease never ended");
-        tokio::task::yield_now().await;
-    }
+    poll("the end of the lease", || take(store, who, LONG)).await
 }
 
 /// AC-001, the store's half: an owner is a row with an end and a rising number, and each change of the
@@ -82,7 +74,7 @@ pub async fn ac_006_the_same_name_is_another_incarnation<S: Store>(store: S) {
     assert_eq!(store.save(&before, &cursor(7, &[]), LONG).await.unwrap(), SaveOutcome::Fenced);
 }
 
-/// And whoever gave it back holds it no longer.
+/// A released lease is free at once, and its former holder is fenced.
 pub async fn a_lease_that_is_given_back_is_free_at_once<S: Store>(store: S) {
     let (first, second) = (somebody(), somebody());
     let (lease, _) = take(&store, first, LONG).await.unwrap();
@@ -93,7 +85,7 @@ pub async fn a_lease_that_is_given_back_is_free_at_once<S: Store>(store: S) {
     assert_eq!(stored, Cursor::default());
 }
 
-/// With its gaps; and the last position that was handed out is told.
+/// The cursor is stored with its gaps, and taking the lease reports the outbox's last position.
 pub async fn a_cursor_survives<S: Store>(store: S) {
     let who = somebody();
     let (lease, _) = take(&store, who, LONG).await.unwrap();
@@ -130,31 +122,24 @@ pub async fn a_bound_is_reached_when_everyone_before_has_ended<S: Store>(store: 
             panic!("fenced")
         };
         bounds.push(bound);
-        let deadline = Instant::now() + PATIENCE;
         // other databases of the server may have transactions open, too
-        while store.read(&window).await.unwrap().ended_below < bound {
-            assert!(Instant::now() < deadline, "the bound is never reached");
-            tokio::task::yield_now().await;
-        }
+        poll("the bound", || async { (store.read(&window).await.unwrap().ended_below >= bound).then_some(()) }).await;
     }
     assert!(bounds.is_sorted(), "{bounds:?}");
 }
 
-/// Nothing above the floor of the cursor.
+/// Upkeep removes no row from the cursor's first gap on.
 pub async fn upkeep_removes_nothing_that_is_needed<S: Store>(store: S) {
     let keys: Vec<String> = (0..300).map(|n| n.to_string()).collect();
     commit(&store, &keys.iter().map(String::as_str).collect::<Vec<_>>()).await;
     let read = store.read(&Window { high: 0, gaps: Ranges::new(), limit: 1_000 }).await.unwrap();
     let (middle, last) = (read.rows[150].seq, read.rows[299].seq);
-    let cursor = Cursor { high: last, gaps: [(middle, middle)].into_iter().collect() };
     for _ in 0..3 {
-        store.upkeep(&cursor).await.unwrap();
+        store.upkeep(&cursor(last, &[(middle, middle)])).await.unwrap();
     }
-    let rest = store.read(&Window { high: middle - 1, gaps: Ranges::new(), limit: 1_000 }).await.unwrap();
-    assert_eq!(rest.rows.len(), 150);
+    assert_eq!(outbox_after(&store, middle - 1).await.len(), 150);
     commit(&store, &["still takes rows"]).await;
-    let tail = store.read(&Window { high: last, gaps: Ranges::new(), limit: 10 }).await.unwrap();
-    assert_eq!(tail.rows.len(), 1);
+    assert_eq!(outbox_after(&store, last).await.len(), 1);
 }
 
 /// A service that is renamed publishes nothing again, and what it left behind keeps nothing waiting.
@@ -189,7 +174,7 @@ pub async fn relays_that_begin_together_never_lead_together<S: Store>(store: S) 
     }
 }
 
-/// Two at work would each publish all of it; and whoever comes next publishes nothing again.
+/// Two leaders would each publish everything. The next leader takes over the cursor, whatever its name.
 pub async fn an_outbox_has_one_lease_whatever_its_relays_are_called<S: ServiceStore>(store: S) {
     let (one, other) = (somebody(), somebody());
     let (mut lease, _) = take(&store, one, LONG).await.unwrap();
@@ -209,6 +194,6 @@ pub async fn an_outbox_has_one_lease_whatever_its_relays_are_called<S: ServiceSt
         lease = new;
     }
     let relays = store.status().await.unwrap().relays;
-    let told: Vec<_> = relays.iter().map(|relay| (&*relay.name, relay.high, relay.gaps)).collect();
-    assert_eq!(told, [("other", 3, 0)]);
+    let listed: Vec<_> = relays.iter().map(|relay| (&*relay.name, relay.high, relay.gaps)).collect();
+    assert_eq!(listed, [("other", 3, 0)]);
 }

@@ -11,9 +11,7 @@ use tokio::time::timeout;
 
 /// A service that is added later sees what was said before.
 pub async fn a_new_group_starts_at_the_oldest_record(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
-    let topic = fresh("oldest");
-    ensure(&transport, &[&topic]).await;
+    let (transport, features, topic) = with_topic(bench).await;
     publish(&transport, numbers(&topic, 0..50)).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
     assert_eq!(sorted(&take(member.as_mut(), 50, &features).await), numbers_as_text(0..50));
@@ -43,9 +41,8 @@ pub async fn two_groups_get_everything_each(bench: &impl Bench) {
 
 /// At least once: what was delivered and not acknowledged is delivered again.
 pub async fn what_is_not_acknowledged_comes_again(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
-    let (topic, group) = (fresh("again"), fresh("group"));
-    ensure(&transport, &[&topic]).await;
+    let (transport, features, topic) = with_topic(bench).await;
+    let group = fresh("group");
     publish(&transport, numbers(&topic, 0..40)).await;
     for _ in 0..2 {
         let mut member = join(&transport, &group, &[&topic]).await;
@@ -56,9 +53,8 @@ pub async fn what_is_not_acknowledged_comes_again(bench: &impl Bench) {
 
 /// What was acknowledged does not come again, what was not does, and nothing is left out.
 pub async fn a_group_goes_on_where_it_was(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
-    let (topic, group) = (fresh("on"), fresh("group"));
-    ensure(&transport, &[&topic]).await;
+    let (transport, features, topic) = with_topic(bench).await;
+    let group = fresh("group");
     publish(&transport, numbers(&topic, 0..100)).await;
     let mut member = join(&transport, &group, &[&topic]).await;
     let first = take(member.as_mut(), 60, &features).await;
@@ -78,7 +74,7 @@ pub async fn a_group_goes_on_where_it_was(bench: &impl Bench) {
     member.close().await;
 }
 
-/// By anybody, of a group with members or without.
+/// Any process can read a group's lag, whether the group has members or not.
 pub async fn what_a_group_has_not_read_is_told(bench: &impl Bench) {
     let (transport, features) = (bench.open().await, bench.features());
     let (topic, other, group) = (fresh("unread"), fresh("unread"), fresh("group"));
@@ -94,16 +90,16 @@ pub async fn what_a_group_has_not_read_is_told(bench: &impl Bench) {
     let handled: Vec<Delivery> = all.iter().filter(|d| d.place.topic == topic && d.place.offset < 3).cloned().collect();
     acknowledge(member.as_mut(), &handled).await;
     // acknowledgements may take a while to arrive
-    let told = async {
+    let reported = async {
         loop {
-            let told = unread(&group).await;
-            if told.iter().all(|of| of.offset == if of.topic == topic { 3 } else { 0 }) {
-                break told;
+            let reported = unread(&group).await;
+            if reported.iter().all(|of| of.offset == if of.topic == topic { 3 } else { 0 }) {
+                break reported;
             }
         }
     };
-    let told = timeout(features.patience, told).await.expect("what was acknowledged is known");
-    assert_eq!(told.iter().map(|of| of.records).sum::<u64>(), 61 - handled.len() as u64, "{told:?}");
+    let reported = timeout(features.patience, reported).await.expect("what was acknowledged is known");
+    assert_eq!(reported.iter().map(|of| of.records).sum::<u64>(), 61 - handled.len() as u64, "{reported:?}");
     assert_eq!(unread(&fresh("group")).await.iter().map(|of| of.records).sum::<u64>(), 61, "nobody has read anything");
     // the first that waits is not the last that came
     let stored = Instant::now();
@@ -122,9 +118,7 @@ pub async fn what_a_group_has_not_read_is_told(bench: &impl Bench) {
 
 /// `next` is dropped at many moments, with records coming in.
 pub async fn giving_up_on_next_loses_nothing(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
-    let topic = fresh("dropped");
-    ensure(&transport, &[&topic]).await;
+    let (transport, features, topic) = with_topic(bench).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
     let mut came = Vec::new();
     for round in 0..50 {
@@ -143,9 +137,8 @@ pub async fn giving_up_on_next_loses_nothing(bench: &impl Bench) {
 
 /// Two members have partitions at one time; when one leaves, the other gets all, from where it was.
 pub async fn two_members_share_and_take_over(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
-    let (topic, group) = (fresh("shared"), fresh("group"));
-    ensure(&transport, &[&topic]).await;
+    let (transport, features, topic) = with_topic(bench).await;
+    let group = fresh("group");
     let mut first = join(&transport, &group, &[&topic]).await;
     let mut second = join(&bench.open().await, &group, &[&topic]).await;
     let mut seen: HashSet<String> = HashSet::new();
@@ -191,7 +184,7 @@ async fn soon(member: &mut dyn Subscription) -> Vec<Delivery> {
     timeout(Duration::from_millis(20), member.next(100)).await.into_iter().flatten().flatten().collect()
 }
 
-/// A place from an assignment that is over moves nothing.
+/// An offset from an earlier assignment is ignored.
 pub async fn an_acknowledgement_from_before_changes_nothing(bench: &impl Bench) {
     let (transport, features) = (bench.open().await, bench.features());
     if !features.fences_between_members {
@@ -244,7 +237,7 @@ pub async fn what_is_held_waits_and_keeps_no_other_waiting(bench: &impl Bench) {
     member.close().await;
 }
 
-/// However much lies in each: none waits until others are at their end.
+/// Partitions with a backlog are read in turn; none waits until the others are drained.
 pub async fn partitions_get_on_side_by_side(bench: &impl Bench) {
     const MANY: usize = 5_000;
     let (transport, features) = (bench.open().await, bench.features());

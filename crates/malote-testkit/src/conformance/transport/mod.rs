@@ -103,6 +103,13 @@ pub fn envelope(topic: &str, key: &str, payload: impl Into<bytes::Bytes>) -> Env
     Sealer::new("conformance", Arc::new(WallClock)).seal(message).expect("a small envelope with a valid name")
 }
 
+/// The bench's transport and its features, with a new topic.
+async fn with_topic<B: Bench>(bench: &B) -> (B::Transport, Features, String) {
+    let (transport, topic) = (bench.open().await, fresh("topic"));
+    ensure(&transport, &[&topic]).await;
+    (transport, bench.features(), topic)
+}
+
 /// Makes topics.
 pub async fn ensure(transport: &impl Transport, topics: &[&str]) {
     let topics: Vec<String> = topics.iter().map(|t| (*t).to_owned()).collect();
