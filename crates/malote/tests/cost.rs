@@ -16,6 +16,7 @@ use malote_testkit::servers;
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 use std::{
     alloc::System,
+    fmt::Debug,
     ops::RangeInclusive,
     sync::{
         Arc,
@@ -73,17 +74,17 @@ impl Statements {
     /// Counts from now on, in all threads.
     fn listen() -> Self {
         let statements = Self::default();
-        let told = Targets::new()
+        let targets = Targets::new()
             .with_target("sqlx::query", LevelFilter::DEBUG)
             .with_target("malote_sqlite::embedded::statements", LevelFilter::DEBUG);
         tracing::subscriber::set_global_default(
-            tracing_subscriber::registry().with(statements.clone().with_filter(told)),
+            tracing_subscriber::registry().with(statements.clone().with_filter(targets)),
         )
         .unwrap();
         statements
     }
 
-    fn taken(&self) -> f64 {
+    fn take_count(&self) -> f64 {
         self.0.swap(0, Ordering::Relaxed) as f64
     }
 }
@@ -93,9 +94,29 @@ fn as_expected(what: &str, cost: f64, expected: f64) {
     assert!(is_expected, "{cost:.1} statements {what}, and {expected} were expected");
 }
 
-/// Of each of two thousand messages, in the whole process.
-fn allocations(since: &Region<'_, System>) -> f64 {
-    (since.change().allocations + since.change().reallocations) as f64 / 2_000.0
+/// Statements for a message that comes alone; statements and allocations for each of many that come together.
+struct Cost {
+    alone: f64,
+    together: f64,
+    allocations: f64,
+}
+
+/// Sends pings, each of which ends in an entry of `done`. `statements` counts those run since it was last called.
+async fn measure<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: impl Fn() -> f64) -> Cost {
+    // each partition is taken into custody once
+    ask(asker, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
+    done.until(|all| all.len() == 100).await;
+    statements();
+    for n in 0..100 {
+        ask(asker, [ping(&format!("k{n}"), n)]).await;
+        done.until(|all| all.len() == 101 + n as usize).await;
+    }
+    let alone = statements() / 100.0;
+    let since = Region::new(ALLOCATOR);
+    ask(asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
+    done.until(|all| all.len() == 2_200).await;
+    let allocations = (since.change().allocations + since.change().reallocations) as f64 / 2_000.0;
+    Cost { alone, together: statements() / 2_000.0, allocations }
 }
 
 fn allocated_as_expected(cost: f64, expected: f64) {
@@ -113,30 +134,17 @@ async fn a_message_costs_as_many_statements_as_before() {
         .with(asker.on(with(heard.clone(), hear)))
         .with(Service::new("answerer", b, log).on(with(asked.clone(), answer)));
     let running = start(runtime).await;
-    // each partition is taken into custody once
-    ask(&a, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
-    heard.until(|all: &[Pong]| all.len() == 100).await;
-
-    statements.taken();
-    for n in 0..100 {
-        ask(&a, [ping(&format!("k{n}"), n)]).await;
-        heard.until(|all| all.len() == 101 + n as usize).await;
-    }
-    let alone = statements.taken() / 100.0;
-    let since = Region::new(ALLOCATOR);
-    ask(&a, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
-    heard.until(|all| all.len() == 2_200).await;
-    let (allocated, together) = (allocations(&since), statements.taken() / 2_000.0);
+    let cost = measure(&a, &heard, || statements.take_count()).await;
     running.stop().await;
-    as_expected("for a question and its answer", alone, ALONE);
-    as_expected("for each of many questions and its answer", together, TOGETHER);
-    allocated_as_expected(allocated, ALLOCATED_TOGETHER);
+    as_expected("for a question and its answer", cost.alone, ALONE);
+    as_expected("for each of many questions and its answer", cost.together, TOGETHER);
+    allocated_as_expected(cost.allocations, ALLOCATED_TOGETHER);
 }
 
-/// The statements that a PostgreSQL server of its own has run.
-struct Served(servers::Postgres);
+/// A PostgreSQL server that counts its statements.
+struct CountingServer(servers::Postgres);
 
-impl Served {
+impl CountingServer {
     fn start() -> Option<Self> {
         let server = servers::Postgres::builder().setting("shared_preload_libraries", "pg_stat_statements");
         let server = server.start_or_skip()?;
@@ -144,9 +152,9 @@ impl Served {
         Some(Self(server))
     }
 
-    fn taken(&self) -> f64 {
-        let taken = "SELECT sum(calls) FROM pg_stat_statements; SELECT pg_stat_statements_reset()";
-        self.0.psql("postgres", taken).unwrap().lines().next().unwrap().parse().unwrap()
+    fn take_count(&self) -> f64 {
+        let take_count = "SELECT sum(calls) FROM pg_stat_statements; SELECT pg_stat_statements_reset()";
+        self.0.psql("postgres", take_count).unwrap().lines().next().unwrap().parse().unwrap()
     }
 }
 
@@ -160,7 +168,7 @@ async fn credit(ping: Ping, tx: &mut postgres::Tx, handled: &Log<Ping>) -> Outco
 #[tokio::test]
 async fn a_message_costs_postgresql_as_many_statements_as_before() {
     let _alone = COUNTING.lock().await;
-    let Some(server) = Served::start() else { return };
+    let Some(server) = CountingServer::start() else { return };
     let store = postgres::Postgres::connect(&server.0.create_database("bank").unwrap()).await.unwrap();
     store.migrate().await.unwrap();
     store.execute("CREATE TABLE account (name text PRIMARY KEY, balance int NOT NULL)").await;
@@ -174,35 +182,23 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
         tx.commit().await.unwrap();
     };
     open(0).await;
-    server.taken();
+    server.take_count();
     for n in 1..=100 {
         open(n).await;
     }
-    let published = server.taken() / 100.0;
+    let published = server.take_count() / 100.0;
 
     let (log, asker, handled) = (log().await, Sqlite::fresh("asker").await.unwrap(), Log::default());
     let runtime = Runtime::new()
         .with(Service::new("asker", asker.clone(), log.clone()).emits::<Ping>())
         .with(Service::new("bank", store, log).without_relay().on(with(handled.clone(), credit)));
     let running = start(runtime).await;
-    // each partition is taken into custody once
-    ask(&asker, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
-    handled.until(|all: &[Ping]| all.len() == 100).await;
-    server.taken();
-    for n in 0..100 {
-        ask(&asker, [ping(&format!("k{n}"), n)]).await;
-        handled.until(|all| all.len() == 101 + n as usize).await;
-    }
-    let alone = server.taken() / 100.0;
-    let since = Region::new(ALLOCATOR);
-    ask(&asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
-    handled.until(|all| all.len() == 2_200).await;
-    let (allocated, together) = (allocations(&since), server.taken() / 2_000.0);
+    let cost = measure(&asker, &handled, || server.take_count()).await;
     running.stop().await;
     as_expected("to publish an event", published, PUBLISHED);
-    as_expected("to handle a message", alone, HANDLED);
-    as_expected("to handle each of many messages", together, HANDLED_TOGETHER);
-    allocated_as_expected(allocated, ALLOCATED_HANDLED);
+    as_expected("to handle a message", cost.alone, HANDLED);
+    as_expected("to handle each of many messages", cost.together, HANDLED_TOGETHER);
+    allocated_as_expected(cost.allocations, ALLOCATED_HANDLED);
 }
 
 impl Command for Ping {
@@ -210,7 +206,7 @@ impl Command for Ping {
     type Refused = Never;
 }
 
-async fn obey(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>) -> Outcome<Answer<Ping>> {
+async fn handle_command(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>) -> Outcome<Answer<Ping>> {
     handled.add(());
     Ok(Ok(Pong { key, n }))
 }
@@ -218,7 +214,7 @@ async fn obey(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>
 #[tokio::test]
 async fn steps_of_many_sagas_share_their_statements() {
     let _alone = COUNTING.lock().await;
-    let Some(server) = Served::start() else { return };
+    let Some(server) = CountingServer::start() else { return };
     let store = postgres::Postgres::connect(&server.0.create_database("shop").unwrap()).await.unwrap();
     store.migrate().await.unwrap();
     let ask = |name| step(name, |n: &i64| ping(&format!("k{n}"), *n)).within(LONG * 60).nothing_to_undo();
@@ -228,10 +224,11 @@ async fn steps_of_many_sagas_share_their_statements() {
         sagas.start(&mut tx, "two", Uuid::now_v7(), &n).await.unwrap();
     }
     tx.commit().await.unwrap();
-    server.taken();
+    server.take_count();
     let handled = Log::default();
-    let shop = Service::new("shop", store.clone(), log().await).sagas(sagas).command(with(handled.clone(), obey));
-    let running = start(Runtime::new().with(shop)).await;
+    let shop =
+        Service::new("shop", store.clone(), log().await).sagas(sagas).command(with(handled.clone(), handle_command));
+    let running = serve(shop).await;
     handled.until(|all| all.len() >= 2_000).await;
     store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'completed'", 1_000).await;
     running.stop().await;

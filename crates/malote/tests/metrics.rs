@@ -1,21 +1,16 @@
 //! The table of metrics holds for what is recorded, rendered, documented, alarmed on and drawn.
 #![allow(missing_docs)]
 
+#[path = "common/pages.rs"]
+mod pages;
+
 use malote::telemetry::metrics::{ALL, Kind, Metric, find, install};
 use malote_testkit::servers::promtool;
+use pages::{assert_page, read, root, rust_files};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
-    path::{Path, PathBuf},
 };
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
-
-fn read(path: &str) -> String {
-    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
 
 /// Words of letters, digits and what `also` names that begin so.
 fn words<'t>(text: &'t str, start: &str, also: &str) -> BTreeSet<&'t str> {
@@ -25,21 +20,9 @@ fn words<'t>(text: &'t str, start: &str, also: &str) -> BTreeSet<&'t str> {
 
 /// The sources of the library's crates, without the table itself.
 fn sources() -> String {
-    fn add(folder: &Path, text: &mut String) {
-        for entry in fs::read_dir(folder).expect("a folder") {
-            let path = entry.expect("an entry").path();
-            if path.is_dir() {
-                add(&path, text);
-            } else if path.extension().is_some_and(|end| end == "rs") && !path.ends_with("metrics/table.rs") {
-                text.push_str(&fs::read_to_string(&path).expect("a source"));
-            }
-        }
-    }
-    let mut text = String::new();
-    for name in ["malote", "malote-core", "malote-sqlite", "malote-postgres", "malote-kafka"] {
-        add(&root().join("crates").join(name).join("src"), &mut text);
-    }
-    text
+    let crates = ["malote", "malote-core", "malote-sqlite", "malote-postgres", "malote-kafka"];
+    let files = crates.iter().flat_map(|name| rust_files(&root().join("crates").join(name).join("src")));
+    files.filter(|path| !path.ends_with("metrics/table.rs")).map(|path| fs::read_to_string(path).unwrap()).collect()
 }
 
 #[test]
@@ -119,12 +102,7 @@ fn the_page_shows_the_table() {
         let (kind, labels) = (metric.kind.name(), labels.join(", "));
         table.push_str(&format!("| `{name}` | {otlp} | {kind} | {labels} | {} |\n", metric.help));
     }
-    let expected = format!("{before}{begin}{table}\n{end}{after}");
-    if std::env::var("MALOTE_WRITE_DOCS").is_ok_and(|write| write == "1") {
-        fs::write(root().join(path), &expected).expect("can be written");
-    } else {
-        assert!(page == expected, "{path} is not as the table: run this test with MALOTE_WRITE_DOCS=1");
-    }
+    assert_page(path, &format!("{before}{begin}{table}\n{end}{after}"));
 }
 
 /// The names under which Prometheus keeps what the table holds.

@@ -9,7 +9,7 @@ use malote::{
     sqlite::{Embedded, Sqlite, Tx},
 };
 use serde::{Deserialize, Serialize};
-use std::{fs, path::Path, sync::Arc};
+use std::{fs, sync::Arc};
 
 #[derive(Serialize, Deserialize)]
 pub struct PaymentApproved {
@@ -70,23 +70,12 @@ fn the_readme_shows_what_is_compiled_here() {
     pages::show("README.md", include_str!("readme.rs"), &["README"]);
 }
 
-/// All Rust sources in a folder.
-fn sources(folder: &Path) -> String {
-    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("readable").path());
-    let read = |path: std::path::PathBuf| match path.is_dir() {
-        true => sources(&path),
-        false if path.extension().is_some_and(|extension| extension == "rs") => fs::read_to_string(path).expect("text"),
-        false => String::new(),
-    };
-    entries.map(read).collect()
-}
-
 #[test]
 fn the_guarantees_name_tests_that_exist() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let page = fs::read_to_string(root.join("docs/guarantees.md")).expect("readable");
+    let page = pages::read("docs/guarantees.md");
     let (_, table) = page.split_once("\n## Tests\n").expect("the table");
-    let code = sources(&root.join("crates")) + &sources(&root.join("examples"));
+    let files = ["crates", "examples"].iter().flat_map(|folder| pages::rust_files(&pages::root().join(folder)));
+    let code: String = files.map(|path| fs::read_to_string(path).expect("text")).collect();
     let tests: Vec<_> = table.split('`').skip(1).step_by(2).filter(|word| !word.contains(' ')).collect();
     assert!(tests.len() > 9, "{tests:?}");
     let gone: Vec<_> = tests.iter().filter(|name| !code.contains(&format!("fn {name}"))).collect();

@@ -1,4 +1,4 @@
-//! Tasks that die, stand still or lose their lease, and what is told of it.
+//! Tasks that panic, hang or lose their lease, and how metrics and readiness show it.
 #![allow(missing_docs)]
 
 mod common;
@@ -17,7 +17,6 @@ use std::{
     },
     time::Duration,
 };
-use tokio::sync::oneshot;
 
 on_each_store!(
     ac_015_a_relay_that_panics_once_goes_on_and_is_counted,
@@ -35,7 +34,7 @@ fn asker<S: TestStore>(what: &str, store: &S, transport: Arc<dyn Transport>) -> 
 }
 
 /// The sum of a metric over all its series that have this text in their labels.
-fn told(metric: &str, label: &str) -> f64 {
+fn metric_sum(metric: &str, label: &str) -> f64 {
     let text = install().expect("a recorder").render();
     let lines = text.lines().filter(|line| line.starts_with(&format!("{metric}{{")) && line.contains(label));
     lines.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
@@ -53,24 +52,21 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     install().expect("a recorder");
     let service = asker("silent", &store, log().await).without_relay();
     let name = format!("service=\"{}\"", service.flow().name);
-    let runtime = Runtime::new().with(service).stalled_after(Duration::from_secs(2));
-    let health = runtime.health();
-    let running = start(runtime).await;
+    let running = start(Runtime::new().with(service).stalled_after(Duration::from_secs(2))).await;
     proxy.set_delay(Duration::from_secs(3600));
-    eventually("it is not ready", || !health.is_ready()).await;
+    eventually("it is not ready", || !running.health.is_ready()).await;
     eventually("its tasks were started again a few times", || {
-        assert!(!health.is_ready(), "{:?}", health.parts());
-        told("malote_task_restarts_total", &name) >= 6.0
+        assert!(!running.health.is_ready(), "{:?}", running.health.parts());
+        metric_sum("malote_task_restarts_total", &name) >= 6.0
     })
     .await;
     proxy.set_delay(Duration::ZERO);
     proxy.cut();
-    eventually("it is ready again", || health.is_ready()).await;
+    eventually("it is ready again", || running.health.is_ready()).await;
     running.stop().await;
 }
 
-async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(store: S) {
     install().expect("a recorder");
     let sent = Arc::new(AtomicUsize::new(0));
     let count = sent.clone();
@@ -80,49 +76,43 @@ async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>() 
     });
     let service = asker("once", &store, Arc::new(transport));
     let name = service.flow().name.clone();
-    let running = start(Runtime::new().with(service)).await;
+    let running = serve(service).await;
     ask(&store, (0..10).map(|n| ping("k", n))).await;
     let published = format!("service=\"{name}\"");
-    eventually("all is published", || told("malote_published_total", &published) >= 10.0).await;
+    eventually("all is published", || metric_sum("malote_published_total", &published) >= 10.0).await;
     running.stop().await;
-    assert_eq!(told("malote_task_restarts_total", &published), 1.0);
-    assert_eq!(told("malote_relay_leader", &published), 0.0);
+    assert_eq!(metric_sum("malote_task_restarts_total", &published), 1.0);
+    assert_eq!(metric_sum("malote_relay_leader", &published), 0.0);
 }
 
-async fn ac_015_a_relay_that_always_panics_is_not_ready<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn ac_015_a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) {
     install().expect("a recorder");
     let transport = Faulty::new(log().await, |_| panic!("each time"));
     let service = asker("always", &store, Arc::new(transport));
     let label = format!("service=\"{}\"", service.flow().name);
-    let runtime = Runtime::new().with(service);
-    let health = runtime.health();
-    let (stop, stopped) = oneshot::channel::<()>();
-    let running = tokio::spawn(runtime.run_until(stopped));
+    let running = Running::spawn(Runtime::new().with(service));
     ask(&store, [ping("k", 1)]).await;
-    let restarts = || told("malote_task_restarts_total", &label);
+    let restarts = || metric_sum("malote_task_restarts_total", &label);
     eventually("it panics", || restarts() >= 1.0).await;
     eventually("it panicked often", || {
-        assert!(!health.is_ready(), "after {} restarts", restarts());
+        assert!(!running.health.is_ready(), "after {} restarts", restarts());
         restarts() >= 8.0
     })
     .await;
-    drop(stop);
-    running.await.unwrap().unwrap();
+    running.stop().await;
 }
 
-async fn a_relay_that_was_fenced_moves_no_cursor_and_is_counted<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn a_relay_that_was_fenced_moves_no_cursor_and_is_counted<S: TestStore>(store: S) {
     install().expect("a recorder");
     let service = asker("fenced", &store, log().await).lease(Duration::from_secs(2));
     let name = service.flow().name.clone();
-    let running = start(Runtime::new().with(service)).await;
+    let running = serve(service).await;
     ask(&store, [ping("k", 1)]).await;
     store.until_count(&format!("select count(*) from malote.relay where name = '{name}' and high = 1"), 1).await;
     // another one takes over, which has seen more, and does not end
     store.execute(&format!("update malote.relay set epoch = epoch + 5, high = 100 where name = '{name}'")).await;
     let label = format!("service=\"{name}\"");
-    eventually("it notices", || told("malote_fenced_total", &label) >= 1.0).await;
+    eventually("it notices", || metric_sum("malote_fenced_total", &label) >= 1.0).await;
     running.stop().await;
     let moved = format!("select count(*) from malote.relay where name = '{name}' and high = 100 and epoch >= 6");
     assert_eq!(store.count(&moved).await, 1);

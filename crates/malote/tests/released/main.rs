@@ -8,8 +8,8 @@
 #[path = "../common/mod.rs"]
 mod common;
 
-mod beside;
 mod open;
+mod rolling_upgrade;
 mod service;
 #[expect(deprecated, reason = "it also compiles against the released versions")]
 mod write;

@@ -21,7 +21,7 @@ pub fn released(version: &str, name: &str) -> String {
 
 /// A SQLite file from its text; its path.
 pub async fn file(name: &str, text: String) -> String {
-    let path = folder().join(name).to_str().unwrap().to_owned();
+    let path = temp_path(name);
     let mut connection = SqliteConnection::connect(&format!("sqlite:{path}?mode=rwc")).await.unwrap();
     sqlx::raw_sql(AssertSqlSafe(text)).execute(&mut connection).await.unwrap();
     connection.close().await.unwrap();

@@ -1,24 +1,33 @@
-//! What rows of somebody else's table do to each other, and what people see of those that cannot be sent.
+//! Adopted outbox tables: a row that cannot be sent holds up no other, and operators can see it.
 
 use crate::common::*;
 use malote::{
-    ClaimRelay, Envelope, Runtime, State, Transport,
-    inspect::{Act, Filter, Inspect, Redrive},
+    ClaimRelay, Envelope, Runtime, Transport,
+    inspect::{Filter, Inspect},
     postgres::{Adopted, Layout, Postgres},
 };
+use malote_testkit::conformance::messages::{AT_ONCE, act};
 use malote_testkit::faults::{Fate, Faulty};
 use std::sync::{
     Arc,
     atomic::{AtomicBool, Ordering::Relaxed},
 };
 
-/// A table as many have it, with nothing that keeps a row from being bad.
-const TABLE: &str =
-    "CREATE TABLE {table} (id bigint PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text,
-        payload jsonb, created_at timestamptz DEFAULT clock_timestamp(), published_at timestamptz)";
+on_postgres!(
+    without_malotes_tables_a_bad_row_is_left_alone,
+    a_row_that_cannot_be_read_holds_up_no_other,
+    a_refused_row_is_a_dead_letter_until_a_person_has_decided,
+    a_topic_that_takes_nothing_holds_up_no_other,
+    a_producer_lives_as_long_as_its_relay,
+    rows_of_two_tables_with_the_same_ids_are_different_events,
+    rows_that_stay_in_their_table_are_told,
+);
 
-async fn table(db: &Postgres, name: &str) {
-    db.execute(&TABLE.replace("{table}", name)).await;
+/// A typical outbox table, with no constraint that keeps a row from being bad.
+async fn create_table(db: &Postgres, name: &str) {
+    let columns = "id bigint PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload jsonb,
+        created_at timestamptz DEFAULT clock_timestamp(), published_at timestamptz";
+    db.execute(&format!("CREATE TABLE {name} ({columns})")).await;
 }
 
 /// Rows `from` to `to`, all good.
@@ -30,7 +39,7 @@ async fn insert(db: &Postgres, table: &str, from: i64, to: i64) {
     .await;
 }
 
-const LEFT: &str = "SELECT count(*) FROM outbox WHERE published_at IS NULL";
+const UNPUBLISHED: &str = "SELECT count(*) FROM outbox WHERE published_at IS NULL";
 
 /// A log in front of which `decide` says what becomes of each envelope; what passes is noted.
 async fn transport(decide: impl Fn(&Envelope) -> Fate + Send + Sync + 'static) -> (Faulty, Log<Envelope>) {
@@ -49,203 +58,156 @@ async fn transport(decide: impl Fn(&Envelope) -> Fate + Send + Sync + 'static) -
     (transport, sent)
 }
 
-async fn relaying(db: &Postgres, layout: Layout, transport: &Faulty) -> Running {
+async fn start_relay(db: &Postgres, layout: Layout, transport: &Faulty) -> Running {
     let relay = ClaimRelay::new(Adopted::open(db, layout).await.unwrap(), Arc::new(transport.clone()));
-    Running::of(|stopped| relay.batch(10).run_until(stopped))
-}
-
-fn act() -> Act {
-    Act { actor: "test".into(), reason: "test".into() }
+    Running::task(|stopped| relay.batch(10).run_until(stopped))
 }
 
 /// Each is bad in another way, and older than the good ones.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_row_that_cannot_be_read_holds_up_no_other() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("bad_rows").await else { return };
-        table(&db, "outbox").await;
-        for (id, column, value) in [
-            (1, "event_type", "NULL"),
-            (2, "event_type", "'not a topic'"),
-            (3, "event_type", "' '"),
-            (4, "payload", "to_jsonb(repeat('x', 1000001))"),
-            (5, "payload", "to_jsonb(repeat('x', 5000000))"),
-        ] {
-            insert(&db, "outbox", id, id).await;
-            db.execute(&format!("UPDATE outbox SET {column} = {value} WHERE id = {id}")).await;
-        }
-        // what is only lacking does not decide over the event
-        insert(&db, "outbox", 11, 14).await;
-        db.execute("UPDATE outbox SET aggregate_id = NULL WHERE id = 11").await;
-        db.execute("UPDATE outbox SET created_at = NULL WHERE id = 12").await;
-        db.execute("UPDATE outbox SET created_at = 'infinity' WHERE id = 13").await;
-        db.execute("UPDATE outbox SET payload = NULL WHERE id = 14").await;
-        insert(&db, "outbox", 101, 130).await;
-        let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        sent.until(|all| all.len() == 34).await;
-        db.until_count(LEFT, 5).await;
-        db.until_count("SELECT count(*) FROM malote.dead", 5).await;
-        relay.stop().await;
-        let letters = db.dead(&Filter::default(), 10).await.unwrap();
-        let told: Vec<_> = letters.iter().map(|letter| (letter.by.as_str(), letter.what.as_str())).collect();
-        assert_eq!(told, ["row 1", "row 2", "row 3", "row 4", "row 5"].map(|row| ("relay public.outbox", row)));
-        assert!(letters[0].reason.contains("event_type"), "{}", letters[0].reason);
-        assert!(letters.iter().all(|letter| !letter.reason.contains("xx")));
-    })
-    .await;
+async fn a_row_that_cannot_be_read_holds_up_no_other(db: Postgres) {
+    create_table(&db, "outbox").await;
+    for (id, column, value) in [
+        (1, "event_type", "NULL"),
+        (2, "event_type", "'not a topic'"),
+        (3, "event_type", "' '"),
+        (4, "payload", "to_jsonb(repeat('x', 1000001))"),
+        (5, "payload", "to_jsonb(repeat('x', 5000000))"),
+    ] {
+        insert(&db, "outbox", id, id).await;
+        db.execute(&format!("UPDATE outbox SET {column} = {value} WHERE id = {id}")).await;
+    }
+    // what is only lacking does not decide over the event
+    insert(&db, "outbox", 11, 14).await;
+    db.execute("UPDATE outbox SET aggregate_id = NULL WHERE id = 11").await;
+    db.execute("UPDATE outbox SET created_at = NULL WHERE id = 12").await;
+    db.execute("UPDATE outbox SET created_at = 'infinity' WHERE id = 13").await;
+    db.execute("UPDATE outbox SET payload = NULL WHERE id = 14").await;
+    insert(&db, "outbox", 101, 130).await;
+    let (transport, sent) = transport(|_| Fate::Pass).await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    sent.until(|all| all.len() == 34).await;
+    db.until_count(UNPUBLISHED, 5).await;
+    db.until_count("SELECT count(*) FROM malote.dead", 5).await;
+    relay.stop().await;
+    let letters = db.dead(&Filter::default(), 10).await.unwrap();
+    let found: Vec<_> = letters.iter().map(|letter| (letter.by.as_str(), letter.what.as_str())).collect();
+    assert_eq!(found, ["row 1", "row 2", "row 3", "row 4", "row 5"].map(|row| ("relay public.outbox", row)));
+    assert!(letters[0].reason.contains("event_type"), "{}", letters[0].reason);
+    assert!(letters.iter().all(|letter| !letter.reason.contains("xx")));
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_refused_row_is_a_dead_letter_until_a_person_has_decided() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("refused_row").await else { return };
-        table(&db, "outbox").await;
-        insert(&db, "outbox", 1, 20).await;
-        let (takes, refusing) = (Arc::new(AtomicBool::new(false)), [3, 7]);
-        let now = takes.clone();
-        let (transport, sent) = transport(move |envelope| {
-            let n = serde_json::from_slice::<serde_json::Value>(&envelope.payload).unwrap()["n"].as_i64().unwrap();
-            if refusing.contains(&n) && !now.load(Relaxed) {
-                Fate::Refuse("too large for the topic".into())
-            } else {
-                Fate::Pass
-            }
-        })
-        .await;
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        db.until_count("SELECT count(*) FROM malote.dead", 2).await;
-        sent.until(|all| all.len() == 18).await;
-        let letters = db.dead(&Filter::default(), 10).await.unwrap();
-        assert_eq!(letters[0].kind.as_deref(), Some("order.placed.v1"));
-        assert_eq!((letters[0].key.as_deref(), letters[0].reason.as_str()), (Some("o3"), "too large for the topic"));
-        // a relay that is started again leaves them alone
-        relay.stop().await;
-        takes.store(true, Relaxed);
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        insert(&db, "outbox", 21, 21).await;
-        sent.until(|all| all.len() == 19).await;
-        db.until_count(LEFT, 2).await;
-
-        let of = |id| Filter { ids: Some(vec![id]), ..Filter::default() };
-        let discarded = db.discard(&act(), &of(letters[1].id), false).await.unwrap();
-        let redriven = db
-            .redrive(&act(), &of(letters[0].id), Redrive { dry: false, per_second: 0, although_newer: false })
-            .await
-            .unwrap();
-        assert_eq!((discarded.done, redriven.done), (1, 1));
-        let all = sent.until(|all| all.len() == 20).await;
-        assert_eq!(all[19].payload, r#"{"n": 3}"#);
-        insert(&db, "outbox", 22, 22).await;
-        sent.until(|all| all.len() == 21).await;
-        relay.stop().await;
-        assert_eq!((db.count(LEFT).await, db.count("SELECT count(*) FROM malote.outbox").await), (1, 0));
-        assert_eq!(db.count("SELECT count(*) FROM malote.dead").await, 0);
+async fn a_refused_row_is_a_dead_letter_until_a_person_has_decided(db: Postgres) {
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 20).await;
+    let accepts = Arc::new(AtomicBool::new(false));
+    let is_accepting = accepts.clone();
+    let (transport, sent) = transport(move |envelope| {
+        let n = serde_json::from_slice::<serde_json::Value>(&envelope.payload).unwrap()["n"].as_i64().unwrap();
+        match n {
+            3 | 7 if !is_accepting.load(Relaxed) => Fate::Refuse("too large for the topic".into()),
+            _ => Fate::Pass,
+        }
     })
     .await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    db.until_count("SELECT count(*) FROM malote.dead", 2).await;
+    sent.until(|all| all.len() == 18).await;
+    let letters = db.dead(&Filter::default(), 10).await.unwrap();
+    assert_eq!(letters[0].kind.as_deref(), Some("order.placed.v1"));
+    assert_eq!((letters[0].key.as_deref(), letters[0].reason.as_str()), (Some("o3"), "too large for the topic"));
+    // a relay that is started again leaves them alone
+    relay.stop().await;
+    accepts.store(true, Relaxed);
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    insert(&db, "outbox", 21, 21).await;
+    sent.until(|all| all.len() == 19).await;
+    db.until_count(UNPUBLISHED, 2).await;
+    let of = |id| Filter { ids: Some(vec![id]), ..Filter::default() };
+    let discarded = db.discard(&act(), &of(letters[1].id), false).await.unwrap();
+    let redriven = db.redrive(&act(), &of(letters[0].id), AT_ONCE).await.unwrap();
+    assert_eq!((discarded.done, redriven.done), (1, 1));
+    let all = sent.until(|all| all.len() == 20).await;
+    assert_eq!(all[19].payload, r#"{"n": 3}"#);
+    insert(&db, "outbox", 22, 22).await;
+    sent.until(|all| all.len() == 21).await;
+    relay.stop().await;
+    assert_eq!((db.count(UNPUBLISHED).await, db.count("SELECT count(*) FROM malote.outbox").await), (1, 0));
+    assert_eq!(db.count("SELECT count(*) FROM malote.dead").await, 0);
 }
 
 /// As for a service that has nothing of malote but the relay.
-#[tokio::test(flavor = "multi_thread")]
 async fn without_malotes_tables_a_bad_row_is_left_alone() {
-    in_time(async {
-        let Some(url) = malote_testkit::servers::fresh_database("bare") else { return };
-        let db = Postgres::connect(&url).await.unwrap();
-        table(&db, "outbox").await;
-        insert(&db, "outbox", 1, 30).await;
-        db.execute("UPDATE outbox SET event_type = NULL WHERE id = 1").await;
-        let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        sent.until(|all| all.len() == 29).await;
-        relay.stop().await;
-        assert_eq!(db.count(LEFT).await, 1);
-    })
-    .await;
+    let Some(url) = malote_testkit::servers::fresh_database("bare") else { return };
+    let db = Postgres::connect(&url).await.unwrap();
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 30).await;
+    db.execute("UPDATE outbox SET event_type = NULL WHERE id = 1").await;
+    let (transport, sent) = transport(|_| Fate::Pass).await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    sent.until(|all| all.len() == 29).await;
+    relay.stop().await;
+    assert_eq!(db.count(UNPUBLISHED).await, 1);
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_topic_that_takes_nothing_holds_up_no_other() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("topics").await else { return };
-        table(&db, "outbox").await;
-        insert(&db, "outbox", 1, 50).await;
-        db.execute("UPDATE outbox SET event_type = 'order.paid.v1'").await;
-        insert(&db, "outbox", 101, 130).await;
-        let takes = Arc::new(AtomicBool::new(false));
-        let now = takes.clone();
-        let (transport, sent) = transport(move |envelope| match &*envelope.topic {
-            "order.paid.v1" if !now.load(Relaxed) => Fate::Vanish,
-            _ => Fate::Pass,
-        })
-        .await;
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        sent.until(|all| all.len() == 30).await;
-        takes.store(true, Relaxed);
-        let all = sent.until(|all| all.len() == 80).await;
-        relay.stop().await;
-        let paid = all.iter().filter(|envelope| envelope.topic == "order.paid.v1");
-        let paid: Vec<String> = paid.map(|envelope| String::from_utf8_lossy(&envelope.payload).into_owned()).collect();
-        assert_eq!(paid, (1..=50).map(|n| format!(r#"{{"n": {n}}}"#)).collect::<Vec<_>>(), "in order");
+async fn a_topic_that_takes_nothing_holds_up_no_other(db: Postgres) {
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 50).await;
+    db.execute("UPDATE outbox SET event_type = 'order.paid.v1'").await;
+    insert(&db, "outbox", 101, 130).await;
+    let accepts = Arc::new(AtomicBool::new(false));
+    let is_accepting = accepts.clone();
+    let (transport, sent) = transport(move |envelope| match &*envelope.topic {
+        "order.paid.v1" if !is_accepting.load(Relaxed) => Fate::Vanish,
+        _ => Fate::Pass,
     })
     .await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    sent.until(|all| all.len() == 30).await;
+    accepts.store(true, Relaxed);
+    let all = sent.until(|all| all.len() == 80).await;
+    relay.stop().await;
+    let paid = all.iter().filter(|envelope| envelope.topic == "order.paid.v1");
+    let paid: Vec<String> = paid.map(|envelope| String::from_utf8_lossy(&envelope.payload).into_owned()).collect();
+    assert_eq!(paid, (1..=50).map(|n| format!(r#"{{"n": {n}}}"#)).collect::<Vec<_>>(), "in order");
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_producer_lives_as_long_as_its_relay() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("producer").await else { return };
-        table(&db, "outbox").await;
-        insert(&db, "outbox", 1, 200).await;
-        let (transport, sent) = transport(|_| Fate::Pass).await;
-        let relay = relaying(&db, Layout::published_at("outbox"), &transport).await;
-        sent.until(|all| all.len() == 200).await;
-        relay.stop().await;
-        assert_eq!(transport.publishers(), 1, "for 20 batches");
-    })
-    .await;
+async fn a_producer_lives_as_long_as_its_relay(db: Postgres) {
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 200).await;
+    let (transport, sent) = transport(|_| Fate::Pass).await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    sent.until(|all| all.len() == 200).await;
+    relay.stop().await;
+    assert_eq!(transport.publishers(), 1, "for 20 batches");
 }
 
 /// Two tables count their rows from 1, as tables do.
-#[tokio::test(flavor = "multi_thread")]
-async fn rows_of_two_tables_with_the_same_ids_are_different_events() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("two_tables").await else { return };
-        db.execute("CREATE SCHEMA other").await;
-        let (transport, sent) = transport(|_| Fate::Pass).await;
-        let mut relays = Vec::new();
-        for (schema, name) in [("public", "orders"), ("public", "payments"), ("other", "orders")] {
-            let of = format!("{schema}.{name}");
-            table(&db, &of).await;
-            insert(&db, &of, 1, 10).await;
-            let layout = Layout { schema: schema.into(), ..Layout::published_at(name) };
-            relays.push(relaying(&db, layout, &transport).await);
-        }
-        let all = sent.until(|all| all.len() == 30).await;
-        for relay in relays {
-            relay.stop().await;
-        }
-        let named = |of: fn(&Envelope) -> String| all.iter().map(of).collect::<std::collections::BTreeSet<_>>().len();
-        assert_eq!((named(|e| e.source.clone()), named(|e| e.id.to_string())), (3, 30));
-    })
-    .await;
+async fn rows_of_two_tables_with_the_same_ids_are_different_events(db: Postgres) {
+    db.execute("CREATE SCHEMA other").await;
+    let (transport, sent) = transport(|_| Fate::Pass).await;
+    let mut relays = Vec::new();
+    for (schema, name) in [("public", "orders"), ("public", "payments"), ("other", "orders")] {
+        let of = format!("{schema}.{name}");
+        create_table(&db, &of).await;
+        insert(&db, &of, 1, 10).await;
+        let layout = Layout { schema: schema.into(), ..Layout::published_at(name) };
+        relays.push(start_relay(&db, layout, &transport).await);
+    }
+    let all = sent.until(|all| all.len() == 30).await;
+    stop_all(relays).await;
+    let named = |of: fn(&Envelope) -> String| all.iter().map(of).collect::<std::collections::BTreeSet<_>>().len();
+    assert_eq!((named(|e| e.source.clone()), named(|e| e.id.to_string())), (3, 30));
 }
 
 /// As readiness, whoever should have published them.
-#[tokio::test(flavor = "multi_thread")]
-async fn rows_that_stay_in_their_table_are_told() {
-    in_time(async {
-        let Some(db) = Postgres::fresh("staying").await else { return };
-        table(&db, "outbox").await;
-        insert(&db, "outbox", 1, 3).await;
-        db.execute("UPDATE outbox SET created_at = now() - interval '5 minutes'").await;
-        let (transport, _) = transport(|_| Fate::Vanish).await;
-        let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-        let runtime = Runtime::new().with_claim_relay("shop", ClaimRelay::new(source, Arc::new(transport)));
-        let health = runtime.health();
-        let running = Running::spawn(runtime);
-        let told = |state: &State| matches!(state, State::Failing(why) if why.starts_with("3 rows are not published"));
-        eventually("it is told", || health.parts().get("shop outbox").is_some_and(told)).await;
-        running.stop().await;
-    })
-    .await;
+async fn rows_that_stay_in_their_table_are_told(db: Postgres) {
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 3).await;
+    db.execute("UPDATE outbox SET created_at = now() - interval '5 minutes'").await;
+    let (transport, _) = transport(|_| Fate::Vanish).await;
+    let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
+    let relay = ClaimRelay::new(source, Arc::new(transport));
+    let running = Running::spawn(Runtime::new().with_claim_relay("shop", relay));
+    running.until_failing("shop outbox", "3 rows are not published").await;
+    running.stop().await;
 }

@@ -1,7 +1,7 @@
 //! A handler of batches: work for many events at once, with the promises of one for each.
 
 use crate::common::*;
-use malote::{Failure, Outcome, Received, Runtime, Service, Transaction, Transport, retry::Policy, retrying, with};
+use malote::{Failure, Outcome, Received, Runtime, Service, Transaction, retry::Policy, retrying, with};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::HashMap,
@@ -17,10 +17,6 @@ on_each_store!(
     results_that_do_not_fit_are_nobody_elses,
 );
 
-fn asker<S: TestStore>(store: &S, log: &Arc<dyn Transport>) -> Service<S> {
-    Service::new("asker", store.clone(), log.clone()).emits::<Ping>()
-}
-
 /// The sizes of batches, with what is in them.
 type Batches = Log<Vec<(i64, Uuid)>>;
 
@@ -34,8 +30,7 @@ async fn hear_why<T: Transaction>(pong: Received<Pong>, _: &mut T, heard: &Log<(
     Ok(())
 }
 
-async fn each_event_causes_its_own<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("answerer").await) else { return };
+async fn each_event_causes_its_own<S: TestStore>(a: S, b: S) {
     let (log, batches, heard) = (log().await, Batches::default(), Log::default());
     ask(&a, (0..2000).map(|n| ping(&format!("k{}", n % 7), n))).await;
     let runtime = Runtime::new()
@@ -55,19 +50,22 @@ async fn each_event_causes_its_own<S: TestStore>() {
     }
 }
 
+/// As a number of failures: the event is rejected.
+const ALWAYS: u32 = u32::MAX;
+
 /// Which events fail, how often, and how often the handler was asked.
 #[derive(Clone, Default)]
 struct Failing(Arc<Mutex<(HashMap<i64, u32>, u32)>>);
 
-async fn note_all<T: Transaction + Notes>(pings: &[Ping], tx: &mut T, failing: &Failing) -> Outcome {
+async fn note_all<T: RawSql>(pings: &[Ping], tx: &mut T, failing: &Failing) -> Outcome {
     for ping in pings {
-        tx.note(ping.n).await?;
+        tx.run(format!("INSERT INTO note (n) VALUES ({})", ping.n)).await?;
     }
     let mut failing = failing.0.lock().unwrap();
     failing.1 += 1;
     // whoever meets several tells of the first one only
     match pings.iter().find_map(|ping| failing.0.get(&ping.n).map(|left| (ping.n, *left))) {
-        Some((n, u32::MAX)) => Err(Failure::reject(format!("{n} is no number"))),
+        Some((n, ALWAYS)) => Err(Failure::reject(format!("{n} is no number"))),
         Some((n, left)) if left > 0 => {
             failing.0.insert(n, left - u32::from(pings.len() == 1));
             Err(Failure::retry(format!("{n} fails {left} times yet")))
@@ -76,56 +74,32 @@ async fn note_all<T: Transaction + Notes>(pings: &[Ping], tx: &mut T, failing: &
     }
 }
 
-/// A transaction in which a handler can write a number down.
-trait Notes {
-    fn note(&mut self, n: i64) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
-}
-macro_rules! notes {
-    ($($tx:ty),+) => {$(
-        impl Notes for $tx {
-            async fn note(&mut self, n: i64) -> Result<(), sqlx::Error> {
-                sqlx::query("INSERT INTO note (n) VALUES ($1)").bind(n).execute(&mut **self).await.map(drop)
-            }
-        }
-    )+};
-}
-notes!(malote::sqlite::Tx, malote::postgres::Tx);
-
-async fn noting<S: TestStore<Tx: Notes>>(failing: &Failing, pings: Vec<Ping>) -> Option<S> {
-    let (a, b) = (S::fresh("asker").await?, S::fresh("noter").await?);
+/// Handles the pings until each is noted or a dead letter; returns how often the handler ran.
+async fn note_with_failures<S: TestStore>(store: &S, failures: &[(i64, u32)], pings: Vec<Ping>) -> u32 {
     // a number twice breaks the transaction
-    b.execute("CREATE TABLE note (n bigint PRIMARY KEY)").await;
-    let log = log().await;
-    let (all, last) =
-        (pings.len() as i64, failing.0.lock().unwrap().0.values().filter(|left| **left == u32::MAX).count());
-    ask(&a, pings).await;
+    store.execute("CREATE TABLE note (n bigint PRIMARY KEY)").await;
+    let (log, failing) = (log().await, Failing::default());
+    failing.0.lock().unwrap().0.extend(failures.iter().copied());
+    let (all, dead) = (pings.len() as i64, failures.iter().filter(|(_, times)| *times == ALWAYS).count() as i64);
+    deliver(&log, pings).await;
     let policy = Policy::default().backoff(Duration::from_millis(5), Duration::from_millis(20));
-    let noter = Service::new("noter", b.clone(), log.clone())
-        .on_batch(retrying(policy, with(failing.clone(), note_all::<S::Tx>)));
-    let running = start(Runtime::new().with(asker(&a, &log)).with(noter)).await;
-    b.until_count("SELECT count(*) FROM note", all - last as i64).await;
-    b.until_count("SELECT count(*) FROM malote.dead", last as i64).await;
+    let handler = retrying(policy, with(failing.clone(), note_all::<S::Tx>));
+    let running = serve(Service::new("noter", store.clone(), log).on_batch(handler)).await;
+    store.until_count("SELECT count(*) FROM note", all - dead).await;
+    store.until_count("SELECT count(*) FROM malote.dead", dead).await;
     running.stop().await;
-    Some(b)
+    failing.0.lock().unwrap().1
 }
 
-async fn one_that_fails_takes_none_of_the_others_along<S: TestStore<Tx: Notes>>() {
-    let failing = Failing::default();
-    failing.0.lock().unwrap().0.extend([(37, u32::MAX), (512, u32::MAX), (999, u32::MAX)]);
-    let Some(store) = noting::<S>(&failing, (0..1000).map(|n| ping(&format!("k{n}"), n)).collect()).await else {
-        return;
-    };
+async fn one_that_fails_takes_none_of_the_others_along<S: TestStore>(store: S) {
+    let pings = (0..1000).map(|n| ping(&format!("k{n}"), n)).collect();
+    let asked = note_with_failures(&store, &[(37, ALWAYS), (512, ALWAYS), (999, ALWAYS)], pings).await;
     assert_eq!(store.count("SELECT count(*) FROM note WHERE n IN (37, 512, 999)").await, 0);
-    let asked = failing.0.lock().unwrap().1;
     assert!(asked < 150, "asked {asked} times for 1000 events of which 3 fail");
 }
 
-async fn what_failed_for_a_while_is_handled_in_its_order<S: TestStore<Tx: Notes>>() {
-    let failing = Failing::default();
-    failing.0.lock().unwrap().0.extend([(3, 2), (40, 3)]);
-    let Some(store) = noting::<S>(&failing, (0..100).map(|n| ping(&format!("k{}", n % 5), n)).collect()).await else {
-        return;
-    };
+async fn what_failed_for_a_while_is_handled_in_its_order<S: TestStore>(store: S) {
+    note_with_failures(&store, &[(3, 2), (40, 3)], (0..100).map(|n| ping(&format!("k{}", n % 5), n)).collect()).await;
     assert_eq!(store.count("SELECT count(*) FROM malote.inbox WHERE state = 'done'").await, 100);
 }
 
@@ -140,11 +114,10 @@ async fn one_more<T: Transaction>(odd: &[Odd], _: &mut T) -> Outcome<Vec<Pong>> 
     Ok((0..=odd.len()).map(|n| Pong { key: "k".into(), n: n as i64 }).collect())
 }
 
-async fn results_that_do_not_fit_are_nobody_elses<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("answerer").await) else { return };
+async fn results_that_do_not_fit_are_nobody_elses<S: TestStore>(a: S, b: S) {
     let (log, done) = (log().await, Batches::default());
     let odd = (0..3).map(|n| malote::Message::of(&Odd { key: format!("k{n}") }).unwrap());
-    say(&a, odd.chain([malote::Message::of(&ping("k", 1)).unwrap()])).await;
+    publish(&a, odd.chain([malote::Message::of(&ping("k", 1)).unwrap()])).await;
     let answerer = Service::new("answerer", b.clone(), log.clone())
         .on_batch(one_more::<S::Tx>)
         .on_batch(with(done.clone(), answer_all::<S::Tx>))

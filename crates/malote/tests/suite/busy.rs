@@ -1,13 +1,14 @@
-//! A store that many write to.
+//! Batches stay full when other writers keep the store busy.
 
 use crate::common::*;
 use malote::{
-    Failure, Outbox, Outcome, Runtime, Service, Transport,
-    inspect::{Act, Filter, Inspect},
+    Failure, Outbox, Outcome, Service, Transport,
+    inspect::{Filter, Inspect},
     retry::Policy,
     sqlite::{Sqlite, Tx},
     with,
 };
+use malote_testkit::conformance::messages::act;
 use std::{
     sync::{
         Arc,
@@ -48,7 +49,7 @@ impl Work {
         let (log, hour) = (log().await, Duration::from_secs(3600));
         let work = Self { store: store.clone(), before: Log::default(), works: Arc::new(AtomicBool::new(works)) };
         let worker = Service::new("worker", store, log.clone()).on(with(work.clone(), counts));
-        let running = start(Runtime::new().with(worker.retry(Policy::default().backoff(hour, hour)))).await;
+        let running = serve(worker.retry(Policy::default().backoff(hour, hour))).await;
         (work, running, log)
     }
 
@@ -101,9 +102,8 @@ async fn waiting_for_a_turn_has_no_fewer_tried_again_together() {
         deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await;
         work.store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 1", ALL).await;
         work.works.store(true, SeqCst);
-        let act = Act { actor: "ana".into(), reason: "now it works".into() };
         let batches =
-            work.batches(async || drop(work.store.retry_now(&act, &Filter::default(), false).await.unwrap())).await;
+            work.batches(async || drop(work.store.retry_now(&act(), &Filter::default(), false).await.unwrap())).await;
         running.stop().await;
         batches
     })

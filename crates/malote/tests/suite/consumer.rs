@@ -1,26 +1,18 @@
-//! What comes takes effect once, in order, and a bad message is nobody else's trouble.
+//! Each message takes effect once and in order, and a bad one does not affect the others.
 
 use crate::common::*;
 use malote::{
-    Failure, Outcome, Received, Runtime, Service, Transaction, Transport, partition, retry::Policy, sqlite::Embedded,
-    with,
+    Failure, Outcome, Received, Runtime, Service, Transaction, Transport, retry::Policy, sqlite::Embedded, with,
 };
-use malote_core::{
-    Admission, Lane, ToPark,
-    inspect::{Act, Filter},
-    wire,
-};
+use malote_core::{Admission, Lane, ToPark, inspect::Filter, wire};
+use malote_testkit::conformance::messages::act;
 use sqlx::Connection;
-use std::{
-    sync::{Arc, atomic::AtomicI64, atomic::Ordering},
-    time::Duration,
-};
+use std::{sync::Arc, time::Duration};
 use tokio::sync::Semaphore;
 
 on_each_store!(
     a_handler_may_ask_for_the_envelope,
     an_effect_is_called_with_one_key_and_recorded_once,
-    what_was_not_handled_when_it_stopped_comes_again,
     what_was_under_way_when_it_was_cut_off_comes_again,
     a_slow_handler_keeps_no_whole_batch_open,
     quick_ones_that_become_slow_share_no_long_transaction,
@@ -30,30 +22,27 @@ on_each_store!(
     what_was_parked_under_a_blank_key_leaves_nothing_behind,
 );
 
+const DEAD: &str = "select count(*) from malote.dead where \"by\" = 'consumer listener'";
+
 fn quick() -> Policy {
     Policy { attempts: 1000, ..Policy::default() }.backoff(Duration::from_millis(5), Duration::from_millis(50))
 }
 
-fn asker<S: TestStore>(store: &S, log: &Arc<dyn Transport>) -> Service<S> {
-    Service::new("asker", store.clone(), log.clone()).emits::<Ping>()
-}
-
-async fn heed<T: Transaction>(ping: Received<Ping>, _: &mut T, log: &Log<Received<Ping>>) -> Outcome<Pong> {
+async fn answer_received<T: Transaction>(ping: Received<Ping>, _: &mut T, log: &Log<Received<Ping>>) -> Outcome<Pong> {
     log.add(ping.clone());
     Ok(Pong { key: ping.event.key, n: ping.event.n })
 }
 
-async fn overhear<T: Transaction>(pong: Received<Pong>, _: &mut T, log: &Log<Received<Pong>>) -> Outcome {
+async fn note_received<T: Transaction>(pong: Received<Pong>, _: &mut T, log: &Log<Received<Pong>>) -> Outcome {
     log.add(pong);
     Ok(())
 }
 
-async fn a_handler_may_ask_for_the_envelope<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("answerer").await) else { return };
+async fn a_handler_may_ask_for_the_envelope<S: TestStore>(a: S, b: S) {
     let (log, asked, heard) = (log().await, Log::default(), Log::default());
     let runtime = Runtime::new()
-        .with(asker(&a, &log).on(with(heard.clone(), overhear::<S::Tx>)))
-        .with(Service::new("answerer", b, log).on(with(asked.clone(), heed::<S::Tx>)));
+        .with(asker(&a, &log).on(with(heard.clone(), note_received::<S::Tx>)))
+        .with(Service::new("answerer", b, log).on(with(asked.clone(), answer_received::<S::Tx>)));
     assert_eq!(runtime.flow().check(), vec![]);
     let running = start(runtime).await;
     ask(&a, [ping("k", 7)]).await;
@@ -65,13 +54,24 @@ async fn a_handler_may_ask_for_the_envelope<S: TestStore>() {
     assert_eq!(heard.envelope.correlation_id, Some(asked.envelope.id.to_string()));
 }
 
-/// Fails for the first of the key "bad" until told otherwise.
-async fn fragile<T: Transaction>(ping: Ping, _: &mut T, (log, mended): &(Log<Ping>, Arc<AtomicI64>)) -> Outcome {
-    if ping.key == "bad" && ping.n < 2 && mended.load(Ordering::Acquire) == 0 {
-        return Err(Failure::retry("not today"));
+/// Always fails for the key "bad".
+async fn fails_for_bad_key<T: Transaction>(ping: Ping, tx: &mut T, log: &Log<Ping>) -> Outcome {
+    match &*ping.key {
+        "bad" => Err(Failure::retry("not today")),
+        _ => note(ping, tx, log).await,
     }
-    log.add(ping);
-    Ok(())
+}
+
+/// A service that notes what it handles.
+fn listener<S: TestStore>(store: &S, log: &Arc<dyn Transport>, done: &Log<Ping>) -> Service<S> {
+    Service::new("listener", store.clone(), log.clone()).on(with(done.clone(), note::<S::Tx>))
+}
+
+/// A ping as another program sends it: a CloudEvent in structured mode.
+fn structured(id: &str, ping: &Ping) -> malote::Envelope {
+    let data = serde_json::to_string(ping).unwrap();
+    let event = format!(r#"{{"specversion":"1.0","id":"{id}","source":"php","type":"ping.v1","data":{data}}}"#);
+    malote::Envelope { content_type: "application/cloudevents+json".into(), payload: event.into(), ..sealed(ping) }
 }
 
 /// Calls the outside, which fails twice for each event.
@@ -87,8 +87,7 @@ async fn record<T: Transaction>(n: i64, _: &mut T) -> Outcome<Pong> {
     Ok(Pong { key: "k".into(), n })
 }
 
-async fn an_effect_is_called_with_one_key_and_recorded_once<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
+async fn an_effect_is_called_with_one_key_and_recorded_once<S: TestStore>(a: S, b: S) {
     let (log, calls, heard) = (log().await, Log::default(), Log::default());
     let caller =
         Service::new("caller", b, log.clone()).effect(with(calls.clone(), call), record::<S::Tx>).retry(quick());
@@ -104,53 +103,26 @@ async fn an_effect_is_called_with_one_key_and_recorded_once<S: TestStore>() {
     }
 }
 
-async fn what_was_not_handled_when_it_stopped_comes_again<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("fragile").await) else { return };
-    let (log, done, mended) = (log().await, Log::default(), Arc::new(AtomicI64::new(0)));
-    let runtime = || {
-        let handler = with((done.clone(), mended.clone()), fragile::<S::Tx>);
-        let fragile = Service::new("fragile", b.clone(), log.clone()).on(handler).retry(quick());
-        Runtime::new().with(asker(&a, &log)).with(fragile)
-    };
-    let running = start(runtime()).await;
-    let beside =
-        (0..).map(|n| format!("good{n}")).find(|k| partition::of_key(k.as_bytes(), 4) == partition::of_key(b"bad", 4));
-    ask(&a, [ping("bad", 1), ping(&beside.unwrap(), 2)]).await;
-    done.until(|all| all.len() == 1).await;
-    running.stop().await;
-    mended.store(1, Ordering::Release);
-    let running = start(runtime()).await;
-    let all = done.until(|all| all.len() == 2).await;
-    running.stop().await;
-    assert_eq!(all.iter().map(|p| p.n).collect::<Vec<_>>(), [2, 1]);
-}
-
-/// Begins, and comes to no end while it is held.
-async fn begins<T: Transaction>(ping: Ping, _: &mut T, (begun, held): &(Log<Ping>, Arc<AtomicI64>)) -> Outcome {
+/// Never returns from its first run.
+async fn hangs_once<T: Transaction>(ping: Ping, _: &mut T, begun: &Log<Ping>) -> Outcome {
     begun.add(ping);
-    match held.load(Ordering::Acquire) {
-        0 => Ok(()),
-        _ => std::future::pending().await,
+    if begun.all().len() == 1 {
+        std::future::pending::<()>().await;
     }
+    Ok(())
 }
 
-async fn what_was_under_way_when_it_was_cut_off_comes_again<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("slow").await) else { return };
-    let (log, begun, held) = (log().await, Log::default(), Arc::new(AtomicI64::new(1)));
-    let runtime = || {
-        let slow = Service::new("slow", b.clone(), log.clone())
-            .on(with((begun.clone(), held.clone()), begins::<S::Tx>))
-            .retry(quick());
-        Runtime::new().grace(Duration::from_millis(100)).with(asker(&a, &log)).with(slow)
-    };
-    let running = start(runtime()).await;
-    ask(&a, [ping("k", 1)]).await;
-    begun.until(|all| all.len() == 1).await;
-    running.stop().await;
-    held.store(0, Ordering::Release);
-    let running = start(runtime()).await;
-    begun.until(|all| all.len() == 2).await;
-    running.stop().await;
+async fn what_was_under_way_when_it_was_cut_off_comes_again<S: TestStore>(store: S) {
+    let (log, begun) = (log().await, Log::default());
+    for runs in 1..=2 {
+        let slow = Service::new("slow", store.clone(), log.clone()).on(with(begun.clone(), hangs_once::<S::Tx>));
+        let running = start(Runtime::new().grace(Duration::from_millis(100)).with(slow.retry(quick()))).await;
+        if runs == 1 {
+            deliver(&log, [ping("k", 1)]).await;
+        }
+        begun.until(|all| all.len() == runs).await;
+        running.stop().await;
+    }
 }
 
 /// Halts at the tenth until it may go on.
@@ -162,12 +134,11 @@ async fn halts<T: Transaction>(ping: Ping, _: &mut T, (begun, go): &(Log<Ping>, 
     Ok(())
 }
 
-async fn a_slow_handler_keeps_no_whole_batch_open<S: TestStore>() {
-    let Some(b) = S::fresh("slow").await else { return };
+async fn a_slow_handler_keeps_no_whole_batch_open<S: TestStore>(b: S) {
     let (log, begun, go) = (log().await, Log::default(), Arc::new(Semaphore::new(0)));
     deliver(&log, (1..=20).map(|n| ping("k", n))).await;
     let slow = Service::new("slow", b.clone(), log).on(with((begun.clone(), go.clone()), halts::<S::Tx>));
-    let running = start(Runtime::new().with(slow)).await;
+    let running = serve(slow).await;
     begun.until(|all| all.len() == 10).await;
     let done = "select count(*) from malote.inbox where state = 'done'";
     assert_eq!(b.count(done).await, 8, "what came first is through");
@@ -185,74 +156,49 @@ async fn slows_down<T: Transaction>(ping: Ping, _: &mut T, begun: &Log<i64>) -> 
     Ok(())
 }
 
-async fn quick_ones_that_become_slow_share_no_long_transaction<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("worker").await) else { return };
+async fn quick_ones_that_become_slow_share_no_long_transaction<S: TestStore>(a: S, b: S) {
     let (log, begun) = (log().await, Log::default());
     let worker = Service::new("worker", b.clone(), log.clone()).on(with(begun.clone(), slows_down::<S::Tx>));
     let running = start(Runtime::new().with(asker(&a, &log)).with(worker)).await;
     ask(&a, (0..1000).map(|n| ping("k", n))).await;
     b.until_count("select count(*) from malote.inbox where state = 'done'", 1000).await;
     ask(&a, (1000..1200).map(|n| ping("k", n))).await;
-    let committed = async {
-        while b.count("select count(*) from malote.inbox where state = 'done'").await == 1000 {
-            tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
-        }
-    };
-    committed.await;
+    wait_for(|| b.count("select count(*) from malote.inbox where state = 'done'"), |done| *done > 1000).await;
     // the rest of a batch may have come apart
     let slow = begun.all().into_iter().filter(|n| *n >= 1000).max().unwrap() - 1000;
     running.stop().await;
     assert!(slow < 100, "{slow} of them shared a transaction");
 }
 
-async fn records_that_are_no_events_are_set_aside<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("listener").await) else { return };
+async fn records_that_are_no_events_are_set_aside<S: TestStore>(store: S) {
     let (log, done) = (log().await, Log::default());
-    let listener = Service::new("listener", b.clone(), log.clone()).on(with(done.clone(), answer::<S::Tx>));
-    let running = start(Runtime::new().with(asker(&a, &log)).with(listener.terminal::<Pong>())).await;
-    let mut publisher = log.publisher().await.unwrap();
-    // a source of nothing but a NUL, no source at all, and bytes that are no JSON
-    let mut strange = [0, 1, 2].map(|n| sealed(&ping("k", n)));
-    strange[0].source = String::new();
-    strange[1].kind = String::new();
-    strange[2].payload = vec![0xff, 0, 0xfe].into();
-    publisher.send(strange.into()).await.unwrap().await;
-    ask(&a, [ping("k", 9)]).await;
+    let running = serve(listener(&store, &log, &done)).await;
+    // no source, no type, bytes that are no JSON, and then a good one
+    let mut records = [0, 1, 2, 9].map(|n| sealed(&ping("k", n)));
+    records[0].source = String::new();
+    records[1].kind = String::new();
+    records[2].payload = vec![0xff, 0, 0xfe].into();
+    deliver_envelopes(&log, records).await;
+    store.until_count(DEAD, 3).await;
     done.until(|all| all.iter().any(|p| p.n == 9)).await;
     running.stop().await;
-    assert_eq!(done.all().len(), 1);
-    assert_eq!(b.count("select count(*) from malote.dead where \"by\" = 'consumer listener'").await, 3);
+    assert_eq!(done.all(), [ping("k", 9)]);
 }
 
 /// One identity for all of them would have the first handled, and the others gone without a trace.
-async fn events_with_a_blank_id_are_a_dead_letter_each<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("listener").await) else { return };
+async fn events_with_a_blank_id_are_a_dead_letter_each<S: TestStore>(store: S) {
     let (log, done) = (log().await, Log::default());
-    let listener = Service::new("listener", b.clone(), log.clone()).on(with(done.clone(), answer::<S::Tx>));
-    let running = start(Runtime::new().with(asker(&a, &log)).with(listener.terminal::<Pong>())).await;
-    let mut foreign = Vec::new();
-    for n in 0..25 {
-        let said = ping("k", n);
-        let data = serde_json::to_string(&said).unwrap();
-        let blank = ["", " ", "\\t"][n as usize % 3];
-        let whole = format!(r#"{{"specversion":"1.0","id":"{blank}","source":"php","type":"ping.v1","data":{data}}}"#);
-        foreign.push(malote::Envelope {
-            content_type: "application/cloudevents+json".into(),
-            payload: whole.into(),
-            ..sealed(&said)
-        });
-    }
-    log.publisher().await.unwrap().send(foreign).await.unwrap().await;
-    b.until_count("select count(*) from malote.dead where \"by\" = 'consumer listener'", 25).await;
+    let running = serve(listener(&store, &log, &done)).await;
+    deliver_envelopes(&log, (0..25).map(|n| structured(["", " ", "\\t"][n as usize % 3], &ping("k", n)))).await;
+    store.until_count(DEAD, 25).await;
     running.stop().await;
     assert_eq!(done.all(), []);
 }
 
 /// As the first release did it. Today such an event has a key to itself.
-async fn what_was_parked_under_a_blank_key_leaves_nothing_behind<S: TestStore>() {
-    let Some(b) = S::fresh("listener").await else { return };
+async fn what_was_parked_under_a_blank_key_leaves_nothing_behind<S: TestStore>(b: S) {
     let (log, done) = (log().await, Log::default());
-    let listener = Service::new("listener", b.clone(), log).on(with(done.clone(), answer::<S::Tx>));
+    let listener = listener(&b, &log, &done);
     let mut letters = Vec::new();
     for payload in ["no ping", r#"{"key":"k","n":1}"#] {
         let envelope = malote::Envelope { payload: payload.into(), ..sealed(&ping("k", 1)) };
@@ -275,41 +221,27 @@ async fn what_was_parked_under_a_blank_key_leaves_nothing_behind<S: TestStore>()
     b.park(&mut tx, "listener", &letters).await.unwrap();
     tx.commit().await.unwrap();
 
-    let running = start(Runtime::new().with(listener.terminal::<Pong>())).await;
+    let running = serve(listener).await;
     done.until(|all| !all.is_empty()).await;
     b.until_count("select count(*) from malote.parked", 0).await;
     running.stop().await;
     assert_eq!(b.count("select count(*) from malote.dead").await, 1);
-    let act = Act { actor: "ana".into(), reason: "no ping".into() };
-    assert_eq!(b.discard(&act, &Filter::default(), false).await.unwrap().done, 1);
+    assert_eq!(b.discard(&act(), &Filter::default(), false).await.unwrap().done, 1);
     assert_eq!(b.count("select count(*) from malote.lane").await, 0);
 }
 
 /// As another program writes them: CloudEvents in structured mode, in a log whose records have no key.
-async fn events_without_a_key_do_not_wait_for_each_other<S: TestStore>() {
-    let Some(b) = S::fresh("fragile").await else { return };
+async fn events_without_a_key_do_not_wait_for_each_other<S: TestStore>(b: S) {
     let path = folder().join("log.db");
     let log: Arc<dyn Transport> = Arc::new(Embedded::open(path.to_str().unwrap()).await.unwrap());
-    log.ensure(&["ping.v1".into()]).await.unwrap();
-    let mut foreign = Vec::new();
-    for said in [ping("bad", 1), ping("good", 2)] {
-        let mut envelope = sealed(&said);
-        envelope.key = "one partition".into();
-        envelope.content_type = "application/cloudevents+json".into();
-        let data = serde_json::to_string(&said).unwrap();
-        let id = said.n;
-        envelope.payload =
-            format!(r#"{{"specversion":"1.0","id":"{id}","source":"php","type":"ping.v1","data":{data}}}"#).into();
-        foreign.push(envelope);
-    }
-    log.publisher().await.unwrap().send(foreign).await.unwrap().await;
+    let events = [structured("1", &ping("bad", 1)), structured("2", &ping("good", 2))];
+    deliver_envelopes(&log, events.map(|event| malote::Envelope { key: "one partition".into(), ..event })).await;
     let mut file = sqlx::SqliteConnection::connect(&format!("sqlite://{}", path.display())).await.unwrap();
     sqlx::query("UPDATE record SET key = NULL").execute(&mut file).await.unwrap();
 
-    let (done, never) = (Log::default(), Arc::new(AtomicI64::new(0)));
-    let handler = with((done.clone(), never), fragile::<S::Tx>);
-    let fragile = Service::new("fragile", b.clone(), log).on(handler).retry(quick());
-    let running = start(Runtime::new().with(fragile)).await;
+    let done = Log::default();
+    let worker = Service::new("worker", b.clone(), log).on(with(done.clone(), fails_for_bad_key::<S::Tx>));
+    let running = serve(worker.retry(quick())).await;
     let done = done.until(|all| !all.is_empty()).await;
     running.stop().await;
     assert_eq!(done, [ping("good", 2)]);

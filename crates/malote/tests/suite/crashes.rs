@@ -1,8 +1,8 @@
-//! Processes that die over a record, and what is left of the record.
+//! A process crashes while it handles a record: what becomes of the record, and of the others.
 
 use crate::common::*;
 use malote::{
-    Failure, IdempotencyKey, Outcome, Runtime, Service, Transaction, Transport, inspect::Filter, postgres::Postgres,
+    Failure, IdempotencyKey, Outcome, Service, Transaction, Transport, inspect::Filter, postgres::Postgres,
     retry::Policy, sqlite::Sqlite, with,
 };
 use malote_testkit::{
@@ -11,14 +11,21 @@ use malote_testkit::{
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
-/// The number over which a worker dies.
-const DEADLY: i64 = 13;
+on_each_store!(
+    ac_012_a_record_that_kills_its_process_is_set_aside,
+    a_record_that_kills_its_process_holds_its_key,
+    ac_012_a_parked_message_that_kills_takes_no_other_along,
+    ac_043_what_a_handler_says_is_written_once_whenever_it_dies,
+);
+
+/// The ping that crashes a worker.
+const POISON: i64 = 13;
 const MANY: i64 = 3_000;
 
 /// Answers each ping with one pong, or with many where so many are asked for.
-async fn deadly<T: Transaction>(ping: Ping, _: &mut T, plan: &String) -> Outcome<Vec<Pong>> {
+async fn handle<T: Transaction>(ping: Ping, _: &mut T, plan: &String) -> Outcome<Vec<Pong>> {
     match &**plan {
-        plan if plan.starts_with("abort") && ping.n == DEADLY => std::process::abort(),
+        plan if plan.starts_with("abort") && ping.n == POISON => std::process::abort(),
         "many" => {
             say("begun");
             Ok((0..MANY).map(|n| Pong { key: ping.key.clone(), n }).collect())
@@ -29,7 +36,7 @@ async fn deadly<T: Transaction>(ping: Ping, _: &mut T, plan: &String) -> Outcome
 
 /// The same as a call to the outside.
 async fn calls(ping: Ping, _: IdempotencyKey) -> Outcome<Ping> {
-    if ping.n == DEADLY {
+    if ping.n == POISON {
         std::process::abort();
     }
     Ok(ping)
@@ -48,16 +55,16 @@ async fn worker<S: TestStore>(store: S, log: Arc<dyn Transport>, plan: String) {
     let service = service.retry(if plan.ends_with("hold") { policy().hold() } else { policy() });
     let service = match plan.starts_with("call") {
         true => service.effect(calls, answers::<S::Tx>),
-        false => service.on(with(plan, deadly::<S::Tx>)),
+        false => service.on(with(plan, handle::<S::Tx>)),
     };
-    let running = start(Runtime::new().with(service)).await;
+    let running = serve(service).await;
     say("ready");
     // ends with its parent, which kills it
     tokio::time::sleep(Duration::from_secs(600)).await;
     running.stop().await;
 }
 
-/// Is a worker, when it is told so.
+/// The entry point of a worker process.
 #[tokio::test(flavor = "multi_thread")]
 async fn child() {
     let Some(words) = told() else { return };
@@ -74,23 +81,20 @@ async fn child() {
     }
 }
 
-/// One who asks and hears, in this process, and a log that others can open.
-struct Desk {
-    asker: Sqlite,
+/// A service in this process that sends pings and notes the answers, over a log that workers can open.
+struct Client {
+    store: Sqlite,
     heard: Log<Pong>,
     running: Running,
     log: String,
 }
 
-impl Desk {
+impl Client {
     async fn open() -> Self {
-        let path = folder().join("log.db").to_str().unwrap().to_owned();
-        let log = log_at(&path).await;
-        let (asker, heard) = (Sqlite::fresh("asker").await.unwrap(), Log::default());
-        let service = Service::new("asker", asker.clone(), log)
-            .emits::<Ping>()
-            .on(with(heard.clone(), hear::<malote::sqlite::Tx>));
-        Self { asker, heard, running: start(Runtime::new().with(service)).await, log: path }
+        let (log, store, heard) = (temp_path("log.db"), Sqlite::fresh("asker").await.unwrap(), Log::default());
+        let running =
+            serve(asker(&store, &log_at(&log).await).on(with(heard.clone(), hear::<malote::sqlite::Tx>))).await;
+        Self { store, heard, running, log }
     }
 }
 
@@ -104,9 +108,9 @@ async fn until_one_lives<S: TestStore>(
     let mut deaths = 0;
     loop {
         all_are_due(store).await;
-        let mut other = Other::start_with(&[plan, url, log]);
+        let mut process = Other::start_with(&[plan, url, log]);
         let lives = loop {
-            if other.has_ended() {
+            if process.has_ended() {
                 break false;
             }
             if done().await {
@@ -115,7 +119,7 @@ async fn until_one_lives<S: TestStore>(
             tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
         };
         if lives {
-            return (deaths, other);
+            return (deaths, process);
         }
         deaths += 1;
         assert!(deaths < 8, "a crash loop");
@@ -131,30 +135,24 @@ async fn all_are_due<S: TestStore>(store: &S) {
 async fn a_record_that_kills_is_set_aside<S: TestStore>(plan: &str) {
     let Some(shared) = S::shared("worker").await else { return };
     let store = &shared.0;
-    let desk = Desk::open().await;
-    ask(&desk.asker, (0..20).map(|n| ping(&format!("k{}", n % 5), n))).await;
+    let client = Client::open().await;
+    ask(&client.store, (0..20).map(|n| ping(&format!("k{}", n % 5), n))).await;
     let dead = "select count(*) from malote.dead";
-    let (deaths, other) = until_one_lives(plan, &shared, &desk.log, async || store.count(dead).await == 1).await;
-    let heard = desk.heard.until(|all: &[Pong]| all.len() == 19).await;
+    let (deaths, process) = until_one_lives(plan, &shared, &client.log, async || store.count(dead).await == 1).await;
+    let heard = client.heard.until(|all: &[Pong]| all.len() == 19).await;
     // what was suspect, known or not, has come to its end
     store.until_count("select count(*) from malote.run", 0).await;
-    drop(other);
-    desk.running.stop().await;
+    drop(process);
+    client.running.stop().await;
     assert!((2..=4).contains(&deaths), "{deaths} deaths");
     let heard: BTreeSet<i64> = heard.iter().map(|pong| pong.n).collect();
-    assert_eq!(heard, (0..20).filter(|n| *n != DEADLY).collect());
+    assert_eq!(heard, (0..20).filter(|n| *n != POISON).collect());
     let dead = store.dead(&Filter::default(), 10).await.unwrap();
     assert!(dead[0].reason.contains("died") && dead[0].kind.as_deref() == Some("ping.v1"), "{dead:?}");
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_012_a_record_that_kills_its_process_is_set_aside_on_sqlite() {
-    in_time(a_record_that_kills_is_set_aside::<Sqlite>("abort")).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_012_a_record_that_kills_its_process_is_set_aside_on_postgres() {
-    in_time(a_record_that_kills_is_set_aside::<Postgres>("abort")).await;
+async fn ac_012_a_record_that_kills_its_process_is_set_aside<S: TestStore>() {
+    a_record_that_kills_is_set_aside::<S>("abort").await;
 }
 
 /// More offsets lie between its records than a batch may hold records.
@@ -165,30 +163,23 @@ async fn ac_012_a_record_that_kills_its_process_is_set_aside_where_the_log_has_g
 
 async fn a_record_that_kills_holds_its_key<S: TestStore>(plan: &str) {
     let Some(shared) = S::shared("worker").await else { return };
-    let (store, desk) = (&shared.0, Desk::open().await);
+    let (store, client) = (&shared.0, Client::open().await);
     // two more of the same key, one of another
-    ask(&desk.asker, [ping("k", DEADLY), ping("k", 14), ping("k", 15), ping("other", 16)]).await;
+    ask(&client.store, [ping("k", POISON), ping("k", 14), ping("k", 15), ping("other", 16)]).await;
     let parked = "select count(*) from malote.parked";
-    let (_, other) = until_one_lives(plan, &shared, &desk.log, async || store.count(parked).await == 2).await;
-    let heard = desk.heard.until(|all: &[Pong]| !all.is_empty()).await;
-    drop(other);
-    desk.running.stop().await;
+    let (_, process) = until_one_lives(plan, &shared, &client.log, async || store.count(parked).await == 2).await;
+    let heard = client.heard.until(|all: &[Pong]| !all.is_empty()).await;
+    drop(process);
+    client.running.stop().await;
     assert_eq!(heard.iter().map(|pong| pong.n).collect::<Vec<_>>(), [16]);
     let dead = store.dead(&Filter::default(), 10).await.unwrap();
     assert!(dead.len() == 1 && dead[0].reason.contains("died 3 times") && dead[0].holds_key, "{dead:?}");
     assert_eq!(store.count("select count(*) from malote.lane where held and due_at is null").await, 1);
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_record_that_kills_its_process_holds_its_key_on_sqlite() {
-    in_time(a_record_that_kills_holds_its_key::<Sqlite>("abort, hold")).await;
-    in_time(a_record_that_kills_holds_its_key::<Sqlite>("call, hold")).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_record_that_kills_its_process_holds_its_key_on_postgres() {
-    in_time(a_record_that_kills_holds_its_key::<Postgres>("abort, hold")).await;
-    in_time(a_record_that_kills_holds_its_key::<Postgres>("call, hold")).await;
+async fn a_record_that_kills_its_process_holds_its_key<S: TestStore>() {
+    a_record_that_kills_holds_its_key::<S>("abort, hold").await;
+    a_record_that_kills_holds_its_key::<S>("call, hold").await;
 }
 
 async fn refuses<T: Transaction>(_: Ping, _: &mut T) -> Outcome<Vec<Pong>> {
@@ -199,56 +190,48 @@ async fn refuses<T: Transaction>(_: Ping, _: &mut T) -> Outcome<Vec<Pong>> {
 /// lane, so it is tried with the second ones of the others; in a single one it is far behind.
 async fn a_parked_message_that_kills_goes_alone<S: TestStore>(plan: &str, lanes: i64) {
     let Some(shared) = S::shared("worker").await else { return };
-    let (store, desk) = (&shared.0, Desk::open().await);
-    let log = log_at(&desk.log).await;
+    let (store, client) = (&shared.0, Client::open().await);
+    let log = log_at(&client.log).await;
     let hour = Duration::from_secs(3600);
     let refusing = Service::new("worker", store.clone(), log).on(refuses::<S::Tx>).terminal::<Pong>();
-    let running = start(Runtime::new().with(refusing.retry(policy().backoff(hour, hour)))).await;
-    ask(&desk.asker, (7..19).map(|n| ping(&format!("k{}", n % lanes), n))).await;
+    let running = serve(refusing.retry(policy().backoff(hour, hour))).await;
+    ask(&client.store, (7..19).map(|n| ping(&format!("k{}", n % lanes), n))).await;
     store.until_count("select count(*) from malote.parked", 12).await;
     running.stop().await;
 
     let over = async || store.count("select count(*) from malote.parked").await == 0;
-    let (deaths, other) = until_one_lives(plan, &shared, &desk.log, over).await;
+    let (deaths, process) = until_one_lives(plan, &shared, &client.log, over).await;
     let dead = store.dead(&Filter::default(), 20).await.unwrap();
     assert!(dead.len() == 1 && dead[0].reason.contains("died 3 times"), "{dead:#?}");
-    let heard = desk.heard.until(|all: &[Pong]| all.len() == 11).await;
-    drop(other);
-    desk.running.stop().await;
+    let heard = client.heard.until(|all: &[Pong]| all.len() == 11).await;
+    drop(process);
+    client.running.stop().await;
     // a handler runs first in the transaction of the one before it, which had been counted, where there is time; a call
     // never does
     assert!((3..=if plan == "abort" { 4 } else { 3 }).contains(&deaths), "{deaths} deaths");
     let heard: BTreeSet<i64> = heard.iter().map(|pong| pong.n).collect();
-    assert_eq!(heard, (7..19).filter(|n| *n != DEADLY).collect());
+    assert_eq!(heard, (7..19).filter(|n| *n != POISON).collect());
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_012_a_parked_message_that_kills_takes_no_other_along_on_sqlite() {
-    in_time(a_parked_message_that_kills_goes_alone::<Sqlite>("abort", 6)).await;
-    in_time(a_parked_message_that_kills_goes_alone::<Sqlite>("abort", 1)).await;
-    in_time(a_parked_message_that_kills_goes_alone::<Sqlite>("call", 6)).await;
+async fn ac_012_a_parked_message_that_kills_takes_no_other_along<S: TestStore>() {
+    for (plan, lanes) in [("abort", 6), ("abort", 1), ("call", 6)] {
+        a_parked_message_that_kills_goes_alone::<S>(plan, lanes).await;
+    }
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_012_a_parked_message_that_kills_takes_no_other_along_on_postgres() {
-    in_time(a_parked_message_that_kills_goes_alone::<Postgres>("abort", 6)).await;
-    in_time(a_parked_message_that_kills_goes_alone::<Postgres>("abort", 1)).await;
-    in_time(a_parked_message_that_kills_goes_alone::<Postgres>("call", 6)).await;
-}
-
-async fn many_answers_are_written_once<S: TestStore>() {
+async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies<S: TestStore>() {
     let Some((store, url)) = S::shared("worker").await else { return };
-    let desk = Desk::open().await;
-    ask(&desk.asker, [ping("k", 0)]).await;
+    let client = Client::open().await;
+    ask(&client.store, [ping("k", 0)]).await;
     let inbox = "select count(*) from malote.inbox";
     for death in 0..3 {
         if store.count(inbox).await > 0 {
             break;
         }
-        let mut other = Other::start_with(&["many", &url, &desk.log]);
-        let mut other = tokio::task::spawn_blocking(move || {
-            while other.hear().is_some_and(|said| said != "begun") {}
-            other
+        let mut process = Other::start_with(&["many", &url, &client.log]);
+        let mut process = tokio::task::spawn_blocking(move || {
+            while process.hear().is_some_and(|line| line != "begun") {}
+            process
         })
         .await
         .unwrap();
@@ -257,28 +240,18 @@ async fn many_answers_are_written_once<S: TestStore>() {
         while death == 2 && store.count("select count(*) from malote.outbox").await == 0 {
             tokio::task::yield_now().await;
         }
-        other.kill();
+        process.kill();
     }
-    let other = Other::start_with(&["plain", &url, &desk.log]);
+    let process = Other::start_with(&["plain", &url, &client.log]);
     store.until_count(inbox, 1).await;
-    let said = usize::try_from(store.count("select count(*) from malote.outbox").await).unwrap();
-    desk.heard.until(|all: &[Pong]| all.len() >= said).await;
-    drop(other);
-    desk.running.stop().await;
-    let heard = desk.heard.all();
+    let written = usize::try_from(store.count("select count(*) from malote.outbox").await).unwrap();
+    client.heard.until(|all: &[Pong]| all.len() >= written).await;
+    drop(process);
+    client.running.stop().await;
+    let heard = client.heard.all();
     let different: BTreeSet<i64> = heard.iter().map(|pong| pong.n).collect();
     assert_eq!(heard.len(), different.len(), "each once");
     let ids = store.count("select count(distinct id) from malote.outbox").await;
     assert_eq!(ids, store.count("select count(*) from malote.outbox").await);
     assert!(ids == MANY || ids == 1, "{ids}");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies_on_sqlite() {
-    in_time(many_answers_are_written_once::<Sqlite>()).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies_on_postgres() {
-    in_time(many_answers_are_written_once::<Postgres>()).await;
 }

@@ -1,4 +1,4 @@
-//! Flows that have to end within a time.
+//! Flows that must end within a time.
 
 use crate::common::*;
 use malote::{Failure, Outcome, Runtime, RuntimeError, Service, Transaction, retry::Policy, with};
@@ -7,7 +7,7 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 on_each_store!(
@@ -22,14 +22,6 @@ async fn flows<S: TestStore>(store: &S) -> (u64, u64) {
     flows.first().map_or((0, 0), |flow| (flow.stuck, flow.late))
 }
 
-async fn until<S: TestStore>(store: &S, expected: (u64, u64)) {
-    let end = Instant::now() + LONG;
-    while flows(store).await != expected {
-        assert!(Instant::now() < end, "{:?}, not {expected:?}", flows(store).await);
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
-}
-
 /// Hears an answer once it is mended.
 async fn hear_if<T: Transaction>(pong: Pong, _: &mut T, mended: &Arc<AtomicBool>) -> Outcome {
     match mended.load(Ordering::Acquire) || pong.n == 0 {
@@ -39,8 +31,7 @@ async fn hear_if<T: Transaction>(pong: Pong, _: &mut T, mended: &Arc<AtomicBool>
 }
 
 /// Whoever should answer is away; then one answer is handled at once, and the other one at a later attempt.
-async fn a_flow_stands_still_until_its_end_is_handled<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("answerer").await) else { return };
+async fn a_flow_stands_still_until_its_end_is_handled<S: TestStore>(a: S, b: S) {
     let (log, mended) = (log().await, Arc::new(AtomicBool::new(false)));
     let soon = Policy::default().attempts(10_000).backoff(Duration::from_millis(10), Duration::from_millis(10));
     let asker = Service::new("asker", a.clone(), log.clone())
@@ -48,17 +39,16 @@ async fn a_flow_stands_still_until_its_end_is_handled<S: TestStore>() {
         .on(with(mended.clone(), hear_if::<S::Tx>))
         .retry(soon)
         .must_lead_to::<Ping, Pong>(Duration::ZERO);
-    let asking = start(Runtime::new().with(asker)).await;
+    let asking = serve(asker).await;
     ask(&a, [ping("k0", 0), ping("k1", 1)]).await;
     assert_eq!(flows(&a).await, (2, 0), "they had no time at all");
 
-    let answering =
-        start(Runtime::new().with(Service::new("answerer", b, log).on(with(Log::default(), answer::<S::Tx>)))).await;
-    until(&a, (1, 1)).await;
+    let answering = serve(Service::new("answerer", b, log).on(reply::<S::Tx>)).await;
+    wait_for(|| flows(&a), |flows| *flows == (1, 1)).await;
     let stuck = a.stuck_flows(10).await.unwrap();
     assert_eq!(stuck.iter().map(|flow| &*flow.key).collect::<Vec<_>>(), ["k1"], "its answer has failed");
     mended.store(true, Ordering::Release);
-    until(&a, (0, 2)).await;
+    wait_for(|| flows(&a), |flows| *flows == (0, 2)).await;
     asking.stop().await;
     answering.stop().await;
 }
@@ -70,16 +60,14 @@ async fn refused<S: TestStore>(service: Service<S>) -> Vec<String> {
     }
 }
 
-async fn an_end_that_nobody_would_notice_is_refused<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn an_end_that_nobody_would_notice_is_refused<S: TestStore>(store: S) {
     let asker = Service::new("asker", store, log().await).emits::<Ping>();
     let faults = refused(asker.must_lead_to::<Ping, (Ping, Pong)>(LONG)).await;
     assert_eq!(faults, ["service asker would not notice that ping.v1 has led to pong.v1: add a handler for pong.v1"]);
 }
 
 /// The first end would count for both.
-async fn two_ends_of_one_flow_at_different_times_are_refused<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn two_ends_of_one_flow_at_different_times_are_refused<S: TestStore>(store: S) {
     let asker = Service::new("asker", store, log().await).emits::<Ping>().emits::<Pong>();
     let faults = refused(asker.must_lead_to::<Ping, Ping>(Duration::ZERO).must_lead_to::<Ping, Pong>(LONG)).await;
     assert_eq!(faults, ["service asker says twice what ping.v1 must lead to: name all of its ends in one"]);

@@ -1,8 +1,8 @@
-//! A process that stands still inside a handler holds up the key of its message, and that not for ever.
+//! A process that is frozen inside a handler blocks only the key of its message, and only for a while.
 
 use crate::common::*;
 use malote::{
-    Outcome, Runtime, Service,
+    Outcome, Service,
     postgres::{Postgres, Tx},
     retry::Policy,
     sqlite::Sqlite,
@@ -37,10 +37,10 @@ async fn work(ping: Ping, tx: &mut Tx, handled: &Handled) -> Outcome {
 async fn worker(url: &str, log: &str, handled: Handled) -> Running {
     let store = Postgres::connect(url).await.unwrap();
     let service = Service::new("worker", store, log_at(log).await).on(with(handled, work));
-    start(Runtime::new().with(service.retry(Policy::default().deadline(Duration::from_secs(4))))).await
+    serve(service.retry(Policy::default().deadline(Duration::from_secs(4)))).await
 }
 
-/// Is a worker, when it is told so.
+/// The entry point of a worker process.
 #[tokio::test(flavor = "multi_thread")]
 async fn child() {
     let Some(words) = told() else { return };
@@ -63,13 +63,12 @@ async fn freeze(other: &Other, log: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_frozen_process_holds_up_the_key_of_its_message_only() {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
-    let (url, log) = (server.create_database("worker").unwrap(), folder().join("log.db").to_str().unwrap().to_owned());
+    let (url, log) = (server.create_database("worker").unwrap(), temp_path("log.db"));
     Postgres::connect(&url).await.unwrap().migrate().await.unwrap();
-    let asker = Sqlite::fresh("asker").await.unwrap();
-    let asking = start(Runtime::new().with(Service::new("asker", asker.clone(), log_at(&log).await).emits::<Ping>()));
-    let asking = asking.await;
+    let store = Sqlite::fresh("asker").await.unwrap();
+    let asking = serve(asker(&store, &log_at(&log).await)).await;
 
-    ask(&asker, [ping("held", ENDLESS)]).await;
+    ask(&store, [ping("held", ENDLESS)]).await;
     let other = Other::start_with(&[&url, &log]);
     let (other, session) = tokio::task::spawn_blocking(move || {
         let mut other = other;
@@ -80,7 +79,7 @@ async fn a_frozen_process_holds_up_the_key_of_its_message_only() {
     .unwrap();
     freeze(&other, &log).await;
 
-    ask(&asker, [ping("held", 1)].into_iter().chain((2..64).map(|n| ping(&format!("k{n}"), n)))).await;
+    ask(&store, [ping("held", 1)].into_iter().chain((2..64).map(|n| ping(&format!("k{n}"), n)))).await;
     let handled = Log::default();
     let successor = worker(&url, &log, Some(handled.clone())).await;
     let others = handled.until(|all: &[i64]| all.len() == 62).await;

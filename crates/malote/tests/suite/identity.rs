@@ -2,12 +2,8 @@
 
 use crate::common::*;
 use chrono::{DateTime, TimeDelta};
-use malote::{
-    Envelope, Failure, IdempotencyKey, Outcome, Runtime, Service, Transaction, Transport,
-    inspect::{Act, Filter, Redrive},
-    retry::Policy,
-    with,
-};
+use malote::{Envelope, Failure, IdempotencyKey, Outcome, Service, Transaction, inspect::Filter, retry::Policy, with};
+use malote_testkit::conformance::messages::{AT_ONCE, act};
 use std::{
     collections::BTreeSet,
     sync::{
@@ -48,20 +44,14 @@ fn foreign(source: &str, day: i64, event: &Ping) -> Envelope {
     }
 }
 
-async fn send(log: &Arc<dyn Transport>, envelopes: Vec<Envelope>) {
-    log.ensure(&["ping.v1".to_owned()]).await.unwrap();
-    log.publisher().await.unwrap().send(envelopes).await.unwrap().await;
-}
-
-async fn two_sources_may_use_one_id_and_an_event_may_come_with_another_time<S: TestStore>() {
-    let Some(store) = S::fresh("worker").await else { return };
+async fn two_sources_may_use_one_id_and_an_event_may_come_with_another_time<S: TestStore>(store: S) {
     let (log, handled) = (log().await, Log::default());
     let last = Envelope { id: Uuid::now_v7(), ..foreign("/shop", 0, &ping("k", 3)) };
     let again = [foreign("/shop", 1, &ping("k", 1)), foreign("/billing", 30, &ping("k", 2))];
     let first = [foreign("/shop", 0, &ping("k", 1)), foreign("/billing", 0, &ping("k", 2))];
-    send(&log, first.into_iter().chain(again).chain([last]).collect()).await;
+    deliver_envelopes(&log, first.into_iter().chain(again).chain([last])).await;
     let worker = Service::new("worker", store, log).on(with(handled.clone(), record::<S::Tx>));
-    let running = start(Runtime::new().with(worker)).await;
+    let running = serve(worker).await;
     let handled = handled.until(|all: &[i64]| all.contains(&3)).await;
     running.stop().await;
     assert_eq!(handled, [1, 2, 3]);
@@ -75,13 +65,12 @@ async fn fragile<T: Transaction>(ping: Ping, _: &mut T, (done, mended): &(Log<i6
     Ok(())
 }
 
-async fn what_two_sources_call_the_same_is_parked_given_up_and_redriven_apart<S: TestStore>() {
-    let Some(store) = S::fresh("worker").await else { return };
+async fn what_two_sources_call_the_same_is_parked_given_up_and_redriven_apart<S: TestStore>(store: S) {
     let (log, state) = (log().await, <(Log<i64>, Arc<AtomicBool>)>::default());
-    send(&log, vec![foreign("/shop", 0, &ping("a", 1)), foreign("/billing", 0, &ping("b", 2))]).await;
+    deliver_envelopes(&log, [foreign("/shop", 0, &ping("a", 1)), foreign("/billing", 0, &ping("b", 2))]).await;
     let policy = Policy::default().attempts(3).backoff(Duration::from_millis(5), Duration::from_millis(20));
     let worker = Service::new("worker", store.clone(), log.clone()).on(with(state.clone(), fragile::<S::Tx>));
-    let running = start(Runtime::new().with(worker.retry(policy))).await;
+    let running = serve(worker.retry(policy)).await;
     store.until_count("select count(*) from malote.dead", 2).await;
     let dead = store.dead(&Filter::default(), 10).await.unwrap();
     let names: BTreeSet<&str> = dead.iter().map(|letter| letter.what.as_str()).collect();
@@ -91,14 +80,12 @@ async fn what_two_sources_call_the_same_is_parked_given_up_and_redriven_apart<S:
     assert_eq!(store.dead(&by_id, 10).await.unwrap().len(), 2, "{names:?}");
 
     state.1.store(true, Ordering::Release);
-    let act = Act { actor: "tester".into(), reason: "it is mended".into() };
-    let how = Redrive { dry: false, per_second: 0, although_newer: false };
-    assert_eq!(store.redrive(&act, &Filter::default(), how).await.unwrap().done, 2);
+    assert_eq!(store.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap().done, 2);
     state.0.until(|all| all.len() == 2).await;
     store.until_count("select count(*) from malote.parked", 0).await;
     // both are known from here on
     let last = Envelope { id: Uuid::now_v7(), ..foreign("/shop", 0, &ping("a", 3)) };
-    send(&log, vec![foreign("/billing", 1, &ping("a", 2)), foreign("/shop", 1, &ping("a", 1)), last]).await;
+    deliver_envelopes(&log, [foreign("/billing", 1, &ping("a", 2)), foreign("/shop", 1, &ping("a", 1)), last]).await;
     let mut done = state.0.until(|all| all.contains(&3)).await;
     running.stop().await;
     done.sort_unstable();
@@ -118,23 +105,22 @@ async fn record<T: Transaction>(ping: Ping, _: &mut T, done: &Log<i64>) -> Outco
 }
 
 /// Calls for these events, and what each was called with.
-async fn calls<S: TestStore>(events: Vec<Envelope>) -> Option<Vec<(i64, String)>> {
-    let store = S::fresh("caller").await?;
+async fn calls<S: TestStore>(store: S, events: Vec<Envelope>) -> Vec<(i64, String)> {
     let (log, calls, done) = (log().await, Log::default(), Log::default());
     let count = events.len();
-    send(&log, events).await;
+    deliver_envelopes(&log, events).await;
     let caller = Service::new("caller", store, log)
         .effect(with(calls.clone(), call), with(done.clone(), record::<S::Tx>))
         .retry(Policy::default().backoff(Duration::from_millis(5), Duration::from_millis(20)));
-    let running = start(Runtime::new().with(caller)).await;
+    let running = serve(caller).await;
     done.until(|all: &[i64]| all.len() == count).await;
     running.stop().await;
-    Some(calls.all())
+    calls.all()
 }
 
-async fn calls_have_a_key_for_each_event<S: TestStore>() {
+async fn calls_have_a_key_for_each_event<S: TestStore>(store: S) {
     let events = vec![foreign("/shop", 0, &ping("a", 1)), foreign("/billing", 0, &ping("b", 2))];
-    let Some(calls) = calls::<S>(events).await else { return };
+    let calls = calls(store, events).await;
     assert_eq!(calls.len(), 4, "{calls:?}");
     let keys: BTreeSet<(i64, String)> = calls.into_iter().collect();
     let each: BTreeSet<&String> = keys.iter().map(|(_, key)| key).collect();
@@ -142,7 +128,7 @@ async fn calls_have_a_key_for_each_event<S: TestStore>() {
 }
 
 /// It may have called before this process came.
-async fn the_key_of_a_call_is_that_of_the_release_before<S: TestStore>() {
+async fn the_key_of_a_call_is_that_of_the_release_before<S: TestStore>(store: S) {
     let sealed = Envelope {
         id: Uuid::now_v7(),
         sequence: Some(7),
@@ -150,7 +136,7 @@ async fn the_key_of_a_call_is_that_of_the_release_before<S: TestStore>() {
         ..foreign("asker", 0, &ping("b", 2))
     };
     let before = [ORDER, sealed.id].map(|id| Uuid::new_v5(&id, b"caller\nping.v1").to_string());
-    let Some(calls) = calls::<S>(vec![foreign("/shop", 0, &ping("a", 1)), sealed]).await else { return };
+    let calls = calls(store, vec![foreign("/shop", 0, &ping("a", 1)), sealed]).await;
     assert_eq!(calls.len(), 4, "{calls:?}");
     assert!(calls.iter().all(|(n, key)| *key == before[*n as usize - 1]), "{calls:?}");
 }

@@ -1,7 +1,7 @@
 //! Old rows go however busy everybody is, and a snapshot that somebody holds keeps nobody waiting.
 
 use crate::common::*;
-use malote::{Runtime, Service, Transport, postgres::Postgres, sqlite::Sqlite};
+use malote::{Service, Transport, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{servers, soak};
 use sqlx::{Connection, Executor, PgConnection};
 use std::{
@@ -43,28 +43,28 @@ async fn write<S: TestStore>(store: &S, n: i64) -> i64 {
 /// end than it did at the beginning: nothing that is removed leaves its room behind. `bytes` asks for what they
 /// take, all in all.
 async fn stays_bounded<S: TestStore>(store: S, bytes: &str) {
-    let running = start(Runtime::new().with(asker(&store, log().await))).await;
+    let running = serve(asker(&store, log().await)).await;
     let (began, lasts) = (Instant::now(), soak::duration(MINUTE));
-    let (mut n, mut pace, mut early, mut most) = (0, tokio::time::interval(PACE), [0; 2], [0; 2]);
+    let (mut n, mut pace, mut early, mut peak) = (0, tokio::time::interval(PACE), [0; 2], [0; 2]);
     pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     while began.elapsed() < lasts {
         pace.tick().await;
         n = write(&store, n).await;
         if n % 1_000 == 0 {
             let now = [store.count("select count(*) from malote.outbox").await, store.count(bytes).await];
-            for (most, now) in most.iter_mut().zip(now) {
-                *most = (*most).max(now);
+            for (peak, now) in peak.iter_mut().zip(now) {
+                *peak = (*peak).max(now);
             }
             if began.elapsed() < lasts / 3 {
-                early = most;
+                early = peak;
             }
         }
     }
     running.stop().await;
-    println!("{n} rows written steadily; at most {} rows and {} bytes were there, of which", most[0], most[1]);
+    println!("{n} rows written steadily; at most {} rows and {} bytes were there, of which", peak[0], peak[1]);
     println!("{} rows and {} bytes in the first third of the time", early[0], early[1]);
-    assert!(most[0] < n / 3, "{most:?} of {n} rows");
-    assert!(most[1] * early[0] < early[1] * most[0] * 3 / 2, "{most:?}, after {early:?}");
+    assert!(peak[0] < n / 3, "{peak:?} of {n} rows");
+    assert!(peak[1] * early[0] < early[1] * peak[0] * 3 / 2, "{peak:?}, after {early:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -90,7 +90,7 @@ async fn soak_ac_019_rows_go_under_load_on_postgres() {
 async fn soak_a_held_snapshot_does_not_slow_publishing() {
     const SLICE: i64 = 2_000;
     let Some((store, url)) = postgres().await else { return };
-    let running = start(Runtime::new().with(asker(&store, log().await))).await;
+    let running = serve(asker(&store, log().await)).await;
     let (end, mut n, mut took) = (Instant::now() + soak::duration(MINUTE), 0, [Duration::ZERO; 2]);
     while Instant::now() < end {
         for (held, took) in took.iter_mut().enumerate() {
@@ -127,7 +127,7 @@ async fn a_service_without_a_relay_has_partitions_ahead() {
         )
         .await;
     assert_eq!(store.count(days).await, all - 1);
-    let running = start(Runtime::new().with(asker(&store, log().await).without_relay())).await;
+    let running = serve(asker(&store, log().await).without_relay()).await;
     store.until_count(days, all).await;
     running.stop().await;
 }

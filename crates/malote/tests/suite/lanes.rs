@@ -1,15 +1,15 @@
-//! Lanes that another transaction changes at the same time, and one whose end was committed and nobody heard.
+//! Lanes that another transaction changes concurrently, and commits whose acknowledgement is lost.
 
 use crate::common::*;
-use crate::edge::proxy::{Break, Proxy};
+use crate::edge::proxy::{Break, Proxied, Proxy};
 use malote::{
-    Failure, IdempotencyKey, Outcome, Runtime, Service,
+    Failure, IdempotencyKey, Outcome, Service,
     postgres::{Postgres, Tx},
     retry::Policy,
     with,
 };
-use malote_core::inspect::{Act, Filter, Inspect, Redrive};
-use malote_testkit::servers;
+use malote_core::inspect::{Filter, Inspect};
+use malote_testkit::conformance::messages::{AT_ONCE, act};
 use std::{
     sync::{
         Arc,
@@ -19,24 +19,30 @@ use std::{
 };
 use tokio::sync::Notify;
 
+on_postgres!(
+    lanes_that_two_make_at_once,
+    lanes_that_are_given_up_and_parked_in,
+    lanes_that_are_given_up_and_passed,
+    a_lane_goes_on_after_a_commit_of_which_nobody_heard,
+    a_claim_of_which_nobody_heard_does_not_last,
+    a_call_that_failed_while_its_lane_ended_is_made_again,
+);
+
 /// Another process makes lanes that the batch makes, too.
-#[tokio::test(flavor = "multi_thread")]
 async fn lanes_that_two_make_at_once() {
     let make =
         |key: &str| format!("INSERT INTO malote.lane (consumer, topic, key) VALUES ('worker', 'ping.v1', '{key}')");
-    in_time(beside(&[], [make("a"), make("b")])).await;
+    race_with_batch(&[], [make("a"), make("b")]).await;
 }
 
 /// A retrier ends what is redriven in lanes in which the batch gives something up and parks something.
-#[tokio::test(flavor = "multi_thread")]
 async fn lanes_that_are_given_up_and_parked_in() {
-    in_time(beside(&["a", "b"], [change("a"), change("b")])).await;
+    race_with_batch(&["a", "b"], [change("a"), change("b")]).await;
 }
 
 /// A retrier ends what is redriven in lanes in which the batch gives something up and passes something.
-#[tokio::test(flavor = "multi_thread")]
 async fn lanes_that_are_given_up_and_passed() {
-    in_time(beside(&["Z", "a"], [change("Z"), change("a")])).await;
+    race_with_batch(&["Z", "a"], [change("Z"), change("a")]).await;
 }
 
 fn change(key: &str) -> String {
@@ -60,17 +66,13 @@ async fn work(ping: Ping, _: &mut Tx, gate: &Gate) -> Outcome {
 
 /// A batch gives up in lane `a`, parks in `b` and handles in `Z`. In `known` lanes something is dead already. The other
 /// transaction has changed its first lane when the batch comes to write, and changes its second one when the batch waits.
-async fn beside(known: &[&str], [first, second]: [String; 2]) {
+async fn race_with_batch(known: &[&str], [first, second]: [String; 2]) {
     let Some(store) = Postgres::fresh("worker").await else { return };
     for key in known {
-        store
-            .execute(&format!(
-                "INSERT INTO malote.lane (consumer, topic, key, dead) VALUES ('worker', 'ping.v1', '{key}', 1)"
-            ))
-            .await;
+        let row = format!("('worker', 'ping.v1', '{key}', 1)");
+        store.execute(&format!("INSERT INTO malote.lane (consumer, topic, key, dead) VALUES {row}")).await;
     }
-    let log: Arc<dyn malote::Transport> =
-        Arc::new(malote::sqlite::Embedded::builder().partitions(1).open(folder().join("log.db")).await.unwrap());
+    let log = log_with_partitions(1).await;
     deliver(&log, [ping("a", 0), ping("b", 1), ping("Z", 2)]).await;
 
     let gate = Gate::default();
@@ -78,7 +80,7 @@ async fn beside(known: &[&str], [first, second]: [String; 2]) {
     let worker = Service::new("worker", store.clone(), log)
         .on(with(gate.clone(), work))
         .retry(Policy::default().attempts(3).backoff(later, later).deadline(LONG));
-    let running = start(Runtime::new().with(worker)).await;
+    let running = serve(worker).await;
     gate.0.until(|begun| begun.len() == 1).await;
     let mut other = store.pool().begin().await.unwrap();
     sqlx::query(sqlx::AssertSqlSafe(first)).execute(&mut *other).await.unwrap();
@@ -96,13 +98,17 @@ async fn beside(known: &[&str], [first, second]: [String; 2]) {
     assert_eq!(store.count("SELECT count(*) FROM malote.lane WHERE key = 'b' AND due_at > malote.clock()").await, 1);
 }
 
-/// Those who wait for a lock.
+fn retry_soon() -> Policy {
+    Policy::default().attempts(1_000).backoff(Duration::from_millis(50), Duration::from_millis(50))
+}
+
+/// Sessions that wait for a lock.
 const WAITING: &str =
     "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
 
 /// Fails until it is parked; then the first of its key takes too long for the next one to share its transaction, and
 /// the answer to its COMMIT is lost.
-async fn unheard(ping: Ping, tx: &mut Tx, wire: &Proxy) -> Outcome {
+async fn loses_commit_ack(ping: Ping, tx: &mut Tx, proxy: &Proxy) -> Outcome {
     let parked = sqlx::query_scalar("SELECT count(*) FROM malote.parked WHERE key = $1").bind(&ping.key);
     let parked: i64 = parked.fetch_one(&mut **tx).await?;
     if parked < 3 && ping.n == 0 {
@@ -110,34 +116,25 @@ async fn unheard(ping: Ping, tx: &mut Tx, wire: &Proxy) -> Outcome {
     }
     if ping.n == 0 {
         tokio::time::sleep(Duration::from_millis(150)).await; // it is slow
-        wire.breaks(Break::BehindCommit);
+        proxy.breaks(Break::BehindCommit);
     }
     sqlx::query("INSERT INTO effect VALUES ($1)").bind(ping.n).execute(&mut **tx).await?;
     Ok(())
 }
 
 /// What followed was claimed in the same COMMIT: it does not wait until that claim ends.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_lane_goes_on_after_a_commit_of_which_nobody_heard() {
-    let Some(url) = servers::fresh_database("worker") else { return };
-    let beside = Postgres::connect(&url).await.unwrap();
-    beside.migrate().await.unwrap();
-    let (wire, through) = Proxy::to_database(&url).await;
-    beside.execute("CREATE TABLE effect (n bigint UNIQUE)").await;
-    let (log, again) = (log().await, Duration::from_millis(50));
-    let worker = Service::new("worker", Postgres::connect(&through).await.unwrap(), log.clone())
-        .on(with(wire, unheard))
-        .retry(Policy::default().attempts(1_000).backoff(again, again));
-    let store = Postgres::fresh("asker").await.unwrap();
-    ask(&store, (0..3).map(|n| ping("k", n))).await;
-    let asker = Service::new("asker", store, log).emits::<Ping>();
-    let running = start(Runtime::new().with(worker).with(asker)).await;
-    beside.until_count("SELECT count(*) FROM effect", 3).await;
+async fn a_lane_goes_on_after_a_commit_of_which_nobody_heard(db: Proxied) {
+    db.direct.execute("CREATE TABLE effect (n bigint UNIQUE)").await;
+    let log = log().await;
+    let worker = Service::new("worker", db.proxied, log.clone()).on(with(db.proxy, loses_commit_ack));
+    let running = serve(worker.retry(retry_soon())).await;
+    deliver(&log, (0..3).map(|n| ping("k", n))).await;
+    db.direct.until_count("SELECT count(*) FROM effect", 3).await;
     running.stop().await;
 }
 
 /// Fails once.
-async fn once(ping: Ping, tx: &mut Tx, tried: &Arc<AtomicBool>) -> Outcome {
+async fn fails_once(ping: Ping, tx: &mut Tx, tried: &Arc<AtomicBool>) -> Outcome {
     if !tried.swap(true, SeqCst) {
         return Err(Failure::retry("away"));
     }
@@ -146,48 +143,39 @@ async fn once(ping: Ping, tx: &mut Tx, tried: &Arc<AtomicBool>) -> Outcome {
 }
 
 /// The answer to the COMMIT of a claim is lost: what it was for does not wait until it ends.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_claim_of_which_nobody_heard_does_not_last() {
-    let Some(url) = servers::fresh_database("worker") else { return };
-    let beside = Postgres::connect(&url).await.unwrap();
-    beside.migrate().await.unwrap();
-    beside.execute("CREATE TABLE effect (n bigint UNIQUE)").await;
+async fn a_claim_of_which_nobody_heard_does_not_last(db: Proxied) {
+    db.direct.execute("CREATE TABLE effect (n bigint UNIQUE)").await;
     // whoever claims waits for this
-    let mut budget = beside.pool().begin().await.unwrap();
+    let mut budget = db.direct.pool().begin().await.unwrap();
     sqlx::query("INSERT INTO malote.budget (consumer, tokens) VALUES ('worker', 100)")
         .execute(&mut *budget)
         .await
         .unwrap();
-    let (wire, through) = Proxy::to_database(&url).await;
-    let (log, again) = (log().await, Duration::from_millis(50));
-    let worker = Service::new("worker", Postgres::connect(&through).await.unwrap(), log.clone())
-        .on(with(Arc::default(), once))
-        .retry(Policy::default().attempts(1_000).backoff(again, again));
-    let store = Postgres::fresh("asker").await.unwrap();
-    ask(&store, [ping("k", 0)]).await;
-    let asker = Service::new("asker", store, log).emits::<Ping>();
-    let running = start(Runtime::new().with(worker).with(asker)).await;
-    beside.until_count(WAITING, 1).await;
-    wire.breaks(Break::BehindCommit);
+    let log = log().await;
+    let worker = Service::new("worker", db.proxied, log.clone()).on(with(Arc::default(), fails_once));
+    let running = serve(worker.retry(retry_soon())).await;
+    deliver(&log, [ping("k", 0)]).await;
+    db.direct.until_count(WAITING, 1).await;
+    db.proxy.breaks(Break::BehindCommit);
     budget.commit().await.unwrap();
-    beside.until_count("SELECT count(*) FROM effect", 1).await;
+    db.direct.until_count("SELECT count(*) FROM effect", 1).await;
     running.stop().await;
 }
 
 /// What is outside refuses the first two until it is `mended`. The third call fails once, when it is told to.
 #[derive(Default)]
-struct Outside {
+struct Provider {
     calls: Log<i64>,
     mended: AtomicBool,
     fails: Notify,
 }
 
-async fn call(ping: Ping, _: IdempotencyKey, outside: &Arc<Outside>) -> Outcome<i64> {
-    outside.calls.add(ping.n);
+async fn call(ping: Ping, _: IdempotencyKey, provider: &Arc<Provider>) -> Outcome<i64> {
+    provider.calls.add(ping.n);
     match ping.n {
-        0 | 1 if !outside.mended.load(SeqCst) => Err(Failure::reject("no such account")),
-        2 if outside.calls.all().iter().filter(|n| **n == 2).count() == 1 => {
-            outside.fails.notified().await;
+        0 | 1 if !provider.mended.load(SeqCst) => Err(Failure::reject("no such account")),
+        2 if provider.calls.all().iter().filter(|n| **n == 2).count() == 1 => {
+            provider.fails.notified().await;
             Err(Failure::retry("away"))
         }
         n => Ok(n),
@@ -200,18 +188,12 @@ async fn keep(_: i64, _: &mut Tx) -> Outcome {
 
 /// A call was begun when nothing waited of its key. When it fails, what a person has put there meanwhile comes to its end:
 /// it is not put into a lane to which nobody comes.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_call_that_failed_while_its_lane_ended_is_made_again() {
-    let Some(store) = Postgres::fresh("caller").await else { return };
-    let (log, again, outside) = (log().await, Duration::from_millis(50), Arc::<Outside>::default());
-    let caller = Service::new("caller", store.clone(), log.clone())
-        .effect(with(outside.clone(), call), keep)
-        .retry(Policy::default().attempts(1_000).backoff(again, again));
-    let asking = Postgres::fresh("asker").await.unwrap();
-    ask(&asking, (0..3).map(|n| ping("k", n))).await;
-    let asker = Service::new("asker", asking, log).emits::<Ping>();
-    let running = start(Runtime::new().with(caller).with(asker)).await;
-    outside.calls.until(|calls| calls.contains(&2)).await;
+async fn a_call_that_failed_while_its_lane_ended_is_made_again(store: Postgres) {
+    let (log, provider) = (log().await, Arc::<Provider>::default());
+    let caller = Service::new("caller", store.clone(), log.clone()).effect(with(provider.clone(), call), keep);
+    let running = serve(caller.retry(retry_soon())).await;
+    deliver(&log, (0..3).map(|n| ping("k", n))).await;
+    provider.calls.until(|calls| calls.contains(&2)).await;
     store.until_count("SELECT count(*) FROM malote.dead", 2).await;
     // a COMMIT that takes its time, as where a synchronous copy is waited for
     let mut gate = store.pool().acquire().await.unwrap();
@@ -224,15 +206,13 @@ async fn a_call_that_failed_while_its_lane_ended_is_made_again() {
     ] {
         sqlx::query(statement).execute(&mut *gate).await.unwrap();
     }
-    outside.mended.store(true, SeqCst);
-    let act = Act { actor: "ana".into(), reason: "the account is there".into() };
+    provider.mended.store(true, SeqCst);
     let filter = Filter { ids: Some(vec![store.count("SELECT min(id) FROM malote.dead").await]), ..Filter::default() };
-    let how = Redrive { dry: false, per_second: 0, although_newer: false };
-    assert_eq!(store.redrive(&act, &filter, how).await.unwrap().done, 1);
+    assert_eq!(store.redrive(&act(), &filter, AT_ONCE).await.unwrap().done, 1);
     store.until_count(WAITING, 1).await;
-    outside.fails.notify_one();
+    provider.fails.notify_one();
     store.until_count(WAITING, 2).await;
     sqlx::query("SELECT pg_advisory_unlock(7)").execute(&mut *gate).await.unwrap();
-    outside.calls.until(|calls| calls == [0, 1, 2, 0, 2]).await;
+    provider.calls.until(|calls| calls == [0, 1, 2, 0, 2]).await;
     running.stop().await;
 }

@@ -1,5 +1,5 @@
-//! One program, for each further one takes as long to build as all of this. Beside this folder stands what needs a process
-//! for itself.
+//! The runtime's tests, as one program: each further program would take as long to build as this one. Tests that need a
+//! process of their own are files next to this folder.
 #![allow(missing_docs)]
 
 #[path = "../common/mod.rs"]
@@ -36,3 +36,4 @@ mod sagas;
 mod savepoints;
 mod slow_handlers;
 mod small_stacks;
+mod spy;

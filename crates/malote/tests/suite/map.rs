@@ -1,4 +1,4 @@
-//! What the map says of small systems that lack something, each declared by handlers that do nothing else.
+//! The faults and advice that the topology map gives for small, incomplete systems.
 
 use crate::common::*;
 use malote::{

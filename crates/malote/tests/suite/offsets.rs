@@ -1,4 +1,4 @@
-//! What runs side by side is acknowledged together, when all of it is done.
+//! An offset is acknowledged only when all concurrent calls before it are done.
 
 use crate::common::*;
 use malote::{IdempotencyKey, Outcome, Runtime, Service, Transport, kafka::Kafka, sqlite::Sqlite, with};
@@ -20,8 +20,7 @@ async fn call(ping: Ping, _: IdempotencyKey, called: &Log<Ping>) -> Outcome<Ping
 async fn whatever_dies<S: TestStore>(transport: Arc<dyn Transport>) {
     let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
     let called = Log::default();
-    let asker = Service::new("asker", a.clone(), transport.clone()).emits::<Ping>();
-    let asking = start(Runtime::new().with(asker)).await;
+    let asking = serve(asker(&a, &transport)).await;
     ask(&a, (0..ROWS).map(|n| ping(&format!("k{}", n % 100), n))).await;
     let caller = || {
         Service::new("caller", b.clone(), transport.clone())
@@ -32,13 +31,12 @@ async fn whatever_dies<S: TestStore>(transport: Arc<dyn Transport>) {
     };
     for _ in 0..5 {
         let before = called.all().len();
-        let runtime = Runtime::new().with(caller());
-        let killed = tokio::spawn(async move { runtime.run_until(std::future::pending::<()>()).await });
+        let running = Running::spawn(Runtime::new().with(caller()));
         called.until(|all| all.len() > before + 20).await;
         tokio::time::sleep(Duration::from_micros(fastrand::u64(0..60_000))).await; // a random moment
-        killed.abort();
+        running.kill();
     }
-    let running = start(Runtime::new().with(caller())).await;
+    let running = serve(caller()).await;
     b.until_count("select count(*) from malote.outbox", ROWS).await;
     running.stop().await;
     asking.stop().await;
@@ -46,7 +44,7 @@ async fn whatever_dies<S: TestStore>(transport: Arc<dyn Transport>) {
 }
 
 async fn ac_050_a_slow_effect_is_not_passed_over_by_a_later_one<S: TestStore>() {
-    whatever_dies::<S>(log_at(folder().join("log.db").to_str().unwrap()).await).await;
+    whatever_dies::<S>(log_at(&temp_path("log.db")).await).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

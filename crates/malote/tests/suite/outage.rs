@@ -1,7 +1,7 @@
-//! A broker that was away comes back, and is not met by a storm.
+//! A broker that comes back after an outage meets no retry storm.
 
 use crate::common::*;
-use malote::{Envelope, Event, Message, Runtime, Service, Transport, kafka::Kafka, retry::Backoff, sqlite::Sqlite};
+use malote::{Envelope, Event, Message, Service, Transport, kafka::Kafka, retry::Backoff, sqlite::Sqlite};
 use malote_testkit::{
     faults::{Fate, Faulty},
     servers, soak,
@@ -52,7 +52,7 @@ impl Replicas {
                 .answered_within(Duration::from_secs(3))
                 .backoff(Backoff { first: Duration::from_millis(50), most: Duration::from_secs(1) })
                 .resent_per_second(RATE);
-            running.push(start(Runtime::new().with(service)).await);
+            running.push(serve(service).await);
         }
         Self { count, store, sent, running }
     }
@@ -99,9 +99,7 @@ async fn soak_an_outage_of_the_broker_ends_in_no_storm() {
         replicas.store.until_count(&settled, 1).await;
         let (again, count) = (replicas.again(back, back + WINDOW), replicas.count);
         let total = replicas.again(back - outage, Instant::now());
-        for one in replicas.running {
-            one.stop().await;
-        }
+        stop_all(replicas.running).await;
         println!("{count} replicas: {again} of {written} rows sent again in the first {WINDOW:?}, {total} in all");
         let allowed = WINDOW.as_secs_f64() * f64::from(RATE) * 1.1 + f64::from(RATE) / 10.0;
         assert!(total > 0, "the outage was not met");
@@ -120,11 +118,11 @@ async fn a_declared_topic_that_is_deleted_is_made_again() {
     let store = Sqlite::fresh("asker").await.unwrap();
     let kafka = Kafka::builder(&bootstrap).partitions(1).delivery_limit(Duration::from_secs(2)).connect().unwrap();
     let service = Service::new("asker", store.clone(), Arc::new(kafka)).emits::<Counted>();
-    let running = start(Runtime::new().with(service)).await;
+    let running = serve(service).await;
     let admin: AdminClient<DefaultClientContext> =
         ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
     for n in 1..=2 {
-        say(&store, [Message::of(&Counted(n)).unwrap()]).await;
+        publish(&store, [Message::of(&Counted(n)).unwrap()]).await;
         store.until_count(&format!("select count(*) from malote.relay where high = {n} and gaps = '[]'"), 1).await;
         let deleted = admin.delete_topics(&[Counted::TYPE], &AdminOptions::new()).await.unwrap();
         assert_eq!(deleted, [Ok(Counted::TYPE.to_owned())], "it was there");

@@ -1,4 +1,4 @@
-//! Ready means that something advances, not that something lives.
+//! Readiness means that work makes progress, not only that the process is alive.
 
 use crate::common::*;
 use malote::{Event, Outcome, Retention, Runtime, RuntimeError, Service, State, Transaction, retry::Policy, with};
@@ -19,46 +19,34 @@ on_each_store!(
 );
 
 /// Nothing waits any more, and whoever handled it was no process that looked before.
-async fn what_a_killed_process_said_of_its_backlog_is_forgotten<S: TestStore>() {
-    let Some(store) = S::fresh("idle").await else { return };
+async fn what_a_killed_process_said_of_its_backlog_is_forgotten<S: TestStore>(store: S) {
     store.keep_backlog("idle", 1, Duration::from_secs(60)).await.unwrap();
     let idle = Service::new("idle", store.clone(), log().await).on(with(Log::default(), hear::<S::Tx>));
-    let running = start(Runtime::new().with(idle)).await;
-    let end = Instant::now() + LONG;
-    while !store.backlogs().await.unwrap().is_empty() {
-        assert!(Instant::now() < end, "one message waits for ever");
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
+    let running = serve(idle).await;
+    wait_for(|| async { store.backlogs().await.unwrap() }, Vec::is_empty).await;
     running.stop().await;
 }
 
-async fn rows_that_nobody_publishes_turn_readiness_red<S: TestStore>() {
-    let Some(store) = S::fresh("asker").await else { return };
+async fn rows_that_nobody_publishes_turn_readiness_red<S: TestStore>(store: S) {
     let log = log().await;
     let retention = Retention { lag: Duration::from_millis(100), ..Retention::default() };
     let service = |relay: bool| {
         let service = Service::new("asker", store.clone(), log.clone()).emits::<Ping>().retention(retention);
         if relay { service } else { service.without_relay() }
     };
-    let lonely = Runtime::new().with(service(false));
-    let health = lonely.health();
-    let running = start(lonely).await;
+    let running = serve(service(false)).await;
     ask(&store, [ping("k", 1)]).await;
-    eventually("it is said that nothing is published", || {
-        let parts = health.parts();
-        matches!(parts.get("asker outbox"), Some(State::Failing(why)) if why.contains("1 rows are not published") && why.contains("ping.v1"))
-    })
-    .await;
-    assert!(!health.is_ready());
+    running.until_failing("asker outbox", "1 rows are not published").await;
+    running.until_failing("asker outbox", "ping.v1").await;
+    assert!(!running.health.is_ready());
     // a relay anywhere mends it
-    let beside = start(Runtime::new().with(service(true))).await;
-    eventually("it is ready again", || health.is_ready()).await;
-    beside.stop().await;
+    let with_relay = serve(service(true)).await;
+    eventually("it is ready again", || running.health.is_ready()).await;
+    with_relay.stop().await;
     running.stop().await;
 }
 
-async fn what_nobody_handles_turns_readiness_red<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("worker").await) else { return };
+async fn what_nobody_handles_turns_readiness_red<S: TestStore>(a: S, b: S) {
     let (log, done) = (log().await, Log::default());
     let retention = Retention { lag: Duration::from_millis(100), ..Retention::default() };
     // a member that lives, has its share of the partitions, and reads nothing
@@ -70,53 +58,35 @@ async fn what_nobody_handles_turns_readiness_red<S: TestStore>() {
         .terminal::<Pong>()
         .retry(Policy::default().deadline(Duration::from_millis(100)))
         .retention(retention);
-    let runtime = Runtime::new().with(asker).with(worker);
-    let health = runtime.health();
-    let running = start(runtime).await;
+    let running = start(Runtime::new().with(asker).with(worker)).await;
     ask(&a, (0..20).map(|n| ping(&format!("k{n}"), n))).await;
-    eventually("it is said that something stands still", || {
-        let parts = health.parts();
-        matches!(parts.get("worker backlog"), Some(State::Failing(why)) if why.contains("of ping.v1, the first (offset 0)"))
-    })
-    .await;
-    assert_eq!(health.parts()["worker consumer"], State::Working, "it handles what it gets");
-    assert!(!health.is_ready() && done.all().len() < 20);
+    running.until_failing("worker backlog", "of ping.v1, the first (offset 0)").await;
+    assert_eq!(running.health.parts()["worker consumer"], State::Working, "it handles what it gets");
+    assert!(!running.health.is_ready() && done.all().len() < 20);
     let backlogs = b.backlogs().await.unwrap();
     assert!(matches!(&backlogs[..], [waits] if waits.consumer == "worker" && waits.messages > 0), "{backlogs:?}");
     idle.close().await;
     done.until(|all| all.len() == 20).await;
-    eventually("it is ready again", || health.is_ready()).await;
+    eventually("it is ready again", || running.health.is_ready()).await;
     running.stop().await;
 }
 
 /// Each message has its time, and all together take far longer than anything may stand still.
-async fn a_batch_that_takes_long_turns_nothing_red<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("worker").await) else { return };
+async fn a_batch_that_takes_long_turns_nothing_red<S: TestStore>(b: S) {
     let (log, done) = (log().await, Log::default());
     let worker = Service::new("worker", b, log.clone())
         .on(with(done.clone(), take_time::<S::Tx>))
         .retry(Policy::default().deadline(Duration::from_millis(500)))
         .retention(Retention { lag: Duration::from_millis(500), ..Retention::default() });
     // all lie there when it begins
-    let asker = start(Runtime::new().with(Service::new("asker", a.clone(), log.clone()).emits::<Ping>())).await;
-    ask(&a, (0..120).map(|n| ping("k", n))).await;
-    let topics = [Ping::topic().to_owned()];
-    let mut all = log.subscribe("other", &topics).await.unwrap();
-    let mut came = 0;
-    while came < 120 {
-        came += all.next(120).await.unwrap().len();
-    }
-    all.close().await;
-    let runtime = Runtime::new().with(worker);
-    let health = runtime.health();
-    let running = start(runtime).await;
+    deliver(&log, (0..120).map(|n| ping("k", n))).await;
+    let running = serve(worker).await;
     done.until(|all| {
-        assert!(health.is_ready(), "{:?} after {}", health.parts(), all.len());
+        assert!(running.health.is_ready(), "{:?} after {}", running.health.parts(), all.len());
         all.len() == 120
     })
     .await;
     running.stop().await;
-    asker.stop().await;
 }
 
 async fn take_time<T: Transaction>(ping: Ping, _: &mut T, log: &Log<Ping>) -> Outcome {
@@ -126,36 +96,33 @@ async fn take_time<T: Transaction>(ping: Ping, _: &mut T, log: &Log<Ping>) -> Ou
 }
 
 /// It does not say what is unread for longer than anything may stand still, and what it was when it does.
-async fn while_the_broker_is_away_nothing_stands_still<S: TestStore>() {
+async fn while_the_broker_is_away_nothing_stands_still<S: TestStore>(store: S) {
     const AWAY: Duration = Duration::from_secs(6);
-    let Some(store) = S::fresh("worker").await else { return };
-    let (looks, since) = (Log::default(), Instant::now());
-    let told = looks.clone();
+    let (polls, since) = (Log::default(), Instant::now());
+    let noted = polls.clone();
     let away = Faulty::none(log().await).telling(move |_, _, topics| {
-        let before = told.all();
+        let before = noted.all();
         let answer = match since.elapsed() < AWAY && !before.is_empty() {
             true => Err(TransportError::transient("asking", "the broker is away")),
             // it is handled soon after
-            false if before.iter().filter(|told| **told).count() > 1 => Ok(Some(Vec::new())),
+            false if before.iter().filter(|answered| **answered).count() > 1 => Ok(Some(Vec::new())),
             false => {
                 let unread = PartitionLag { topic: topics[0].clone(), partition: 0, offset: 7, records: 1 };
                 Ok(Some(vec![PartitionBacklog { unread, age: None }]))
             }
         };
-        told.add(answer.is_ok());
+        noted.add(answer.is_ok());
         Box::pin(std::future::ready(answer))
     });
     let worker = Service::new("worker", store, Arc::new(away))
         .on(with(Log::default(), take_time::<S::Tx>))
         .retry(Policy::default().deadline(Duration::from_millis(500)))
         .retention(Retention { lag: Duration::from_secs(3), ..Retention::default() });
-    let runtime = Runtime::new().with(worker);
-    let health = runtime.health();
-    let running = start(runtime).await;
-    looks
-        .until(|looks| {
-            assert!(health.is_ready(), "{:?}", health.parts());
-            looks.iter().filter(|told| **told).count() > 2
+    let running = serve(worker).await;
+    polls
+        .until(|polls| {
+            assert!(running.health.is_ready(), "{:?}", running.health.parts());
+            polls.iter().filter(|answered| **answered).count() > 2
         })
         .await;
     running.stop().await;
@@ -167,19 +134,16 @@ async fn call(ping: Ping, _: malote::IdempotencyKey) -> Outcome<Ping> {
 }
 
 /// A few at a time are called, and the first of a partition may have to wait for many of others.
-async fn calls_that_queue_turn_nothing_red<S: TestStore>() {
-    let (Some(a), Some(b)) = (S::fresh("asker").await, S::fresh("worker").await) else { return };
+async fn calls_that_queue_turn_nothing_red<S: TestStore>(a: S, b: S) {
     let (log, done) = (log().await, Log::default());
     let worker = Service::new("worker", b, log.clone())
         .effect(call, with(done.clone(), note::<S::Tx>))
         .retry(Policy::default().deadline(Duration::from_millis(500)))
         .retention(Retention { lag: Duration::from_millis(500), ..Retention::default() });
-    let runtime = Runtime::new().with(Service::new("asker", a.clone(), log).emits::<Ping>()).with(worker);
-    let health = runtime.health();
-    let running = start(runtime).await;
+    let running = start(Runtime::new().with(Service::new("asker", a.clone(), log).emits::<Ping>()).with(worker)).await;
     ask(&a, (0..2400).map(|n| ping(&format!("k{n}"), n))).await;
     let all_done = |all: &[Ping]| {
-        assert!(health.is_ready(), "{:?} after {}", health.parts(), all.len());
+        assert!(running.health.is_ready(), "{:?} after {}", running.health.parts(), all.len());
         all.len() == 2400
     };
     done.within(Duration::from_secs(60), all_done).await;
@@ -189,14 +153,8 @@ async fn calls_that_queue_turn_nothing_red<S: TestStore>() {
 #[tokio::test]
 async fn two_services_of_one_name_do_not_start() {
     let log = log().await;
-    let mut runtime = Runtime::new();
-    for place in ["a", "b"] {
-        runtime = runtime.with(Service::new(
-            "twin",
-            <malote::sqlite::Sqlite as TestStore>::fresh(place).await.unwrap(),
-            log.clone(),
-        ));
-    }
+    let twin = async || Service::new("twin", malote::sqlite::Sqlite::fresh("twin").await.unwrap(), log.clone());
+    let runtime = Runtime::new().with(twin().await).with(twin().await);
     let refused = runtime.run_until(std::future::pending::<()>()).await.expect_err("each would get half of the events");
     assert!(matches!(refused, RuntimeError::Definition(_)));
     assert!(format!("{refused:?}").contains("two services are named twin"), "{refused:?}");

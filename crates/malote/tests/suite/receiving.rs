@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    Event as _, Outcome, Runtime, Service, Transport, TransportError,
+    Event as _, Outcome, Service, Transport, TransportError,
     sqlite::{Sqlite, Tx},
     with,
 };
@@ -91,7 +91,7 @@ async fn a_stop_finishes_what_runs_and_begins_nothing_that_waits() {
     };
     let worker =
         worker(Sqlite::fresh("worker").await.unwrap(), script).on(with((handled.clone(), stopped), until_stopped));
-    let running = start(Runtime::new().with(worker)).await;
+    let running = serve(worker).await;
     in_time(received.cancelled()).await;
     running.stop().await;
     assert_eq!(handled.all(), [ping("k", 0)]);
@@ -111,7 +111,7 @@ async fn records_for_others_do_not_keep_a_handler_waiting() {
         }
     };
     let worker = worker(Sqlite::fresh("worker").await.unwrap(), script).on(with(handled, note::<Tx>));
-    let running = start(Runtime::new().with(worker)).await;
+    let running = serve(worker).await;
     assert!(flooded.until(|ends| !ends.is_empty()).await[0] < FLOOD, "it ran only when no more records came");
     running.stop().await;
 }
@@ -129,7 +129,7 @@ async fn nothing_is_received_while_crash_suspects_run() {
         seen.1.add(seen.0.all().len());
         Box::pin(pending())
     };
-    let running = start(Runtime::new().with(worker(store, script).on(with(handled, note::<Tx>)))).await;
+    let running = serve(worker(store, script).on(with(handled, note::<Tx>))).await;
     assert_eq!(at_next_request.until(|all| !all.is_empty()).await[0], 1);
     running.stop().await;
 }

@@ -1,21 +1,16 @@
 //! A relay that has met more gaps than it keeps goes on once they close.
 
 use crate::common::*;
-use malote::{Runtime, Service, postgres::Postgres};
+use malote::{Runtime, postgres::Postgres};
+
+on_postgres!(too_many_gaps_stop_no_relay_for_ever);
 
 /// More than a relay keeps.
 const GAPS: i64 = 10_500;
 
 /// Only PostgreSQL leaves gaps: SQLite has one writer, which takes back the positions of what is rolled back.
-#[tokio::test(flavor = "multi_thread")]
-async fn too_many_gaps_stop_no_relay_for_ever() {
-    in_time(too_many_gaps()).await;
-}
-
-async fn too_many_gaps() {
-    let Some(store) = Postgres::fresh("asker").await else { return };
+async fn too_many_gaps_stop_no_relay_for_ever(store: Postgres) {
     let transport = log().await;
-    let asker = || Service::new("asker", store.clone(), transport.clone()).emits::<Ping>();
     // it writes nothing here, but while it is open nobody can tell which gaps are for ever
     let mut holder = store.pool().begin().await.unwrap();
     let (pid, _): (i32, String) =
@@ -27,16 +22,14 @@ async fn too_many_gaps() {
            from (select n, nextval('malote.outbox_seq_seq') from generate_series(1, {GAPS}) n offset 0) as lost"
     );
     store.execute(&fill).await;
-    let running = start(Runtime::new().with(asker())).await;
+    let running = serve(asker(&store, &transport)).await;
     store.until_count("select count(*) from malote.relay, unnest(gaps)", GAPS).await;
     running.stop().await;
 
     // another process takes over what was stored
-    let runtime = Runtime::new().with(asker());
-    let health = runtime.health();
-    let running = Running::spawn(runtime);
-    let says = || format!("{:?}", health.parts());
-    eventually("it names who holds the gaps", || says().contains(&format!("process {pid} "))).await;
+    let running = Running::spawn(Runtime::new().with(asker(&store, &transport)));
+    let parts = || format!("{:?}", running.health.parts());
+    eventually("it names who holds the gaps", || parts().contains(&format!("process {pid} "))).await;
     ask(&store, [ping("k", 0)]).await;
     holder.rollback().await.unwrap();
     let last = 2 * GAPS + 1;

@@ -2,11 +2,11 @@
 
 use crate::common::*;
 use malote::{
-    Event, Failure, Outcome, Runtime, Service, Transaction, Transport,
+    Event, Failure, Outcome, Service, Transaction, Transport,
     inspect::{Filter, Inspect},
     kafka::Kafka,
     retry::Policy,
-    sqlite::{Embedded, Sqlite},
+    sqlite::Sqlite,
     with,
 };
 use malote_testkit::servers;
@@ -64,8 +64,8 @@ async fn fails<T: Transaction>(thing: Added, tx: &mut T, (handled, mended): &(Ha
     }
 }
 
-/// A service of which two releases are at work, and who writes to its topic.
-struct Place<S> {
+/// A service that runs in two releases, and a producer on its topic.
+struct Rollout<S> {
     store: S,
     log: Arc<dyn Transport>,
     writer: Sqlite,
@@ -73,16 +73,17 @@ struct Place<S> {
     handled: Handled,
 }
 
-impl<S: TestStore> Place<S> {
-    async fn fresh() -> Option<Self> {
-        let log = Embedded::builder().partitions(8).open(folder().join("log.db").to_str().unwrap()).await.unwrap();
-        Self::on(Arc::new(log)).await
+impl<S: TestStore> Fixture for Rollout<S> {
+    async fn create() -> Option<Self> {
+        Self::on(log_with_partitions(8).await).await
     }
+}
 
+impl<S: TestStore> Rollout<S> {
     async fn on(log: Arc<dyn Transport>) -> Option<Self> {
         let (store, writer) = (S::fresh("worker").await?, Sqlite::fresh("asker").await?);
         let asker = Service::new("asker", writer.clone(), log.clone());
-        let writing = start(Runtime::new().with(asker.emits::<Known>().emits::<Added>().emits::<Foreign>())).await;
+        let writing = serve(asker.emits::<Known>().emits::<Added>().emits::<Foreign>()).await;
         Some(Self { store, log, writer, writing, handled: Log::default() })
     }
 
@@ -97,15 +98,12 @@ impl<S: TestStore> Place<S> {
     }
 
     /// Writes things of several keys, of the known type and of another in turn.
-    async fn say(&self, numbers: std::ops::Range<i64>, other: fn(String, i64) -> malote::Message) {
-        say(
-            &self.writer,
-            numbers.map(|n| {
-                let key = format!("k{}", n / 2 % 10);
-                if n % 2 == 0 { malote::Message::of(&Known { key, n }).unwrap() } else { other(key, n) }
-            }),
-        )
-        .await;
+    async fn publish(&self, numbers: std::ops::Range<i64>, other: fn(String, i64) -> malote::Message) {
+        let message = |n: i64| {
+            let key = format!("k{}", n / 2 % 10);
+            if n % 2 == 0 { malote::Message::of(&Known { key, n }).unwrap() } else { other(key, n) }
+        };
+        publish(&self.writer, numbers.map(message)).await;
     }
 
     async fn nothing_is_left(self) {
@@ -135,99 +133,85 @@ fn in_order(handled: &[(String, i64)], numbers: impl Iterator<Item = i64>) {
     assert_eq!(all, numbers.collect::<Vec<_>>());
 }
 
-async fn side_by_side<S: TestStore>(place: Place<S>) {
-    let old = start(Runtime::new().with(place.older())).await;
-    let new = start(Runtime::new().with(place.newer())).await;
-    place.say(0..200, added).await;
-    let handled = place.handled.until(|handled| handled.len() >= 200).await;
+async fn what_only_the_new_release_handles_waits_for_it<S: TestStore>(rollout: Rollout<S>) {
+    let old = serve(rollout.older()).await;
+    let new = serve(rollout.newer()).await;
+    rollout.publish(0..200, added).await;
+    let handled = rollout.handled.until(|handled| handled.len() >= 200).await;
     in_order(&handled, 0..200);
-    old.stop().await;
-    new.stop().await;
-    place.nothing_is_left().await;
-}
-
-async fn what_only_the_new_release_handles_waits_for_it<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    side_by_side(place).await;
+    stop_all([old, new]).await;
+    rollout.nothing_is_left().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_only_the_new_release_handles_waits_for_it_on_kafka() {
     let Some(bootstrap) = servers::kafka() else { return };
     let kafka = Kafka::builder(&bootstrap).partitions(8).session(Duration::from_secs(6)).connect().unwrap();
-    let Some(place) = Place::<Sqlite>::on(Arc::new(kafka)).await else { return };
-    in_time(side_by_side(place)).await;
+    let Some(rollout) = Rollout::<Sqlite>::on(Arc::new(kafka)).await else { return };
+    in_time(what_only_the_new_release_handles_waits_for_it(rollout)).await;
 }
 
 /// What is known of other releases is not looked up for each message.
-async fn a_new_release_is_known_before_its_first_message<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let old = start(Runtime::new().with(place.older())).await;
+async fn a_new_release_is_known_before_its_first_message<S: TestStore>(rollout: Rollout<S>) {
+    let old = serve(rollout.older()).await;
     let new = async {
-        let new = start(Runtime::new().with(place.newer())).await;
-        place.say(1_000..1_100, added).await;
+        let new = serve(rollout.newer()).await;
+        rollout.publish(1_000..1_100, added).await;
         new
     };
     let others = async {
         for n in 0.. {
-            place.say(2 * n..2 * n + 2, foreign).await;
+            rollout.publish(2 * n..2 * n + 2, foreign).await;
         }
     };
     let new = tokio::select! { new = new => new, () = others => unreachable!() };
-    place.handled.until(|handled| handled.iter().filter(|(_, n)| *n >= 1_000).count() == 100).await;
-    old.stop().await;
-    new.stop().await;
-    place.nothing_is_left().await;
+    rollout.handled.until(|handled| handled.iter().filter(|(_, n)| *n >= 1_000).count() == 100).await;
+    stop_all([old, new]).await;
+    rollout.nothing_is_left().await;
 }
 
-async fn what_the_new_release_has_parked_is_not_given_up_by_the_old<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
+async fn what_the_new_release_has_parked_is_not_given_up_by_the_old<S: TestStore>(rollout: Rollout<S>) {
     let mended = Arc::new(AtomicBool::new(false));
     let newer = || {
         let policy = Policy::default().attempts(10_000).backoff(Duration::from_millis(5), Duration::from_millis(50));
-        place.older().retry(policy).on(with((place.handled.clone(), mended.clone()), fails::<S::Tx>))
+        rollout.older().retry(policy).on(with((rollout.handled.clone(), mended.clone()), fails::<S::Tx>))
     };
-    let new = start(Runtime::new().with(newer())).await;
-    let old = start(Runtime::new().with(place.older())).await;
-    place.say(0..40, added).await;
-    place.store.until_count("SELECT count(*) FROM malote.parked WHERE error = 'not yet'", 10).await;
+    let new = serve(newer()).await;
+    let old = serve(rollout.older()).await;
+    rollout.publish(0..40, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE error = 'not yet'", 10).await;
     new.stop().await;
-    place.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
     mended.store(true, Ordering::Release);
-    let new = start(Runtime::new().with(newer())).await;
-    place.store.until_count("SELECT count(*) FROM malote.inbox WHERE state = 'done'", 40).await;
-    in_order(&place.handled.all(), 0..40);
-    old.stop().await;
-    new.stop().await;
-    place.nothing_is_left().await;
+    let new = serve(newer()).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.inbox WHERE state = 'done'", 40).await;
+    in_order(&rollout.handled.all(), 0..40);
+    stop_all([old, new]).await;
+    rollout.nothing_is_left().await;
 }
 
-async fn what_no_release_handles_is_passed_over<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let old = start(Runtime::new().with(place.older())).await;
-    let new = start(Runtime::new().with(place.newer())).await;
-    place.say(0..100, foreign).await;
+async fn what_no_release_handles_is_passed_over<S: TestStore>(rollout: Rollout<S>) {
+    let old = serve(rollout.older()).await;
+    let new = serve(rollout.newer()).await;
+    rollout.publish(0..100, foreign).await;
     let known = || (0..100).filter(|n| n % 2 == 0);
-    in_order(&place.handled.until(|handled| handled.len() >= 50).await, known());
-    old.stop().await;
-    new.stop().await;
-    assert_eq!(place.store.count("SELECT count(*) FROM malote.inbox").await, 50);
-    place.nothing_is_left().await;
+    in_order(&rollout.handled.until(|handled| handled.len() >= 50).await, known());
+    stop_all([old, new]).await;
+    assert_eq!(rollout.store.count("SELECT count(*) FROM malote.inbox").await, 50);
+    rollout.nothing_is_left().await;
 }
 
-async fn what_a_release_that_was_rolled_back_handled_waits_for_it<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let old = start(Runtime::new().with(place.older())).await;
-    start(Runtime::new().with(place.newer())).await.stop().await;
-    place.say(0..20, added).await;
-    place.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
-    let waits = Inspect::parked(&place.store, &Filter::default(), 1).await.unwrap().remove(0);
+async fn what_a_release_that_was_rolled_back_handled_waits_for_it<S: TestStore>(rollout: Rollout<S>) {
+    let old = serve(rollout.older()).await;
+    serve(rollout.newer()).await.stop().await;
+    rollout.publish(0..20, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
+    let waits = Inspect::parked(&rollout.store, &Filter::default(), 1).await.unwrap().remove(0);
     assert_eq!((waits.attempts, waits.error.as_deref()), (0, Some("waits for a process that handles thing.added.v1")));
-    let new = start(Runtime::new().with(place.newer())).await;
-    in_order(&place.handled.until(|handled| handled.len() >= 20).await, 0..20);
-    old.stop().await;
-    new.stop().await;
-    place.nothing_is_left().await;
+    let new = serve(rollout.newer()).await;
+    in_order(&rollout.handled.until(|handled| handled.len() >= 20).await, 0..20);
+    stop_all([old, new]).await;
+    rollout.nothing_is_left().await;
 }
 
 /// How a store writes an hour.
@@ -244,26 +228,28 @@ impl Hours for malote::postgres::Postgres {
 }
 
 /// Nothing piles up for ever: what was parked meanwhile waits for a person, and what comes is other services' affair.
-async fn what_the_next_release_does_without_is_given_up<S: Hours>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    start(Runtime::new().with(place.newer())).await.stop().await;
-    let next = || place.older().on(with(place.handled.clone(), note::<Foreign, S::Tx>));
-    let running = start(Runtime::new().with(next())).await;
-    place.say(0..20, added).await;
-    place.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
+async fn what_the_next_release_does_without_is_given_up<S: Hours>(rollout: Rollout<S>) {
+    serve(rollout.newer()).await.stop().await;
+    let next = || rollout.older().on(with(rollout.handled.clone(), note::<Foreign, S::Tx>));
+    let running = serve(next()).await;
+    rollout.publish(0..20, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
     running.stop().await;
     // time goes by
     let hour = S::HOUR;
-    place.store.execute(&format!("UPDATE malote.release SET seen_at = seen_at - {hour}, since = since - {hour}")).await;
-    place.store.execute(&format!("UPDATE malote.lane SET due_at = due_at - {hour}")).await;
-    let running = start(Runtime::new().with(next())).await;
-    place
+    rollout
+        .store
+        .execute(&format!("UPDATE malote.release SET seen_at = seen_at - {hour}, since = since - {hour}"))
+        .await;
+    rollout.store.execute(&format!("UPDATE malote.lane SET due_at = due_at - {hour}")).await;
+    let running = serve(next()).await;
+    rollout
         .store
         .until_count("SELECT count(*) FROM malote.dead WHERE reason = 'worker has no handler for thing.added.v1'", 10)
         .await;
-    place.say(20..40, added).await;
-    place.handled.until(|handled| handled.len() >= 20).await;
+    rollout.publish(20..40, added).await;
+    rollout.handled.until(|handled| handled.len() >= 20).await;
     running.stop().await;
-    assert_eq!(place.store.count("SELECT count(*) FROM malote.parked").await, 0);
-    place.writing.stop().await;
+    assert_eq!(rollout.store.count("SELECT count(*) FROM malote.parked").await, 0);
+    rollout.writing.stop().await;
 }

@@ -1,8 +1,8 @@
-//! Of a batch in which many fail, in any order, each one is dealt with once, and leaves what it is to leave.
+//! A batch in which many messages fail: each is handled once, and only the successful ones leave effects.
 
 use crate::common::*;
-use malote::{Failure, Message, Outcome, Runtime, Service, Transaction, inspect::Filter, with};
-use std::collections::{BTreeMap, HashSet};
+use malote::{Failure, Message, Outcome, Service, Transaction, inspect::Filter, with};
+use std::collections::HashSet;
 
 on_each_store!(what_fails_takes_none_of_its_batch_along);
 
@@ -28,16 +28,8 @@ async fn batch<S: TestStore>(store: S, bad: HashSet<i64>) {
         .on(with(bad.clone(), note::<S::Tx>))
         .terminal::<Pong>()
         .batch(all.try_into().unwrap());
-    let running = start(Runtime::new().with(worker)).await;
-    let mut subscription = log.subscribe("reader", &["pong.v1".into()]).await.unwrap();
-    let mut heard: BTreeMap<String, Vec<i64>> = BTreeMap::new();
-    while heard.values().map(Vec::len).sum::<usize>() < 2 * (all.cast_unsigned() as usize - bad.len()) {
-        for delivery in subscription.next(1_000).await.unwrap() {
-            let pong: Pong = serde_json::from_slice(&delivery.record.payload.unwrap()).unwrap();
-            heard.entry(pong.key).or_default().push(pong.n);
-        }
-    }
-    subscription.close().await;
+    let running = serve(worker).await;
+    let heard = read_pongs(&log, 2 * (all as usize - bad.len())).await;
     store.until_count("select count(*) from malote.dead", bad.len() as i64).await;
     running.stop().await;
     for (key, heard) in heard {
@@ -55,8 +47,8 @@ async fn batch<S: TestStore>(store: S, bad: HashSet<i64>) {
 async fn what_fails_takes_none_of_its_batch_along<S: TestStore>() {
     let all = KEYS * EACH;
     let few = (0..all).filter(|n| n % 37 == 5).collect();
-    let (half, most) = ((0..all).filter(|n| n % 2 == 1).collect(), (0..all).filter(|n| n % 23 != 0).collect());
-    for bad in [few, half, most, (0..all).collect()] {
+    let (half, nearly_all) = ((0..all).filter(|n| n % 2 == 1).collect(), (0..all).filter(|n| n % 23 != 0).collect());
+    for bad in [few, half, nearly_all, (0..all).collect()] {
         let Some(store) = S::fresh("worker").await else { return };
         batch(store, bad).await;
     }

@@ -15,13 +15,14 @@ use axum::{
 use malote::{
     Event, Failure, IdempotencyKey, IdempotencyStore, Outcome, Runtime, Service, Transaction,
     edge::{Attempt, Idempotency, Problem},
-    inspect::{Act, Filter, Redrive},
+    inspect::Filter,
     postgres::Postgres,
     retry::Policy,
     saga::Status,
     sqlite::Sqlite,
     with,
 };
+use malote_testkit::conformance::messages::{AT_ONCE, act};
 use std::time::Duration;
 use tower::ServiceExt;
 
@@ -37,16 +38,17 @@ fn on_small_stacks(test: impl Future<Output = ()> + Send + 'static) {
 
 /// Commands to handlers and to the outside, timers, and what fails, is tried again, is refused, and undone.
 async fn purchases<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let (running, sagas) = place.open(Patience::default()).await;
-    place.shop.will(Reserve::TYPE, How::Fails).will(Charge::TYPE, How::Fails);
-    let bought = place.buy(&sagas).await;
+    let Some(shop) = Shop::<S>::create().await else { return };
+    let sagas = shop.purchases([1]);
+    let running = shop.start_all(&sagas).await;
+    shop.script.once(Reserve::TYPE, Behavior::Fails).once(Charge::TYPE, Behavior::Fails);
+    let bought = shop.buy(&sagas).await;
     ended(&sagas, bought, Status::Completed).await;
-    place.shop.will(Charge::TYPE, How::No).will(Release::TYPE, How::Panics);
-    let declined = place.buy(&sagas).await;
+    shop.script.once(Charge::TYPE, Behavior::Refuses).once(Release::TYPE, Behavior::Panics);
+    let declined = shop.buy(&sagas).await;
     ended(&sagas, declined, Status::Compensated).await;
-    place.shop.will(Reserve::TYPE, How::Final);
-    let refused = place.buy(&sagas).await;
+    shop.script.once(Reserve::TYPE, Behavior::Rejects);
+    let refused = shop.buy(&sagas).await;
     ended(&sagas, refused, Status::Compensated).await;
     running.stop().await;
 }
@@ -86,9 +88,7 @@ async fn conversations<S: TestStore>() {
     let running = start(Runtime::new().with(asker).with(answerer).with(caller)).await;
     ask(&a, (0..4).map(|n| ping(&n.to_string(), n))).await;
     heard.until(|all| all.len() == 3).await;
-    let act = Act { actor: "ana".into(), reason: "now it may".into() };
-    let how = Redrive { dry: false, per_second: 0, although_newer: false };
-    assert_eq!(b.redrive(&act, &Filter::default(), how).await.unwrap().done, 1);
+    assert_eq!(b.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap().done, 1);
     heard.until(|all| all.len() == 4).await;
     called.until(|all| all.len() == 4).await;
     running.stop().await;

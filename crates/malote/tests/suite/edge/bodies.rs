@@ -1,11 +1,7 @@
-//! Bodies that are not what they should be.
+//! Malformed and oversized request bodies.
 
-use super::fixture::{Bench, Front, Reply};
+use super::fixture::{Bench, Reply, Setup};
 use malote::sqlite::Sqlite;
-
-async fn bench() -> Bench<Sqlite> {
-    Bench::start(Front::Alone).await.expect("SQLite is always there")
-}
 
 /// Through the layer and its handler, and through the extractor alone.
 async fn both(bench: &Bench<Sqlite>, kind: Option<&str>, body: impl Into<reqwest::Body> + Clone) -> [Reply; 2] {
@@ -18,7 +14,7 @@ async fn both(bench: &Bench<Sqlite>, kind: Option<&str>, body: impl Into<reqwest
 
 #[tokio::test]
 async fn json_under_the_names_that_clients_give_it() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let kinds = ["application/json", "application/json; charset=utf-8", "application/x-www-form-urlencoded"];
     for kind in [None, Some("application/merge-patch+json")].into_iter().chain(kinds.map(Some)) {
         let [paid, read] = both(&bench, kind, r#"{"amount": 9007199254740993}"#).await;
@@ -35,7 +31,7 @@ async fn json_under_the_names_that_clients_give_it() {
 
 #[tokio::test]
 async fn each_bad_body_is_told_what_is_wrong() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let deep = "[".repeat(30_000);
     for (body, hint) in [
         (&b""[..], "empty"),
@@ -66,7 +62,7 @@ async fn each_bad_body_is_told_what_is_wrong() {
 /// With room for it: the nesting is refused before anything is parsed by recursion.
 #[tokio::test]
 async fn a_hundred_thousand_levels_are_refused() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let nested = format!("{{\"amount\": 5, \"more\": {}{}}}", "[".repeat(30_000), "]".repeat(30_000));
     for reply in both(&bench, None, nested).await {
         reply.problem(400, "nested more than 64");
@@ -78,7 +74,7 @@ async fn a_hundred_thousand_levels_are_refused() {
 
 #[tokio::test]
 async fn a_body_above_the_limit_is_refused_however_it_is_sent() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let padded = |bytes: usize| format!("{{\"amount\": 5{}}}", " ".repeat(bytes - 13));
     let at_the_limit = padded(64 * 1024);
     assert_eq!(both(&bench, None, at_the_limit).await.map(|reply| reply.status), [202, 200]);
@@ -96,7 +92,7 @@ async fn a_body_above_the_limit_is_refused_however_it_is_sent() {
 
 #[tokio::test]
 async fn a_compressed_body_is_refused_in_words() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let send = async |key: &str, coding: &str| {
         let request = bench.request("/payment").header("idempotency-key", key).header("content-encoding", coding);
         Reply::of(request.body("{\"amount\": 5}")).await

@@ -1,6 +1,6 @@
-//! The cases that other edges have failed.
+//! Known faults of idempotency layers.
 
-use super::fixture::{Bank, Bench, Front, Reply, Setup};
+use super::fixture::{Bank, Bench, HELD, PAY, Reply, Setup};
 use futures::{StreamExt, future::join_all, stream};
 use malote::edge::Limits;
 use std::time::Duration;
@@ -20,14 +20,11 @@ on_each_edge!(
     lasting_refusals_are_kept_and_others_are_not,
 );
 
-const PAY: &str = r#"{"amount": 5}"#;
-const HELD: &str = r#"{"amount": 5, "hold": "before"}"#;
-
-async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(front: Front) {
+async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(bench: Bench<S>) {
     // so long that not even a slow machine comes near its end
     let limits = Limits { lease: Duration::from_secs(3600), ..Setup::default().limits };
-    let Some(bench) = Bench::<S>::with(front, Setup { limits, ..Setup::default() }).await else { return };
-    let first = bench.pay_beside("k", HELD);
+    let bench = bench.with_limits(limits).await;
+    let first = bench.spawn_payment("k", HELD);
     bench.state.until_waiting(1).await;
     let running = bench.pay("k", HELD).await;
     running.problem(409, "still running");
@@ -42,8 +39,7 @@ async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(front: 
     assert_eq!(bench.store.payments("k").await, 1);
 }
 
-async fn ac_065_of_two_at_once_none_is_an_error<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn ac_065_of_two_at_once_none_is_an_error<S: Bank>(bench: Bench<S>) {
     for pair in 0..20 {
         let (key, other) = (format!("k{pair}"), if pair % 2 == 0 { PAY } else { r#"{"amount": 6}"# });
         let (one, two) = tokio::join!(bench.pay(&key, PAY), bench.pay(&key, other));
@@ -57,8 +53,7 @@ async fn ac_065_of_two_at_once_none_is_an_error<S: Bank>(front: Front) {
     }
 }
 
-async fn ac_066_a_key_counts_for_one_method_and_path<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn ac_066_a_key_counts_for_one_method_and_path<S: Bank>(bench: Bench<S>) {
     let mut firsts = Vec::new();
     for path in ["/payment", "/refund", "/payment/1/capture", "/payment/2/capture"] {
         let reply = bench.send(path, "k", PAY).await;
@@ -75,8 +70,7 @@ async fn ac_066_a_key_counts_for_one_method_and_path<S: Bank>(front: Front) {
     assert_eq!(bench.store.payments("k").await, 5);
 }
 
-async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(bench: Bench<S>) {
     let first = bench.send("/payment", "k", PAY).await;
     assert_eq!((first.status, first.replayed), (202, false));
     assert_eq!(bench.send("/payments", "k", PAY).await, first.again());
@@ -84,9 +78,9 @@ async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(front: Front) {
     assert_eq!(bench.store.payments("k").await, 1);
 }
 
-async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(front: Front) {
+async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(bench: Bench<S>) {
     let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let Some(bench) = Bench::<S>::with(front, Setup { limits, ..Setup::default() }).await else { return };
+    let bench = bench.with_limits(limits).await;
     for (act, status) in [
         ("later", 429),
         ("fault", 502),
@@ -106,11 +100,10 @@ async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(front: Front) {
         assert_eq!((retried.status, retried.replayed), (202, false), "{act}: {retried:?}");
         assert_eq!(bench.store.payments(act).await, 1, "{act}");
     }
-    bench.store.until_nobody_is_inside().await;
+    bench.store.until_no_transaction_is_open().await;
 }
 
-async fn ac_068_callers_never_meet<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn ac_068_callers_never_meet<S: Bank>(bench: Bench<S>) {
     let send = async |caller: String, key: String| {
         let request = bench.request("/payment").header("x-caller", &caller).header("idempotency-key", &key);
         (caller, key, Reply::of(request.body(PAY)).await)
@@ -148,8 +141,7 @@ async fn ac_068_nobody_blocks_another<S: Bank>(bench: &Bench<S>) {
     assert_eq!(first.await.unwrap().status, 202);
 }
 
-async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(bench: Bench<S>) {
     let first = bench.pay("k", r#"{"amount": 5, "first": "pay"}"#).await;
     assert_eq!(first.status, 202);
     for other in [
@@ -166,9 +158,8 @@ async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(front: Front)
     assert_eq!(bench.pay("k", r#"{"amount": 5, "first": "pay"}"#).await, first.again());
 }
 
-async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
-    let replies: Vec<_> = (0..100).map(|_| bench.pay_beside("k", PAY)).collect();
+async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(bench: Bench<S>) {
+    let replies: Vec<_> = (0..100).map(|_| bench.spawn_payment("k", PAY)).collect();
     let replies: Vec<Reply> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
     assert!(replies.iter().all(|reply| matches!(reply.status, 202 | 409)), "{replies:?}");
     assert_eq!(replies.iter().filter(|reply| reply.status == 202 && !reply.replayed).count(), 1);
@@ -177,9 +168,8 @@ async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(front: Front) {
 }
 
 /// A outlives its lease, B takes over and pays, then A comes to its commit.
-async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
-    let a = bench.pay_beside("k", HELD);
+async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(bench: Bench<S>) {
+    let a = bench.spawn_payment("k", HELD);
     bench.state.until_waiting(1).await;
     bench.store.end_leases().await;
     let b = bench.pay("k", HELD).await;
@@ -189,18 +179,17 @@ async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(front: Fr
     assert_eq!(bench.store.payments("k").await, 1);
     let c = bench.pay("k", HELD).await;
     assert_eq!(c, b.again());
-    bench.store.until_nobody_is_inside().await;
+    bench.store.until_no_transaction_is_open().await;
 }
 
 /// A outlives its lease, B takes over, A fails: then C must wait for B.
-async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(bench: Bench<S>) {
     let body = r#"{"amount": 5, "hold": "before", "first": "fault"}"#;
-    let a = bench.pay_beside("k", body);
+    let a = bench.spawn_payment("k", body);
     bench.state.until_waiting(1).await;
     bench.store.end_leases().await;
     bench.state.forget("k");
-    let b = bench.pay_beside("k", body);
+    let b = bench.spawn_payment("k", body);
     bench.state.until_waiting(2).await;
     bench.state.gate.add_permits(1); // the first that came goes first
     assert_eq!(a.await.unwrap().status, 502);
@@ -210,9 +199,9 @@ async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(front: Fron
     assert_eq!(*bench.state.runs.borrow(), 2);
 }
 
-async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(front: Front) {
+async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(bench: Bench<S>) {
     let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let Some(bench) = Bench::<S>::with(front, Setup { limits, ..Setup::default() }).await else { return };
+    let bench = bench.with_limits(limits).await;
     for act in ["panic_after", "stall_after"] {
         let body = format!(r#"{{"amount": 5, "first": "{act}"}}"#);
         let first = bench.pay(act, &body).await;
@@ -222,8 +211,7 @@ async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(front: Front) {
     }
 }
 
-async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(front: Front) {
-    let Some(bench) = Bench::<S>::start(front).await else { return };
+async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(bench: Bench<S>) {
     let body = r#"{"amount": 5, "first": "refuse"}"#;
     let refused = bench.pay("k", body).await;
     refused.problem(409, "closed");

@@ -1,7 +1,7 @@
 //! A small bank behind the edge, and a client for it.
 
 use super::handler::{HandlerState, busy, pay};
-use crate::common::TestStore;
+use crate::common::{TestStore, eventually, wait_for};
 use axum::{Router, routing::post};
 use malote::{
     IdempotencyStore, Outbox,
@@ -11,10 +11,18 @@ use malote::{
 };
 use malote_testkit::servers;
 use std::{sync::Arc, time::Duration};
-use tokio::{net::TcpListener, task::JoinHandle};
+use tokio::{
+    io::AsyncWriteExt,
+    net::{TcpListener, TcpStream},
+    task::JoinHandle,
+};
 use tokio_util::sync::CancellationToken;
 
 pub use crate::common::LONG;
+
+pub const PAY: &str = r#"{"amount": 5}"#;
+/// A payment whose handler waits at the gate, before its transaction.
+pub const HELD: &str = r#"{"amount": 5, "hold": "before"}"#;
 
 /// Makes a test of each function for each store, alone and with Redis in front.
 macro_rules! on_each_edge {
@@ -28,7 +36,10 @@ macro_rules! on_each_edge {
         mod $name {
             $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
             async fn $test() {
-                super::$test::<$store>($crate::edge::fixture::Front::$front).await
+                use $crate::edge::fixture::{Bench, Front, Setup};
+                if let Some(bench) = Bench::<$store>::start(Front::$front, Setup::default()).await {
+                    super::$test(bench).await;
+                }
             })+
         }
     };
@@ -46,18 +57,10 @@ pub enum Front {
 pub trait Bank: TestStore + IdempotencyStore {
     /// Without a unique key: doubles must show.
     const TABLE: &str = "create table payment (key text not null, caller text not null, path text not null)";
-    fn pay(
-        tx: &mut Self::Tx,
-        key: &str,
-        caller: &str,
-        path: &str,
-    ) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
-    /// A statement that fails.
-    fn fail(tx: &mut Self::Tx) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
     /// Lets every lease of a claim be over.
     async fn end_leases(&self);
     /// Waits until nobody is inside a transaction.
-    async fn until_nobody_is_inside(&self);
+    async fn until_no_transaction_is_open(&self);
     /// Forgets all that was answered.
     async fn forget_everything(&self) {
         self.execute("delete from malote.idempotency").await;
@@ -67,20 +70,11 @@ pub trait Bank: TestStore + IdempotencyStore {
     }
 }
 
-const INSERT: &str = "insert into payment (key, caller, path) values ($1, $2, $3)";
-const WRONG: &str = "insert into payment (key, caller, path) values (null, null, null)";
-
 impl Bank for Sqlite {
-    async fn pay(tx: &mut Self::Tx, key: &str, caller: &str, path: &str) -> Result<(), sqlx::Error> {
-        sqlx::query(INSERT).bind(key).bind(caller).bind(path).execute(&mut **tx).await.map(drop)
-    }
-    async fn fail(tx: &mut Self::Tx) -> Result<(), sqlx::Error> {
-        sqlx::query(WRONG).execute(&mut **tx).await.map(drop)
-    }
     async fn end_leases(&self) {
         self.execute("update malote.idempotency set lease_until = 0").await;
     }
-    async fn until_nobody_is_inside(&self) {
+    async fn until_no_transaction_is_open(&self) {
         // there is one writer, so a second transaction begins when the first is over
         let begun = tokio::time::timeout(LONG, Outbox::new("test", self.clone()).begin()).await;
         begun.expect("somebody is inside a transaction").unwrap().rollback().await.unwrap();
@@ -88,33 +82,17 @@ impl Bank for Sqlite {
 }
 
 impl Bank for Postgres {
-    async fn pay(tx: &mut Self::Tx, key: &str, caller: &str, path: &str) -> Result<(), sqlx::Error> {
-        sqlx::query(INSERT).bind(key).bind(caller).bind(path).execute(&mut **tx).await.map(drop)
-    }
-    async fn fail(tx: &mut Self::Tx) -> Result<(), sqlx::Error> {
-        sqlx::query(WRONG).execute(&mut **tx).await.map(drop)
-    }
     async fn end_leases(&self) {
         self.execute("update malote.idempotency set lease_until = 'epoch'").await;
     }
-    async fn until_nobody_is_inside(&self) {
+    async fn until_no_transaction_is_open(&self) {
         let inside = "select count(*) from pg_stat_activity \
                       where datname = current_database() and state like 'idle in transaction%'";
-        until("nobody is inside a transaction", || async { self.count(inside).await == 0 }).await;
+        self.until_count(inside, 0).await;
     }
 }
 
-/// Asks again and again until it is so.
-pub async fn until<F: Future<Output = bool>>(what: &str, is_so: impl Fn() -> F) {
-    let waited = tokio::time::timeout(LONG, async {
-        while !is_so().await {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    });
-    waited.await.unwrap_or_else(|_| panic!("it never came to it that {what}"));
-}
-
-/// How a bench is to be.
+/// The settings of a bench.
 #[derive(Clone)]
 pub struct Setup {
     pub limits: Limits,
@@ -137,16 +115,20 @@ pub struct Bench<S> {
     pub address: std::net::SocketAddr,
     pub stop: CancellationToken,
     pub serving: JoinHandle<std::io::Result<()>>,
+    front: Front,
     http: reqwest::Client,
 }
 
-impl<S: Bank> Bench<S> {
-    /// `None` where a server cannot be had.
-    pub async fn start(front: Front) -> Option<Self> {
-        Self::with(front, Setup::default()).await
+impl Bench<Sqlite> {
+    /// On SQLite, without Redis.
+    pub async fn sqlite(setup: Setup) -> Self {
+        Self::start(Front::Alone, setup).await.expect("SQLite is always there")
     }
+}
 
-    pub async fn with(front: Front, setup: Setup) -> Option<Self> {
+impl<S: Bank> Bench<S> {
+    /// `None` where a server is missing.
+    pub async fn start(front: Front, setup: Setup) -> Option<Self> {
         let store = S::fresh("edge").await?;
         store.execute(S::TABLE).await;
         Self::over(store, front, setup).await
@@ -182,7 +164,20 @@ impl<S: Bank> Bench<S> {
         let (address, stop) = (listener.local_addr().unwrap(), CancellationToken::new());
         let serving = tokio::spawn(setup.server.serve(listener, edge::with_fallbacks(router), stop.clone()));
         let http = reqwest::Client::builder().timeout(LONG).no_proxy().build().unwrap();
-        Some(Self { store, state, address, stop, serving, http })
+        Some(Self { store, state, address, stop, serving, front, http })
+    }
+
+    /// The same bank with other limits.
+    pub async fn with_limits(self, limits: Limits) -> Self {
+        self.stop.cancel();
+        Self::over(self.store, self.front, Setup { limits, ..Setup::default() }).await.expect("its servers are there")
+    }
+
+    /// Opens a connection and writes `text` to it.
+    pub async fn send_raw(&self, text: &str) -> TcpStream {
+        let mut stream = TcpStream::connect(self.address).await.unwrap();
+        stream.write_all(text.as_bytes()).await.unwrap();
+        stream
     }
 
     pub fn request(&self, path: &str) -> reqwest::RequestBuilder {
@@ -199,7 +194,7 @@ impl<S: Bank> Bench<S> {
     }
 
     /// Sends a payment from a task of its own.
-    pub fn pay_beside(&self, key: &str, body: &str) -> JoinHandle<Reply> {
+    pub fn spawn_payment(&self, key: &str, body: &str) -> JoinHandle<Reply> {
         tokio::spawn(Reply::of(self.request("/payment").header("idempotency-key", key).body(body.to_owned())))
     }
 
@@ -207,30 +202,25 @@ impl<S: Bank> Bench<S> {
     pub async fn until_nobody_is_connected(&self) {
         const OPEN: [&str; 2] = ["01", "08"]; // established, or left by the client
         let port = format!(":{:04X}", self.address.port());
-        until("the server has seen who left", || async {
-            let table = std::fs::read_to_string("/proc/net/tcp").unwrap();
-            let open = |line: &str| {
-                let fields: Vec<_> = line.split_whitespace().collect();
-                fields[1].ends_with(&port) && OPEN.contains(&fields[3])
-            };
-            !table.lines().any(open)
-        })
-        .await;
+        let open = |line: &str| {
+            let fields: Vec<_> = line.split_whitespace().collect();
+            fields[1].ends_with(&port) && OPEN.contains(&fields[3])
+        };
+        let table = || std::fs::read_to_string("/proc/net/tcp").unwrap();
+        eventually("the server has seen who left", || !table().lines().any(open)).await;
     }
 
-    /// Sends a payment again and again, until it no longer runs.
+    /// Repeats a payment until it is not running any more. Gives up before a lease could free its key.
     pub async fn pay_to_the_end(&self, key: &str, body: &str) -> Reply {
-        let paid = tokio::time::timeout(Duration::from_secs(20), async {
-            loop {
-                let reply = self.pay(key, body).await;
-                if reply.status != 409 {
-                    return reply;
-                }
-                tokio::time::sleep(Duration::from_millis(10)).await;
-            }
-        });
-        paid.await.unwrap_or_else(|_| panic!("{key} is locked"))
+        let paid = wait_for(|| self.pay(key, body), |reply| reply.status != 409);
+        tokio::time::timeout(Duration::from_secs(20), paid).await.unwrap_or_else(|_| panic!("{key} is locked"))
     }
+}
+
+/// A payment as it goes over the wire.
+pub fn raw_payment(key: &str, body: &str) -> String {
+    let length = body.len();
+    format!("POST /payment HTTP/1.1\r\nhost: bank\r\nidempotency-key: {key}\r\ncontent-length: {length}\r\n\r\n{body}")
 }
 
 /// What a client sees.

@@ -1,6 +1,7 @@
-//! The bank's desk: a handler that does what the test asks of it.
+//! The bank's handler, which does what the request's body asks for.
 
 use super::fixture::{Bank, LONG};
+use crate::common::RawSql;
 use axum::{
     extract::State,
     http::StatusCode,
@@ -21,7 +22,7 @@ use tokio::sync::{Semaphore, watch};
 /// What the handler does, instead of paying.
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq)]
 #[serde(rename_all = "snake_case")]
-pub enum Act {
+pub enum Behavior {
     #[default]
     Pay,
     /// A lasting no.
@@ -54,7 +55,7 @@ pub struct Order {
     pub amount: i64,
     /// What happens the first time.
     #[serde(default)]
-    first: Act,
+    first: Behavior,
     /// Waits for the gate, before its transaction or inside.
     #[serde(default)]
     hold: Hold,
@@ -87,9 +88,9 @@ pub struct HandlerState {
 }
 
 /// Counts a handler when it is dropped.
-struct Over(Arc<HandlerState>);
+struct CountOnDrop(Arc<HandlerState>);
 
-impl Drop for Over {
+impl Drop for CountOnDrop {
     fn drop(&mut self) {
         self.0.over.send_modify(|over| *over += 1);
     }
@@ -142,37 +143,39 @@ pub async fn pay<S: Bank>(
     attempt: Attempt<S>,
     Body(order): Body<Order>,
 ) -> Result<Response, Problem> {
-    let _over = Over(state.clone());
+    let _over = CountOnDrop(state.clone());
     state.runs.send_modify(|runs| *runs += 1);
     let (key, path, caller) = (attempt.key().to_owned(), uri.path().to_owned(), attempt.caller().to_owned());
     let first = state.seen.lock().unwrap().insert(format!("{caller} {path} {key}"));
-    let act = if first { order.first } else { Act::Pay };
+    let behavior = if first { order.first } else { Behavior::Pay };
     let hold = if first { order.hold } else { Hold::No };
     if hold == Hold::Before {
         state.wait().await;
     }
-    match act {
-        Act::Refuse => return Err(Problem::new(StatusCode::CONFLICT, "The account is closed.").with("account", "a")),
-        Act::Later => return Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "Not now.")),
-        Act::Fault => return Err(Problem::new(StatusCode::BAD_GATEWAY, "The other bank is away.")),
-        Act::Forget => return Ok(Response::default()),
+    match behavior {
+        Behavior::Refuse => {
+            return Err(Problem::new(StatusCode::CONFLICT, "The account is closed.").with("account", "a"));
+        }
+        Behavior::Later => return Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, "Not now.")),
+        Behavior::Fault => return Err(Problem::new(StatusCode::BAD_GATEWAY, "The other bank is away.")),
+        Behavior::Forget => return Ok(Response::default()),
         _ => {}
     }
     let mut tx = attempt.begin().await?;
-    S::pay(&mut tx, &key, &caller, &path).await?;
+    tx.run(format!("insert into payment values ('{key}', '{caller}', '{path}')")).await?;
     if hold == Hold::Inside {
         state.wait().await;
     }
-    match act {
-        Act::Broken => S::fail(&mut tx).await?,
-        Act::Panic => panic!("as the test wants it"),
-        Act::CommitApart => {
+    match behavior {
+        Behavior::Broken => tx.run("insert into payment values (null, null, null)".into()).await?,
+        Behavior::Panic => panic!("as the test wants it"),
+        Behavior::CommitApart => {
             tx.commit().await?;
             return Ok(StatusCode::ACCEPTED.into_response());
         }
-        Act::CommitFault => return Ok(attempt.commit(tx, StatusCode::BAD_GATEWAY).await),
-        Act::Huge => return Ok(attempt.commit(tx, "x".repeat(2_000_000)).await),
-        Act::Stall => std::future::pending().await,
+        Behavior::CommitFault => return Ok(attempt.commit(tx, StatusCode::BAD_GATEWAY).await),
+        Behavior::Huge => return Ok(attempt.commit(tx, "x".repeat(2_000_000)).await),
+        Behavior::Stall => std::future::pending().await,
         _ => {}
     }
     if let Some(call) = &*state.before_commit.lock().unwrap() {
@@ -181,9 +184,9 @@ pub async fn pay<S: Bank>(
     let answer = serde_json::json!({"id": uuid::Uuid::now_v7(), "caller": caller, "amount": order.amount});
     let location = [("location", format!("{path}/{key}"))];
     let response = attempt.commit(tx, (StatusCode::ACCEPTED, location, Body(answer))).await;
-    match act {
-        Act::PanicAfter => panic!("as the test wants it"),
-        Act::StallAfter => std::future::pending().await,
+    match behavior {
+        Behavior::PanicAfter => panic!("as the test wants it"),
+        Behavior::StallAfter => std::future::pending().await,
         _ => Ok(response),
     }
 }

@@ -1,17 +1,11 @@
 //! Keys in every form in which clients send them, and routes that are not there.
 
-use super::fixture::{Bench, Front, Reply};
+use super::fixture::{Bench, PAY, Reply, Setup};
 use malote::{
     edge::{Idempotency, Limits},
     sqlite::Sqlite,
 };
 use std::time::Duration;
-
-const PAY: &str = r#"{"amount": 5}"#;
-
-async fn bench() -> Bench<Sqlite> {
-    Bench::start(Front::Alone).await.expect("SQLite is always there")
-}
 
 async fn with(bench: &Bench<Sqlite>, headers: &[(&str, &[u8])]) -> Reply {
     let request =
@@ -21,7 +15,7 @@ async fn with(bench: &Bench<Sqlite>, headers: &[(&str, &[u8])]) -> Reply {
 
 #[tokio::test]
 async fn one_key_in_all_its_forms() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let first = with(&bench, &[("idempotency-key", b"k-1")]).await;
     assert_eq!((first.status, first.replayed), (202, false));
     for form in [
@@ -38,7 +32,7 @@ async fn one_key_in_all_its_forms() {
 
 #[tokio::test]
 async fn a_key_that_cannot_be_read_without_a_doubt_is_refused() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     let long = [b'k'; 256];
     for (form, hint) in [
         (&[][..], "needs a key"),
@@ -60,7 +54,7 @@ async fn a_key_that_cannot_be_read_without_a_doubt_is_refused() {
 
 #[tokio::test]
 async fn unknown_paths_and_methods_are_problems_too() {
-    let bench = bench().await;
+    let bench = Bench::sqlite(Setup::default()).await;
     Reply::of(bench.request("/nowhere")).await.problem(404, "nothing at /nowhere");
     let get = reqwest::get(format!("http://{}/read", bench.address)).await.unwrap();
     assert_eq!(get.headers()["allow"], "POST");
@@ -70,7 +64,7 @@ async fn unknown_paths_and_methods_are_problems_too() {
 
 #[tokio::test]
 async fn a_lease_that_is_too_short_for_the_work_is_refused() {
-    let store = bench().await.store;
+    let store = Bench::sqlite(Setup::default()).await.store;
     let limits = Limits { work_time: Duration::from_secs(16), ..Limits::default() };
     let refused = Idempotency::new(store, "bank").limits(limits).err().expect("refused");
     assert!(refused.to_string().contains("at least twice the work time"), "{refused}");

@@ -1,5 +1,7 @@
-//! A wire to PostgreSQL that breaks when it is told to.
+//! A proxy to PostgreSQL that stalls, or breaks at a COMMIT, on request.
 
+use crate::common::{Fixture, TestStore};
+use malote::postgres::Postgres;
 use std::{
     net::SocketAddr,
     sync::{
@@ -13,7 +15,7 @@ use tokio::{
     sync::watch,
 };
 
-/// When the wire breaks, once; it is whole at 0.
+/// When the connection breaks, once. 0 stands for never.
 #[derive(Clone, Copy, Debug)]
 #[repr(u8)]
 pub enum Break {
@@ -31,18 +33,26 @@ pub struct Proxy {
     breaks: Arc<AtomicU8>,
 }
 
-impl Proxy {
-    /// A wire to the server of a database, and the database's URL over it.
-    pub async fn to_database(url: &str) -> (Self, String) {
-        let (scheme, rest) = url.split_once("://").unwrap();
-        let (authority, database) = rest.split_once('/').unwrap();
-        let (user, host) = authority.rsplit_once('@').unwrap_or(("postgres", authority));
-        let proxy = Self::to(host.to_owned()).await;
-        let url = format!("{scheme}://{user}@{}/{database}", proxy.address);
-        (proxy, url)
-    }
+/// An empty store, reached directly and through a proxy.
+pub struct Proxied {
+    pub direct: Postgres,
+    pub proxied: Postgres,
+    pub proxy: Proxy,
+}
 
-    /// A wire to `server`, such as `127.0.0.1:5432`.
+impl Fixture for Proxied {
+    async fn create() -> Option<Self> {
+        let (direct, url) = Postgres::shared("proxied").await?;
+        let (_, after_user) = url.split_once('@').expect("a user");
+        let (server, _) = after_user.split_once('/').expect("a database");
+        let proxy = Proxy::to(server.to_owned()).await;
+        let proxied = Postgres::connect(&url.replace(server, &proxy.address.to_string())).await.unwrap();
+        Some(Self { direct, proxied, proxy })
+    }
+}
+
+impl Proxy {
+    /// A proxy to `server`, such as `127.0.0.1:5432`.
     async fn to(server: String) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();

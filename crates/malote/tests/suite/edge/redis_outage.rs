@@ -1,22 +1,12 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
-use super::fixture::{Bank, Bench, Front, LONG, Setup};
-use malote::{edge::Redis, postgres::Postgres, sqlite::Sqlite};
+use super::fixture::{Bank, Bench, Front, HELD, LONG, PAY, Setup};
+use crate::common::{Fixture, wait_for};
+use malote::edge::Redis;
 use malote_testkit::servers;
 use redis::AsyncCommands;
 
-const PAY: &str = r#"{"amount": 5}"#;
-
-macro_rules! on_each_store_behind_redis {
-    ($($test:ident),+ $(,)?) => {
-        mod with_sqlite { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-            async fn $test() { super::$test::<super::Sqlite>().await })+ }
-        mod with_postgres { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-            async fn $test() { super::$test::<super::Postgres>().await })+ }
-    };
-}
-
-on_each_store_behind_redis!(
+on_each_store!(
     redis_may_die_and_come_back_at_any_moment,
     redis_may_forget_everything,
     redis_may_freeze,
@@ -25,41 +15,34 @@ on_each_store_behind_redis!(
 );
 
 /// A bench behind a Redis of its own.
-async fn start<S: Bank>() -> Option<(Bench<S>, servers::Redis)> {
-    let server = servers::Redis::start_or_skip()?;
-    let redis = Redis::new(&server.url()).unwrap();
-    let bench = Bench::with(Front::Redis, Setup { redis: Some(redis), ..Setup::default() }).await?;
-    Some((bench, server))
+type WithRedis<S> = (Bench<S>, servers::Redis);
+
+impl<S: Bank> Fixture for WithRedis<S> {
+    async fn create() -> Option<Self> {
+        let server = servers::Redis::start_or_skip()?;
+        let redis = Some(Redis::new(&server.url()).unwrap());
+        Some((Bench::start(Front::Redis, Setup { redis, ..Setup::default() }).await?, server))
+    }
 }
 
 async fn connect(server: &servers::Redis) -> redis::aio::MultiplexedConnection {
     redis::Client::open(server.url()).unwrap().get_multiplexed_async_connection().await.unwrap()
 }
 
-/// Waits until there are so many copies; a copy is put beside the answer's way to the client.
+/// Waits until Redis holds so many copies; they are written while the response is sent.
 async fn copies(server: &servers::Redis, many: usize) -> Vec<String> {
-    let mut connection = connect(server).await;
-    let waited = tokio::time::timeout(LONG, async {
-        loop {
-            let names: Vec<String> = connection.keys("*").await.unwrap();
-            if names.len() >= many {
-                return names;
-            }
-            tokio::task::yield_now().await;
-        }
-    });
-    waited.await.expect("no copy is ever put")
+    let connection = connect(server).await;
+    wait_for(|| async { connection.clone().keys("*").await.unwrap() }, |names: &Vec<String>| names.len() >= many).await
 }
 
-async fn redis_may_die_and_come_back_at_any_moment<S: Bank>() {
-    let Some((bench, mut server)) = start::<S>().await else { return };
+async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((bench, mut server): WithRedis<S>) {
     let before = bench.pay("before", PAY).await;
-    let held = bench.pay_beside("held", r#"{"amount": 5, "hold": "before"}"#);
+    let held = bench.spawn_payment("held", HELD);
     bench.state.until_waiting(1).await;
     server.kill9().unwrap();
     assert_eq!(bench.pay("before", PAY).await, before.again());
     bench.pay("before", r#"{"amount": 6}"#).await.problem(422, "another request");
-    bench.pay("held", r#"{"amount": 5, "hold": "before"}"#).await.problem(409, "still running");
+    bench.pay("held", HELD).await.problem(409, "still running");
     bench.state.gate.add_permits(1);
     assert_eq!(held.await.unwrap().status, 202);
     let without = bench.pay("without", PAY).await;
@@ -85,8 +68,7 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>() {
     assert_eq!(payments, 3 + after);
 }
 
-async fn redis_may_forget_everything<S: Bank>() {
-    let Some((bench, server)) = start::<S>().await else { return };
+async fn redis_may_forget_everything<S: Bank>((bench, server): WithRedis<S>) {
     let first = bench.pay("k", PAY).await;
     copies(&server, 1).await;
     server.flush().unwrap();
@@ -97,8 +79,7 @@ async fn redis_may_forget_everything<S: Bank>() {
     assert_eq!(bench.store.payments("k").await, 1);
 }
 
-async fn redis_may_freeze<S: Bank>() {
-    let Some((bench, server)) = start::<S>().await else { return };
+async fn redis_may_freeze<S: Bank>((bench, server): WithRedis<S>) {
     let first = bench.pay("k", PAY).await;
     copies(&server, 1).await;
     server.sigstop().unwrap();
@@ -112,8 +93,7 @@ async fn redis_may_freeze<S: Bank>() {
     assert_eq!(bench.store.count("select count(*) from payment").await, 3);
 }
 
-async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>() {
-    let Some((bench, server)) = start::<S>().await else { return };
+async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((bench, server): WithRedis<S>) {
     let (one, two) = (bench.pay("one", PAY).await, bench.pay("two", r#"{"amount": 6}"#).await);
     let names = copies(&server, 2).await;
     let mut connection = connect(&server).await;
@@ -138,8 +118,7 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>() {
     assert_eq!(bench.store.count("select count(*) from payment").await, 2);
 }
 
-async fn copies_are_used_and_end_by_themselves<S: Bank>() {
-    let Some((bench, server)) = start::<S>().await else { return };
+async fn copies_are_used_and_end_by_themselves<S: Bank>((bench, server): WithRedis<S>) {
     let first = bench.pay("k", PAY).await;
     let names = copies(&server, 1).await;
     let lives: i64 = connect(&server).await.ttl(&names[0]).await.unwrap();

@@ -1,6 +1,6 @@
-//! Clients that never come to an end.
+//! Slow and silent clients.
 
-use super::fixture::{Bench, Front, Setup};
+use super::fixture::{Bench, HELD, Setup};
 use malote::{
     edge::{Limits, Server},
     sqlite::Sqlite,
@@ -16,16 +16,15 @@ const SHORT: Duration = Duration::from_millis(300);
 const PATIENCE: Duration = Duration::from_secs(20);
 
 async fn bench(server: Server, limits: Limits) -> Bench<Sqlite> {
-    let setup = Setup { server, limits, ..Setup::default() };
-    Bench::with(Front::Alone, setup).await.expect("SQLite is always there")
+    Bench::sqlite(Setup { server, limits, ..Setup::default() }).await
 }
 
 /// Everything the server says until it closes the connection, which it must.
-async fn until_cut(mut stream: TcpStream) -> String {
-    let mut said = Vec::new();
+async fn read_until_closed(mut stream: TcpStream) -> String {
+    let mut response = Vec::new();
     // a reset is an end too
-    let _ = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut said)).await.expect("the connection stays open");
-    String::from_utf8_lossy(&said).into_owned()
+    let _ = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut response)).await.expect("the connection stays open");
+    String::from_utf8_lossy(&response).into_owned()
 }
 
 /// Sends a byte now and then, as long as somebody takes it.
@@ -35,22 +34,20 @@ async fn dribble(mut stream: tokio::net::tcp::OwnedWriteHalf) {
     }
 }
 
-async fn send(bench: &Bench<Sqlite>, begin: &str) -> TcpStream {
-    let mut stream = TcpStream::connect(bench.address).await.unwrap();
-    stream.write_all(begin.as_bytes()).await.unwrap();
-    stream
+async fn assert_cut_while_dribbling(stream: TcpStream) {
+    let (mut read, write) = stream.into_split();
+    let dribbling = tokio::spawn(dribble(write));
+    let cut = tokio::time::timeout(PATIENCE, read.read_to_end(&mut Vec::new())).await;
+    assert!(cut.is_ok(), "a client that dribbles stays");
+    dribbling.abort();
 }
 
 #[tokio::test]
 async fn a_header_that_never_ends_is_cut() {
     let bench = bench(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
     for begin in ["", "POST /payment HTTP/1.1\r\nhost: bank\r\nx-slow: "] {
-        until_cut(send(&bench, begin).await).await;
-        let (mut read, write) = send(&bench, begin).await.into_split();
-        let dribbling = tokio::spawn(dribble(write));
-        let cut = tokio::time::timeout(PATIENCE, read.read_to_end(&mut Vec::new())).await;
-        assert!(cut.is_ok(), "a client that dribbles stays");
-        dribbling.abort();
+        read_until_closed(bench.send_raw(begin).await).await;
+        assert_cut_while_dribbling(bench.send_raw(begin).await).await;
     }
 }
 
@@ -68,10 +65,10 @@ async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
         (&*many, 431),
         (&*long, 414),
     ] {
-        let said = until_cut(send(&bench, begin).await).await;
-        let (head, body) = said.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{begin:.40}: {said}"));
-        assert!(head.starts_with(&format!("HTTP/1.1 {status} ")), "{begin:.40}: {said}");
-        assert!(head.contains("content-type: application/problem+json"), "{said}");
+        let response = read_until_closed(bench.send_raw(begin).await).await;
+        let (head, body) = response.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{begin:.40}: {response}"));
+        assert!(head.starts_with(&format!("HTTP/1.1 {status} ")), "{begin:.40}: {response}");
+        assert!(head.contains("content-type: application/problem+json"), "{response}");
         let problem: serde_json::Value = serde_json::from_str(body).unwrap();
         assert_eq!(problem["status"], status);
         assert!(problem["detail"].as_str().is_some_and(|detail| detail.len() > 20), "{problem}");
@@ -81,8 +78,8 @@ async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
 #[tokio::test]
 async fn a_connection_that_lies_idle_is_cut() {
     let bench = bench(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
-    let said = until_cut(send(&bench, "GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").await).await;
-    assert!(said.starts_with("HTTP/1.1 404"), "{said}");
+    let response = read_until_closed(bench.send_raw("GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").await).await;
+    assert!(response.starts_with("HTTP/1.1 404"), "{response}");
 }
 
 const BEGIN: &str = "POST /payment HTTP/1.1\r\nhost: bank\r\nidempotency-key: k\r\ncontent-length: 5000\r\n\r\n{";
@@ -97,13 +94,9 @@ async fn a_body_that_never_ends_is_cut() {
         (ALONE, Server { body_time: SHORT, ..Server::default() }, Limits::default()),
     ] {
         let bench = bench(server, limits).await;
-        let said = until_cut(send(&bench, begin).await).await;
-        assert!(said.starts_with("HTTP/1.1 408") && said.contains("did not arrive"), "{said}");
-        let (mut read, write) = send(&bench, begin).await.into_split();
-        let dribbling = tokio::spawn(dribble(write));
-        let cut = tokio::time::timeout(PATIENCE, read.read_to_end(&mut Vec::new())).await;
-        assert!(cut.is_ok(), "a client that dribbles stays");
-        dribbling.abort();
+        let response = read_until_closed(bench.send_raw(begin).await).await;
+        assert!(response.starts_with("HTTP/1.1 408") && response.contains("did not arrive"), "{response}");
+        assert_cut_while_dribbling(bench.send_raw(begin).await).await;
         assert_eq!(*bench.state.runs.borrow(), 0);
     }
 }
@@ -111,7 +104,7 @@ async fn a_body_that_never_ends_is_cut() {
 #[tokio::test]
 async fn a_client_that_takes_nothing_of_its_answer_is_cut() {
     let bench = bench(Server { write_time: SHORT, ..Server::default() }, Limits::default()).await;
-    let (_unread, write) = send(&bench, "GET /large HTTP/1.1\r\nhost: bank\r\n\r\n").await.into_split();
+    let (_unread, write) = bench.send_raw("GET /large HTTP/1.1\r\nhost: bank\r\n\r\n").await.into_split();
     tokio::time::timeout(PATIENCE, dribble(write)).await.expect("it stays");
 }
 
@@ -121,17 +114,17 @@ async fn health_is_told_however_many_clients_there_are() {
     let forever = Duration::from_secs(3600);
     let bench = bench(Server { connections: 1, header_time: forever, ..Server::default() }, Limits::default()).await;
     let health = async || {
-        let said =
-            until_cut(send(&bench, "GET /health HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n").await).await;
-        assert!(said.starts_with("HTTP/1.1 200"), "{said}");
+        let response =
+            read_until_closed(bench.send_raw("GET /health HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n").await)
+                .await;
+        assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     };
     let mut silent = Vec::new();
     for _ in 0..300 {
-        silent.push(send(&bench, "").await);
+        silent.push(bench.send_raw("").await);
     }
     health().await;
-    let held = r#"{"amount": 5, "hold": "before"}"#;
-    let requests: Vec<_> = (0..100).map(|n| bench.pay_beside(&format!("k{n}"), held)).collect();
+    let requests: Vec<_> = (0..100).map(|n| bench.spawn_payment(&format!("k{n}"), HELD)).collect();
     bench.state.until_waiting(1).await;
     health().await;
     bench.state.gate.add_permits(requests.len());
@@ -148,8 +141,8 @@ async fn connections_above_the_cap_wait() {
     let bench = bench(Server { connections: 2, ..Server::default() }, Limits::default()).await;
     let clients = (0..30).map(|_| async {
         let begin = "GET /busy HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n";
-        let said = until_cut(send(&bench, begin).await).await;
-        assert!(said.starts_with("HTTP/1.1 200"), "{said}");
+        let response = read_until_closed(bench.send_raw(begin).await).await;
+        assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     });
     futures::future::join_all(clients).await;
     assert_eq!(bench.state.busy.lock().unwrap().1, 2, "connections served at once");

@@ -1,26 +1,24 @@
-//! Stopping in order.
+//! Graceful shutdown.
 
-use super::fixture::{Bank, Bench, Front, LONG, Setup, until};
+use super::fixture::{Bank, Bench, HELD, LONG, Setup, raw_payment};
+use crate::common::wait_for;
 use malote::{edge::Server, sqlite::Sqlite};
 use std::time::Duration;
-use tokio::{io::AsyncWriteExt, net::TcpStream};
-
-const HELD: &str = r#"{"amount": 5, "hold": "before"}"#;
+use tokio::net::TcpStream;
 
 async fn bench(grace: Duration) -> Bench<Sqlite> {
-    let setup = Setup { server: Server { grace, ..Server::default() }, ..Setup::default() };
-    Bench::with(Front::Alone, setup).await.expect("SQLite is always there")
+    Bench::sqlite(Setup { server: Server { grace, ..Server::default() }, ..Setup::default() }).await
 }
 
 async fn until_closed(bench: &Bench<Sqlite>) {
-    until("the port is closed", || async { TcpStream::connect(bench.address).await.is_err() }).await;
+    wait_for(|| TcpStream::connect(bench.address), Result::is_err).await.unwrap_err();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_in_work_is_answered_and_the_port_is_closed() {
     let bench = bench(LONG).await;
     let idle = TcpStream::connect(bench.address).await.unwrap();
-    let held = bench.pay_beside("k", HELD);
+    let held = bench.spawn_payment("k", HELD);
     bench.state.until_waiting(1).await;
     bench.stop.cancel();
     until_closed(&bench).await;
@@ -33,12 +31,7 @@ async fn a_request_in_work_is_answered_and_the_port_is_closed() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn work_without_its_client_is_waited_for() {
     let mut bench = bench(LONG).await;
-    let mut client = TcpStream::connect(bench.address).await.unwrap();
-    let request = format!(
-        "POST /payment HTTP/1.1\r\nhost: bank\r\nidempotency-key: k\r\ncontent-length: {}\r\n\r\n{HELD}",
-        HELD.len()
-    );
-    client.write_all(request.as_bytes()).await.unwrap();
+    let client = bench.send_raw(&raw_payment("k", HELD)).await;
     bench.state.until_waiting(1).await;
     drop(client);
     bench.until_nobody_is_connected().await;
@@ -57,10 +50,9 @@ async fn work_without_its_client_is_waited_for() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_outlasts_the_grace_time_is_cut() {
     let bench = bench(Duration::from_millis(100)).await;
-    let held = bench.pay_beside("k", HELD);
+    let held = bench.spawn_payment("k", HELD);
     bench.state.until_waiting(1).await;
-    let mut half = TcpStream::connect(bench.address).await.unwrap();
-    half.write_all(b"POST /payment HT").await.unwrap();
+    let _half = bench.send_raw("POST /payment HT").await;
     bench.stop.cancel();
     // before the client itself gives up
     tokio::time::timeout(LONG / 2, bench.serving).await.expect("it stops").unwrap().unwrap();

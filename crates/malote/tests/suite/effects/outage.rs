@@ -1,35 +1,39 @@
-//! The store is away when a call ends, and the process stops before one does.
+//! The store is unavailable when a call returns, or the process stops before it does.
 
-use super::provider::*;
+use super::fixture::*;
 use crate::common::*;
-use malote::{Runtime, State, postgres::Postgres, retry::Backoff, retry::Policy, sqlite::Sqlite};
+use malote::{
+    postgres::Postgres,
+    retry::{Backoff, Policy},
+    sqlite::Sqlite,
+};
 use malote_testkit::servers;
 use std::time::Duration;
 
 on_each_store!(an_outcome_outlasts_a_store_that_is_away, a_stop_hands_back_what_it_cuts_off,);
 
 /// A store that takes no writes for a while.
-pub trait Away: TestStore {
-    async fn go_away(&self);
-    async fn come_back(&self);
+pub trait Outage: TestStore {
+    async fn refuse_writes(&self);
+    async fn accept_writes(&self);
 }
 
-impl Away for Sqlite {
+impl Outage for Sqlite {
     /// What it is to take is refused.
-    async fn go_away(&self) {
+    async fn refuse_writes(&self) {
         self.execute("create trigger away before insert on malote.inbox begin select raise(abort, 'away'); end").await;
     }
-    async fn come_back(&self) {
+    async fn accept_writes(&self) {
         self.execute("drop trigger away").await;
     }
 }
 
-impl Away for Postgres {
+impl Outage for Postgres {
     /// It can be read only.
-    async fn go_away(&self) {
+    async fn refuse_writes(&self) {
         read_only(self, "on").await;
     }
-    async fn come_back(&self) {
+    async fn accept_writes(&self) {
         read_only(self, "off").await;
     }
 }
@@ -45,49 +49,40 @@ async fn read_only(store: &Postgres, is: &str) {
     tokio::task::spawn_blocking(move || admin.psql("postgres", &sql)).await.unwrap().unwrap();
 }
 
-async fn an_outcome_outlasts_a_store_that_is_away<S: Away>() {
-    let (Some(a), Some(c)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
-    let (heard, log, provider) = (Log::default(), log().await, Provider::holding(0..3));
-    let caller = caller(&c, &log, &provider, &Log::default())
-        .backoff(Backoff { first: Duration::from_millis(10), most: Duration::from_millis(50) });
-    let runtime = Runtime::new().with(asker(&a, &log, &heard)).with(caller);
-    let health = runtime.health();
-    let running = start(runtime).await;
-    ask(&a, (0..3).map(|n| ping(&format!("k{n}"), n))).await;
+async fn an_outcome_outlasts_a_store_that_is_away<S: Outage>(scene: Scene<S>) {
+    let provider = Provider::holding(0..3);
+    let backoff = Backoff { first: Duration::from_millis(10), most: Duration::from_millis(50) };
+    let running = scene.start(scene.caller(&provider).retry(Policy::default()).backoff(backoff)).await;
+    ask(&scene.asker, (0..3).map(|n| ping(&format!("k{n}"), n))).await;
     for n in 0..3 {
         provider.until_begun(n).await;
     }
-    c.go_away().await;
-    provider.let_all_go();
-    let fails = || matches!(health.parts().get("caller consumer"), Some(State::Failing(_)));
-    eventually("the consumer says so", fails).await;
+    scene.caller.refuse_writes().await;
+    provider.release_all();
+    running.until_failing("caller consumer", "").await;
     tokio::time::sleep(Duration::from_secs(1)).await; // the outage
-    c.come_back().await;
-    heard.until(|all| all.len() == 3).await;
+    scene.caller.accept_writes().await;
+    scene.heard.until(|all| all.len() == 3).await;
     running.stop().await;
     let mut begun = provider.begun.all();
     begun.sort_unstable();
     assert_eq!(begun, [0, 1, 2], "each was called once");
 }
 
-async fn a_stop_hands_back_what_it_cuts_off<S: TestStore>() {
-    let (Some(a), Some(c)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
-    let (heard, log, provider) = (Log::default(), log().await, Provider::holding([0]));
-    let runtime = || {
-        let caller = caller(&c, &log, &provider, &Log::default()).retry(Policy::default().deadline(NEVER));
-        Runtime::new().with(asker(&a, &log, &heard)).with(caller).grace(Duration::from_secs(2))
-    };
-    ask(&a, [ping("k", 0)]).await;
+async fn a_stop_hands_back_what_it_cuts_off<S: TestStore>(scene: Scene<S>) {
+    let provider = Provider::holding([0]);
+    let runtime = || scene.runtime(scene.caller(&provider)).grace(Duration::from_secs(2));
+    ask(&scene.asker, [ping("k", 0)]).await;
     for times in 1..=2 {
         let running = start(runtime()).await;
         provider.until_begun_times(0, times).await;
         running.stop().await;
-        assert_eq!(c.count("select count(*) from malote.custody").await, 0, "given back");
+        assert_eq!(scene.caller.count("select count(*) from malote.custody").await, 0, "given back");
     }
     let running = start(runtime()).await;
-    provider.let_all_go();
-    c.until_count("select count(*) from malote.inbox where state = 'done'", 1).await;
-    heard.until(|all| all.len() == 1).await;
+    provider.release_all();
+    scene.caller.until_count("select count(*) from malote.inbox where state = 'done'", 1).await;
+    scene.heard.until(|all| all.len() == 1).await;
     running.stop().await;
-    assert_eq!(c.count("select count(*) from malote.dead").await, 0, "no process has died");
+    assert_eq!(scene.caller.count("select count(*) from malote.dead").await, 0, "no process has died");
 }

@@ -1,9 +1,9 @@
 //! Partitions move from one process to another while calls are under way, and processes die.
 
-use super::{Tick, provider::*, tick_of};
+use super::fixture::*;
 use crate::common::*;
 use malote::{
-    IdempotencyKey, Message, Outcome, Runtime, Service, Transaction, Transport,
+    IdempotencyKey, Message, Outcome, Service, Transaction, Transport,
     kafka::Kafka,
     partition,
     postgres::Postgres,
@@ -25,9 +25,8 @@ on_each_store!(what_another_process_parked_is_not_passed);
 
 /// A log of two partitions, which are handed over at once.
 async fn log_of_two() -> Arc<dyn Transport> {
-    let path = folder().join("log.db");
     let builder = Embedded::builder().partitions(2).handover(Duration::from_millis(100));
-    Arc::new(builder.open(path.to_str().unwrap()).await.unwrap())
+    Arc::new(builder.open(temp_path("log.db")).await.unwrap())
 }
 
 /// A key of a partition.
@@ -36,14 +35,14 @@ fn key_in(partition: u32, name: &str) -> String {
 }
 
 /// Says this of each partition, with its number × 100 added, and then a mark; waits for the marks.
-async fn tell<S: TestStore>(store: &S, of: &[u32], n: i64, mark: i64, ticks: &[&Log<i64>]) {
+async fn publish_with_marks<S: TestStore>(store: &S, partitions: &[u32], n: i64, mark: i64, ticks: &[&Log<i64>]) {
     let at = |partition: u32| i64::from(partition) * 100;
-    let said = of.iter().flat_map(|&p| {
-        let said = Message::of(&ping(&key_in(p, "k"), at(p) + n)).unwrap();
-        [said, tick_of(&key_in(p, "mark"), at(p) + mark)]
+    let sent = partitions.iter().flat_map(|&p| {
+        let sent = Message::of(&ping(&key_in(p, "k"), at(p) + n)).unwrap();
+        [sent, tick_of(&key_in(p, "mark"), at(p) + mark)]
     });
-    say(store, said).await;
-    for &p in of {
+    publish(store, sent).await;
+    for &p in partitions {
         let has = || ticks.iter().any(|ticks| ticks.all().contains(&(at(p) + mark)));
         eventually("the mark has come", has).await;
     }
@@ -51,41 +50,38 @@ async fn tell<S: TestStore>(store: &S, of: &[u32], n: i64, mark: i64, ticks: &[&
 
 /// One process calls, and its partition moves to another, which calls too. The first one's call fails late,
 /// and is parked: what comes behind it in the other process has to wait for it.
-async fn what_another_process_parked_is_not_passed<S: TestStore>() {
-    let (Some(a), Some(c)) = (S::fresh("asker").await, S::fresh("caller").await) else { return };
+async fn what_another_process_parked_is_not_passed<S: TestStore>(a: S, c: S) {
     let (log, heard) = (log_of_two().await, Log::default());
     let both = [0, 1, 2, 100, 101, 102];
     let (old, new) = (Provider::holding(both), Provider::holding(both));
     let (old_ticks, new_ticks) = (Log::default(), Log::default());
     let policy = Policy::default().attempts(9).backoff(Duration::from_secs(3), Duration::from_secs(3)).deadline(NEVER);
-    let asking = start(Runtime::new().with(asker(&a, &log, &heard))).await;
-    let first = start(Runtime::new().with(caller(&c, &log, &old, &old_ticks).retry(policy))).await;
-    tell(&a, &[0, 1], 0, 50, &[&old_ticks]).await;
+    let asking = serve(hearing_asker(&a, &log, &heard)).await;
+    let first = serve(caller(&c, &log, &old, &old_ticks).retry(policy)).await;
+    publish_with_marks(&a, &[0, 1], 0, 50, &[&old_ticks]).await;
     old.until_begun(0).await;
     old.until_begun(100).await;
-    tell(&a, &[0, 1], 1, 51, &[&old_ticks]).await;
-    let second = start(Runtime::new().with(caller(&c, &log, &new, &new_ticks).retry(policy))).await;
+    publish_with_marks(&a, &[0, 1], 1, 51, &[&old_ticks]).await;
+    let second = serve(caller(&c, &log, &new, &new_ticks).retry(policy)).await;
     let begun = new.begun.until(|all| !all.is_empty()).await;
     let moved = (begun[0] / 100) as u32;
     let at = begun[0];
-    say(&a, [Message::of(&ping(&key_in(moved, "k"), at + 2)).unwrap()]).await;
+    publish(&a, [Message::of(&ping(&key_in(moved, "k"), at + 2)).unwrap()]).await;
     // what they both call comes to an end in the old one first
-    old.let_go(at);
+    old.release(at);
     old.until_begun(at + 1).await;
-    new.let_go(at);
+    new.release(at);
     new.until_begun(at + 1).await;
     old.fail([at + 1]);
-    old.let_go(at + 1);
+    old.release(at + 1);
     c.until_count("select count(*) from malote.inbox where state = 'parked'", 1).await;
     old.mend();
-    new.let_all_go();
-    old.let_all_go();
-    let of_it = |all: &[Pong]| numbers(all).into_iter().filter(|n| n / 100 == at / 100).collect::<Vec<_>>();
-    let all = heard.until(|all| of_it(all).len() == 3).await;
-    assert_eq!(of_it(&all), [at, at + 1, at + 2], "in the order of their key");
-    for running in [first, second, asking] {
-        running.stop().await;
-    }
+    new.release_all();
+    old.release_all();
+    let of_partition = |all: &[Pong]| numbers(all).into_iter().filter(|n| n / 100 == at / 100).collect::<Vec<_>>();
+    let all = heard.until(|all| of_partition(all).len() == 3).await;
+    assert_eq!(of_partition(&all), [at, at + 1, at + 2], "in the order of their key");
+    stop_all([first, second, asking]).await;
 }
 
 /// Calls that take their time, and end in the death of the process more often than not.
@@ -102,25 +98,25 @@ async fn reply_to_tick<T: Transaction>(tick: Tick, _: &mut T) -> Outcome<Pong> {
     Ok(Pong { key: tick.key, n: tick.n })
 }
 
-/// Is a process that calls until it is killed, when it is told so.
+/// The entry point of a process that calls until it is killed.
 #[tokio::test(flavor = "multi_thread")]
 async fn child() {
     let Some(words) = child::told() else { return };
     let [store, log] = &words[..] else { panic!("a store and a log are expected: {words:?}") };
     let log = open(log).await;
     if store.starts_with("postgres") {
-        live(Postgres::connect(store).await.unwrap(), log).await;
+        run_caller(Postgres::connect(store).await.unwrap(), log).await;
     } else {
-        live(Sqlite::open(store).await.unwrap(), log).await;
+        run_caller(Sqlite::open(store).await.unwrap(), log).await;
     }
 }
 
-async fn live<S: TestStore>(store: S, log: Arc<dyn Transport>) {
+async fn run_caller<S: TestStore>(store: S, log: Arc<dyn Transport>) {
     let caller = Service::new("caller", store, log)
         .effect(takes_its_time, reply::<S::Tx>)
         .on(reply_to_tick::<S::Tx>)
         .lease(Duration::from_millis(500));
-    let running = start(Runtime::new().with(caller)).await;
+    let running = serve(caller).await;
     tokio::time::sleep(Duration::from_secs(600)).await; // its parent kills it
     running.stop().await;
 }
@@ -140,19 +136,19 @@ async fn open(log: &str) -> Arc<dyn Transport> {
 async fn the_killed_leave_nothing_behind<S: TestStore>(log: &str) {
     let Some((c, url)) = S::shared("caller").await else { return };
     let (a, heard) = (Sqlite::fresh("asker").await.unwrap(), Log::default());
-    let asking = start(Runtime::new().with(asker(&a, &open(log).await, &heard))).await;
-    let mut said: Vec<(String, i64)> = Vec::new();
+    let asking = serve(hearing_asker(&a, &open(log).await, &heard)).await;
+    let mut sent: Vec<(String, i64)> = Vec::new();
     let (mut processes, mut called) = (vec![Other::start_with(&[&url, log])], HashSet::new());
     for round in 0..4 {
         let some = round * 100..(round + 1) * 100;
         let messages: Vec<_> = some
             .map(|n| {
                 let key = format!("k{}", n % 7);
-                said.push((key.clone(), n));
+                sent.push((key.clone(), n));
                 if n % 3 == 1 { tick_of(&key, n) } else { Message::of(&ping(&key, n)).unwrap() }
             })
             .collect();
-        say(&a, messages).await;
+        publish(&a, messages).await;
         processes.push(Other::start_with(&[&url, log]));
         let (mut old, known) = (processes.remove(0), called.clone());
         // not over a call that went down with another one: it would be given up in the end, and rightly
@@ -166,7 +162,7 @@ async fn the_killed_leave_nothing_behind<S: TestStore>(log: &str) {
             old.kill();
         }
     }
-    heard.within(2 * LONG, |all| all.len() >= said.len()).await;
+    heard.within(2 * LONG, |all| all.len() >= sent.len()).await;
     c.until_count("select count(*) from malote.run", 0).await;
     drop(processes);
     asking.stop().await;
@@ -177,22 +173,18 @@ async fn the_killed_leave_nothing_behind<S: TestStore>(log: &str) {
         })
     };
     let heard = heard.all().into_iter().map(|pong| (pong.key, pong.n)).collect();
-    assert_eq!(by_key(heard), by_key(said), "each once and in order");
+    assert_eq!(by_key(heard), by_key(sent), "each once and in order");
     assert_eq!(c.count("select count(*) from malote.dead").await, 0, "no record is to blame");
-}
-
-fn on_a_file() -> String {
-    folder().join("log.db").to_str().unwrap().to_owned()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_killed_leave_nothing_behind_on_sqlite() {
-    the_killed_leave_nothing_behind::<Sqlite>(&on_a_file()).await;
+    the_killed_leave_nothing_behind::<Sqlite>(&temp_path("log.db")).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_killed_leave_nothing_behind_on_postgres() {
-    the_killed_leave_nothing_behind::<Postgres>(&on_a_file()).await;
+    the_killed_leave_nothing_behind::<Postgres>(&temp_path("log.db")).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

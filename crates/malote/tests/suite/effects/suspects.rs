@@ -1,6 +1,6 @@
-//! After a death: what may have killed the process goes on together, and alone only what is blamed.
+//! After a crash, suspects run concurrently; after a second one, each runs alone.
 
-use super::{fairness::*, provider::*};
+use super::fixture::*;
 use crate::common::*;
 use malote::{Event, inspect::Filter};
 
@@ -28,39 +28,36 @@ impl<S: TestStore> Scene<S> {
     }
 }
 
-async fn after_a_death_calls_go_on_side_by_side<S: TestStore>() {
-    let Some(scene) = Scene::<S>::fresh().await else { return };
+async fn after_a_death_calls_go_on_side_by_side<S: TestStore>(scene: Scene<S>) {
     scene.holder_died("slow").await;
     let provider = Provider::holding(0..3);
     let running = scene.start(scene.caller(&provider)).await;
-    let keys = (0..).map(|n| format!("key{n}")).filter(|key| partition_of(key) == partition_of("slow"));
-    ask(&scene.asker, keys.zip(0..3).map(|(key, n)| ping(&key, n))).await;
+    ask(&scene.asker, neighbours("slow").zip(0..3).map(|(key, n)| ping(&key, n))).await;
     for n in 0..3 {
         provider.until_begun(n).await;
     }
     assert_eq!(scene.caller.count("select count(*) from malote.run").await, 3, "counted before they begin");
-    provider.let_all_go();
+    provider.release_all();
     scene.heard.until(|all| all.len() == 3).await;
     scene.no_run_is_left().await;
     running.stop().await;
 }
 
-async fn what_was_under_way_at_a_second_death_is_alone<S: TestStore>() {
-    let Some(scene) = Scene::<S>::fresh().await else { return };
+async fn what_was_under_way_at_a_second_death_is_alone<S: TestStore>(scene: Scene<S>) {
     scene.holder_died("slow").await;
-    ask(&scene.asker, [ping("slow", 0), ping("slow", 1), ping(&beside("slow"), 2), ping("slow", 3)]).await;
+    ask(&scene.asker, [ping("slow", 0), ping("slow", 1), ping(&neighbour("slow"), 2), ping("slow", 3)]).await;
     scene.another_died().await;
     let provider = Provider::holding([0]);
     let running = scene.start(scene.caller(&provider)).await;
     provider.until_begun(0).await;
     // what nobody blames goes on meanwhile
-    let other = elsewhere("slow");
+    let other = key_of_other_partition("slow");
     for n in 100..110 {
         scene.ask([ping(&other, n)]).await;
         scene.heard(n).await;
     }
     assert_eq!(provider.times(2), 0);
-    provider.let_all_go();
+    provider.release_all();
     scene.heard.until(|all| all.len() == 14).await;
     scene.no_run_is_left().await;
     running.stop().await;

@@ -1,4 +1,4 @@
-//! What people may do to a saga, and what is written down of it.
+//! Operator actions on sagas, and their audit trail.
 use super::shop::*;
 use crate::common::*;
 use malote::{
@@ -6,8 +6,8 @@ use malote::{
     inspect::Act,
     saga::{ActionOutcome, SagaAction, Status},
 };
-use std::{sync::Arc, time::Duration};
-use tokio::sync::Semaphore;
+use malote_testkit::conformance::messages::act;
+use std::time::Duration;
 use uuid::Uuid;
 
 on_each_store!(
@@ -20,149 +20,129 @@ on_each_store!(
     an_act_that_panics_or_hangs_is_denied_and_keeps_no_act_waiting,
 );
 
-fn act() -> Act {
-    Act { actor: "ana".into(), reason: "the door is open again".into() }
-}
-
 /// Asks as the command line does, and waits for what comes of it.
-async fn ask<S: TestStore>(store: &S, saga: Uuid, deed: &SagaAction) -> ActionOutcome {
-    let id = store.ask_deed(&act(), saga, deed).await.unwrap();
-    let end = std::time::Instant::now() + LONG;
-    loop {
-        if let Some(outcome) = store.deed_outcome(id).await.unwrap() {
-            return outcome;
-        }
-        assert!(std::time::Instant::now() < end, "nobody dealt with it");
-        tokio::time::sleep(std::time::Duration::from_millis(10)).await; // between two looks
-    }
+async fn request<S: TestStore>(store: &S, saga: Uuid, action: &SagaAction) -> ActionOutcome {
+    let id = store.ask_deed(&act(), saga, action).await.unwrap();
+    wait_for(|| async { store.deed_outcome(id).await.unwrap() }, Option::is_some).await.unwrap()
 }
 
-async fn stuck<S: TestStore>(place: &Place<S>) -> (Running, malote::saga::Sagas<S>, Uuid) {
-    place.shop.will(Charge::TYPE, How::No);
-    for _ in 0..3 {
-        place.shop.will(Release::TYPE, How::No);
-    }
-    let (running, sagas) = place.open(Patience::default()).await;
-    let id = place.buy(&sagas).await;
+/// A purchase whose compensation is refused at all of its three attempts.
+pub async fn stuck<S: TestStore>(shop: &Shop<S>) -> (Running, malote::saga::Sagas<S>, Uuid) {
+    shop.script.once(Charge::TYPE, Behavior::Refuses);
+    shop.script.repeat(3, Release::TYPE, Behavior::Refuses);
+    let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
     ended(&sagas, id, Status::Stuck).await;
     (running, sagas, id)
 }
 
-async fn a_person_has_a_failed_compensation_tried_again<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let (running, sagas, id) = stuck(&place).await;
-    let outcome = ask(&place.order, id, &SagaAction::Retry { step: Some("reserve stock".into()) }).await;
+async fn a_person_has_a_failed_compensation_tried_again<S: TestStore>(shop: Shop<S>) {
+    let (running, sagas, id) = stuck(&shop).await;
+    let outcome = request(&shop.order, id, &SagaAction::Retry { step: Some("reserve stock".into()) }).await;
     assert!(!outcome.denied, "{outcome:?}");
     ended(&sagas, id, Status::Compensated).await;
-    let audit = place.order.audit(10).await.unwrap();
-    assert_eq!((&*audit[0].act, &*audit[0].actor, &*audit[0].reason), ("saga retry", "ana", "the door is open again"));
+    let audit = shop.order.audit(10).await.unwrap();
+    assert_eq!((&*audit[0].act, &*audit[0].actor, &*audit[0].reason), ("saga retry", "ana", &*act().reason));
     assert!(audit[0].target.contains(&id.to_string()) && audit[0].target.contains("reserve stock"), "{audit:?}");
-    let log = place.order.saga_log(id).await.unwrap();
+    let log = shop.order.saga_log(id).await.unwrap();
     assert!(log.iter().any(|row| row.entry.actor.as_deref() == Some("ana")), "{log:#?}");
     running.stop().await;
 }
 
-async fn a_person_takes_a_step_as_done<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let (running, sagas, id) = stuck(&place).await;
-    let outcome = ask(&place.order, id, &SagaAction::Skip { step: "reserve stock".into(), answer: None }).await;
+async fn a_person_takes_a_step_as_done<S: TestStore>(shop: Shop<S>) {
+    let (running, sagas, id) = stuck(&shop).await;
+    let outcome = request(&shop.order, id, &SagaAction::Skip { step: "reserve stock".into(), answer: None }).await;
     assert!(!outcome.denied && outcome.says.contains("compensated"), "{outcome:?}");
     ended(&sagas, id, Status::Compensated).await;
     running.stop().await;
 }
 
-async fn a_person_has_a_saga_undone_or_gives_it_up<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let sagas = place.sagas([purchase(1, Patience::default())]);
-    let coordinator = start(Runtime::new().with(place.coordinator(&sagas))).await;
+async fn a_person_has_a_saga_undone_or_gives_it_up<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.purchases([1]);
+    let coordinator = serve(shop.coordinator(&sagas)).await;
     // nobody answers
-    let (one, other) = (place.buy(&sagas).await, place.buy(&sagas).await);
-    assert!(!ask(&place.order, one, &SagaAction::Compensate).await.denied);
-    assert!(!ask(&place.order, other, &SagaAction::Abandon).await.denied);
+    let (one, other) = (shop.buy(&sagas).await, shop.buy(&sagas).await);
+    assert!(!request(&shop.order, one, &SagaAction::Compensate).await.denied);
+    assert!(!request(&shop.order, other, &SagaAction::Abandon).await.denied);
     ended(&sagas, other, Status::Abandoned).await;
-    let participants = start(place.participants()).await;
+    let participants = start(shop.participants()).await;
     ended(&sagas, one, Status::Compensated).await;
     coordinator.stop().await;
     participants.stop().await;
 }
 
-async fn what_cannot_be_done_is_denied_with_the_reason<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let (running, sagas) = place.open(Patience::default()).await;
-    let id = place.buy(&sagas).await;
+async fn what_cannot_be_done_is_denied_with_the_reason<S: TestStore>(shop: Shop<S>) {
+    let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
     let before = ended(&sagas, id, Status::Completed).await;
-    for (deed, says) in [
+    for (action, says) in [
         (SagaAction::Retry { step: None }, "ended"),
         (SagaAction::Compensate, "nothing says how to undo"),
         (SagaAction::Abandon, "ended"),
     ] {
-        let outcome = ask(&place.order, id, &deed).await;
-        assert!(outcome.denied && outcome.says.contains(says), "{deed:?}: {outcome:?}");
+        let outcome = request(&shop.order, id, &action).await;
+        assert!(outcome.denied && outcome.says.contains(says), "{action:?}: {outcome:?}");
     }
     assert_eq!(sagas.read::<Order>(id).await.unwrap().unwrap(), before, "nothing has changed");
-    let audit = place.order.audit(10).await.unwrap();
+    let audit = shop.order.audit(10).await.unwrap();
     assert_eq!(audit.iter().filter(|row| row.act.starts_with("saga ")).count(), 3, "{audit:?}");
     // without an actor, without a reason, without a saga: refused before it is written down
     let nobody = Act { actor: " ".into(), reason: "why".into() };
     let no_reason = Act { actor: "ana".into(), reason: String::new() };
-    assert!(place.order.ask_deed(&nobody, id, &SagaAction::Abandon).await.is_err());
-    assert!(place.order.ask_deed(&no_reason, id, &SagaAction::Abandon).await.is_err());
-    assert!(place.order.ask_deed(&act(), Uuid::now_v7(), &SagaAction::Abandon).await.is_err());
+    assert!(shop.order.ask_deed(&nobody, id, &SagaAction::Abandon).await.is_err());
+    assert!(shop.order.ask_deed(&no_reason, id, &SagaAction::Abandon).await.is_err());
+    assert!(shop.order.ask_deed(&act(), Uuid::now_v7(), &SagaAction::Abandon).await.is_err());
     running.stop().await;
 }
 
-async fn an_act_waits_for_a_process_that_can_do_it<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let sagas = place.sagas([purchase(1, Patience::default())]);
-    let id = place.buy(&sagas).await;
+async fn an_act_waits_for_a_process_that_can_do_it<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.purchases([1]);
+    let id = shop.buy(&sagas).await;
     // no process is at work, and the act is there for the one that comes
-    let number = place.order.ask_deed(&act(), id, &SagaAction::Abandon).await.unwrap();
-    assert_eq!(place.order.deed_outcome(number).await.unwrap(), None);
-    assert_eq!(place.order.status().await.unwrap().open_acts, 1);
-    let other = place.sagas([purchase(2, Patience::default())]);
-    let lacking = Runtime::new().with(place.coordinator(&other));
-    let health = lacking.health();
-    let without_code = Running::spawn(lacking);
-    eventually("it looks", || format!("{:?}", health.parts()).contains("version 1")).await;
-    assert_eq!(place.order.deed_outcome(number).await.unwrap(), None, "left to one that has code for it");
+    let number = shop.order.ask_deed(&act(), id, &SagaAction::Abandon).await.unwrap();
+    assert_eq!(shop.order.deed_outcome(number).await.unwrap(), None);
+    assert_eq!(shop.order.status().await.unwrap().open_acts, 1);
+    let other = shop.purchases([2]);
+    let without_code = Running::spawn(Runtime::new().with(shop.coordinator(&other)));
+    eventually("it looks", || format!("{:?}", without_code.health.parts()).contains("version 1")).await;
+    assert_eq!(shop.order.deed_outcome(number).await.unwrap(), None, "left to one that has code for it");
     without_code.stop().await;
-    let running = start(Runtime::new().with(place.coordinator(&sagas))).await;
+    let running = serve(shop.coordinator(&sagas)).await;
     ended(&sagas, id, Status::Abandoned).await;
-    assert!(!place.order.deed_outcome(number).await.unwrap().unwrap().denied);
-    assert_eq!(place.shop.times(Charge::TYPE, id), 0);
+    assert!(!shop.order.deed_outcome(number).await.unwrap().unwrap().denied);
+    assert_eq!(shop.script.times(Charge::TYPE, id), 0);
     running.stop().await;
 }
 
-async fn acts_that_wait_for_another_process_keep_no_act_waiting<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
+async fn acts_that_wait_for_another_process_keep_no_act_waiting<S: TestStore>(shop: Shop<S>) {
     // the next release has begun one; more acts on it than one look takes
-    let newer = place.buy(&place.sagas([purchase(2, Patience::default())])).await;
+    let newer = shop.buy(&shop.purchases([2])).await;
     for _ in 0..300 {
-        place.order.ask_deed(&act(), newer, &SagaAction::Retry { step: None }).await.unwrap();
+        shop.order.ask_deed(&act(), newer, &SagaAction::Retry { step: None }).await.unwrap();
     }
-    let sagas = place.sagas([purchase(1, Patience::default())]);
-    let running = start(Runtime::new().with(place.coordinator(&sagas))).await;
-    let own = place.buy(&sagas).await;
-    assert!(!ask(&place.order, own, &SagaAction::Abandon).await.denied);
-    assert_eq!(place.order.status().await.unwrap().open_acts, 300, "and those still wait");
+    let sagas = shop.purchases([1]);
+    let running = serve(shop.coordinator(&sagas)).await;
+    let own = shop.buy(&sagas).await;
+    assert!(!request(&shop.order, own, &SagaAction::Abandon).await.denied);
+    assert_eq!(shop.order.status().await.unwrap().open_acts, 300, "and those still wait");
     running.stop().await;
 }
 
-async fn an_act_that_panics_or_hangs_is_denied_and_keeps_no_act_waiting<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    place.shop.will(Reserve::TYPE, How::No).will(Cancel::TYPE, How::Final).will(Cancel::TYPE, How::Panics);
-    place.shop.will(Cancel::TYPE, How::Held(Arc::new(Semaphore::new(0))));
-    let sagas = place.sagas([purchase(1, Patience::default())]);
-    let coordinator = place.coordinator(&sagas).retry(quick().deadline(Duration::from_secs(1)));
-    let running = start(place.participants().with(coordinator)).await;
-    let id = place.buy(&sagas).await;
+async fn an_act_that_panics_or_hangs_is_denied_and_keeps_no_act_waiting<S: TestStore>(shop: Shop<S>) {
+    shop.script
+        .once(Reserve::TYPE, Behavior::Refuses)
+        .once(Cancel::TYPE, Behavior::Rejects)
+        .once(Cancel::TYPE, Behavior::Panics);
+    shop.script.hold(1, Cancel::TYPE);
+    let sagas = shop.purchases([1]);
+    let coordinator = shop.coordinator(&sagas).retry(quick().deadline(Duration::from_secs(1)));
+    let running = start(shop.participants().with(coordinator)).await;
+    let id = shop.buy(&sagas).await;
     ended(&sagas, id, Status::Stuck).await;
     let retry = SagaAction::Retry { step: None };
     for says in ["it panicked", "it was not done within"] {
-        let outcome = ask(&place.order, id, &retry).await;
+        let outcome = request(&shop.order, id, &retry).await;
         assert!(outcome.denied && outcome.says.contains(says), "{outcome:?}");
     }
-    assert!(!ask(&place.order, id, &retry).await.denied);
+    assert!(!request(&shop.order, id, &retry).await.denied);
     ended(&sagas, id, Status::Compensated).await;
     running.stop().await;
 }

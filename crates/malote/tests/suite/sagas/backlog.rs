@@ -5,7 +5,7 @@ use super::{
 };
 use crate::common::*;
 use malote::{
-    Envelope, Event, Failure, Message, Outbox, Outcome, Runtime, Service, Transaction,
+    Envelope, Event, Failure, Message, Outbox, Outcome, Service, Transaction,
     postgres::{Postgres, Tx},
     saga::{
         Address, Answer,
@@ -26,22 +26,20 @@ on_each_store!(
 );
 
 /// Puts envelopes on the log at once, so that a consumer finds them together.
-async fn backlog<S: TestStore>(place: &Place<S>, make: impl FnOnce(&mut S::Tx) -> Vec<Envelope>) {
-    let envelopes = make(&mut Outbox::new("test", place.card.clone()).begin().await.unwrap());
-    place.log.ensure(&[envelopes[0].topic.clone()]).await.unwrap();
-    place.log.publisher().await.unwrap().send(envelopes).await.unwrap().await;
+async fn backlog<S: TestStore>(shop: &Shop<S>, make: impl FnOnce(&mut S::Tx) -> Vec<Envelope>) {
+    let envelopes = make(&mut Outbox::new("test", shop.card.clone()).begin().await.unwrap());
+    deliver_envelopes(&shop.log, envelopes).await;
 }
 
-async fn recall<S: TestStore>(place: &Place<S>, saga: Uuid) -> Recalled {
-    let mut tx = Outbox::new("stock", place.stock.clone()).begin().await.unwrap();
-    place.stock.recall(&mut tx, "stock", &operation(saga, "reserve", Do)).await.unwrap()
+async fn recall<S: TestStore>(shop: &Shop<S>, saga: Uuid) -> Recalled {
+    let mut tx = Outbox::new("stock", shop.stock.clone()).begin().await.unwrap();
+    shop.stock.recall(&mut tx, "stock", &operation(saga, "reserve", Do)).await.unwrap()
 }
 
-async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
+async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>(shop: Shop<S>) {
     let order = |bits: usize| [0, 1, 2, 3].map(|at| [Do, Undo][bits >> at & 1]);
     let sagas: Vec<_> = (0..16).map(|bits| (Uuid::now_v7(), order(bits))).collect();
-    backlog(&place, |tx| {
+    backlog(&shop, |tx| {
         let all = sagas.iter().flat_map(|(id, order)| order.map(|direction| (*id, direction)));
         let commands = all.map(|(id, direction)| match (direction, operation(id, "reserve", Do)) {
             (Do, doing) => command(tx, &Reserve::from(id), doing, None),
@@ -50,12 +48,12 @@ async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>(
         commands.collect()
     })
     .await;
-    let running = start(place.participants()).await;
-    place.stock.until_count("select count(*) from malote.inbox", 64).await;
+    let running = start(shop.participants()).await;
+    shop.stock.until_count("select count(*) from malote.inbox", 64).await;
     for (id, order) in sagas {
-        let ran = (place.shop.times(Reserve::TYPE, id), place.shop.times(Release::TYPE, id));
+        let ran = (shop.script.times(Reserve::TYPE, id), shop.script.times(Release::TYPE, id));
         assert_eq!(ran, (usize::from(order[0] == Do), usize::from(order.contains(&Undo))), "{order:?}");
-        match recall(&place, id).await {
+        match recall(&shop, id).await {
             Recalled::Answered(answer) => assert_eq!((order[0], answer.key), (Do, id.to_string())),
             other => assert_eq!((order[0], other), (Undo, Recalled::CalledOff), "{order:?}"),
         }
@@ -63,12 +61,9 @@ async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>(
     running.stop().await;
 }
 
-async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let (sagas, mut ids) = (place.sagas([purchase(2, Patience::default())]), Vec::new());
-    for _ in 0..30 {
-        ids.push(place.buy(&sagas).await);
-    }
+async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.purchases([2]);
+    let ids = shop.buy_many(&sagas, 30).await;
     let answer = |tx: &mut S::Tx, id: Uuid| {
         let operation = operation(id, "reserve stock", Do);
         let headers = Address { definition: "purchase".into(), version: 2, operation, undoes: None }.headers();
@@ -77,18 +72,18 @@ async fn repeated_answers_advance_each_saga_once_under_their_own_trace<S: TestSt
     };
     // once, twice or three times
     let repeated = ids.iter().enumerate().flat_map(|(n, id)| vec![*id; 1 + n % 3]);
-    backlog(&place, |tx| repeated.map(|id| answer(tx, id)).collect()).await;
-    let running = start(Runtime::new().with(place.coordinator(&sagas))).await;
-    place.order.until_count("select count(*) from malote.inbox where state = 'done'", 60).await;
-    let count = async |rows: &str| place.order.count(&format!("select count(*) from malote.{rows}")).await;
+    backlog(&shop, |tx| repeated.map(|id| answer(tx, id)).collect()).await;
+    let running = serve(shop.coordinator(&sagas)).await;
+    shop.order.until_count("select count(*) from malote.inbox where state = 'done'", 60).await;
+    let count = async |rows: &str| shop.order.count(&format!("select count(*) from malote.{rows}")).await;
     assert_eq!(count("outbox where type = 'card.charge.v1'").await, 30);
     assert_eq!(count("scheduled").await, 30, "the charge's deadline has replaced the reservation's");
     for id in &ids {
-        assert_eq!(place.shop.times(Open::TYPE, *id), 2, "each local step ran once: nothing was rolled back");
+        assert_eq!(shop.script.times(Open::TYPE, *id), 2, "each local step ran once: nothing was rolled back");
         let traced = format!("saga_log where saga = '{id}' and trace like '00-{}-%'", id.simple());
         assert!(count(&traced).await >= 2, "the answer and the next command");
     }
-    let participants = start(place.participants()).await;
+    let participants = start(shop.participants()).await;
     for id in ids {
         ended(&sagas, id, Status::Completed).await;
     }
@@ -106,22 +101,21 @@ async fn refuse<T: Transaction>(_: Release, _: &mut T) -> Outcome<Answer<Release
     Err(Failure::reject("never"))
 }
 
-async fn a_failing_command_takes_no_other_answer_along<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
+async fn a_failing_command_takes_no_other_answer_along<S: TestStore>(shop: Shop<S>) {
     let ids: Vec<_> = (0..10).map(|_| Uuid::now_v7()).collect();
     let both = |tx: &mut S::Tx, id| {
         let [doing, undoing] = [Do, Undo].map(|direction| operation(id, "reserve", direction));
         [command(tx, &Reserve::from(id), doing, None), command(tx, &Release::from(id), undoing, None)]
     };
-    backlog(&place, |tx| ids.iter().flat_map(|id| both(tx, *id)).collect()).await;
-    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).without_relay();
-    let running = start(Runtime::new().with(stock.command(reserve::<S::Tx>).command(refuse::<S::Tx>))).await;
-    place.stock.until_count("select count(*) from malote.dead", 10).await;
-    assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 10);
+    backlog(&shop, |tx| ids.iter().flat_map(|id| both(tx, *id)).collect()).await;
+    let stock = Service::new("stock", shop.stock.clone(), shop.log.clone()).without_relay();
+    let running = serve(stock.command(reserve::<S::Tx>).command(refuse::<S::Tx>)).await;
+    shop.stock.until_count("select count(*) from malote.dead", 10).await;
+    assert_eq!(shop.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 10);
     for id in ids {
-        assert!(matches!(recall(&place, id).await, Recalled::Answered(_)));
+        assert!(matches!(recall(&shop, id).await, Recalled::Answered(_)));
     }
-    assert_eq!(place.stock.count("select count(*) from malote.operation").await, 10);
+    assert_eq!(shop.stock.count("select count(*) from malote.operation").await, 10);
     running.stop().await;
 }
 
@@ -132,22 +126,22 @@ async fn nothing_is_flushed_after_a_handlers_own_rollback() {
         sqlx::query("ROLLBACK").execute(&mut **tx).await?;
         Ok(Ok(command.order.into()))
     }
-    let Some(place) = Place::<Postgres>::fresh().await else { return };
+    let Some(shop) = Shop::<Postgres>::create().await else { return };
     let id = Uuid::now_v7();
-    backlog(&place, |tx| {
+    backlog(&shop, |tx| {
         let reserve = command(tx, &Reserve::from(id), operation(id, "reserve", Do), None);
         vec![reserve, command(tx, &Weigh::from(id), operation(id, "weigh", Do), None)]
     })
     .await;
-    let stock = Service::new("stock", place.stock.clone(), place.log.clone()).without_relay().retry(quick());
-    let running = start(Runtime::new().with(stock.command(reserve::<Tx>).command(roll_back))).await;
-    place.stock.until_count("select count(*) from malote.outbox where type = 'stock.reserved.v1'", 1).await;
-    assert_eq!(place.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 1, "its work");
+    let stock = Service::new("stock", shop.stock.clone(), shop.log.clone()).without_relay().retry(quick());
+    let running = serve(stock.command(reserve::<Tx>).command(roll_back)).await;
+    shop.stock.until_count("select count(*) from malote.outbox where type = 'stock.reserved.v1'", 1).await;
+    assert_eq!(shop.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 1, "its work");
     running.stop().await;
 
-    let id = place.buy(&place.sagas([purchase(1, Patience::default())])).await;
-    let mut tx = Outbox::new("order", place.order.clone()).begin().await.unwrap();
-    let Loaded::Present(instance) = place.order.load_saga(&mut tx, id).await.unwrap() else { panic!("it was started") };
+    let id = shop.buy(&shop.purchases([1])).await;
+    let mut tx = Outbox::new("order", shop.order.clone()).begin().await.unwrap();
+    let Loaded::Present(instance) = shop.order.load_saga(&mut tx, id).await.unwrap() else { panic!("it was started") };
     sqlx::query("ROLLBACK").execute(&mut *tx).await.unwrap();
-    assert!(!place.order.save_sagas(&mut tx, &[SagaChange::of(instance, None)]).await.unwrap());
+    assert!(!shop.order.save_sagas(&mut tx, &[SagaChange::of(instance, None)]).await.unwrap());
 }

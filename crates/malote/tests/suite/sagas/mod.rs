@@ -1,4 +1,4 @@
-//! Sagas over real services: carried out once, undone where they must be, shown, and mended by people.
+//! Sagas across real services: run once, compensated when they must be, and repaired by operators.
 
 mod acts;
 mod backlog;

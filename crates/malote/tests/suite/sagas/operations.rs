@@ -7,8 +7,7 @@ use malote::{
     saga::{Address, Command, Direction, LegId, OperationId, Status},
 };
 use malote_core::saga::Recalled;
-use std::{sync::Arc, time::Duration};
-use tokio::sync::Semaphore;
+use std::time::Duration;
 use uuid::Uuid;
 
 on_each_store!(
@@ -18,22 +17,19 @@ on_each_store!(
     ac_064_every_call_of_one_intent_has_one_key,
 );
 
-async fn what_is_asked_again_is_answered_again_and_done_once<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let gate = Arc::new(Semaphore::new(0));
-    place.shop.will(Charge::TYPE, How::Held(gate.clone()));
+async fn what_is_asked_again_is_answered_again_and_done_once<S: TestStore>(shop: Shop<S>) {
+    let gate = shop.script.hold(1, Charge::TYPE);
     let charge = Policy::default().attempts(1000).deadline(Duration::from_millis(30));
     let charge = charge.backoff(Duration::from_millis(10), Duration::from_millis(30));
-    let (running, sagas) = place.open(Patience { charge, ..Patience::default() }).await;
-    let id = place.buy(&sagas).await;
+    let (running, sagas, id) = shop.start_purchase(Timeouts { charge, ..Timeouts::default() }).await;
     // asked several times while the first call is under way
     until(&sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "charge card" && leg.doing.asks >= 3)).await;
     gate.add_permits(1);
     ended(&sagas, id, Status::Completed).await;
     // every asking was answered by now, or will be without another call
-    place.card.until_count("select count(*) from malote.parked", 0).await;
-    assert_eq!(place.shop.times(Charge::TYPE, id), 1);
-    assert_eq!(place.card.count("select count(*) from malote.operation").await, 1);
+    shop.card.until_count("select count(*) from malote.parked", 0).await;
+    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
+    assert_eq!(shop.card.count("select count(*) from malote.operation").await, 1);
     running.stop().await;
 }
 
@@ -52,10 +48,9 @@ pub fn command<C: Command, T: Transaction>(
     Envelope { headers: address.headers(), ..tx.sealer().seal(Message::of(command).unwrap()).unwrap() }
 }
 
-async fn ac_061_a_step_that_comes_after_its_undoing_is_not_done<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let running = start(place.participants().with(place.coordinator(&place.sagas([])))).await;
-    let (id, outbox) = (Uuid::now_v7(), Outbox::new("order", place.order.clone()));
+async fn ac_061_a_step_that_comes_after_its_undoing_is_not_done<S: TestStore>(shop: Shop<S>) {
+    let running = start(shop.participants().with(shop.coordinator(&shop.sagas([])))).await;
+    let (id, outbox) = (Uuid::now_v7(), Outbox::new("order", shop.order.clone()));
     let (doing, undoing) = (operation(id, "reserve", Direction::Do), operation(id, "reserve", Direction::Undo));
     let mut tx = outbox.begin().await.unwrap();
     let first = command(&mut tx, &Release::from(id), undoing.clone(), Some(doing.clone()));
@@ -63,54 +58,52 @@ async fn ac_061_a_step_that_comes_after_its_undoing_is_not_done<S: TestStore>() 
     let other = command(&mut tx, &Reserve::from(id), operation(id, "other", Direction::Do), None);
     tx.append(vec![first, then, other]).await.unwrap();
     tx.commit().await.unwrap();
-    let ran = place.shop.ran.until(|ran| ran.len() == 2).await;
+    let ran = shop.script.ran.until(|ran| ran.len() == 2).await;
     assert_eq!(ran, [(Release::TYPE, id), (Reserve::TYPE, id)], "the second is the other one");
-    place.stock.until_count("select count(*) from malote.operation", 3).await;
-    let mut tx = Outbox::new("stock", place.stock.clone()).begin().await.unwrap();
-    assert_eq!(place.stock.recall(&mut tx, "stock", &doing).await.unwrap(), Recalled::CalledOff);
-    assert!(matches!(place.stock.recall(&mut tx, "stock", &undoing).await.unwrap(), Recalled::Answered(_)));
+    shop.stock.until_count("select count(*) from malote.operation", 3).await;
+    let mut tx = Outbox::new("stock", shop.stock.clone()).begin().await.unwrap();
+    assert_eq!(shop.stock.recall(&mut tx, "stock", &doing).await.unwrap(), Recalled::CalledOff);
+    assert!(matches!(shop.stock.recall(&mut tx, "stock", &undoing).await.unwrap(), Recalled::Answered(_)));
     tx.rollback().await.unwrap();
     running.stop().await;
 }
 
-async fn ac_061_a_repeat_does_not_undo_what_a_person_has_done<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
-    let running = start(place.participants()).await;
-    let (id, outbox) = (Uuid::now_v7(), Outbox::new("order", place.order.clone()));
+async fn ac_061_a_repeat_does_not_undo_what_a_person_has_done<S: TestStore>(shop: Shop<S>) {
+    let running = start(shop.participants()).await;
+    let (id, outbox) = (Uuid::now_v7(), Outbox::new("order", shop.order.clone()));
     let send = async |wanted: usize| {
         let mut tx = outbox.begin().await.unwrap();
         let one = command(&mut tx, &Reserve::from(id), operation(id, "reserve", Direction::Do), None);
         tx.append(vec![one]).await.unwrap();
         tx.commit().await.unwrap();
         let answers = "select count(*) from malote.outbox where type = 'stock.reserved.v1'";
-        place.stock.until_count(answers, wanted.try_into().unwrap()).await;
+        shop.stock.until_count(answers, wanted.try_into().unwrap()).await;
     };
     // the relay of the one who asks runs here, too
     let asking = start(
-        Runtime::new().with(malote::Service::new("order", place.order.clone(), place.log.clone()).emits::<Reserve>()),
+        Runtime::new().with(malote::Service::new("order", shop.order.clone(), shop.log.clone()).emits::<Reserve>()),
     )
     .await;
     send(1).await;
     // a person changes what was done; the coordinator, back from a crash, asks again
     send(2).await;
-    assert_eq!(place.shop.times(Reserve::TYPE, id), 1, "answered again, not done again");
+    assert_eq!(shop.script.times(Reserve::TYPE, id), 1, "answered again, not done again");
     asking.stop().await;
     running.stop().await;
 }
 
-async fn ac_064_every_call_of_one_intent_has_one_key<S: TestStore>() {
-    let Some(place) = Place::<S>::fresh().await else { return };
+async fn ac_064_every_call_of_one_intent_has_one_key<S: TestStore>(shop: Shop<S>) {
     // the first process dies with the call under way: cut off, it has recorded nothing
-    place.shop.will(Charge::TYPE, How::Held(Arc::new(Semaphore::new(0))));
-    let sagas = place.sagas([purchase(1, Patience::default())]);
-    let dying = place.participants().with(place.coordinator(&sagas)).grace(Duration::from_millis(1));
+    shop.script.hold(1, Charge::TYPE);
+    let sagas = shop.purchases([1]);
+    let dying = shop.participants().with(shop.coordinator(&sagas)).grace(Duration::from_millis(1));
     let dying = start(dying).await;
-    let id = place.buy(&sagas).await;
-    place.shop.calls.until(|calls| calls.len() == 1).await;
+    let id = shop.buy(&sagas).await;
+    shop.script.calls.until(|calls| calls.len() == 1).await;
     dying.stop().await;
-    let running = start(place.participants().with(place.coordinator(&sagas))).await;
+    let running = shop.start_all(&sagas).await;
     ended(&sagas, id, Status::Completed).await;
-    let calls = place.shop.calls.all();
+    let calls = shop.script.calls.all();
     assert!(calls.len() >= 2, "called again after the death: {calls:?}");
     let key = operation(id, "charge card", Direction::Do).idempotency_key().0;
     assert!(calls.iter().all(|call| *call == key), "{calls:?}, not {key}");

@@ -1,4 +1,4 @@
-//! A small purchase over three services, each of which can be told how to behave.
+//! A small purchase over three services, whose behaviour a test scripts.
 
 use crate::common::*;
 use malote::{
@@ -15,6 +15,7 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
+use tokio::sync::Semaphore;
 use uuid::Uuid;
 
 /// A message about an order; `note` says what it has to say.
@@ -67,15 +68,15 @@ pub struct Order {
     pub charged: bool,
 }
 
-/// How patient the saga is.
+/// The saga's deadlines and retry policies.
 #[derive(Clone, Copy)]
-pub struct Patience {
+pub struct Timeouts {
     pub reserve: Duration,
     pub charge: Policy,
     pub undo: Policy,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         Self {
             reserve: LONG,
@@ -95,20 +96,20 @@ pub fn open_order() -> Step<Order, Open> {
         .undone_by(malote::saga::compensation(|o: &Order| Cancel::from(o.id)).local())
 }
 
-pub fn purchase(version: u32, patience: Patience) -> Saga<Order> {
-    purchase_with("reserve stock", version, patience)
+pub fn purchase(version: u32, timeouts: Timeouts) -> Saga<Order> {
+    purchase_with("reserve stock", version, timeouts)
 }
 
 /// The purchase, with this name for its second step.
-pub fn purchase_with(reserve: &str, version: u32, patience: Patience) -> Saga<Order> {
+pub fn purchase_with(reserve: &str, version: u32, timeouts: Timeouts) -> Saga<Order> {
     let saga = Saga::named("purchase", version).step(open_order());
     let saga = match version {
         // the third version asks something first, and only it knows the answer
         3 => saga.step(step("weigh parcel", |o: &Order| Weigh::from(o.id)).within(LONG).nothing_to_undo()),
         _ => saga,
     };
-    let saga = saga.step(step(reserve, |o: &Order| Reserve::from(o.id)).within(patience.reserve).undone_by(
-        malote::saga::compensation(|o: &Order| Release::from(o.id)).retry(patience.undo).within(patience.undo.deadline),
+    let saga = saga.step(step(reserve, |o: &Order| Reserve::from(o.id)).within(timeouts.reserve).undone_by(
+        malote::saga::compensation(|o: &Order| Release::from(o.id)).retry(timeouts.undo).within(timeouts.undo.deadline),
     ));
     match version {
         // the second version has one step more
@@ -118,63 +119,70 @@ pub fn purchase_with(reserve: &str, version: u32, patience: Patience) -> Saga<Or
     }
     .step(
         step("charge card", |o: &Order| Charge::from(o.id))
-            .retry(patience.charge)
-            .within(patience.charge.deadline)
+            .retry(timeouts.charge)
+            .within(timeouts.charge.deadline)
             .done(|o, _| o.charged = true)
             .pivot(),
     )
 }
 
-/// How a participant answers; each is used once, then it says yes.
+/// How a participant handles one command. Without one, it succeeds.
 #[derive(Clone, Debug)]
-pub enum How {
-    No,
+pub enum Behavior {
+    Refuses,
     /// It fails for good.
-    Final,
+    Rejects,
     /// It fails, and might not the next time.
     Fails,
     Panics,
-    /// It says yes when it is let go.
-    Held(Arc<tokio::sync::Semaphore>),
+    /// It succeeds when it gets a permit.
+    Held(Arc<Semaphore>),
 }
 
 /// What the participants do, and what they did.
 #[derive(Clone, Default)]
-pub struct Shop {
-    how: Arc<Mutex<BTreeMap<&'static str, VecDeque<How>>>>,
+pub struct Script {
+    behavior: Arc<Mutex<BTreeMap<&'static str, VecDeque<Behavior>>>>,
     /// Every time a handler ran: the command's type and the order.
     pub ran: Log<(&'static str, Uuid)>,
     /// The keys of calls to the outside.
     pub calls: Log<String>,
 }
 
-impl Shop {
-    pub fn will(&self, kind: &'static str, how: How) -> &Self {
-        self.how.lock().unwrap().entry(kind).or_default().push_back(how);
+impl Script {
+    pub fn once(&self, kind: &'static str, behavior: Behavior) -> &Self {
+        self.repeat(1, kind, behavior);
         self
     }
+    pub fn repeat(&self, times: usize, kind: &'static str, behavior: Behavior) {
+        self.behavior.lock().unwrap().entry(kind).or_default().extend(vec![behavior; times]);
+    }
     /// More often than a test asks.
-    pub fn always(&self, kind: &'static str, how: &How) {
-        for _ in 0..100 {
-            self.will(kind, how.clone());
-        }
+    pub fn always(&self, kind: &'static str, behavior: Behavior) {
+        self.repeat(100, kind, behavior);
+    }
+    /// Holds so many commands, each until the gate gets a permit.
+    pub fn hold(&self, times: usize, kind: &'static str) -> Arc<Semaphore> {
+        let gate = Arc::new(Semaphore::new(0));
+        self.repeat(times, kind, Behavior::Held(gate.clone()));
+        gate
     }
     /// From here on it says yes.
     pub fn recovers(&self, kind: &str) {
-        self.how.lock().unwrap().remove(kind);
+        self.behavior.lock().unwrap().remove(kind);
     }
     pub fn times(&self, kind: &str, order: Uuid) -> usize {
         self.ran.all().iter().filter(|(k, o)| *k == kind && *o == order).count()
     }
     async fn behave(&self, kind: &'static str, order: Uuid) -> Outcome<bool> {
-        let how = self.how.lock().unwrap().get_mut(kind).and_then(VecDeque::pop_front);
-        let answer = match how {
+        let behavior = self.behavior.lock().unwrap().get_mut(kind).and_then(VecDeque::pop_front);
+        let answer = match behavior {
             None => Ok(true),
-            Some(How::No) => Ok(false),
-            Some(How::Final) => Err(Failure::reject("it cannot be done here")),
-            Some(How::Fails) => Err(Failure::retry("not now")),
-            Some(How::Panics) => panic!("the {kind} of a test panics"),
-            Some(How::Held(gate)) => {
+            Some(Behavior::Refuses) => Ok(false),
+            Some(Behavior::Rejects) => Err(Failure::reject("it cannot be done here")),
+            Some(Behavior::Fails) => Err(Failure::retry("not now")),
+            Some(Behavior::Panics) => panic!("the {kind} of a test panics"),
+            Some(Behavior::Held(gate)) => {
                 gate.acquire().await?.forget();
                 Ok(true)
             }
@@ -184,13 +192,13 @@ impl Shop {
     }
 }
 
-async fn open<T: Transaction>(command: Open, _: &mut T, shop: &Shop) -> Outcome<Answer<Open>> {
-    shop.behave(Open::TYPE, command.order).await?;
+async fn open<T: Transaction>(command: Open, _: &mut T, script: &Script) -> Outcome<Answer<Open>> {
+    script.behave(Open::TYPE, command.order).await?;
     Ok(Ok(command.order.into()))
 }
 
-async fn cancel<T: Transaction>(command: Cancel, _: &mut T, shop: &Shop) -> Outcome<Answer<Cancel>> {
-    shop.behave(Cancel::TYPE, command.order).await?;
+async fn cancel<T: Transaction>(command: Cancel, _: &mut T, script: &Script) -> Outcome<Answer<Cancel>> {
+    script.behave(Cancel::TYPE, command.order).await?;
     Ok(Ok(command.order.into()))
 }
 
@@ -198,26 +206,26 @@ async fn weigh<T: Transaction>(command: Weigh, _: &mut T) -> Outcome<Answer<Weig
     Ok(Ok(command.order.into()))
 }
 
-async fn reserve<T: Transaction>(command: Reserve, _: &mut T, shop: &Shop) -> Outcome<Answer<Reserve>> {
-    Ok(match shop.behave(Reserve::TYPE, command.order).await? {
+async fn reserve<T: Transaction>(command: Reserve, _: &mut T, script: &Script) -> Outcome<Answer<Reserve>> {
+    Ok(match script.behave(Reserve::TYPE, command.order).await? {
         true => Ok(command.order.into()),
         false => Err(NoStock { order: command.order, note: "none left".into() }),
     })
 }
 
-async fn release<T: Transaction>(asked: Received<Release>, _: &mut T, shop: &Shop) -> Outcome<Answer<Release>> {
+async fn release<T: Transaction>(asked: Received<Release>, _: &mut T, script: &Script) -> Outcome<Answer<Release>> {
     let order = asked.event.order;
     let undoes = asked.address().and_then(|address| address.undoes);
     assert!(undoes.is_some_and(|operation| operation.saga == order), "a compensation knows what it undoes");
-    Ok(match shop.behave(Release::TYPE, order).await? {
+    Ok(match script.behave(Release::TYPE, order).await? {
         true => Ok(order.into()),
         false => Err(NotReleased { order, note: "the door is shut".into() }),
     })
 }
 
-async fn charge(command: Charge, key: IdempotencyKey, shop: &Shop) -> Outcome<(Uuid, bool)> {
-    shop.calls.add(key.0);
-    Ok((command.order, shop.behave(Charge::TYPE, command.order).await?))
+async fn charge(command: Charge, key: IdempotencyKey, script: &Script) -> Outcome<(Uuid, bool)> {
+    script.calls.add(key.0);
+    Ok((command.order, script.behave(Charge::TYPE, command.order).await?))
 }
 
 async fn charged<T: Transaction>((order, yes): (Uuid, bool), _: &mut T) -> Outcome<Answer<Charge>> {
@@ -225,12 +233,19 @@ async fn charged<T: Transaction>((order, yes): (Uuid, bool), _: &mut T) -> Outco
 }
 
 /// The shop's databases and what they run on.
-pub struct Place<S: TestStore> {
+pub struct Shop<S: TestStore> {
     pub order: S,
     pub stock: S,
     pub card: S,
     pub log: Arc<dyn Transport>,
-    pub shop: Shop,
+    pub script: Script,
+}
+
+impl<S: TestStore> Fixture for Shop<S> {
+    async fn create() -> Option<Self> {
+        let (order, stock, card) = (S::fresh("order").await?, S::fresh("stock").await?, S::fresh("card").await?);
+        Some(Self { order, stock, card, log: log().await, script: Script::default() })
+    }
 }
 
 /// How messages are tried again: soon, and not often.
@@ -238,17 +253,17 @@ pub fn quick() -> Policy {
     Policy::default().attempts(2).backoff(Duration::from_millis(5), Duration::from_millis(20)).deadline(2 * LONG)
 }
 
-impl<S: TestStore> Place<S> {
-    pub async fn fresh() -> Option<Self> {
-        let (order, stock, card) = (S::fresh("order").await?, S::fresh("stock").await?, S::fresh("card").await?);
-        Some(Self { order, stock, card, log: log().await, shop: Shop::default() })
-    }
-
+impl<S: TestStore> Shop<S> {
     pub fn sagas(&self, definitions: impl IntoIterator<Item = Saga<Order>>) -> Sagas<S> {
         let sagas = Sagas::new("order", self.order.clone())
-            .local(with(self.shop.clone(), open::<S::Tx>))
-            .local(with(self.shop.clone(), cancel::<S::Tx>));
+            .local(with(self.script.clone(), open::<S::Tx>))
+            .local(with(self.script.clone(), cancel::<S::Tx>));
         definitions.into_iter().fold(sagas, Sagas::define)
+    }
+
+    /// These versions of the purchase.
+    pub fn purchases<const N: usize>(&self, versions: [u32; N]) -> Sagas<S> {
+        self.sagas(versions.map(|version| purchase(version, Timeouts::default())))
     }
 
     pub fn coordinator(&self, sagas: &Sagas<S>) -> Service<S> {
@@ -258,19 +273,33 @@ impl<S: TestStore> Place<S> {
     pub fn participants(&self) -> Runtime {
         let stock = Service::new("stock", self.stock.clone(), self.log.clone())
             .command(weigh::<S::Tx>)
-            .command(with(self.shop.clone(), reserve::<S::Tx>))
-            .command(with(self.shop.clone(), release::<S::Tx>))
+            .command(with(self.script.clone(), reserve::<S::Tx>))
+            .command(with(self.script.clone(), release::<S::Tx>))
             .retry(quick());
         let card = Service::new("card", self.card.clone(), self.log.clone())
-            .command_effect(with(self.shop.clone(), charge), charged::<S::Tx>)
+            .command_effect(with(self.script.clone(), charge), charged::<S::Tx>)
             .retry(quick());
         Runtime::new().with(stock).with(card)
     }
 
-    /// All of it in one process.
-    pub async fn open(&self, patience: Patience) -> (Running, Sagas<S>) {
-        let sagas = self.sagas([purchase(1, patience)]);
-        (start(self.participants().with(self.coordinator(&sagas))).await, sagas)
+    /// Starts the participants and a coordinator in one runtime.
+    pub async fn start_all(&self, sagas: &Sagas<S>) -> Running {
+        start(self.participants().with(self.coordinator(sagas))).await
+    }
+
+    /// Starts everything, and one purchase.
+    pub async fn start_purchase(&self, timeouts: Timeouts) -> (Running, Sagas<S>, Uuid) {
+        let sagas = self.sagas([purchase(1, timeouts)]);
+        let (running, id) = (self.start_all(&sagas).await, self.buy(&sagas).await);
+        (running, sagas, id)
+    }
+
+    pub async fn buy_many(&self, sagas: &Sagas<S>, count: usize) -> Vec<Uuid> {
+        let mut ids = Vec::new();
+        for _ in 0..count {
+            ids.push(self.buy(sagas).await);
+        }
+        ids
     }
 
     pub async fn buy(&self, sagas: &Sagas<S>) -> Uuid {
@@ -286,10 +315,8 @@ impl<S: TestStore> Place<S> {
         tx.commit().await.unwrap();
         new
     }
-}
 
-impl<S: TestStore> Place<S> {
-    /// Says an answer to the first attempt at a step of the first version, as the stock would.
+    /// Publishes an answer to the first attempt at a step of the first version, as the stock would.
     pub async fn answer(&self, saga: Uuid, step: &str, direction: Direction, event: &impl Event) {
         let operation = OperationId { saga, leg: LegId::of(step), direction, attempt: 1 };
         let address = Address { definition: "purchase".into(), version: 1, operation, undoes: None };
@@ -300,17 +327,11 @@ impl<S: TestStore> Place<S> {
     }
 }
 
-/// Waits until a saga is so.
+/// Polls a saga until `what` holds.
 pub async fn until<S: TestStore>(sagas: &Sagas<S>, id: Uuid, what: impl Fn(&Stored) -> bool) -> Instance<Order> {
-    let end = std::time::Instant::now() + LONG;
-    loop {
-        let found = sagas.find(id).await.unwrap();
-        if let Some(saga) = found.as_ref().filter(|saga| what(saga)) {
-            return saga.clone().into_typed().unwrap();
-        }
-        assert!(std::time::Instant::now() < end, "did not come to it: {found:#?}");
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
+    let saga =
+        wait_for(|| async { sagas.find(id).await.unwrap() }, |saga| matches!(saga, Some(saga) if what(saga))).await;
+    saga.unwrap().into_typed().unwrap()
 }
 
 pub async fn ended<S: TestStore>(sagas: &Sagas<S>, id: Uuid, status: Status) -> Instance<Order> {
