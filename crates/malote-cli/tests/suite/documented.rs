@@ -4,96 +4,76 @@
 //! trouble, and one with sagas; what follows is its output, in which times, ages and ids may differ. After a change to the output
 //! `MALOTE_WRITE_DOCS=1 cargo test -p malote-cli --test suite documented` writes it anew.
 
-use crate::common::saga::{Bad, Charge, Release, buy, order, sagas, until};
-use crate::common::*;
-use malote::{Event as _, Failure, Runtime, Service, saga::Status, sqlite::Sqlite};
-use serde_json::Value;
-use std::{
-    collections::BTreeSet,
-    fs,
-    path::{Path, PathBuf},
-    process::Command,
+use crate::common::{
+    saga::{Orders, buy, sagas},
+    *,
 };
+use malote::{Failure, Runtime, Service};
+use std::{collections::BTreeSet, fs, path::PathBuf, process::Command};
 
 fn page() -> PathBuf {
     root().join("docs/operating/cli.md")
 }
 
-/// `payment` says, `ledger` hears: of one key the second failed for good and the third was handled, of one the
+/// `payment` publishes, `ledger` consumes: of one key the second failed for good and the third was handled, of one the
 /// only one failed for good, of one the first waits for its second attempt and another waits behind.
-async fn demonstration(folder: &Path) {
-    let data = folder.join("data");
-    fs::create_dir_all(&data).expect("made");
-    let path = |name: &str| data.join(name).to_str().expect("text").to_owned();
-    let (payment, of_ledger) = (path("payment.db"), path("ledger.db"));
-    let (log, books) = (log(folder).await, Books::default());
-    let (says, hears) =
-        (Sqlite::open(&payment).await.expect("opened"), Sqlite::open(&of_ledger).await.expect("opened"));
-    says.migrate().await.expect("migrated");
-    hears.migrate().await.expect("migrated");
-    let sender = Service::new("payment", says.clone(), log.clone()).emits::<Moved>();
-    let running = start(Runtime::new().with(sender).with(ledger(&hears, &log, &books, twice()))).await;
-    let (cli, mut handled) = (Asked::of(&of_ledger), Vec::new());
+async fn add_payments(cli: &Cli) {
+    let payment = sqlite(cli.path("data/payment.db")).await;
+    let ledger = Ledger::new(sqlite(cli.path("data/ledger.db")).await, cli.folder()).await;
+    let sender = Service::new("payment", payment.clone(), ledger.log.clone()).emits::<Moved>();
+    let running = start(Runtime::new().with(sender).with(ledger.service(attempts(2)))).await;
 
-    books.fail(|moved| moved.n != 1, || Failure::reject("no such account"));
-    publish(&says, &[moved("payment-3", 1)]).await;
-    handled.push(moved("payment-3", 1));
-    books.until(&handled).await;
-    publish(&says, &[moved("payment-3", 2)]).await;
-    cli.until(&["dead", "list"], |found| rows(found) == 1).await;
-    publish(&says, &[moved("payment-9", 3)]).await;
-    cli.until(&["dead", "list"], |found| rows(found) == 2).await;
-    books.fail(|moved| moved.n != 4, || Failure::retry("the bank is away"));
-    publish(&says, &[moved("payment-3", 4)]).await;
-    handled.push(moved("payment-3", 4));
-    books.until(&handled).await;
-    publish(&says, &[moved("payment-7", 5), moved("payment-7", 6)]).await;
-    cli.until(&["parked"], |found| rows(found) == 2).await;
+    ledger.books.fail(|moved| moved.n != 1, || Failure::reject("no such account"));
+    publish(&payment, "ledger", &[moved("payment-3", 1)]).await;
+    ledger.books.until(&[moved("payment-3", 1)]).await;
+    publish(&payment, "ledger", &[moved("payment-3", 2)]).await;
+    cli.until_rows("dead list", 1).await;
+    publish(&payment, "ledger", &[moved("payment-9", 3)]).await;
+    cli.until_rows("dead list", 2).await;
+    ledger.books.fail(|moved| moved.n != 4, bank_is_away);
+    publish(&payment, "ledger", &[moved("payment-3", 4)]).await;
+    ledger.books.until(&[moved("payment-3", 1), moved("payment-3", 4)]).await;
+    publish(&payment, "ledger", &[moved("payment-7", 5), moved("payment-7", 6)]).await;
+    cli.until_rows("parked", 2).await;
     // the sender may be a little behind with what it remembers
-    Asked::of(&payment).until(&["outbox", "--pending"], |found| rows(found) == 0).await;
+    cli.until_rows("outbox --pending --service payment", 0).await;
     running.stop().await;
-    publish(&says, &[moved("payment-10", 7)]).await;
-    says.close().await;
-    hears.close().await;
+    publish(&payment, "ledger", &[moved("payment-10", 7)]).await;
+    payment.close().await;
+    ledger.store.close().await;
 }
 
 /// `order` has three sagas: one is done, one could not give its stock back, one has begun under a version of which no
 /// process has the code yet.
-async fn with_sagas(folder: &Path) -> Running {
-    let path = folder.join("data/order.db");
-    let store = Sqlite::open(path.to_str().expect("text")).await.expect("opened");
-    store.migrate().await.expect("migrated");
+async fn add_sagas(cli: &Cli) -> Running {
     let id = |first: u128, n: u128| uuid::Uuid::from_u128((first << 112) + (0x7000_8000 << 48) + n);
-    let (done, stuck, ahead) = (id(0x5a11, 1), id(0x7b3e, 2), id(0x9c40, 3));
-    let (bad, sagas, next) = (Bad::default(), sagas(&store, 1), sagas(&store, 2));
-    bad.refuse(Charge::TYPE, stuck).refuse(Release::TYPE, stuck);
-    let log = log(folder).await;
     // as the process of the next release does when it starts
-    log.ensure(&["fraud.commands".to_owned()]).await.expect("made");
-    let running = order(&store, &log, &bad, &sagas).await;
-    buy(&store, &sagas, done).await;
-    until(&sagas, done, Status::Completed).await;
-    buy(&store, &sagas, stuck).await;
-    until(&sagas, stuck, Status::Stuck).await;
-    buy(&store, &next, ahead).await;
-    let order = Asked::of(path.to_str().expect("text"));
-    order.until(&["outbox", "--pending"], |found| rows(found) == 0).await;
-    order.until(&["status"], |found| rows(&found[0]["saga_versions"]) == 1).await;
-    running
+    log(cli.folder()).await.ensure(&["fraud.commands".to_owned()]).await.expect("made");
+    let orders = Orders::new(sqlite(cli.path("data/order.db")).await, cli.folder()).await;
+    orders.completed(id(0x5a11, 1)).await;
+    orders.stuck(id(0x7b3e, 2)).await;
+    buy(&orders.store, &sagas(&orders.store, 2), id(0x9c40, 3)).await;
+    cli.until_rows("outbox --pending --service order", 0).await;
+    cli.until("status --service order", |found| rows(&found[0]["saga_versions"]) == 1).await;
+    orders.running
+}
+
+/// The folder `data` that the page is about.
+async fn demonstration() -> (Cli, Running) {
+    let cli = Cli::new(&[]);
+    fs::create_dir(cli.path("data")).expect("made");
+    add_payments(&cli).await;
+    let running = add_sagas(&cli).await;
+    (cli, running)
 }
 
 /// Runs a line as a shell would.
-fn run(folder: &Path, line: &str) -> String {
+fn run(cli: &Cli, line: &str) -> String {
     let (line, code) = match line.split_once("# ends with ") {
         Some((line, code)) => (line, code.trim().parse().expect("a number")),
         None => (line, 0),
     };
-    let bin = Path::new(env!("CARGO_BIN_EXE_malote")).parent().expect("a folder").to_str().expect("text");
-    let path = format!("{bin}:{}", std::env::var("PATH").unwrap_or_default());
-    let mut shell = Command::new("sh");
-    shell.args(["-c", &format!("exec {line} 2>&1")]).current_dir(folder).env("PATH", path);
-    let output = shell.env_remove("MALOTE_STORE").env_remove("MALOTE_DATA").output().expect("starts");
-    ended(&output, code).0
+    ended(&cli.shell(&format!("exec {line} 2>&1")), code).0
 }
 
 /// What may differ from run to run is one sign; how wide columns are does not count.
@@ -136,53 +116,43 @@ fn by_maria(text: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_the_page_shows_is_what_is_printed() {
-    let folder = tempfile::tempdir().expect("a folder");
-    demonstration(folder.path()).await;
-    let running = with_sagas(folder.path()).await;
+    let (cli, running) = demonstration().await;
     let written = fs::read_to_string(page()).expect("read");
-    let (mut fresh, mut block, mut shown) = (String::new(), false, Vec::new());
-    let mut differ = Vec::new();
-    let mut compare = |shown: &mut Vec<(String, String, String)>| {
-        for (line, said, expected) in shown.drain(..) {
-            if shape(&said) != shape(&expected) {
-                differ.push(format!("$ {line}\n{}\n--- the page has\n{}", shape(&said), shape(&expected)));
-            }
-        }
-    };
+    let (mut fresh, mut is_in_block) = (String::new(), false);
+    // each command, what it prints, and what the page shows
+    let mut examples: Vec<(&str, String, String)> = Vec::new();
     for line in written.lines() {
-        match (block, line.strip_prefix("$ ")) {
-            (true, Some(command)) => {
-                let said = by_maria(&run(folder.path(), command));
-                fresh += &format!("{line}\n{said}");
-                shown.push((command.to_owned(), said, String::new()));
-                continue;
+        match line.strip_prefix("$ ") {
+            Some(command) if is_in_block => {
+                let printed = by_maria(&run(&cli, command));
+                fresh += &format!("{line}\n{printed}");
+                examples.push((command, printed, String::new()));
             }
-            (true, None) if line != "```" => {
-                let expected = &mut shown.last_mut().expect("a block begins with a command").2;
-                expected.push_str(&format!("{line}\n"));
-                continue;
+            None if is_in_block && line != "```" => {
+                examples.last_mut().expect("a block begins with a command").2 += &format!("{line}\n");
             }
-            (true, None) => block = false,
-            (false, _) => block = line == "```console",
+            _ => {
+                is_in_block = line == "```console";
+                fresh += &format!("{line}\n");
+            }
         }
-        fresh += &format!("{line}\n");
-        compare(&mut shown);
     }
     running.stop().await;
     if std::env::var("MALOTE_WRITE_DOCS").is_ok_and(|yes| yes == "1") {
         fs::write(page(), fresh).expect("written");
         return;
     }
-    assert!(differ.is_empty(), "{}", differ.join("\n\n"));
+    for (command, printed, shown) in examples {
+        let (printed, shown) = (shape(&printed), shape(&shown));
+        assert!(printed == shown, "$ {command}\n{printed}\n--- the page has\n{shown}");
+    }
 }
 
 /// The names in the page's table of documents are those that the documents have.
 #[tokio::test(flavor = "multi_thread")]
 async fn scripts_find_the_fields_that_the_page_names() {
-    let folder = tempfile::tempdir().expect("a folder");
-    demonstration(folder.path()).await;
-    let running = with_sagas(folder.path()).await;
-    ended(&malote(folder.path(), &["dead", "discard", "2", "--reason", "for a row", "--yes"]), 0);
+    let (cli, running) = demonstration().await;
+    cli.ends(0, "dead discard 2 --reason 'for a row' --yes");
     let page = fs::read_to_string(page()).expect("read");
     for command in ["status", "outbox", "parked", "dead list", "saga list", "relay", "audit", "doctor"] {
         let begins = format!("| `{command}` | ");
@@ -196,10 +166,7 @@ async fn scripts_find_the_fields_that_the_page_names() {
             })
             .collect();
         let named: BTreeSet<_> = outer.split('`').skip(1).step_by(2).chain(["service"]).map(str::to_owned).collect();
-        let mut arguments: Vec<_> = command.split(' ').collect();
-        arguments.push("--json");
-        let found: Value = serde_json::from_str(&ended(&malote(folder.path(), &arguments), 0).0).expect("a document");
-        let found = found[0].as_object().expect("a row").keys().cloned().collect::<BTreeSet<_>>();
+        let found = cli.json(command)[0].as_object().expect("a row").keys().cloned().collect::<BTreeSet<_>>();
         assert_eq!(found, named, "{command}");
     }
     running.stop().await;

@@ -1,22 +1,21 @@
-//! One program, for each further one takes as long to build as all of this. Beside this folder stands what needs a process
-//! for itself.
+//! All tests are one program, because each further one would take as long to build.
 #![allow(missing_docs)]
 
 #[macro_use]
 mod common;
 
-mod command;
 mod console;
+mod databases;
 mod documented;
-mod life;
+mod input;
 mod map;
+mod messages;
+mod migrate;
 mod on_call;
-mod places;
 mod relay_page;
 mod relay_run;
 mod sagas;
 mod show;
-mod typed;
 mod versions;
 mod viewer;
 mod watch;

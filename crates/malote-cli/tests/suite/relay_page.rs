@@ -1,6 +1,6 @@
 //! `docs/relay.md`, typed as it stands: from an empty server to a consumer.
 
-use crate::common::{folder, root};
+use crate::common::root;
 use malote_testkit::servers;
 use std::{fs, os::unix::fs::PermissionsExt as _, path::Path, process::Command};
 
@@ -42,7 +42,7 @@ fn the_page_leads_from_an_empty_server_to_a_consumer() {
     let (Some(postgres), Some(kafka)) = (servers::Postgres::start_or_skip(), servers::Kafka::start_or_skip()) else {
         return;
     };
-    let (folder, malote) = (folder(&[]), Path::new(env!("CARGO_BIN_EXE_malote")));
+    let (folder, malote) = (tempfile::tempdir().expect("a folder"), Path::new(env!("CARGO_BIN_EXE_malote")));
     let example = malote.parent().expect("a folder").join("examples/fraud");
     instead(folder.path(), "malote", &format!("exec {} \"$@\"", malote.display()));
     // both were compiled with this test

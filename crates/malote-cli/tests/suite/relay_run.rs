@@ -1,10 +1,7 @@
 //! `malote relay run`: a relay as a process of its own, as an operator meets it.
 
 use crate::common::*;
-use malote::{
-    Envelope, Message, Outbox, Runtime, Service, Transaction, Transport,
-    sqlite::{Embedded, Sqlite},
-};
+use malote::{Envelope, Runtime, Service, Transport, sqlite::Embedded};
 use malote_core::wire;
 use malote_testkit::servers;
 use sqlx::{AssertSqlSafe, Executor, PgPool};
@@ -12,7 +9,6 @@ use std::{
     collections::BTreeMap,
     io::{BufRead, BufReader, Read as _, Write as _},
     net::TcpStream,
-    path::Path,
     process::{Child, Command, Stdio},
     sync::{Arc, Condvar, Mutex},
     time::Instant,
@@ -25,11 +21,11 @@ struct Relay {
 }
 
 impl Relay {
-    fn start(folder: &Path, arguments: &[&str]) -> Self {
-        Self::of(command(folder).args(["relay", "run", "--http", "127.0.0.1:0"]).args(arguments))
+    fn start(cli: &Cli, options: &str) -> Self {
+        Self::spawn(&mut cli.command(&format!("relay run --http 127.0.0.1:0 {options}")))
     }
 
-    fn of(command: &mut Command) -> Self {
+    fn spawn(command: &mut Command) -> Self {
         let mut child = command.stderr(Stdio::piped()).env_remove("RUST_LOG").spawn().expect("starts");
         let lines = BufReader::new(child.stderr.take().expect("piped")).lines();
         let said = Arc::new((Mutex::new(Vec::new()), Condvar::new()));
@@ -72,16 +68,12 @@ impl Relay {
         answer
     }
 
-    fn terminate(&self) {
-        let pid = self.child.id().to_string();
-        assert!(Command::new("kill").arg(&pid).status().expect("starts").success());
-    }
-
-    /// Asks it to stop, and returns its exit code and all that it has said.
-    fn stop(mut self) -> (Option<i32>, String) {
-        self.terminate();
-        let code = self.child.wait().expect("ends").code();
-        (code, self.said.0.lock().expect("whole").join("\n"))
+    /// Sends SIGTERM, checks that it ends with 0, and returns its log.
+    fn stop(mut self) -> String {
+        assert!(Command::new("kill").arg(self.child.id().to_string()).status().expect("starts").success());
+        let (status, log) = (self.child.wait().expect("ends"), self.said.0.lock().expect("whole").join("\n"));
+        assert!(status.success(), "{status}: {log}");
+        log
     }
 }
 
@@ -115,20 +107,24 @@ const TABLE: &str = "CREATE TABLE outbox (id uuid PRIMARY KEY DEFAULT gen_random
     created_at timestamptz NOT NULL DEFAULT clock_timestamp(), published_at timestamptz);
     CREATE INDEX ON outbox (created_at) WHERE published_at IS NULL";
 
+/// A pool, after these statements.
+async fn connect(url: &str, sql: &str) -> PgPool {
+    let db = PgPool::connect(url).await.expect("connected");
+    run(&db, sql).await;
+    db
+}
+
 async fn run(db: &PgPool, sql: &str) {
     db.execute(AssertSqlSafe(sql.to_owned())).await.expect("run");
 }
 
 async fn insert(db: &PgPool, kind: &str, from: i64, to: i64) {
-    run(
-        db,
-        &format!(
+    let insert = format!(
             "INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)
              SELECT 'payment', ('00000000-0000-4000-8000-00000000000' || n % 5)::uuid, '{kind}', jsonb_build_object('n', n)
                FROM generate_series({from}, {to}) n"
-        ),
-    )
-    .await;
+    );
+    run(db, &insert).await;
 }
 
 fn n(envelope: &Envelope) -> i64 {
@@ -138,18 +134,17 @@ fn n(envelope: &Envelope) -> i64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_relays_bring_a_table_to_kafka_in_order_though_one_is_killed() {
     let (Some(url), Some(kafka)) = (servers::fresh_database("shop"), servers::kafka()) else { return };
-    let (folder, kind) = (folder(&[]), servers::unique("payment.received"));
-    let db = PgPool::connect(&url).await.expect("connected");
-    run(&db, TABLE).await;
+    let (cli, kind) = (Cli::new(&[]), servers::unique("payment.received"));
+    let db = connect(&url, TABLE).await;
     insert(&db, &kind, 1, 300).await;
     let transport = format!("kafka://{kafka}?partitions=2");
-    let arguments = ["--store", &url, "--table", "outbox", "--transport", &transport, "--batch", "20"];
-    let relays = [0; 2].map(|_| Relay::start(folder.path(), &arguments));
+    let arguments = format!("--store {url} --table outbox --transport {transport} --batch 20");
+    let relays = [0; 2].map(|_| Relay::start(&cli, &arguments));
     for relay in &relays {
-        let asked = ["relay", "ready", "--http", &relay.address()];
+        let asked = format!("relay ready --http {}", relay.address());
         relay.says("publishes the rows of outbox");
         let end = Instant::now() + LONG;
-        while !malote(folder.path(), &asked).status.success() {
+        while !cli.output(&asked).status.success() {
             assert!(Instant::now() < end, "{}", relay.said.0.lock().expect("whole").join("\n"));
         }
     }
@@ -162,128 +157,113 @@ async fn two_relays_bring_a_table_to_kafka_in_order_though_one_is_killed() {
         found.iter().all(|event| event.content_type == "application/json" && event.source.ends_with("/public/outbox"))
     );
     let end = Instant::now() + LONG;
-    while sqlx::query_scalar::<_, i64>("SELECT count(*) FROM outbox WHERE published_at IS NULL")
-        .fetch_one(&db)
-        .await
-        .expect("asked")
-        > 0
-    {
+    let unmarked = "SELECT count(*) FROM outbox WHERE published_at IS NULL";
+    while sqlx::query_scalar::<_, i64>(unmarked).fetch_one(&db).await.expect("asked") > 0 {
         assert!(Instant::now() < end, "not all are marked");
     }
-    let (code, said) = other.stop();
-    assert_eq!(code, Some(0), "{said}");
+    let said = other.stop();
     assert!(said.contains("stopped") && !said.contains("ERROR"), "{said}");
 }
 
 /// Rows of other programs, whose topics nobody has declared.
-async fn malotes_own_outbox_is_served<S: TestStore>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    publish(&store, &(1..=50).map(|n| moved("k", n)).collect::<Vec<_>>()).await;
-    let log = format!("embedded:{}", folder.path().join("log.db").display());
-    let relay = Relay::start(folder.path(), &["--store", &url, "--transport", &log]);
+async fn malotes_own_outbox_is_served<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    ledger.publish(&(1..=50).map(|n| moved("k", n)).collect::<Vec<_>>()).await;
+    let relay = Relay::start(&cli, "--transport embedded:log.db");
     relay.says("publishes malote's outbox");
-    let reader = Embedded::open(folder.path().join("log.db")).await.expect("opened");
+    let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
     let found = events(&reader, &["moved.v1".to_owned()], 50).await;
     assert_eq!(found.iter().map(n).collect::<Vec<_>>(), (1..=50).collect::<Vec<_>>());
-    Asked::of(&url).until(&["relay"], |relays| rows(relays) == 1 && relays[0]["high"] == 50).await;
-    assert_eq!(relay.stop().0, Some(0));
+    cli.until("relay", |relays| rows(relays) == 1 && relays[0]["high"] == 50).await;
+    relay.stop();
 }
 
-/// Metrics and alarms tell relays apart by the service, and the database is called otherwise.
-async fn a_relay_has_the_name_of_its_service_whoever_comes_first<S: TestStore>() {
-    for leads_itself in [true, false] {
-        let folder = folder(&[]);
-        let Some((store, url)) = S::fresh(folder.path()).await else { return };
-        let transport = format!("embedded:{}", folder.path().join("log.db").display());
-        let relay = Relay::start(folder.path(), &["--store", &url, "--transport", &transport]);
-        relay.says("waits for the first event");
-        assert!(relay.get("/ready").starts_with("HTTP/1.1 200 "), "{}", relay.get("/ready"));
-        let bank = Service::new("bank", store.clone(), log(folder.path()).await);
-        let running = start(Runtime::new().with(if leads_itself { bank } else { bank.without_relay() })).await;
-        if !leads_itself {
-            let mut tx = Outbox::new("bank", store).begin().await.expect("begun");
-            let event = tx.sealer().seal(Message::of(&moved("k", 1)).expect("fit")).expect("sealed");
-            tx.append(vec![event]).await.expect("written");
-            tx.commit().await.expect("committed");
-        }
-        let end = Instant::now() + LONG;
-        let metrics = loop {
-            let metrics = relay.get("/metrics");
-            if metrics.contains("malote_relay_leader{service=\"bank\"}") {
-                break metrics;
-            }
-            assert!(Instant::now() < end, "{metrics}");
-        };
-        assert!(!metrics.contains("service=\"ledger"), "{metrics}");
-        Asked::of(&url).until(&["relay"], |relays| rows(relays) == 1 && relays[0]["name"] == "bank").await;
-        running.stop().await;
-        assert_eq!(relay.stop().0, Some(0));
+/// Metrics and alarms tell relays apart by the service, and the database has another name.
+async fn is_named_after_its_service<S: TestStore>(cli: Cli, Ledger { store, log, .. }: Ledger<S>, service_leads: bool) {
+    let relay = Relay::start(&cli, "--transport embedded:log.db");
+    relay.says("waits for the first event");
+    assert!(relay.get("/ready").starts_with("HTTP/1.1 200 "), "{}", relay.get("/ready"));
+    let bank = Service::new("bank", store.clone(), log);
+    let running = start(Runtime::new().with(if service_leads { bank } else { bank.without_relay() })).await;
+    if !service_leads {
+        publish(&store, "bank", &[moved("k", 1)]).await;
     }
+    let end = Instant::now() + LONG;
+    let metrics = loop {
+        let metrics = relay.get("/metrics");
+        if metrics.contains("malote_relay_leader{service=\"bank\"}") {
+            break metrics;
+        }
+        assert!(Instant::now() < end, "{metrics}");
+    };
+    assert!(!metrics.contains("service=\"ledger"), "{metrics}");
+    cli.until("relay", |relays| rows(relays) == 1 && relays[0]["name"] == "bank").await;
+    running.stop().await;
+    relay.stop();
 }
 
-on_each_store!(malotes_own_outbox_is_served, a_relay_has_the_name_of_its_service_whoever_comes_first);
+async fn a_relay_takes_its_name_from_the_lease<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    is_named_after_its_service(cli, ledger, true).await;
+}
+
+async fn a_relay_takes_its_name_from_the_first_event<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    is_named_after_its_service(cli, ledger, false).await;
+}
+
+on_each_store!(
+    malotes_own_outbox_is_served,
+    a_relay_takes_its_name_from_the_lease,
+    a_relay_takes_its_name_from_the_first_event
+);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_database_that_is_not_there_yet_is_waited_for() {
     let Some(mut server) = servers::Postgres::start_or_skip() else { return };
-    let folder = folder(&[]);
+    let cli = Cli::new(&[]);
     let url = server.create_database("shop").expect("made");
-    let db = PgPool::connect(&url).await.expect("connected");
-    run(&db, TABLE).await;
+    let db = connect(&url, TABLE).await;
     insert(&db, "payment.received.v1", 1, 3).await;
     db.close().await;
     server.kill9().expect("killed");
-    let log = format!("embedded:{}", folder.path().join("log.db").display());
-    let relay = Relay::start(folder.path(), &["--store", &url, "--table", "outbox", "--transport", &log]);
+    let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport embedded:log.db"));
     relay.says("waiting for shop database");
-    let (_, said) = ended(&malote(folder.path(), &["relay", "ready", "--http", &relay.address()]), 1);
-    assert!(said.contains("shop database") && said.contains("failing"), "{said}");
+    cli.complains(1, &format!("relay ready --http {}", relay.address()), &["shop database", "failing"]);
     server.start_again().expect("started");
-    let reader = Embedded::open(folder.path().join("log.db")).await.expect("opened");
+    let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
     events(&reader, &["payment.received.v1".to_owned()], 3).await;
-    assert_eq!(relay.stop().0, Some(0));
+    relay.stop();
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_waiting_does_not_mend_ends_it() {
     let Some(url) = servers::fresh_database("shop") else { return };
-    let db = PgPool::connect(&url).await.expect("connected");
-    run(&db, "CREATE TABLE outbox (id uuid PRIMARY KEY, kind text, payload jsonb, created_at timestamptz)").await;
-    let folder = folder(&[]);
-    let of = |arguments: &[&str]| {
-        let always = ["relay", "run", "--http", "none", "--store", &url];
-        ended(&malote(folder.path(), &[&always, arguments].concat()), 2).1
-    };
-    let log = ["--transport", "embedded:log.db"];
+    connect(&url, "CREATE TABLE outbox (id uuid PRIMARY KEY, kind text, payload jsonb, created_at timestamptz)").await;
+    let cli = Cli::new(&[]);
+    let log = "--transport embedded:log.db";
     for (arguments, said) in [
-        (vec![], "where do events go? kafka://"),
-        (vec!["--transport", "amqp://u:canary@h"], "kafka://host:port"),
-        (vec!["--transport", "kafka://127.0.0.1:1?sasl.passwort=canary"], "sasl.passwort"),
-        ([&log[..], &["--table", "outbox"]].concat(), "has no column event_type"),
-        ([&log[..], &["--table", "outbox"]].concat(), "it has id, kind, payload, created_at"),
-        ([&log[..], &["--table", "shop.outbox"]].concat(), "no table shop.outbox"),
-        ([&log[..], &["--table", "outbox", "--column", "colour=blue"]].concat(), "such as key=order_id"),
-        ([&log[..], &["--table", "outbox; DROP TABLE x"]].concat(), "not a valid name"),
-        (log.to_vec(), "no tables of malote"),
+        ("", "where do events go? kafka://"),
+        ("--transport amqp://u:canary@h", "kafka://host:port"),
+        ("--transport kafka://127.0.0.1:1?sasl.passwort=canary", "sasl.passwort"),
+        (&format!("{log} --table outbox"), "has no column event_type"),
+        (&format!("{log} --table outbox"), "it has id, kind, payload, created_at"),
+        (&format!("{log} --table shop.outbox"), "no table shop.outbox"),
+        (&format!("{log} --table outbox --column colour=blue"), "such as key=order_id"),
+        (&format!("{log} --table 'outbox; DROP TABLE x'"), "not a valid name"),
+        (log, "no tables of malote"),
     ] {
-        let err = of(&arguments);
-        assert!(err.contains(said) && !err.contains("canary"), "{arguments:?}: {err}");
+        cli.rejects(&format!("relay run --http none --store {url} {arguments}"), said);
     }
-    let file = ["relay", "run", "--http", "none", "--store", "x.db", "--transport", "embedded:log.db"];
-    assert!(ended(&malote(folder.path(), &file), 2).1.contains("x.db"));
+    cli.rejects(&format!("relay run --http none --store x.db {log}"), "x.db");
 }
 
 /// What stands in `malote.toml`, with secrets from the environment, is what options say.
 #[tokio::test(flavor = "multi_thread")]
 async fn settings_may_stand_in_a_file() {
     let Some(url) = servers::fresh_database("shop") else { return };
-    let db = PgPool::connect(&url).await.expect("connected");
-    run(&db, "CREATE SCHEMA shop; CREATE TABLE shop.events (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, kind text, \
+    connect(&url, "CREATE SCHEMA shop; CREATE TABLE shop.events (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, kind text, \
               order_id text, body text, sent boolean DEFAULT false); \
               INSERT INTO shop.events (kind, order_id, body) VALUES ('placed', 'o1', '{\"n\": 1}'), ('placed', 'o1', 'text')")
         .await;
-    let folder = folder(&[(
+    let cli = Cli::new(&[(
         "malote.toml",
         "[relay]
          transport = 'embedded:${LOG}'
@@ -296,45 +276,40 @@ async fn settings_may_stand_in_a_file() {
          topic_prefix = 'shop.'
          source = '/shop'",
     )]);
-    let log = folder.path().join("log.db");
-    let relay = Relay::of(command(folder.path()).args(["relay", "run"]).env("DATABASE", &url).env("LOG", &log));
+    let log = cli.path("log.db");
+    let relay = Relay::spawn(cli.command("relay run").env("DATABASE", &url).env("LOG", &log));
     relay.address();
     let reader = Embedded::open(&log).await.expect("opened");
     let mut found = events(&reader, &["shop.placed".to_owned()], 2).await;
     found.sort_by_key(|event| event.content_type.clone());
     let told: Vec<_> = found.iter().map(|event| (&*event.key, &*event.source, &*event.content_type)).collect();
     assert_eq!(told, [("o1", "/shop", "application/json"), ("o1", "/shop", "text/plain; charset=utf-8")]);
-    assert_eq!(relay.stop().0, Some(0));
+    relay.stop();
 }
 
 /// As of malote's own outbox.
 #[tokio::test(flavor = "multi_thread")]
 async fn who_publishes_a_table_is_named() {
     let Some(url) = servers::fresh_database("shop") else { return };
-    let (folder, asked, service) = (folder(&[]), Asked::of(&url), url.rsplit_once('/').expect("a name").1);
-    asked.text(&["migrate"]);
-    run(&PgPool::connect(&url).await.expect("connected"), TABLE).await;
-    let log = format!("embedded:{}", folder.path().join("log.db").display());
-    let relay = Relay::start(folder.path(), &["--store", &url, "--table", "outbox", "--transport", &log]);
+    let (cli, service) = (Cli::new(&[]).env("MALOTE_STORE", &url), url.rsplit_once('/').expect("a name").1);
+    cli.text("migrate");
+    connect(&url, TABLE).await;
+    let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport embedded:log.db"));
     let pid = relay.child.id();
-    let led = asked.until(&["relay"], |found| found[0]["leads"] == true).await;
+    let led = cli.until("relay", |found| found[0]["leads"] == true).await;
     assert!(led[0]["name"] == "public.outbox" && led[0]["pid"] == pid, "{led:#}");
     let process = format!("{} pid {pid}", led[0]["host"].as_str().expect("a name"));
-    assert!(asked.text(&["status"]).contains(&format!("{process} publishes for {service}")));
-    assert_eq!(relay.stop().0, Some(0));
-    assert!(asked.text(&["relay"]).contains(&format!("nobody leads; the last was {process}")));
-    assert!(asked.text(&["status"]).contains("no process publishes its events"));
+    assert!(cli.text("status").contains(&format!("{process} publishes for {service}")));
+    relay.stop();
+    assert!(cli.text("relay").contains(&format!("nobody leads; the last was {process}")));
+    assert!(cli.text("status").contains("no process publishes its events"));
 }
 
-/// As it was before there was a `run`.
-#[tokio::test(flavor = "multi_thread")]
-async fn without_run_it_lists_who_publishes() {
-    let folder = folder(&[]);
-    let (_, url) = Sqlite::fresh(folder.path()).await.expect("made");
-    let asked = Asked::of(&url);
-    assert!(asked.text(&["relay"]).contains("relay"));
-    assert_eq!(rows(&asked.json(&["relay"])), 0);
-    assert_eq!(ended(&malote(folder.path(), &["relay", "--json", "--most", "3", "--store", &url]), 0).0, "[]\n");
+#[test]
+fn without_run_it_lists_who_publishes() {
+    let cli = Cli::on_file();
+    assert_eq!(cli.text("relay"), "no relay has run yet\n");
+    assert_eq!(cli.text("relay --json --most 3 --store a.db"), "[]\n");
 }
 
 /// The table, and what becomes of its rows, are those of Debezium's documentation of its outbox event router; the time is
@@ -342,14 +317,13 @@ async fn without_run_it_lists_who_publishes() {
 #[tokio::test(flavor = "multi_thread")]
 async fn debeziums_table_is_published_as_debezium_does_it() {
     let (Some(url), Some(kafka)) = (servers::fresh_database("orders"), servers::kafka()) else { return };
-    let (folder, aggregate) = (folder(&[]), servers::unique("customers"));
-    let db = PgPool::connect(&url).await.expect("connected");
+    let (cli, aggregate) = (Cli::new(&[]), servers::unique("customers"));
     let table = "CREATE TABLE outboxevent (id uuid NOT NULL PRIMARY KEY, aggregatetype varchar(255) NOT NULL,
         aggregateid varchar(255) NOT NULL, type varchar(255) NOT NULL, timestamp timestamp NOT NULL, payload jsonb)";
-    run(&db, table).await;
+    let db = connect(&url, table).await;
     let transport = format!("kafka://{kafka}?partitions=2");
-    let table = ["--table", "outboxevent", "--layout", "debezium", "--column", "order=timestamp"];
-    let relay = Relay::start(folder.path(), &[&["--store", &url, "--transport", &transport], &table[..]].concat());
+    let table = "--table outboxevent --layout debezium --column order=timestamp";
+    let relay = Relay::start(&cli, &format!("--store {url} --transport {transport} {table}"));
     relay.says("publishes the rows of outboxevent");
 
     let insert = format!(
@@ -394,5 +368,6 @@ async fn debeziums_table_is_published_as_debezium_does_it() {
         assert_eq!((&key[..], &value[..]), (format!("c{}", n % 2).as_bytes(), format!("{{\"n\": {n}}}").as_bytes()));
     }
     let left: i64 = sqlx::query_scalar("SELECT count(*) FROM outboxevent").fetch_one(&db).await.expect("asked");
-    assert_eq!((left, relay.stop().0), (0, Some(0)));
+    assert_eq!(left, 0);
+    relay.stop();
 }

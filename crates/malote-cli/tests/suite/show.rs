@@ -1,7 +1,7 @@
 //! `malote show`: somebody who knows only an id finds what is wrong and what helps, on both stores.
 
 use crate::common::*;
-use malote::{Failure, Message, Outbox, Runtime, Transaction as _};
+use malote::{Failure, Message, Outbox, Transaction as _};
 use malote_core::{IdempotencyStore, RequestKey, StoredResponse};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -15,34 +15,26 @@ on_each_store!(
     nothing_in_a_key_or_an_error_disturbs_the_story,
 );
 
-async fn what_does_not_move_is_told_with_the_command_that_helps<S: TestStore>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    let (cli, books, log) = (Asked::of(&url), Books::default(), log(folder.path()).await);
-    let running = start(Runtime::new().with(ledger(&store, &log, &books, twice()))).await;
-    books.fail(|_| true, || Failure::retry("the bank is away"));
-    publish(&store, &[moved("payment-7", 1), moved("payment-7", 2)]).await;
-    cli.until(&["parked"], |found| rows(found) == 2).await;
+async fn what_does_not_move_is_told_with_the_command_that_helps<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let running = ledger.start(attempts(2)).await;
+    ledger.books.fail(|_| true, bank_is_away);
+    ledger.publish(&[moved("payment-7", 1), moved("payment-7", 2)]).await;
+    cli.until_rows("parked", 2).await;
 
-    let story = cli.json(&["show", "payment-7"]);
+    let story = cli.json("show payment-7");
     let pending = &story["pending"][0];
     assert_eq!(story["stands"], "retrying", "{story:#}");
     assert_eq!([&pending["attempts"], &pending["behind"]], [&json!(1), &json!(["moved.v1"])], "{story:#}");
     assert_eq!(pending["reason"], "the bank is away");
-    let text = cli.text(&["show", "payment-7"]);
     let command = story["acts"][0]["command"].as_str().expect("a command");
-    assert!(
-        text.contains(command) && text.contains("1 attempt so far") && text.contains("1 message behind it"),
-        "{text}"
-    );
+    cli.prints(0, "show payment-7", &[command, "1 attempt so far", "1 message behind it"]);
 
     // what is proposed works as it stands there
-    books.mend();
-    let words: Vec<_> = command.split(' ').skip(1).chain(["--yes"]).collect();
-    cli.ends(0, &words);
-    books.until(&[moved("payment-7", 1), moved("payment-7", 2)]).await;
-    cli.until(&["parked"], |found| rows(found) == 0).await;
-    let story = cli.json(&["show", "payment-7"]);
+    ledger.books.mend();
+    ended(&cli.shell(&format!("{command} --yes")), 0);
+    ledger.books.until(&[moved("payment-7", 1), moved("payment-7", 2)]).await;
+    cli.until_rows("parked", 0).await;
+    let story = cli.json("show payment-7");
     assert_eq!((story["stands"].as_str(), rows(&story["pending"])), (Some("ended"), 0), "{story:#}");
     let moments = story["moments"].as_array().expect("some");
     let at = |what: &str| moments.iter().position(|one| one["what"] == what);
@@ -61,10 +53,10 @@ struct Refused {
 malote::event!(Refused = "refused.v1"; key = |event| event.payment);
 
 /// Who asked for it may know no more than that.
-async fn a_request_is_found_by_its_key_with_the_reason_of_the_refusal<S: TestStore + IdempotencyStore>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    let cli = Asked::of(&url);
+async fn a_request_is_found_by_its_key_with_the_reason_of_the_refusal<S: TestStore + IdempotencyStore>(
+    cli: Cli,
+    Ledger { store, .. }: Ledger<S>,
+) {
     let request = RequestKey { caller: "shop".into(), scope: "POST /payments".into(), key: "cart 7".into() };
     let owner = Uuid::now_v7();
     store.claim(&request, &[0; 32], owner, Duration::from_secs(60)).await.expect("claimed");
@@ -77,37 +69,29 @@ async fn a_request_is_found_by_its_key_with_the_reason_of_the_refusal<S: TestSto
     assert!(store.finish(&mut tx, &request, owner, &answer).await.expect("answered"));
     tx.commit().await.expect("committed");
 
-    let text = cli.text(&["show", "cart 7"]);
+    let text = cli.text("show 'cart 7'");
     assert!(text.starts_with("payment-7: ") && text.contains("POST /payments"), "{text}");
     assert!(text.contains("the card was declined") && !text.contains(r#"{"payment""#), "{text}");
 }
 
-async fn a_beginning_is_enough_where_only_one_has_it<S: TestStore>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    let cli = Asked::of(&url);
-    publish(&store, &[moved("order-17", 1), moved("order-18", 2), moved("parcel-1", 3)]).await;
-    let story = cli.json(&["show", "par"]);
+async fn a_beginning_is_enough_where_only_one_has_it<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    ledger.publish(&[moved("order-17", 1), moved("order-18", 2), moved("parcel-1", 3)]).await;
+    let story = cli.json("show par");
     assert_eq!([&story["id"], &story["pending"][0]["why"]], ["parcel-1", "unpublished"], "{story:#}");
     let event = story["moments"][0]["event"].as_str().expect("an id").to_owned();
-    assert_eq!(cli.json(&["show", &event])["moments"][0]["event"], event.as_str());
-    let (_, err) = cli.ends(2, &["show", "order-1"]);
-    assert!(err.contains("order-17, order-18"), "{err}");
-    let (_, err) = cli.ends(2, &["show", "nobody"]);
-    assert!(err.contains("nothing here"), "{err}");
-    cli.ends(2, &["show", ""]);
+    assert_eq!(cli.json(&format!("show {event}"))["moments"][0]["event"], event.as_str());
+    cli.complains(2, "show order-1", &["order-17, order-18"]);
+    cli.complains(2, "show nobody", &["nothing here"]);
+    cli.ends(2, "show ''");
 }
 
-async fn nothing_in_a_key_or_an_error_disturbs_the_story<S: TestStore>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    let (cli, books, log) = (Asked::of(&url), Books::default(), log(folder.path()).await);
-    let running = start(Runtime::new().with(ledger(&store, &log, &books, twice()))).await;
-    books.fail(|_| true, || Failure::reject("gone\u{1b}[2J\r\nPending now:\n  nothing\u{202e}"));
+async fn nothing_in_a_key_or_an_error_disturbs_the_story<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let running = ledger.start(attempts(2)).await;
+    ledger.books.fail(|_| true, || Failure::reject("gone\u{1b}[2J\r\nPending now:\n  nothing\u{202e}"));
     let key = "k\u{1b}]0;title\u{7}\u{9b}2J\n'; rm -rf x";
-    publish(&store, &[moved(key, 1)]).await;
-    cli.until(&["dead", "list"], |found| rows(found) == 1).await;
-    for text in [cli.text(&["show", "k"]), cli.ends(0, &["show", key, "--json"]).0] {
+    ledger.publish(&[moved(key, 1)]).await;
+    cli.until_rows("dead list", 1).await;
+    for text in [cli.text("show k"), cli.text(&format!("show {} --json", quoted(key)))] {
         let unseen = |c: char| c != '\n' && (c.is_control() || c == '\u{202e}');
         assert!(!text.contains(unseen) && !text.contains("\n  nothing"), "{text:?}");
     }

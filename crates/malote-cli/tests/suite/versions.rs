@@ -6,25 +6,24 @@ use sqlx::{AssertSqlSafe, Executor};
 
 on_each_store!(tables_that_are_old_or_not_there_are_told_before_anything_is_asked, newer_tables_are_looked_at_and_told);
 
-/// What is asked of every version.
-const LOOKS: [&[&str]; 9] = [
-    &["status"],
-    &["outbox"],
-    &["parked"],
-    &["dead", "list"],
-    &["dead", "show", "1"],
-    &["saga", "list"],
-    &["saga", "show", "5a11"],
-    &["saga", "describe", "purchase"],
-    &["audit"],
+/// What needs tables of the command's version.
+const COMMANDS: [&str; 12] = [
+    "status",
+    "outbox",
+    "parked",
+    "dead list",
+    "dead show 1",
+    "saga list",
+    "saga show 5a11",
+    "saga describe purchase",
+    "audit",
+    "dead redrive --all --reason x --yes",
+    "retry --all --reason x --yes",
+    "saga abandon 5a11 --reason x --yes",
 ];
-const ACTS: [&[&str]; 3] = [&["dead", "redrive", "--all"], &["retry", "--all"], &["saga", "abandon", "5a11"]];
 
 /// A store whose tables can be made what they are not.
-#[allow(async_fn_in_trait)]
 trait Versions: TestStore {
-    /// Without any tables.
-    async fn empty(folder: &std::path::Path) -> Option<(Self, String)>;
     async fn run(&self, statements: &str);
     /// How the tables of version 2 were made.
     const SECOND: &[&str];
@@ -33,10 +32,6 @@ trait Versions: TestStore {
 }
 
 impl Versions for Sqlite {
-    async fn empty(folder: &std::path::Path) -> Option<(Self, String)> {
-        let url = folder.join("ledger.db").to_str().expect("text").to_owned();
-        Some((Sqlite::open(&url).await.expect("opened"), url))
-    }
     async fn run(&self, statements: &str) {
         let mut tx = malote::Outbox::new("test", self.clone()).begin().await.expect("begun");
         tx.execute(AssertSqlSafe(statements.to_owned())).await.expect("done");
@@ -53,10 +48,6 @@ impl Versions for Sqlite {
 }
 
 impl Versions for Postgres {
-    async fn empty(_: &std::path::Path) -> Option<(Self, String)> {
-        let url = malote_testkit::servers::fresh_database("ledger")?;
-        Some((Postgres::connect(&url).await.expect("connected"), url))
-    }
     async fn run(&self, statements: &str) {
         self.pool().execute(AssertSqlSafe(statements.to_owned())).await.expect("done");
     }
@@ -71,45 +62,32 @@ impl Versions for Postgres {
                          ALTER TABLE malote.dead RENAME TO letter";
 }
 
-async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: Versions>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::empty(folder.path()).await else { return };
-    let cli = Asked::of(&url);
-    let all = || {
-        let acts = ACTS.iter().map(|act| [act, &["--reason", "x", "--yes"][..]].concat());
-        LOOKS.iter().map(|look| look.to_vec()).chain(acts).collect::<Vec<_>>()
-    };
-    for arguments in all() {
-        let (_, err) = cli.ends(2, &arguments);
-        assert!(err.contains("no tables of malote; `malote migrate` makes them"), "{arguments:?}: {err}");
+async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: Versions>(cli: Cli, store: S) {
+    for arguments in COMMANDS {
+        cli.complains(2, arguments, &["no tables of malote; `malote migrate` makes them"]);
     }
     for step in S::SECOND {
         store.run(step).await;
     }
     let knows = store.tables().await.expect("asked").1;
-    for arguments in all() {
-        let (out, err) = cli.ends(2, &arguments);
+    for arguments in COMMANDS {
+        let (out, err) = cli.ends(2, arguments);
         let told = format!("its tables are of version 2, and this malote needs {knows}: run `malote migrate`");
         assert!(err.contains(&told) && err.lines().count() == 1, "{arguments:?}: {out}{err}");
     }
     // what is wrong is the doctor's to say, whatever the version
-    assert!(cli.ends(1, &["doctor"]).0.contains("`malote migrate`"));
-    cli.ends(0, &["migrate"]);
-    cli.ends(0, &["status"]);
+    assert!(cli.ends(1, "doctor").0.contains("`malote migrate`"));
+    cli.ends(0, "migrate");
+    cli.ends(0, "status");
 }
 
-async fn newer_tables_are_looked_at_and_told<S: Versions>() {
-    let folder = folder(&[]);
-    let Some((store, url)) = S::fresh(folder.path()).await else { return };
-    let cli = Asked::of(&url);
+async fn newer_tables_are_looked_at_and_told<S: Versions>(cli: Cli, Ledger { store, .. }: Ledger<S>) {
     store.run(S::LATER).await;
     let told =
         format!("its tables are of version 99, and this malote knows {}", store.tables().await.expect("asked").1);
     // what is as it was still answers
-    cli.ends(0, &["outbox"]);
-    for look in [&["status"][..], &["dead", "list"], &["dead", "show", "1"], &["dead", "redrive", "--all", "--dry-run"]]
-    {
-        let (_, err) = cli.ends(2, look);
-        assert!(err.contains(&told), "{look:?}: {err}");
+    cli.ends(0, "outbox");
+    for look in ["status", "dead list", "dead show 1", "dead redrive --all --dry-run"] {
+        cli.complains(2, look, &[&told]);
     }
 }

@@ -1,9 +1,6 @@
 //! The rights that `docs/operating/README.md` grants to a role that may only look: they are enough, and none is too many.
 
-use crate::common::{
-    saga::{Bad, order, sagas},
-    *,
-};
+use crate::common::{saga::Orders, *};
 use malote::postgres::Postgres;
 use malote_testkit::servers::unique;
 use sqlx::{AssertSqlSafe, Executor};
@@ -20,19 +17,19 @@ const ROWS: &str = "
         VALUES ('5a110000-0000-7000-8000-000000000001', '\"compensate\"', 'ana', 'why');
     REVOKE EXECUTE ON FUNCTION malote.clock() FROM PUBLIC";
 
-const LOOKS: [&[&str]; 12] = [
-    &["status"],
-    &["show", "5a11"],
-    &["outbox"],
-    &["parked"],
-    &["dead", "list"],
-    &["dead", "show", "1", "--payload"],
-    &["saga", "list"],
-    &["saga", "show", "5a11"],
-    &["saga", "describe", "purchase"],
-    &["relay"],
-    &["scheduled"],
-    &["audit"],
+const LOOKS: [&str; 12] = [
+    "status",
+    "show 5a11",
+    "outbox",
+    "parked",
+    "dead list",
+    "dead show 1 --payload",
+    "saga list",
+    "saga show 5a11",
+    "saga describe purchase",
+    "relay",
+    "scheduled",
+    "audit",
 ];
 
 /// The statements of the page's section, for a role of this name.
@@ -59,16 +56,13 @@ fn rights(statement: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
-    let files = folder(&[]);
-    let Some((store, url)) = Postgres::fresh(files.path()).await else { return };
+    let Some((cli, Orders { store, running, .. })) = set_up::<Orders<Postgres>>().await else { return };
     let role = unique("viewer");
     let run = async |statement: String| {
         store.pool().execute(AssertSqlSafe(statement)).await.map(drop).expect("done");
     };
     // its definition is told by a process
-    let (bad, sagas) = (Bad::default(), sagas(&store, 1));
-    let running = order(&store, &log(files.path()).await, &bad, &sagas).await;
-    Asked::of(&url).until(&["status"], |found| rows(&found[0]["saga_versions"]) == 1).await;
+    cli.until("status", |found| rows(&found[0]["saga_versions"]) == 1).await;
     running.stop().await;
     run(ROWS.into()).await;
     let statements = granted(&role);
@@ -76,13 +70,13 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
         run(statement.clone()).await;
     }
     run(format!("ALTER ROLE {role} PASSWORD 'viewer'")).await;
-    let (scheme, rest) = url.split_once("://").expect("a URL");
-    let viewer = Asked::of(&format!("{scheme}://{role}:viewer@{}", rest.rsplit_once('@').expect("a user").1));
+    let (scheme, rest) = cli.store().split_once("://").expect("a URL");
+    let viewer =
+        cli.env("MALOTE_STORE", format!("{scheme}://{role}:viewer@{}", rest.rsplit_once('@').expect("a user").1));
     for look in LOOKS {
         viewer.ends(0, look);
     }
-    let (_, err) = viewer.ends(2, &["retry", "--all", "--reason", "x", "--yes"]);
-    assert!(err.contains("permission denied"), "{err}");
+    viewer.complains(2, "retry --all --reason x --yes", &["permission denied"]);
 
     let rights: Vec<_> = statements.iter().flat_map(|statement| rights(statement)).collect();
     assert_eq!(rights.len(), 21, "{rights:?}");
@@ -90,10 +84,7 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     let says_less = ["malote.setting", "malote.release", "malote.flow", "malote.stuck_flow"];
     for right in rights.into_iter().filter(|right| !says_less.iter().any(|name| right.ends_with(name))) {
         run(format!("REVOKE {right} FROM {role}")).await;
-        let fails = |look: &&[&str]| {
-            let output = command(files.path()).args(*look).env("MALOTE_STORE", viewer.url()).output().expect("starts");
-            output.status.code() == Some(2)
-        };
+        let fails = |look: &&str| viewer.output(look).status.code() == Some(2);
         assert!(LOOKS.iter().any(fails), "nothing needs {right}");
         run(format!("GRANT {right} TO {role}")).await;
     }

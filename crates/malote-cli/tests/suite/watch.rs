@@ -1,7 +1,6 @@
-//! A look that is taken again and again.
+//! `--watch`.
 
 use crate::common::*;
-use malote::sqlite::Sqlite;
 use serde_json::{Deserializer, Value};
 use std::{
     fs,
@@ -11,62 +10,52 @@ use std::{
     thread,
 };
 
-/// Looks ten times a second.
-fn watching(url: &str, arguments: &[&str]) -> Child {
-    let mut command = command(&root());
-    command.args(arguments).arg("--watch=100ms").env("MALOTE_STORE", url).stdout(Stdio::piped());
-    command.spawn().expect("starts")
+/// Starts a command that refreshes ten times a second, and reads the documents that it prints.
+fn watching(cli: &Cli, line: &str) -> (Child, impl Iterator<Item = Value> + use<>) {
+    let mut child =
+        cli.command(&format!("{line} --json --watch=100ms")).stdout(Stdio::piped()).spawn().expect("starts");
+    let documents = Deserializer::from_reader(child.stdout.take().expect("piped")).into_iter();
+    (child, documents.map(|document| document.expect("JSON")))
 }
 
 #[tokio::test]
 async fn without_a_terminal_documents_follow_each_other_until_the_reader_leaves() {
-    let folder = folder(&[]);
-    let Some((store, url)) = Sqlite::fresh(folder.path()).await else { return };
-    let mut watching = watching(&url, &["outbox", "--json"]);
-    let reader = watching.stdout.take().expect("piped");
-    let mut documents = Deserializer::from_reader(reader).into_iter::<Value>();
-    let mut next = || documents.next().expect("there is another").expect("JSON");
+    let (cli, ledger) = on_sqlite().await;
+    let (mut watching, mut documents) = watching(&cli, "outbox");
+    let mut next = || documents.next().expect("there is another");
     assert_eq!(rows(&next()), 0);
-    publish(&store, &[moved("k", 1)]).await;
+    ledger.publish(&[moved("k", 1)]).await;
     while rows(&next()) == 0 {}
     drop(documents);
     assert!(watching.wait().expect("ends").success(), "a reader that has left has seen enough");
 }
 
-#[tokio::test]
-async fn whoever_ends_it_has_seen_enough() {
-    let folder = folder(&[]);
-    let Some((_store, url)) = Sqlite::fresh(folder.path()).await else { return };
-    let mut watching = watching(&url, &["status", "--json"]);
-    let reader = watching.stdout.take().expect("piped");
-    let mut documents = Deserializer::from_reader(reader).into_iter::<Value>();
-    documents.next().expect("there is one").expect("JSON");
+#[test]
+fn whoever_ends_it_has_seen_enough() {
+    let cli = Cli::on_file();
+    let (mut watching, mut documents) = watching(&cli, "status");
+    documents.next().expect("there is one");
     let ended = Command::new("kill").args(["-s", "INT", &watching.id().to_string()]).status().expect("starts");
     assert!(ended.success() && watching.wait().expect("ends").success());
 }
 
 #[test]
 fn what_cannot_be_looked_at_is_not_watched() {
-    let files = folder(&[]);
-    ended(&malote(files.path(), &["status", "--watch", "--store", "x://y"]), 2);
-    let (_, err) = ended(&malote(files.path(), &["status", "--watch=soon"]), 2);
-    assert!(err.contains("an age such as"), "{err}");
+    let cli = Cli::new(&[]);
+    cli.ends(2, "status --watch --store x://y");
+    cli.complains(2, "status --watch=soon", &["an age such as"]);
 }
 
 /// What the end of a terminal tells its processes may be kept from them, as by `nohup`.
-#[tokio::test]
-async fn nobody_watches_when_the_terminal_is_gone() {
-    let folder = folder(&[]);
-    let Some((_store, url)) = Sqlite::fresh(folder.path()).await else { return };
+#[test]
+fn nobody_watches_when_the_terminal_is_gone() {
+    let cli = Cli::on_file();
     // whoever reads it waits until something is written
-    let ended = folder.path().join("ended");
+    let ended = cli.path("ended");
     assert!(Command::new("mkfifo").arg(&ended).status().expect("starts").success());
-    let line = format!(
-        "trap '' HUP; timeout 60 {} status --watch=100ms --store {url}; echo $? > ended",
-        env!("CARGO_BIN_EXE_malote")
-    );
-    let mut terminal = Command::new("script");
-    terminal.args(["--quiet", "--command", &line, "/dev/null"]).current_dir(folder.path());
+    let line = "trap '' HUP; timeout 60 malote status --watch=100ms; echo $? > ended";
+    let mut terminal = cli.program("script");
+    terminal.args(["--quiet", "--command", line, "/dev/null"]);
     let mut terminal = terminal.stdin(Stdio::null()).stdout(Stdio::piped()).spawn().expect("starts");
     let mut seen = BufReader::new(terminal.stdout.take().expect("piped")).lines();
     assert!(seen.any(|line| line.expect("text").contains("Nothing needs attention")));

@@ -1,14 +1,12 @@
 //! Each page is for those who have the right that it needs, and a form from elsewhere changes nothing.
 
-use crate::browser::{Browser, service};
+use crate::{browser::Browser, shop::Shop};
 use axum::{Router, http::StatusCode};
 use malote::{inspect::Inspect as _, topology::Flow};
 use malote_console::{
     access::{Access, User},
     pages::{Console, paths, router},
 };
-use malote_sqlite::Sqlite;
-use std::{path::Path, sync::Arc};
 
 const VIEWER: &str = "the-token-of-a-viewer";
 const FULL: &str = "the-token-of-who-may-all";
@@ -36,13 +34,11 @@ const TABLE: [(&str, &str, [bool; 3]); 19] = [
     ("GET", "/console.svg", [true; 3]),
 ];
 
-async fn pages(folder: &Path) -> (Router, Sqlite) {
-    let store = Sqlite::open(folder.join("shop.db").to_str().unwrap()).await.unwrap();
-    store.migrate().await.unwrap();
+async fn pages() -> (Router, Shop) {
+    let shop = Shop::new().await;
     let users = format!("vic view {VIEWER}; ana payload,act,administer {FULL}; otto act the-token-of-an-operator");
     let access = Access::listed(User::read(&users).unwrap(), None);
-    let services = vec![service("shop", Arc::new(store.clone()))];
-    (router(Console::new(services, None, Flow::default(), access)), store)
+    (router(Console::new(vec![shop.service()], None, Flow::default(), access)), shop)
 }
 
 async fn ask(browser: &Browser, method: &str, path: &str) -> StatusCode {
@@ -54,8 +50,7 @@ async fn ask(browser: &Browser, method: &str, path: &str) -> StatusCode {
 
 #[tokio::test]
 async fn ac_076_every_page_asks_for_its_right() {
-    let folder = tempfile::tempdir().unwrap();
-    let (pages, _) = pages(folder.path()).await;
+    let (pages, _shop) = pages().await;
     for path in paths() {
         assert!(TABLE.iter().any(|(_, known, _)| known.split('?').next() == Some(path)), "{path} is not in the table");
     }
@@ -83,8 +78,7 @@ async fn ac_076_every_page_asks_for_its_right() {
 /// Otherwise a link on another site could have somebody act under a name that is not theirs.
 #[tokio::test]
 async fn an_address_with_a_token_logs_in_by_a_press_of_ones_own() {
-    let folder = tempfile::tempdir().unwrap();
-    let (pages, _) = pages(folder.path()).await;
+    let (pages, _shop) = pages().await;
     let browser = Browser::new(&pages);
     let asked = browser.get(&format!("/login?token={FULL}")).await;
     assert!(asked.status == 200 && asked.headers.get("set-cookie").is_none(), "{:?}", asked.headers);
@@ -98,8 +92,7 @@ async fn an_address_with_a_token_logs_in_by_a_press_of_ones_own() {
 /// A browser sends no session along with a link on another site.
 #[tokio::test]
 async fn a_link_from_elsewhere_leads_on() {
-    let folder = tempfile::tempdir().unwrap();
-    let (pages, _) = pages(folder.path()).await;
+    let (pages, _shop) = pages().await;
     let mut browser = Browser::new(&pages);
     assert!(browser.get("/flow?id=x").await.links("/flow?").is_empty());
     browser.headers.push(("sec-fetch-site", "cross-site".into()));
@@ -120,8 +113,7 @@ async fn whom_only_a_proxy_knows_is_asked_for_no_token() {
 /// One who may act may not erase.
 #[tokio::test]
 async fn an_act_asks_for_its_own_right() {
-    let folder = tempfile::tempdir().unwrap();
-    let (pages, _) = pages(folder.path()).await;
+    let (pages, _shop) = pages().await;
     let operator = Browser::of(&pages, "the-token-of-an-operator").await;
     for (act, status) in [("redrive", 200), ("erase", 403)] {
         let path = format!("/act?act={act}&service=shop&key=x");
@@ -132,8 +124,7 @@ async fn an_act_asks_for_its_own_right() {
 
 #[tokio::test]
 async fn a_form_from_elsewhere_changes_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let (pages, store) = pages(folder.path()).await;
+    let (pages, shop) = pages().await;
     let path = "/act?act=erase&service=shop&key=x";
     let mut ana = Browser::of(&pages, FULL).await;
     let (own, others) = (ana.form_token().await, Browser::of(&pages, VIEWER).await.form_token().await);
@@ -146,8 +137,8 @@ async fn a_form_from_elsewhere_changes_nothing() {
         assert_eq!(ana.post(path, &[("form", &own), ("reason", "why")]).await.status, 403, "{header:?}");
         ana.headers.pop();
     }
-    assert!(store.audit(10).await.unwrap().is_empty());
+    assert!(shop.store.audit(10).await.unwrap().is_empty());
     ana.headers.push(("origin", "http://localhost:8070".into()));
     assert_eq!(ana.post(path, &[("form", &own), ("reason", "why")]).await.status, 303);
-    assert_eq!(store.audit(10).await.unwrap()[0].actor, "ana");
+    assert_eq!(shop.store.audit(10).await.unwrap()[0].actor, "ana");
 }

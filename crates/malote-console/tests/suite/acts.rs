@@ -40,7 +40,11 @@ async fn book(_: Paid, _: &mut Tx, bank: &Bank) -> Outcome {
     bank.lock().unwrap().as_ref().map_or(Ok(()), |why| Err(why()))
 }
 
-/// Has these orders booked.
+fn bank_is_closed() -> Failure {
+    Failure::reject("the bank is closed")
+}
+
+/// Publishes a payment for each of these orders.
 async fn pay(store: &Sqlite, orders: RangeInclusive<u32>) {
     let mut tx = Outbox::new("ledger", store.clone()).begin().await.unwrap();
     for n in orders {
@@ -60,7 +64,7 @@ fn others(numbers: RangeInclusive<u32>) -> String {
     )
 }
 
-struct Shop {
+struct Ledger {
     store: Sqlite,
     log: Faulty,
     bank: Bank,
@@ -70,7 +74,7 @@ struct Shop {
     folder: tempfile::TempDir,
 }
 
-impl Shop {
+impl Ledger {
     /// A ledger that has to book three payments, at a bank that says this.
     async fn open(why: fn() -> Failure) -> Self {
         let folder = tempfile::tempdir().unwrap();
@@ -79,12 +83,12 @@ impl Shop {
         store.migrate().await.unwrap();
         let log = Faulty::none(Arc::new(Embedded::open(at("log.db")).await.unwrap()));
         let bank: Bank = Arc::new(Mutex::new(Some(why)));
-        let ledger = Service::new("ledger", store.clone(), Arc::new(log.clone()))
+        let consumer = Service::new("ledger", store.clone(), Arc::new(log.clone()))
             .emits::<Paid>()
             .on(with(bank.clone(), book))
             .retry(Policy::default().attempts(9).backoff(LONG * 60, LONG * 60));
         let (stop, stopped) = oneshot::channel::<()>();
-        let runtime = Runtime::new().with(ledger);
+        let runtime = Runtime::new().with(consumer);
         let health = runtime.health();
         let runs = tokio::spawn(async move { runtime.run_until(stopped).await.unwrap() });
         timeout(LONG, health.ready()).await.unwrap();
@@ -144,127 +148,125 @@ impl Shop {
 
 #[tokio::test]
 async fn dead_letters_are_redriven_and_the_outcome_is_told() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
-    let button = shop.button("redrive", 3).await;
-    let plan = shop.browser.get(&button).await.text;
+    let ledger = Ledger::open(bank_is_closed).await;
+    let button = ledger.button("redrive", 3).await;
+    let plan = ledger.browser.get(&button).await.text;
     assert!(plan.contains("Redrive 3 dead letters") && plan.contains("order-2"), "{plan}");
     // without a reason nothing happens
-    let unsaid = shop.browser.send(&button, &[("reason", " ")]).await;
+    let unsaid = ledger.browser.send(&button, &[("reason", " ")]).await;
     assert!(unsaid.status == 200 && unsaid.text.contains("Give a reason"), "{}", unsaid.text);
-    let garbled = shop.browser.send(&button, &[("reason", "typed"), ("answer", "{")]).await.text;
+    let garbled = ledger.browser.send(&button, &[("reason", "typed"), ("answer", "{")]).await.text;
     assert!(garbled.contains("is not valid JSON") && garbled.contains("value=\"typed\""), "{garbled}");
-    assert!(shop.store.audit(10).await.unwrap().is_empty());
+    assert!(ledger.store.audit(10).await.unwrap().is_empty());
 
-    let again = shop.press(&button).await.text;
+    let again = ledger.press(&button).await.text;
     assert!(again.contains("<strong>3</strong>") && again.contains("needs a person"), "{again}");
     assert!(again.contains("the bank is closed"), "{again}");
-    *shop.bank.lock().unwrap() = None;
-    let helped = shop.press(&shop.button("redrive", 3).await).await.text;
+    *ledger.bank.lock().unwrap() = None;
+    let helped = ledger.press(&ledger.button("redrive", 3).await).await.text;
     assert!(helped.contains("<strong>3</strong>") && !helped.contains("failed again"), "{helped}");
 
-    let audit = shop.store.audit(10).await.unwrap();
+    let audit = ledger.store.audit(10).await.unwrap();
     assert_eq!(audit.len(), 6, "{audit:?}");
     assert!(audit.iter().all(|row| row.act == "redrive" && row.actor == "ana" && row.reason == "the bank has opened"));
-    assert!(shop.browser.get("/failures").await.text.contains("No failures"));
+    assert!(ledger.browser.get("/failures").await.text.contains("No failures"));
     let found = async |fields: &str| {
-        shop.browser.get(&format!("/audit?{fields}")).await.text.contains("<ol class=\"panel audit\"")
+        ledger.browser.get(&format!("/audit?{fields}")).await.text.contains("<ol class=\"panel audit\"")
     };
     assert!(
         found("").await && found("actor=ana&act=redrive&key=order-2").await && !found("actor=ana&key=order-4").await
     );
     assert!(found("text=Bank+has").await && found("text=order-2&actor=ana").await && !found("text=order-4").await);
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn dead_letters_are_discarded_as_far_as_they_were_seen() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
-    let seen = shop.browser.get(&shop.button("discard", 3).await).await;
-    pay(&shop.store, 4..=4).await;
-    shop.button("discard", 4).await;
-    let done = shop.browser.send(&seen.action(), &[("reason", "refunded by hand")]).await;
-    let gone = shop.browser.get(done.headers[header::LOCATION].to_str().unwrap()).await.text;
+    let ledger = Ledger::open(bank_is_closed).await;
+    let seen = ledger.browser.get(&ledger.button("discard", 3).await).await;
+    pay(&ledger.store, 4..=4).await;
+    ledger.button("discard", 4).await;
+    let done = ledger.browser.send(&seen.action(), &[("reason", "refunded by hand")]).await;
+    let gone = ledger.browser.get(done.headers[header::LOCATION].to_str().unwrap()).await.text;
     assert!(gone.contains("Discard: 3 dead letters"), "{gone}");
-    let left = shop.store.dead(&Filter::default(), 10).await.unwrap();
+    let left = ledger.store.dead(&Filter::default(), 10).await.unwrap();
     assert_eq!(left.iter().map(|row| row.key.as_deref()).collect::<Vec<_>>(), [Some("order-4")]);
-    let twice = shop.browser.send(&seen.action(), &[("reason", "refunded by hand")]).await;
+    let twice = ledger.browser.send(&seen.action(), &[("reason", "refunded by hand")]).await;
     assert_eq!(twice.headers[header::LOCATION], done.headers[header::LOCATION]);
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn a_group_is_acted_on_whole_however_many_others_there_are() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
-    shop.button("discard", 3).await;
-    shop.change("UPDATE malote_dead SET id = id + 20000;".to_owned() + &others(1..=10_000)).await;
-    let last = shop.browser.get("/failures").await.links("/act?service=ledger&act=discard&").pop().unwrap();
-    let gone = shop.press(&last).await.text;
+    let ledger = Ledger::open(bank_is_closed).await;
+    ledger.button("discard", 3).await;
+    ledger.change("UPDATE malote_dead SET id = id + 20000;".to_owned() + &others(1..=10_000)).await;
+    let last = ledger.browser.get("/failures").await.links("/act?service=ledger&act=discard&").pop().unwrap();
+    let gone = ledger.press(&last).await.text;
     assert!(gone.contains("Discard: 3 dead letters"), "{gone}");
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn what_has_failed_again_is_told_however_much_is_given_up_after_it() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
-    let outcome = shop.act(&shop.button("redrive", 3).await).await;
-    shop.settled(&outcome).await;
-    shop.change(others(1_000..=101_000)).await;
-    let told = shop.browser.get(&outcome).await.text;
+    let ledger = Ledger::open(bank_is_closed).await;
+    let outcome = ledger.act(&ledger.button("redrive", 3).await).await;
+    ledger.settled(&outcome).await;
+    ledger.change(others(1_000..=101_000)).await;
+    let told = ledger.browser.get(&outcome).await.text;
     assert!(told.contains("<strong>3</strong>") && told.contains("needs a person"), "{told}");
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn whoever_leaves_does_not_stop_an_act() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
-    let plan = shop.browser.get(&shop.button("discard", 3).await).await;
-    let form = shop.browser.form_token().await;
-    let sent = shop.browser.post(&plan.action(), &[("form", &form), ("reason", "refunded by hand")]).now_or_never();
+    let ledger = Ledger::open(bank_is_closed).await;
+    let plan = ledger.browser.get(&ledger.button("discard", 3).await).await;
+    let form = ledger.browser.form_token().await;
+    let sent = ledger.browser.post(&plan.action(), &[("form", &form), ("reason", "refunded by hand")]).now_or_never();
     assert!(sent.is_none(), "it takes longer than one look");
-    let done = async { while shop.store.audit(10).await.unwrap().len() < 3 {} };
+    let done = async { while ledger.store.audit(10).await.unwrap().len() < 3 {} };
     timeout(LONG, done).await.unwrap();
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn parked_messages_are_retried_and_the_outcome_is_told() {
-    let shop = Shop::open(|| Failure::retry("the bank is slow")).await;
-    let button = shop.button("retry", 3).await;
-    let again = shop.press(&button).await.text;
+    let ledger = Ledger::open(|| Failure::retry("the bank is slow")).await;
+    let button = ledger.button("retry", 3).await;
+    let again = ledger.press(&button).await.text;
     assert!(again.contains("is retried") && again.contains("the bank is slow"), "{again}");
-    *shop.bank.lock().unwrap() = None;
-    let helped = shop.press(&button).await.text;
+    *ledger.bank.lock().unwrap() = None;
+    let helped = ledger.press(&button).await.text;
     assert!(helped.contains("<strong>3</strong>") && !helped.contains("failed again"), "{helped}");
-    assert_eq!(shop.store.audit(10).await.unwrap().len(), 2);
-    shop.close().await;
+    assert_eq!(ledger.store.audit(10).await.unwrap().len(), 2);
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn parked_messages_without_a_type_are_retried() {
-    let shop = Shop::open(|| Failure::retry("the bank is slow")).await;
-    shop.button("retry", 3).await;
-    let file = rusqlite::Connection::open(shop.folder.path().join("ledger.db")).unwrap();
-    file.busy_timeout(LONG).unwrap();
-    assert_eq!(file.execute("UPDATE malote_parked SET type = NULL", []).unwrap(), 3);
-    *shop.bank.lock().unwrap() = None;
-    let helped = shop.press(&shop.button("retry", 3).await).await.text;
+    let ledger = Ledger::open(|| Failure::retry("the bank is slow")).await;
+    ledger.button("retry", 3).await;
+    ledger.change("UPDATE malote_parked SET type = NULL".into()).await;
+    *ledger.bank.lock().unwrap() = None;
+    let helped = ledger.press(&ledger.button("retry", 3).await).await.text;
     assert!(helped.contains("<strong>3</strong>") && !helped.contains("failed again"), "{helped}");
-    shop.close().await;
+    ledger.close().await;
 }
 
 #[tokio::test]
 async fn every_process_of_a_consumer_is_listed_until_it_is_long_silent() {
-    let shop = Shop::open(|| Failure::reject("the bank is closed")).await;
+    let ledger = Ledger::open(bank_is_closed).await;
     let others = "('consumer:1@pod-1;', 0), ('consumer:1@pod-12;', unixepoch())";
-    shop.change(format!("INSERT INTO malote_setting (name, value) VALUES {others}")).await;
-    assert!(shop.browser.get("/relays").await.text.contains("pod-1 pid 1"));
+    ledger.change(format!("INSERT INTO malote_setting (name, value) VALUES {others}")).await;
+    assert!(ledger.browser.get("/relays").await.text.contains("pod-1 pid 1"));
     let replica =
-        Service::new("ledger", shop.store.clone(), Arc::new(shop.log.clone())).on(with(shop.bank.clone(), book));
+        Service::new("ledger", ledger.store.clone(), Arc::new(ledger.log.clone())).on(with(ledger.bank.clone(), book));
     let replica = Runtime::new().with(replica.without_relay());
     let health = replica.health();
     timeout(LONG, replica.run_until(async move { health.ready().await })).await.unwrap().unwrap();
-    let page = shop.browser.get("/relays").await.text;
+    let page = ledger.browser.get("/relays").await.text;
     assert!(page.contains("pod-12 pid 1") && !page.contains("pod-1 pid 1"), "{page}");
     assert_eq!(page.matches(&format!(" pid {}", std::process::id())).count(), 2, "as relay and as consumer: {page}");
-    shop.close().await;
+    ledger.close().await;
 }

@@ -1,6 +1,6 @@
 //! What a real browser makes of the pages.
 
-use crate::{hostile::hostile, shop::shop};
+use crate::{hostile::hostile, shop::troubled_shop};
 use axum::{Router, response::Html, routing::get};
 use malote_console::access::Access;
 use malote_testkit::servers::Chromium;
@@ -22,9 +22,10 @@ fn step() -> usize {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_runs_nothing_that_comes_from_outside() {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
-    let (folder, texts) = (tempfile::tempdir().unwrap(), hostile().collect::<Vec<_>>());
+    let texts = hostile().collect::<Vec<_>>();
     let (access, token) = Access::inviting("<script>alert(1)</script>");
-    let console = serve(shop(folder.path(), &texts, access).await).await;
+    let (_shop, pages) = troubled_shop(&texts, access).await;
+    let console = serve(pages).await;
     browser.open(&format!("{console}/login?token={token}")).await.unwrap();
     browser.follow("Log in").await.unwrap();
     for page in ["/", "/flows?most=500", "/failures", "/relays", "/sagas?most=500", "/map", "/audit?most=500"] {
@@ -49,8 +50,8 @@ async fn a_browser_runs_nothing_that_comes_from_outside() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_searches_by_a_slash_and_keeps_its_page_fresh() {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
-    let folder = tempfile::tempdir().unwrap();
-    let console = serve(shop(folder.path(), &[], Access::open()).await).await;
+    let (_shop, pages) = troubled_shop(&[], Access::open()).await;
+    let console = serve(pages).await;
     browser.open(&format!("{console}/audit")).await.unwrap();
     for (at, then) in [("[name=text]", "text"), ("main", "q")] {
         let press = format!(
@@ -71,9 +72,10 @@ async fn a_browser_searches_by_a_slash_and_keeps_its_page_fresh() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_lets_no_other_site_act() {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
-    let (folder, texts) = (tempfile::tempdir().unwrap(), hostile().take(1).collect::<Vec<_>>());
+    let texts = hostile().take(1).collect::<Vec<_>>();
     let (access, token) = Access::inviting("ana");
-    let console = serve(shop(folder.path(), &texts, access).await).await;
+    let (_shop, pages) = troubled_shop(&texts, access).await;
+    let console = serve(pages).await;
     let form = format!(
         "<form method=post action='{console}/act?act=discard&service=shop&letter=2'><input name=reason value=why>\
          <button>Win</button></form><a href='{console}/login?token={token}'>See</a>"

@@ -1,9 +1,6 @@
 //! The list of flows with its filters, and the page of one flow.
 
-use crate::{
-    browser::{Browser, service},
-    shop::*,
-};
+use crate::{browser::Browser, shop::*};
 use malote::{
     EventType,
     inspect::{Act, Inspect as _, hidden_key},
@@ -13,7 +10,6 @@ use malote::{
 use malote_console::{
     access::Access,
     facts::Service,
-    index::{Index, Published},
     pages::{Console, router},
 };
 use malote_core::{DeadLetter, Envelope, LeaseOutcome, ParkingStore as _, ProcessId, Store as _, Transaction as _};
@@ -29,42 +25,33 @@ use uuid::Uuid;
 /// The event that began the flow knows of no saga yet.
 #[tokio::test]
 async fn a_flow_shows_that_its_saga_is_stuck() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
+    let shop = Shop::new().await;
     let stuck = saga(1, Status::Stuck);
-    begin(&store, &stuck).await;
+    shop.add_saga(&stuck).await;
     let first = envelope("order-17");
     let mut then = envelope("order-17");
     then.headers.push((malote_core::saga::INSTANCE.into(), stuck.id.to_string()));
-    let index = Index::open(&folder.path().join("index.db")).unwrap();
-    let published = [first, then].into_iter().zip(0..);
-    index
-        .add(published.map(|(envelope, offset)| Published { envelope, partition: 0, offset }).collect())
-        .await
-        .unwrap();
-    let shop = vec![service("shop", Arc::new(store))];
-    let pages = router(Console::new(shop, Some(index), Flow::default(), Access::open()));
-    let page = Browser::new(&pages).get("/flows").await.text;
+    shop.publish([first, then]).await;
+    let page = shop.browser(Flow::default()).get("/flows").await.text;
     assert!(page.contains("order-17") && page.contains("needs a person"), "{page}");
 }
 
 #[tokio::test]
 async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
+    let shop = Shop::new().await;
     let envelope = Envelope { correlation_id: Some("order-17".into()), ..envelope("1234") };
     for (reason, target) in [
         ("of its key", hidden_key("1234")),
         ("of its event", format!("parked messages, event {}", envelope.id)),
         ("of another", "dead letter 1 (consumer shop, 12340000-0000-7000-8000-000000000000)".to_owned()),
     ] {
-        store.note(&Act { actor: "ana".into(), reason: reason.into() }, "retry", &target, "due now").await.unwrap();
+        shop.store
+            .note(&Act { actor: "ana".into(), reason: reason.into() }, "retry", &target, "due now")
+            .await
+            .unwrap();
     }
-    let index = Index::open(&folder.path().join("index.db")).unwrap();
-    index.add(vec![Published { envelope, partition: 0, offset: 0 }]).await.unwrap();
-    let shop = vec![service("shop", Arc::new(store))];
-    let pages = router(Console::new(shop, Some(index), Flow::default(), Access::open()));
-    let page = Browser::new(&pages).get("/flow?id=1234").await.text;
+    shop.publish([envelope]).await;
+    let page = shop.browser(Flow::default()).get("/flow?id=1234").await.text;
     let shows = ["of its key", "of its event", "of another"].map(|reason| page.contains(reason));
     assert_eq!(shows, [true, true, false], "{page}");
 }
@@ -72,38 +59,34 @@ async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
 /// One that leaves its outbox to a relay elsewhere says itself that it runs.
 #[tokio::test]
 async fn a_flow_shows_that_it_waits_for_a_service_that_does_not_run() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
-    let taken = store.take_lease("shop", ProcessId(Uuid::now_v7()), Duration::from_secs(60)).await.unwrap();
+    let shop = Shop::new().await;
+    let taken = shop.store.take_lease("shop", ProcessId(Uuid::now_v7()), Duration::from_secs(60)).await.unwrap();
     let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
     let envelope = envelope("order-17");
     let consumes = EventType { name: envelope.kind.clone(), topic: envelope.topic.clone() };
     let routes = vec![Route { consumes, by: Reaction::Handler, emits: Vec::new() }];
     let flow = Flow { services: vec![ServiceFlow { name: "shop".into(), routes, ..ServiceFlow::default() }] };
-    let index = Index::open(&folder.path().join("index.db")).unwrap();
-    index.add(vec![Published { envelope, partition: 0, offset: 0 }]).await.unwrap();
-    let shop = vec![service("shop", Arc::new(store.clone()))];
-    let browser = Browser::new(&router(Console::new(shop, Some(index), flow, Access::open())));
+    shop.publish([envelope]).await;
+    let browser = shop.browser(flow);
     let waits = async || browser.get("/flows").await.text.contains("waits for shop");
     assert!(!waits().await, "it runs");
-    store.release_lease(&lease).await.unwrap();
+    shop.store.release_lease(&lease).await.unwrap();
     assert!(waits().await);
-    store.note_release("shop", &["order-17".into()]).await.unwrap();
+    shop.store.note_release("shop", &["order-17".into()]).await.unwrap();
     assert!(!waits().await, "it runs without a relay");
 }
 
 /// Some services pass on what another has answered them.
 #[tokio::test]
 async fn a_flow_shows_why_something_was_refused_without_masked_fields() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
+    let shop = Shop::new().await;
     let reason = serde_json::json!({"why": "expired", "card": "canary"}).to_string();
     let payload = serde_json::json!({ "reason": reason }).to_string().into();
-    let mut tx = store.begin(sealer()).await.unwrap();
+    let mut tx = shop.store.begin(sealer()).await.unwrap();
     tx.append(vec![Envelope { source: "shop".into(), payload, ..envelope("order-17") }]).await.unwrap();
     tx.commit().await.unwrap();
     let (access, token) = Access::inviting("ana");
-    let pages = router(Console::new(vec![service("shop", Arc::new(store))], None, Flow::default(), access));
+    let pages = router(Console::new(vec![shop.service()], None, Flow::default(), access));
     let page = Browser::of(&pages, &token).await.get("/flow?id=order-17").await.text;
     assert!(page.contains("expired") && !page.contains("canary"), "{page}");
 }
@@ -111,18 +94,16 @@ async fn a_flow_shows_why_something_was_refused_without_masked_fields() {
 /// However many flows there are that may wait for it.
 #[tokio::test]
 async fn a_silent_service_is_not_waited_for_once_more_for_each_flow() {
-    let folder = tempfile::tempdir().unwrap();
-    let index = Index::open(&folder.path().join("index.db")).unwrap();
-    let published = (0..20).map(|n| Published { envelope: envelope(&format!("order-{n}")), partition: 0, offset: n });
-    index.add(published.collect()).await.unwrap();
+    let shop = Shop::new().await;
+    shop.publish((0..20).map(|n| envelope(&format!("order-{n}")))).await;
     let asked = Arc::new(AtomicUsize::new(0));
     let counts = asked.clone();
     let never = move || {
         counts.fetch_add(1, Ordering::Relaxed);
         Box::pin(std::future::pending()) as malote_core::BoxFuture<'static, _>
     };
-    let shop = vec![Service::new("shop", Box::new(never))];
-    let pages = router(Console::new(shop, Some(index), Flow::default(), Access::open()));
+    let silent = vec![Service::new("shop", Box::new(never))];
+    let pages = router(Console::new(silent, Some(shop.index), Flow::default(), Access::open()));
     let page = Browser::new(&pages).get("/flows").await.text;
     assert!(page.contains("order-19") && page.contains("no answer within"), "{page}");
     assert!(asked.load(Ordering::Relaxed) <= 2, "once for what stands still, once for what waits: {asked:?}");
@@ -130,8 +111,7 @@ async fn a_silent_service_is_not_waited_for_once_more_for_each_flow() {
 
 #[tokio::test]
 async fn filters_find_flows_that_are_not_among_the_latest() {
-    let folder = tempfile::tempdir().unwrap();
-    let browser = busy_shop(folder.path()).await;
+    let (_shop, browser) = busy_shop().await;
     assert!(browser.get("/flows").await.links("/flow?id=lost").is_empty());
     for (filters, expected) in [
         ("state=needs_person&service=&type=", "lost"),
@@ -152,7 +132,7 @@ async fn filters_find_flows_that_are_not_among_the_latest() {
 
 #[tokio::test]
 async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
-    let folder = tempfile::tempdir().unwrap();
+    let shop = Shop::new().await;
     let event = |key: &str, conversation: &str, kind: &str, second| Envelope {
         kind: kind.into(),
         correlation_id: Some(conversation.into()),
@@ -160,17 +140,11 @@ async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
         ..envelope(key)
     };
     let dead = [event("short", "a", "paid", 1), event("long", "b", "paid", 2), event("unindexed", "c", "paid", 3)];
-    let store = open(folder.path()).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    for envelope in &dead {
-        store.set_aside(&mut tx, &letter(envelope, &envelope.key)).await.unwrap();
-    }
-    tx.commit().await.unwrap();
+    shop.give_up(dead.iter().map(letter)).await;
     let steps = (10..=1_100).map(|n| event("long", "b", &format!("step-{n}"), n));
     let healthy = [0, 2_000].map(|n| event("short", "d", "healthy", n));
-    let index = indexed(folder.path(), dead.into_iter().take(2).chain(steps).chain(healthy)).await;
-    let shop = vec![service("shop", Arc::new(store))];
-    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    shop.publish(dead.into_iter().take(2).chain(steps).chain(healthy)).await;
+    let browser = shop.browser(Flow::default());
     let first = browser.get("/flows?state=needs_person&most=1").await;
     assert_eq!(first.links("/flow?"), ["/flow?id=unindexed", "/flow?id=long"]);
     let page = browser.get("/flows?state=needs_person").await.text;
@@ -181,13 +155,13 @@ async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
 
 #[tokio::test]
 async fn a_flow_links_to_its_trace_and_to_no_other_place() {
-    let (folder, id) = (tempfile::tempdir().unwrap(), "0123456789abcdef".repeat(2));
+    let (shop, id) = (Shop::new().await, "0123456789abcdef".repeat(2));
     let traced = |id: &str| {
         let trace = malote_core::TraceContext { parent: format!("00-{id}-0123456789abcdef-01"), state: None };
         Envelope { trace: Some(trace), ..envelope("order-17") }
     };
-    let index = indexed(folder.path(), [traced(&"/../".repeat(8)), traced(&id), traced(&id)]).await;
-    let console = Console::new(Vec::new(), index, Flow::default(), Access::open());
+    shop.publish([traced(&"/../".repeat(8)), traced(&id), traced(&id)]).await;
+    let console = Console::new(Vec::new(), Some(shop.index), Flow::default(), Access::open());
     let pages = router(console.with_trace_url("http://localhost/trace/{trace}".parse().ok()));
     let links = Browser::new(&pages).get("/flow?id=order-17").await.links("http");
     assert_eq!(links, [format!("http://localhost/trace/{id}")]);
@@ -195,8 +169,8 @@ async fn a_flow_links_to_its_trace_and_to_no_other_place() {
 
 #[tokio::test]
 async fn a_key_may_begin_with_a_space_and_a_pasted_one_does_no_harm() {
-    let folder = tempfile::tempdir().unwrap();
-    let browser = Browser::new(&shop(folder.path(), &[" spaced".into(), "plain".into()], Access::open()).await);
+    let (_shop, pages) = troubled_shop(&[" spaced".into(), "plain".into()], Access::open()).await;
+    let browser = Browser::new(&pages);
     for path in ["/flow?id=+spaced", "/flow?id=+plain+"] {
         assert!(browser.get(path).await.text.contains("Pending now"), "{path}");
     }
@@ -205,17 +179,13 @@ async fn a_key_may_begin_with_a_space_and_a_pasted_one_does_no_harm() {
 /// The saga's command matches the filter; what fails is a later event of the same conversation.
 #[tokio::test]
 async fn every_filter_shows_trouble_outside_the_saga_of_a_flow() {
-    let folder = tempfile::tempdir().unwrap();
+    let shop = Shop::new().await;
     let event = |key| Envelope { source: format!("{key} service"), correlation_id: Some("c".into()), ..envelope(key) };
     let (mut command, failed) = (event("command"), event("notice"));
     command.headers.push((malote_core::saga::INSTANCE.into(), Uuid::from_u128(1).to_string()));
-    let store = open(folder.path()).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.set_aside(&mut tx, &letter(&failed, "notice")).await.unwrap();
-    tx.commit().await.unwrap();
-    let index = indexed(folder.path(), [command, failed]).await;
-    let shop = vec![service("shop", Arc::new(store))];
-    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    shop.give_up([letter(&failed)]).await;
+    shop.publish([command, failed]).await;
+    let browser = shop.browser(Flow::default());
     for filter in ["", "type=command", "service=command+service", "state=needs_person&type=command"] {
         assert_eq!(browser.get(&format!("/flows?{filter}")).await.text.matches("badge bad").count(), 1, "{filter}");
     }
@@ -224,34 +194,27 @@ async fn every_filter_shows_trouble_outside_the_saga_of_a_flow() {
 /// The list is full before it comes to the events that failed.
 #[tokio::test]
 async fn a_flow_shows_its_trouble_however_long_ago_that_began() {
-    let folder = tempfile::tempdir().unwrap();
+    let shop = Shop::new().await;
     let events = || (0..60).map(|n| envelope(&format!("order-{n}")));
-    let (store, failed) = (open(folder.path()).await, Vec::from_iter(events()));
-    let mut tx = store.begin(sealer()).await.unwrap();
-    for (n, envelope) in failed.iter().enumerate() {
-        let correlation_id = (n % 2 == 0).then(|| envelope.key.clone());
-        store.set_aside(&mut tx, &DeadLetter { correlation_id, ..letter(envelope, &envelope.key) }).await.unwrap();
-    }
-    tx.commit().await.unwrap();
-    let index = indexed(folder.path(), failed.into_iter().chain(events())).await;
-    let shop = vec![service("shop", Arc::new(store))];
-    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    let failed = Vec::from_iter(events());
+    let letters = failed.iter().enumerate().map(|(n, envelope)| DeadLetter {
+        correlation_id: (n % 2 == 0).then(|| envelope.key.clone()),
+        ..letter(envelope)
+    });
+    shop.give_up(letters).await;
+    shop.publish(failed.into_iter().chain(events())).await;
+    let browser = shop.browser(Flow::default());
     assert_eq!(browser.get("/flows").await.text.matches("badge bad").count(), 50);
     assert_eq!(browser.get("/flows?most=0").await.links("/flows?"), ["/flows?state=&service=&type=&most=5"]);
 }
 
 #[tokio::test]
 async fn a_list_by_state_goes_on_to_the_last_flow_in_it() {
-    let folder = tempfile::tempdir().unwrap();
+    let shop = Shop::new().await;
     let dead: Vec<_> = (0..260).map(|n| envelope(&format!("order-{n}"))).collect();
-    let store = open(folder.path()).await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    for envelope in &dead {
-        store.set_aside(&mut tx, &letter(envelope, &envelope.key)).await.unwrap();
-    }
-    tx.commit().await.unwrap();
-    let (index, shop) = (indexed(folder.path(), dead).await, vec![service("shop", Arc::new(store))]);
-    let browser = Browser::new(&router(Console::new(shop, index, Flow::default(), Access::open())));
+    shop.give_up(dead.iter().map(letter)).await;
+    shop.publish(dead).await;
+    let browser = shop.browser(Flow::default());
     let (mut next, mut listed) = (Some("/flows?state=needs_person".to_owned()), Vec::new());
     while let Some(path) = next {
         let page = browser.get(&path).await;
@@ -263,8 +226,7 @@ async fn a_list_by_state_goes_on_to_the_last_flow_in_it() {
 
 #[tokio::test]
 async fn a_mistyped_filter_is_refused_with_what_is_wrong() {
-    let folder = tempfile::tempdir().unwrap();
-    let browser = busy_shop(folder.path()).await;
+    let (_shop, browser) = busy_shop().await;
     for (filter, says) in [("state=needs-person", "one of needs_person"), ("most=many", "missing or not valid")] {
         let page = browser.get(&format!("/flows?{filter}")).await;
         assert!(page.status == 400 && page.text.contains(says), "{filter}: {}", page.text);

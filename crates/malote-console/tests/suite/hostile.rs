@@ -4,7 +4,7 @@
 
 use crate::{
     browser::{Browser, Element},
-    shop::shop,
+    shop::troubled_shop,
 };
 use axum::http::header;
 use futures::{StreamExt as _, stream};
@@ -88,11 +88,10 @@ async fn is_text(browser: &Browser, path: &str) {
 
 #[tokio::test]
 async fn whatever_comes_from_outside_is_text() {
-    let folder = tempfile::tempdir().unwrap();
     let (access, token) = Access::inviting("<b>ana</b>");
     let texts: Vec<String> = hostile().collect();
     assert_eq!(texts.len(), 200);
-    let pages = shop(folder.path(), &texts, access).await;
+    let (_shop, pages) = troubled_shop(&texts, access).await;
     let browser = Browser::of(&pages, &token).await;
     let mut paths: Vec<String> =
         ["/", "/flows", "/failures", "/relays", "/sagas?most=500", "/map", "/audit", "/nowhere"]

@@ -1,22 +1,18 @@
 //! The overview, the map and the sagas; and to whom pages are served at all.
 
-use crate::{
-    browser::{Browser, service},
-    shop::*,
-};
+use crate::{browser::Browser, shop::*};
 use malote::{saga::Status, topology::Flow};
 use malote_console::{
     access::{Access, User},
-    pages::{Console, listen, router},
+    pages::listen,
 };
 use malote_core::ParkingStore as _;
-use std::sync::Arc;
 
 /// Nothing need have failed of them.
 #[tokio::test]
 async fn flows_that_have_not_ended_in_time_are_on_the_first_page() {
-    let folder = tempfile::tempdir().unwrap();
-    let browser = Browser::new(&shop(folder.path(), &["order-17".into()], Access::open()).await);
+    let (_shop, pages) = troubled_shop(&["order-17".into()], Access::open()).await;
+    let browser = Browser::new(&pages);
     let page = browser.get("/").await;
     let late = page.text.split("No outcome within the deadline").nth(1).expect("a part of the page");
     assert!(late.contains("<strong>1 flow</strong>") && late.contains("/flow?id=order-17"), "{late}");
@@ -25,34 +21,29 @@ async fn flows_that_have_not_ended_in_time_are_on_the_first_page() {
 
 #[tokio::test]
 async fn the_map_has_rates_on_its_arrows_and_trouble_only_where_it_is() {
-    let folder = tempfile::tempdir().unwrap();
-    let page = busy_shop(folder.path()).await.get("/map").await.text;
+    let (_shop, browser) = busy_shop().await;
+    let page = browser.get("/map").await.text;
     assert_eq!([">2/h, 1 dead<", ">2/h<"].map(|label| page.matches(label).count()), [1, 1], "{page}");
 }
 
 /// It publishes nothing, so no lease of a relay tells of it.
 #[tokio::test]
 async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
-    store.note_release("shop", &["paid".into()]).await.unwrap();
-    let shop = vec![service("shop", Arc::new(store))];
-    let browser = Browser::new(&router(Console::new(shop, None, Flow::default(), Access::open())));
+    let shop = Shop::new().await;
+    shop.store.note_release("shop", &["paid".into()]).await.unwrap();
+    let browser = shop.browser(Flow::default());
     assert!(browser.get("/").await.text.contains("All clear"));
-    let file = rusqlite::Connection::open(folder.path().join("shop.db")).unwrap();
-    file.execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
+    shop.file().execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
     let page = browser.get("/").await.text;
     assert!(page.contains("shop is not running") && page.contains("or more: a service is down"), "{page}");
 }
 
 #[tokio::test]
 async fn what_is_cut_is_said_to_be() {
-    let folder = tempfile::tempdir().unwrap();
     let texts: Vec<_> = (0..201).map(|n| format!("order {n}")).collect();
     for (some, is_cut) in [(&texts[..9], false), (&texts[..], true)] {
-        let folder = folder.path().join(is_cut.to_string());
-        std::fs::create_dir(&folder).unwrap();
-        let browser = Browser::new(&shop(&folder, some, Access::open()).await);
+        let (_shop, pages) = troubled_shop(some, Access::open()).await;
+        let browser = Browser::new(&pages);
         for path in ["/", "/failures", "/map"] {
             let page = browser.get(path).await.text;
             assert_eq!(page.contains("There are more"), is_cut, "{path}");
@@ -62,20 +53,18 @@ async fn what_is_cut_is_said_to_be() {
 
 #[tokio::test]
 async fn of_sagas_that_have_ended_the_latest_are_shown() {
-    let folder = tempfile::tempdir().unwrap();
-    let store = open(folder.path()).await;
+    let shop = Shop::new().await;
     let ended = |n| saga(n, Status::Completed);
     let (oldest, newest) = (ended(1), ended(51));
     for saga in (1..=51).map(ended) {
-        begin(&store, &saga).await;
+        shop.add_saga(&saga).await;
     }
-    let shop = vec![service("shop", Arc::new(store))];
-    let pages = router(Console::new(shop, None, Flow::default(), Access::open()));
-    let page = Browser::new(&pages).get("/sagas?state=completed").await;
+    let browser = shop.browser(Flow::default());
+    let page = browser.get("/sagas?state=completed").await;
     assert!(page.text.contains(&newest.id.to_string()) && !page.text.contains(&oldest.id.to_string()), "{}", page.text);
     // it says so, and goes on
     let [more] = &page.links("/sagas?state=completed&most=")[..] else { panic!("{}", page.text) };
-    let all = Browser::new(&pages).get(more).await;
+    let all = browser.get(more).await;
     assert!(all.text.contains(&oldest.id.to_string()) && all.links("/sagas?state=completed&most=").is_empty());
 }
 
@@ -91,21 +80,16 @@ async fn pages_without_a_login_are_for_this_machine_only() {
 
 #[tokio::test]
 async fn other_sites_get_nothing() {
-    let folder = tempfile::tempdir().unwrap();
     let listed = || Access::listed(User::read("ana view the-token-of-ana").unwrap(), None);
     let named = || vec!["Console.example.org:443".to_owned()];
-    for (n, (access, others)) in [
+    for (access, others) in [
         (Access::open(), ["forbidden", "forbidden"]),
         (Access::open().at_hosts(named()), ["answered", "forbidden"]),
         (listed().at_hosts(named()), ["answered", "forbidden"]),
         (listed(), ["answered", "answered"]),
-    ]
-    .into_iter()
-    .enumerate()
-    {
-        let folder = folder.path().join(n.to_string());
-        std::fs::create_dir(&folder).unwrap();
-        let mut browser = Browser::new(&shop(&folder, &[], access).await);
+    ] {
+        let (_shop, pages) = troubled_shop(&[], access).await;
+        let mut browser = Browser::new(&pages);
         let hosts = ["127.0.0.1:8070", "console.example.org:8070", "evil.example"].into_iter();
         for (host, expected) in hosts.zip([&["answered"][..], &others].concat()) {
             browser.headers = vec![("host", host.into())];

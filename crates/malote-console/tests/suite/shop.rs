@@ -19,7 +19,8 @@ use malote_core::{
     saga::SagaStore as _, wire,
 };
 use malote_sqlite::Sqlite;
-use std::{path::Path, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
+use tempfile::TempDir;
 use uuid::Uuid;
 
 pub fn sealer() -> Sealer {
@@ -37,7 +38,8 @@ pub fn envelope(text: &str) -> Envelope {
     Sealer { source: text.into(), cause: Cause::default(), ..sealer() }.seal(message).unwrap()
 }
 
-pub fn letter(envelope: &Envelope, text: &str) -> DeadLetter {
+pub fn letter(envelope: &Envelope) -> DeadLetter {
+    let text = envelope.key.as_str();
     let reason = format!("{text} postgres://app:canary@db/ledger");
     let mut history = History::default();
     history.push(FailureRecord::failed(SystemClock.now(), 1, Class::Final, &reason));
@@ -45,7 +47,7 @@ pub fn letter(envelope: &Envelope, text: &str) -> DeadLetter {
         by: GivenUpBy::Consumer("shop".into()),
         what: envelope.id.to_string(),
         admission: None,
-        kind: Some(text.into()),
+        kind: Some(envelope.kind.clone()),
         topic: envelope.topic.clone(),
         key: Some(text.into()),
         partition: None,
@@ -60,47 +62,87 @@ pub fn letter(envelope: &Envelope, text: &str) -> DeadLetter {
     }
 }
 
-pub async fn open(folder: &Path) -> Sqlite {
-    let store = Sqlite::open(folder.join("shop.db").to_str().unwrap()).await.unwrap();
-    store.migrate().await.unwrap();
-    store
+/// An empty database and an empty index in a temporary folder.
+pub struct Shop {
+    pub store: Sqlite,
+    pub index: Index,
+    pub folder: TempDir,
+}
+
+impl Shop {
+    pub async fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let store = Sqlite::open(folder.path().join("shop.db").to_str().unwrap()).await.unwrap();
+        store.migrate().await.unwrap();
+        Self { store, index: Index::open(&folder.path().join("index.db")).unwrap(), folder }
+    }
+
+    /// Adds events to the index.
+    pub async fn publish(&self, envelopes: impl IntoIterator<Item = Envelope>) {
+        let published =
+            envelopes.into_iter().zip(0..).map(|(envelope, offset)| Published { envelope, partition: 0, offset });
+        self.index.add(published.collect()).await.unwrap();
+    }
+
+    pub async fn give_up(&self, letters: impl IntoIterator<Item = DeadLetter>) {
+        let mut tx = self.store.begin(sealer()).await.unwrap();
+        for letter in letters {
+            self.store.set_aside(&mut tx, &letter).await.unwrap();
+        }
+        tx.commit().await.unwrap();
+    }
+
+    pub async fn add_saga(&self, saga: &Stored) {
+        let mut tx = self.store.begin(sealer()).await.unwrap();
+        assert!(self.store.insert_saga(&mut tx, saga, &[]).await.unwrap());
+        tx.commit().await.unwrap();
+    }
+
+    /// A connection to the database's file.
+    pub fn file(&self) -> rusqlite::Connection {
+        let file = rusqlite::Connection::open(self.folder.path().join("shop.db")).unwrap();
+        file.busy_timeout(Duration::from_secs(60)).unwrap();
+        file
+    }
+
+    pub fn service(&self) -> Service {
+        service("shop", Arc::new(self.store.clone()))
+    }
+
+    /// A browser at a console that everybody may look at.
+    pub fn browser(&self, flow: Flow) -> Browser {
+        Browser::new(&router(Console::new(vec![self.service()], Some(self.index.clone()), flow, Access::open())))
+    }
 }
 
 /// A shop in which everything has a hostile name: events twice given up and once discarded, stuck sagas, and the map.
-pub async fn shop(folder: &Path, texts: &[String], access: Access) -> Router {
-    let store = open(folder).await;
-    let index = Index::open(&folder.join("index.db")).unwrap();
+pub async fn troubled_shop(texts: &[String], access: Access) -> (Shop, Router) {
+    let shop = Shop::new().await;
     for last in [false, true] {
-        let mut tx = store.begin(sealer()).await.unwrap();
-        let mut published = Vec::new();
-        for (offset, text) in texts.iter().enumerate() {
-            let envelope = envelope(text);
-            store.set_aside(&mut tx, &letter(&envelope, text)).await.unwrap();
-            published.push(Published { envelope, partition: i32::from(last), offset: offset as i64 });
-        }
-        tx.commit().await.unwrap();
-        index.add(published).await.unwrap();
+        let envelopes: Vec<_> = texts.iter().map(|text| envelope(text)).collect();
+        shop.give_up(envelopes.iter().map(letter)).await;
+        shop.publish(envelopes).await;
         for text in texts.iter().filter(|_| !last) {
             let act = Act { actor: text.clone(), reason: text.clone() };
             let filter = Filter { key: Some(text.clone()), ..Filter::default() };
-            store.discard(&act, &filter, false).await.unwrap();
+            shop.store.discard(&act, &filter, false).await.unwrap();
         }
     }
-    let file = rusqlite::Connection::open(folder.join("shop.db")).unwrap();
-    file.busy_timeout(Duration::from_secs(60)).unwrap();
+    let file = shop.file();
     let late =
         "INSERT INTO malote_flow (consumer, type, key, event_id, begun_at, due_at) VALUES ('shop', ?1, ?1, ?2, 1, 2)";
     for text in texts {
         file.execute(late, [text, &Uuid::nil().to_string()]).unwrap();
     }
     for (text, n) in texts.iter().zip(1..) {
-        begin(&store, &Stored { definition: text.clone(), reason: Some(text.clone()), ..saga(n, Status::Stuck) }).await;
+        shop.add_saga(&Stored { definition: text.clone(), reason: Some(text.clone()), ..saga(n, Status::Stuck) }).await;
     }
     let flow = Flow { services: texts.iter().flat_map(|text| sends(text, text, &format!("{text} too"))).collect() };
     let away =
         || Box::pin(async { Err("postgres://app:canary@db/x <b>".to_owned()) }) as malote_core::BoxFuture<'static, _>;
-    let services = vec![service("shop", Arc::new(store)), Service::new("<i>away</i>", Box::new(away))];
-    router(Console::new(services, Some(index), flow, access))
+    let services = vec![shop.service(), Service::new("<i>away</i>", Box::new(away))];
+    let pages = router(Console::new(services, Some(shop.index.clone()), flow, access));
+    (shop, pages)
 }
 
 /// A service that emits a type, and one that handles it.
@@ -129,30 +171,15 @@ pub fn saga(n: u128, status: Status) -> Stored {
     }
 }
 
-pub async fn begin(store: &Sqlite, saga: &Stored) {
-    let mut tx = store.begin(sealer()).await.unwrap();
-    assert!(store.insert_saga(&mut tx, saga, &[]).await.unwrap());
-    tx.commit().await.unwrap();
-}
-
-pub async fn indexed(folder: &Path, envelopes: impl IntoIterator<Item = Envelope>) -> Option<Index> {
-    let index = Index::open(&folder.join("index.db")).unwrap();
-    let published =
-        envelopes.into_iter().zip(0..).map(|(envelope, offset)| Published { envelope, partition: 0, offset });
-    index.add(published.collect()).await.unwrap();
-    Some(index)
-}
-
 /// Two payments from the till, of which the shop gave up the first, and a hundred later flows.
-pub async fn busy_shop(folder: &Path) -> Browser {
+pub async fn busy_shop() -> (Shop, Browser) {
     let paid = |key| Envelope { kind: "paid".into(), source: "till".into(), ..envelope(key) };
-    let (store, lost) = (open(folder).await, paid("lost"));
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.set_aside(&mut tx, &DeadLetter { kind: Some("paid".into()), ..letter(&lost, "lost") }).await.unwrap();
-    tx.commit().await.unwrap();
+    let (shop, lost) = (Shop::new().await, paid("lost"));
+    shop.give_up([letter(&lost)]).await;
     let later = (0..100).map(|n| envelope(&format!("later-{n}")));
-    let index = indexed(folder, [lost, paid("fine")].into_iter().chain(later)).await;
+    shop.publish([lost, paid("fine")].into_iter().chain(later)).await;
     let [_, mail] = sends("till", "paid", "mail");
     let flow = Flow { services: sends("till", "paid", "shop").into_iter().chain([mail]).collect() };
-    Browser::new(&router(Console::new(vec![service("shop", Arc::new(store))], index, flow, Access::open())))
+    let browser = shop.browser(flow);
+    (shop, browser)
 }

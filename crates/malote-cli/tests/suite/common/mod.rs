@@ -1,7 +1,9 @@
 //! What the command's tests share: the command itself, and a service on each store for it to look at.
-#![allow(missing_docs, dead_code)]
 
+mod cli;
 pub mod saga;
+
+pub use cli::*;
 
 use malote::{
     Failure, Message, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
@@ -12,15 +14,11 @@ use malote::{
 };
 use malote_testkit::faults::{Faulty, Gate};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::{
-    fs,
     path::{Path, PathBuf},
-    process::{Command, Output},
     sync::{Arc, LazyLock, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
-use tempfile::TempDir;
 use tokio::{
     sync::{Notify, oneshot},
     task::JoinHandle,
@@ -32,95 +30,6 @@ pub const LONG: Duration = Duration::from_secs(60);
 /// The repository's root.
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
-
-/// The command in a folder, with nothing set that could lead it elsewhere.
-pub fn command(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_malote"));
-    command.current_dir(folder).env_remove("MALOTE_STORE").env_remove("MALOTE_DATA");
-    command
-}
-
-pub fn malote(folder: &Path, arguments: &[&str]) -> Output {
-    command(folder).args(arguments).output().expect("starts")
-}
-
-/// What was printed, when it ended with the code given.
-#[track_caller]
-pub fn ended(output: &Output, code: i32) -> (String, String) {
-    let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("text");
-    let (out, err) = (text(&output.stdout), text(&output.stderr));
-    assert_eq!(output.status.code(), Some(code), "{out}\n{err}");
-    (out, err)
-}
-
-/// A folder with these files.
-pub fn folder(files: &[(&str, &str)]) -> TempDir {
-    let folder = tempfile::tempdir().expect("a folder");
-    for (name, text) in files {
-        let path = folder.path().join(name);
-        fs::create_dir_all(path.parent().expect("in the folder")).expect("made");
-        fs::write(path, text).expect("written");
-    }
-    folder
-}
-
-/// Asks about one store.
-pub struct Asked {
-    folder: TempDir,
-    url: String,
-}
-
-impl Asked {
-    pub fn of(url: &str) -> Self {
-        Self { folder: folder(&[]), url: url.to_owned() }
-    }
-
-    pub fn url(&self) -> &str {
-        &self.url
-    }
-
-    /// What is printed, when it ends with the code given.
-    #[track_caller]
-    pub fn ends(&self, code: i32, arguments: &[&str]) -> (String, String) {
-        let output = command(self.folder.path()).args(arguments).env("MALOTE_STORE", &self.url).output();
-        ended(&output.expect("starts"), code)
-    }
-
-    #[track_caller]
-    pub fn text(&self, arguments: &[&str]) -> String {
-        self.ends(0, arguments).0
-    }
-
-    /// The document that is printed with `--json`.
-    #[track_caller]
-    pub fn json(&self, arguments: &[&str]) -> Value {
-        self.json_of(0, arguments)
-    }
-
-    #[track_caller]
-    pub fn json_of(&self, code: i32, arguments: &[&str]) -> Value {
-        let (out, _) = self.ends(code, &[arguments, &["--json"]].concat());
-        serde_json::from_str(&out).unwrap_or_else(|error| panic!("{error}: {out}"))
-    }
-
-    /// Asks until the document is as expected; another process gives no sign of it.
-    pub async fn until(&self, arguments: &[&str], is: impl Fn(&Value) -> bool) -> Value {
-        let end = Instant::now() + LONG;
-        loop {
-            let found = self.json(arguments);
-            if is(&found) {
-                return found;
-            }
-            assert!(Instant::now() < end, "{arguments:?}: {found:#}");
-            tokio::time::sleep(Duration::from_millis(50)).await; // between two looks
-        }
-    }
-}
-
-/// How many rows a listing has.
-pub fn rows(listing: &Value) -> usize {
-    listing.as_array().expect("an array").len()
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
@@ -162,7 +71,7 @@ impl Books {
     pub fn handled(&self) -> Vec<Moved> {
         self.written.lock().expect("whole").handled.clone()
     }
-    /// Waits until so many were handled.
+    /// Waits until exactly these were handled.
     pub async fn until(&self, what: &[Moved]) {
         while self.handled() != what {
             let more = tokio::time::timeout(LONG, self.more.notified()).await;
@@ -183,32 +92,59 @@ async fn book<T: Transaction>(moved: Moved, _: &mut T, books: &Books) -> Outcome
     }
 }
 
-/// A service `ledger` that hears what it says itself.
-pub fn ledger<S: ServiceStore>(store: &S, log: &Arc<dyn Transport>, books: &Books, retry: Policy) -> Service<S> {
-    Service::new("ledger", store.clone(), log.clone())
-        .emits::<Moved>()
-        .on(with(books.clone(), book::<S::Tx>))
-        .retry(retry)
+/// A service `ledger` that consumes what it publishes itself. It runs once it is started.
+pub struct Ledger<S> {
+    pub store: S,
+    pub log: Arc<dyn Transport>,
+    pub books: Books,
 }
 
-/// Two attempts, the second one when somebody asks for it.
-pub fn twice() -> Policy {
-    Policy::default().attempts(2).backoff(Duration::from_secs(3600), Duration::from_secs(3600))
+impl<S: TestStore> Fixture for Ledger<S> {
+    type Store = S;
+
+    async fn new(store: S, folder: &Path) -> Self {
+        store.create_tables().await;
+        Self { store, log: log(folder).await, books: Books::default() }
+    }
 }
 
-pub async fn publish<S: ServiceStore>(store: &S, moves: &[Moved]) {
-    let mut tx = Outbox::new("ledger", store.clone()).begin().await.expect("begun");
+impl<S: ServiceStore> Ledger<S> {
+    pub fn service(&self, retry: Policy) -> Service<S> {
+        let handler = with(self.books.clone(), book::<S::Tx>);
+        Service::new("ledger", self.store.clone(), self.log.clone()).emits::<Moved>().on(handler).retry(retry)
+    }
+
+    pub async fn start(&self, retry: Policy) -> Running {
+        start(Runtime::new().with(self.service(retry))).await
+    }
+
+    pub async fn publish(&self, moves: &[Moved]) {
+        publish(&self.store, "ledger", moves).await;
+    }
+}
+
+/// So many attempts, each after the first only when somebody asks for it.
+pub fn attempts(attempts: u32) -> Policy {
+    Policy::default().attempts(attempts).backoff(Duration::from_secs(3600), Duration::from_secs(3600))
+}
+
+pub fn bank_is_away() -> Failure {
+    Failure::retry("the bank is away")
+}
+
+pub async fn publish<S: ServiceStore>(store: &S, source: &str, moves: &[Moved]) {
+    let mut tx = Outbox::new(source, store.clone()).begin().await.expect("begun");
     let sealed = moves.iter().map(|moved| tx.sealer().seal(Message::of(moved).expect("fit")).expect("sealed"));
     let sealed = sealed.collect();
     tx.append(sealed).await.expect("written");
     tx.commit().await.expect("committed");
 }
 
-/// Told of what any service of these tests has handled.
+/// Notified whenever a service of these tests acknowledges a message.
 pub static ACKNOWLEDGED: LazyLock<Gate> = LazyLock::new(Gate::default);
 
 pub async fn log(folder: &Path) -> Arc<dyn Transport> {
-    let log = Embedded::open(folder.join("log.db").to_str().expect("text")).await.expect("opened");
+    let log = Embedded::open(folder.join("log.db")).await.expect("opened");
     let mut log = Faulty::none(Arc::new(log));
     log.gate = ACKNOWLEDGED.clone();
     Arc::new(log)
@@ -233,47 +169,86 @@ impl Running {
 }
 
 /// A store that a test can make.
-#[allow(async_fn_in_trait)]
 pub trait TestStore: ServiceStore {
-    /// With its URL; none where its server cannot be had, which is then counted as skipped.
-    async fn fresh(folder: &Path) -> Option<(Self, String)>;
+    /// One without tables, and its URL; none if its server is missing, which counts as skipped.
+    async fn empty(folder: &Path) -> Option<(Self, String)>;
+    async fn create_tables(&self);
 }
 
 impl TestStore for Sqlite {
-    async fn fresh(folder: &Path) -> Option<(Self, String)> {
+    async fn empty(folder: &Path) -> Option<(Self, String)> {
         let url = folder.join("ledger.db").to_str().expect("text").to_owned();
-        let store = Sqlite::open(&url).await.expect("opened");
-        store.migrate().await.expect("migrated");
-        Some((store, url))
+        Some((Sqlite::open(&url).await.expect("opened"), url))
+    }
+
+    async fn create_tables(&self) {
+        self.migrate().await.expect("migrated");
     }
 }
 
 impl TestStore for Postgres {
-    async fn fresh(_: &Path) -> Option<(Self, String)> {
+    async fn empty(_: &Path) -> Option<(Self, String)> {
         let url = malote_testkit::servers::fresh_database("ledger")?;
-        let store = Postgres::connect(&url).await.expect("connected");
-        store.migrate().await.expect("migrated");
-        Some((store, url))
+        Some((Postgres::connect(&url).await.expect("connected"), url))
+    }
+
+    async fn create_tables(&self) {
+        self.migrate().await.expect("migrated");
     }
 }
 
-/// A test that stands still fails.
-pub async fn in_time(test: impl Future<Output = ()>) {
-    tokio::time::timeout(3 * LONG, test).await.expect("the test stands still");
+/// What a test starts from, built on an empty store.
+pub trait Fixture {
+    type Store: TestStore;
+    async fn new(store: Self::Store, folder: &Path) -> Self;
 }
 
-/// Runs each test on every store.
+/// The empty store itself.
+impl<S: TestStore> Fixture for S {
+    type Store = S;
+
+    async fn new(store: S, _: &Path) -> Self {
+        store
+    }
+}
+
+/// A fixture, and the command with its store in `MALOTE_STORE`.
+pub async fn set_up<F: Fixture>() -> Option<(Cli, F)> {
+    let cli = Cli::new(&[]);
+    let (store, url) = F::Store::empty(cli.folder()).await?;
+    Some((cli.env("MALOTE_STORE", url), F::new(store, cli.folder()).await))
+}
+
+/// A ledger in the file `ledger.db`.
+pub async fn on_sqlite() -> (Cli, Ledger<Sqlite>) {
+    set_up().await.expect("SQLite needs no server")
+}
+
+/// A SQLite file with malote's tables.
+pub async fn sqlite(file: PathBuf) -> Sqlite {
+    let store = Sqlite::open(file.to_str().expect("text")).await.expect("opened");
+    store.migrate().await.expect("migrated");
+    store
+}
+
+/// Sets a test up and runs it; one that stands still fails.
+pub async fn run_test<F: Fixture, T: Future<Output = ()>>(test: impl FnOnce(Cli, F) -> T) {
+    let Some((cli, fixture)) = set_up().await else { return };
+    tokio::time::timeout(3 * LONG, test(cli, fixture)).await.expect("the test stands still");
+}
+
+/// Runs each test on every store, with the fixture that it takes.
 #[macro_export]
 macro_rules! on_each_store {
     ($($test:ident),+ $(,)?) => {
         mod sqlite {
             $(#[tokio::test(flavor = "multi_thread")] async fn $test() {
-                $crate::common::in_time(super::$test::<malote::sqlite::Sqlite>()).await
+                $crate::common::run_test(super::$test::<malote::sqlite::Sqlite>).await
             })+
         }
         mod postgres {
             $(#[tokio::test(flavor = "multi_thread")] async fn $test() {
-                $crate::common::in_time(super::$test::<malote::postgres::Postgres>()).await
+                $crate::common::run_test(super::$test::<malote::postgres::Postgres>).await
             })+
         }
     };

@@ -1,6 +1,6 @@
-//! A purchase in one service that coordinates it and obeys itself, and can be told how to behave.
+//! A purchase saga in one service, which is its coordinator and all its participants.
 
-use super::{Running, start};
+use super::{Fixture, Running, TestStore, log, start};
 use malote::{
     Event, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
     retry::Policy,
@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeSet,
     fmt,
+    path::Path,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -64,7 +65,7 @@ macro_rules! ask {
     };
 }
 
-/// The first version; the second one begins with a look that nobody here takes.
+/// The first version; the second one begins with a command that nobody here handles.
 pub fn purchase(version: u32) -> Saga<Order> {
     let hour = Duration::from_secs(3600);
     let once = Policy::default().attempts(1);
@@ -78,16 +79,11 @@ pub fn purchase(version: u32) -> Saga<Order> {
         .step(step("send parcel", ask!(Send)).within(hour))
 }
 
-/// The orders that are treated badly.
+/// Which commands the participants refuse, by type and order.
 #[derive(Clone, Default)]
-pub struct Bad(Arc<Mutex<BTreeSet<(&'static str, Uuid)>>>);
+pub struct Refusals(Arc<Mutex<BTreeSet<(&'static str, Uuid)>>>);
 
-impl Bad {
-    /// From now on a command for this order is refused.
-    pub fn refuse(&self, kind: &'static str, order: Uuid) -> &Self {
-        self.0.lock().expect("whole").insert((kind, order));
-        self
-    }
+impl Refusals {
     pub fn accept(&self, kind: &'static str, order: Uuid) {
         self.0.lock().expect("whole").remove(&(kind, order));
     }
@@ -97,35 +93,79 @@ impl Bad {
     }
 }
 
-macro_rules! obeys {
+macro_rules! participant {
     ($handler:ident: $command:ident, $done:ident, $refused:ident, $why:literal) => {
-        async fn $handler<T: Transaction>(asked: $command, _: &mut T, bad: &Bad) -> Outcome<Answer<$command>> {
+        async fn $handler<T: Transaction>(
+            asked: $command,
+            _: &mut T,
+            refusals: &Refusals,
+        ) -> Outcome<Answer<$command>> {
             let order = asked.order;
             let done = $done { order, note: String::new() };
-            bad.answer($command::TYPE, order, done, $refused { order, note: $why.into() })
+            refusals.answer($command::TYPE, order, done, $refused { order, note: $why.into() })
         }
     };
 }
 
-obeys!(reserve: Reserve, Reserved, NoStock, "none left");
-obeys!(release: Release, Released, NotReleased, "the warehouse is closed");
-obeys!(charge: Charge, Charged, Declined, "the card was declined");
+participant!(reserve: Reserve, Reserved, NoStock, "none left");
+participant!(release: Release, Released, NotReleased, "the warehouse is closed");
+participant!(charge: Charge, Charged, Declined, "the card was declined");
 
 async fn send<T: Transaction>(asked: Send, _: &mut T) -> Outcome<Answer<Send>> {
     Ok(Ok(Sent { order: asked.order, note: String::new() }))
+}
+
+/// The service `order`, running with the first version of the saga.
+pub struct Orders<S: ServiceStore> {
+    pub store: S,
+    pub log: Arc<dyn Transport>,
+    pub refusals: Refusals,
+    pub sagas: Sagas<S>,
+    pub running: Running,
+}
+
+impl<S: TestStore> Fixture for Orders<S> {
+    type Store = S;
+
+    async fn new(store: S, folder: &Path) -> Self {
+        store.create_tables().await;
+        let (log, refusals, sagas) = (log(folder).await, Refusals::default(), sagas(&store, 1));
+        let running = order(&store, &log, &refusals, &sagas).await;
+        Self { store, log, refusals, sagas, running }
+    }
+}
+
+impl<S: ServiceStore> Orders<S> {
+    /// Runs a purchase to its end.
+    pub async fn completed(&self, id: Uuid) {
+        buy(&self.store, &self.sagas, id).await;
+        until(&self.sagas, id, Status::Completed).await;
+    }
+
+    /// Runs a purchase until it is stuck: the card is declined, and the stock cannot be released.
+    pub async fn stuck(&self, id: Uuid) {
+        self.refusals.0.lock().expect("whole").extend([(Charge::TYPE, id), (Release::TYPE, id)]);
+        buy(&self.store, &self.sagas, id).await;
+        until(&self.sagas, id, Status::Stuck).await;
+    }
 }
 
 pub fn sagas<S: ServiceStore>(store: &S, version: u32) -> Sagas<S> {
     Sagas::new("order", store.clone()).define(purchase(version))
 }
 
-/// The service, with code for these sagas.
-pub async fn order<S: ServiceStore>(store: &S, log: &Arc<dyn Transport>, bad: &Bad, sagas: &Sagas<S>) -> Running {
+/// Starts a process of the service with these definitions.
+pub async fn order<S: ServiceStore>(
+    store: &S,
+    log: &Arc<dyn Transport>,
+    refusals: &Refusals,
+    sagas: &Sagas<S>,
+) -> Running {
     let service = Service::new("order", store.clone(), log.clone())
         .sagas(sagas.clone())
-        .command(with(bad.clone(), reserve::<S::Tx>))
-        .command(with(bad.clone(), release::<S::Tx>))
-        .command(with(bad.clone(), charge::<S::Tx>))
+        .command(with(refusals.clone(), reserve::<S::Tx>))
+        .command(with(refusals.clone(), release::<S::Tx>))
+        .command(with(refusals.clone(), charge::<S::Tx>))
         .command(send::<S::Tx>);
     start(Runtime::new().with(service)).await
 }
@@ -137,7 +177,7 @@ pub async fn buy<S: ServiceStore>(store: &S, sagas: &Sagas<S>, id: Uuid) {
     tx.commit().await.expect("committed");
 }
 
-/// Waits until a saga is so, because of what a service has handled.
+/// Waits until a saga has this status.
 pub async fn until<S: ServiceStore>(sagas: &Sagas<S>, id: Uuid, status: Status) {
     let find = async || sagas.find(id).await.expect("read");
     let came = super::ACKNOWLEDGED.until(async || find().await.filter(|saga| saga.status == status)).await;

@@ -1,0 +1,285 @@
+//! Which databases a command applies to, what it says if that is not clear, and how acts are confirmed.
+
+use crate::common::*;
+use std::{fs, io::Write as _, process::Stdio};
+
+/// The services that `status` shows with these options.
+fn services(cli: &Cli, options: &str) -> Vec<String> {
+    column(&cli.json(&format!("status {options}")), "service")
+}
+
+#[test]
+fn services_are_found_in_the_order_that_help_says() {
+    let settings = "[services.a]\nstore = \"a.db\"\n[services.b]\nstore = \"sqlite:${DEEP}/b.db\"\n";
+    let cli = Cli::new(&[("malote.toml", settings), ("named/readme", "")]);
+    let cli = cli.migrated(&["a.db", "deep/b.db", "data/c.db", "named/d.db", "named/e.db", "named/f"]);
+    let deep = cli.env("DEEP", "deep");
+    assert_eq!(services(&deep, ""), ["a", "b"]);
+    assert_eq!(services(&deep.cd("deep"), ""), ["a", "b"], "from a folder below");
+    assert_eq!(services(&deep.env("MALOTE_DATA", "named"), ""), ["d", "e", "f"]);
+    assert_eq!(services(&deep.env("MALOTE_DATA", "named").env("MALOTE_STORE", "a.db"), ""), ["a"]);
+    assert_eq!(services(&deep.env("MALOTE_STORE", "a.db"), "--store named/f"), ["f"]);
+    assert_eq!(services(&deep, "--service b"), ["b"]);
+    assert_eq!(services(&cli, "--store named/f --service f"), ["f"]);
+    cli.rejects("status --store named/f --service payments", "that of \"f\", not of \"payments\"");
+    cli.complains(2, "status --json", &["services.b.store", "DEEP"]);
+    deep.rejects("status --service z", "only a, b");
+    fs::remove_file(cli.path("malote.toml")).expect("removed");
+    assert_eq!(services(&cli, ""), ["c"]);
+}
+
+#[test]
+fn a_name_stands_in_the_url_for_each_service_of_the_flow() {
+    let flow = r#"{"services": [{"name": "a"}, {"name": "b"}]}"#;
+    let cli = Cli::new(&[("flow.json", flow), ("malote.toml", "flows = ['flow.json']")]);
+    let cli = cli.migrated(&["x-a.db", "x-b.db", "x-c.db"]).env("MALOTE_STORE", "x-{service}.db");
+    assert_eq!(services(&cli, ""), ["a", "b"]);
+    assert_eq!(services(&cli, "--service c"), ["c"]);
+    cli.prints(0, "status", &["\na ", "\nb "]);
+    fs::remove_file(cli.path("malote.toml")).expect("removed");
+    cli.complains(2, "status", &["--service"]);
+}
+
+#[test]
+fn of_several_services_one_that_is_away_keeps_none_of_the_others_from_being_seen() {
+    let cli = Cli::new(&[("malote.toml", "[services.a]\nstore = 'a.db'\n[services.b]\nstore = 'b.db'\n")])
+        .migrated(&["a.db"]);
+    for command in ["status", "dead list", "parked", "outbox", "relay", "audit"] {
+        let (out, err) = cli.ends(2, command);
+        assert!(!out.is_empty() && err.starts_with("malote: b: ") && err.contains("b.db"), "{command:?}: {out}{err}");
+    }
+    let (out, _) = cli.ends(2, "doctor");
+    assert!(out.lines().nth(1).is_some_and(|first| first.contains("fault  connection")), "{out}");
+    // an act is not done by halves
+    let (_, err) = cli.ends(2, "dead redrive --all --reason x --yes");
+    assert!(err.starts_with("malote: b: "), "{err}");
+    assert!(!cli.path("b.db").exists(), "looking makes no file");
+}
+
+#[test]
+fn a_file_that_cannot_be_read_hides_no_other_service() {
+    let cli = Cli::new(&[("data/b.db", "SQLite format 3\0 and then no database at all")]).migrated(&["data/a.db"]);
+    let (out, err) = cli.ends(2, "status");
+    assert!(out.contains("\na ") && !out.contains("Nothing needs attention"), "{out}");
+    assert!(err.starts_with("malote: b: ") && err.contains("not a database"), "{err}");
+    let (out, _) = cli.ends(2, "dead list");
+    assert_eq!(out, "no dead letters in the other services\n");
+    let (_, err) = cli.ends(2, "dead redrive --all --reason x --yes");
+    assert!(err.starts_with("malote: b: "), "an act is not done by halves: {err}");
+}
+
+#[test]
+fn an_act_that_has_to_wait_for_a_lock_says_who_knows_whose() {
+    let cli = Cli::new(&[]).migrated(&["a.db"]);
+    let holder = rusqlite::Connection::open(cli.path("a.db")).expect("opened");
+    holder.execute_batch("BEGIN IMMEDIATE").expect("locked");
+    cli.ends(0, "status --store a.db");
+    let act = "prune audit --older-than 9d --reason x --yes --store a.db";
+    cli.complains(2, act, &["database is locked; `malote doctor --store a.db` says which process holds it"]);
+}
+
+#[test]
+fn looking_changes_no_file_of_somebody_else() {
+    let cli = Cli::new(&[("data/text.db", "no database"), ("empty.db", "")]);
+    fs::create_dir(cli.path("data/folder.db")).expect("made");
+    cli.complains(2, "status", &["no demonstration", "MALOTE_DATA"]);
+    for store in ["missing.db", "empty.db", "data/text.db", "data/folder.db", "."] {
+        cli.complains(2, &format!("dead list --store {store}"), &[store]);
+    }
+    assert!(!cli.path("missing.db").exists());
+    assert_eq!(fs::read(cli.path("empty.db")).expect("read"), b"");
+    assert_eq!(fs::read_dir(cli.folder()).expect("read").count(), 2, "no file beside");
+}
+
+#[test]
+fn bad_input_is_explained_and_no_secret_is_told() {
+    let cli = Cli::on_file();
+    for (arguments, said) in [
+        ("dead redrive --all --yes", "--reason"),
+        ("dead redrive --all --yes --reason '  '", "empty"),
+        ("dead redrive --all --yes --reason x --actor ''", "empty"),
+        ("dead redrive --reason x --yes", "--all"),
+        ("dead discard --reason x --yes", "--all"),
+        ("retry --reason x --yes", "--all"),
+        ("replay --reason x --yes", "--all"),
+        ("dead discard --all 7 --reason x --yes", "--all"),
+        ("dead discard --all --key k --reason x --yes", "--all"),
+        ("dead redrive seven --reason x", "seven"),
+        ("dead redrive --all --rate 0 --reason x", "--rate"),
+        ("dead show", "<ID>"),
+        ("dead show 7", "no such dead letter"),
+        ("dead list --class fatal", "fatal"),
+        ("dead list --by 'the relay'", "relay NAME"),
+        ("parked --by 'relay ledger'", "a relay parks nothing"),
+        ("dead list --since someday", "2h"),
+        ("dead list --most 0", "--most"),
+        ("outbox --until 1M", "1M"),
+        ("status --max-age 1h", "--check"),
+        ("status --check --max-age soon", "soon"),
+        ("prune everything --older-than 9d", "everything"),
+        ("prune inbox", "--older-than"),
+        ("prune inbox --older-than 1d --dry-run", "--although-short"),
+        ("prune tombstones --older-than 1d --dry-run", "--although-short"),
+        ("prune operations --older-than 1d --dry-run", "--although-short"),
+        ("replay --all --most 0 --reason x", "--most"),
+        ("demo break a", "--class"),
+        ("status postgres://u:canary@h/d", "unexpected argument"),
+        ("dead", "redrive"),
+    ] {
+        cli.rejects(arguments, said);
+    }
+    for (store, said) in [
+        ("mysql://u:canary@h/d", "mysql"),
+        ("postgres://u:canary@[/d", "postgres://user:password@host"),
+        ("postgres://u:canary/{service}@h/d", "--service"),
+    ] {
+        for command in ["status", "dead list --json", "doctor", "migrate"] {
+            let all = cli.both(2, &format!("{command} --store {store}"));
+            assert!(all.contains(said) && !all.contains("canary"), "{store} {command:?}: {all}");
+        }
+    }
+    // one that refuses is asked for some seconds
+    let asked = |command: &str, store: &str| {
+        let all = cli.both(2, &format!("{command} --store {store}"));
+        assert!(all.contains("PostgreSQL at 127.0.0.1:1, database ") && all.contains("Connection refused"), "{all}");
+        assert!(!all.contains("canary"), "{store}: {all}");
+    };
+    std::thread::scope(|scope| {
+        scope.spawn(|| asked("status", "postgres://u:canary@127.0.0.1:1/d"));
+        scope.spawn(|| asked("doctor", "postgres://u:canary@127.0.0.1:1/d?password=canary"));
+        scope.spawn(|| asked("migrate", "postgres://u:canary@127.0.0.1:1"));
+    });
+    for (settings, said) in [
+        ("[services.a]\nstore = 'postgres://u:canary@h/d", "line 2, column "),
+        ("[services.a]\nstore = 'postgres://u:canary@h/d", "literal string"),
+        ("flows = []\n\n[services.a\nstore = 'postgres://u:canary@h/d'", "line 3, column "),
+        ("[services.a]\nstore = postgres://u:canary@h/d", "invalid string"),
+        ("[services.a]\nstore = 'x'\nstore = 'postgres://u:canary@h/d'", "duplicate key"),
+        ("[services]\na = 'postgres://u:canary@h/d'", "services.a"),
+        ("[services.a]\nstore = 'postgres://u:canary@[/d'", "postgres://user:password@host"),
+        ("[services.a]\nstore = 'postgres://u:canary@h/d", "malote.toml"),
+        ("[services.a]\nstore = ['postgres://u:canary@h/d']", "services.a.store"),
+        ("[services.a]\nstores = 'postgres://u:canary@h/d'", "`stores`"),
+        ("[services.a]\nschema = 'canary'", "`store`"),
+        ("[services.a]\nstore = 'postgres://u:canary@h/${D'", "services.a.store"),
+        ("[services.a]\nstore = 'redis://u:canary@h/'", "redis"),
+        ("services = 'canary'", "services"),
+    ] {
+        Cli::new(&[("malote.toml", settings)]).rejects("status", said);
+    }
+}
+
+#[test]
+fn help_wraps_and_shells_and_man_know_the_commands() {
+    let cli = Cli::new(&[]);
+    let help = cli.env("COLUMNS", "60").text("show --help");
+    assert!(help.contains("--payload") && help.lines().all(|line| line.chars().count() <= 60), "{help}");
+    assert!(cli.text("completions bash").contains("MALOTE_COMPLETE"));
+    assert!(cli.env("MALOTE_COMPLETE", "fish").text("-- malote dead re").starts_with("redrive"));
+    cli.ends(0, "man pages");
+    assert!(cli.path("pages/malote-dead-redrive.1").is_file());
+}
+
+#[test]
+fn help_says_how_commands_end() {
+    let cli = Cli::new(&[]);
+    cli.prints(0, "--help", &["Exit codes", "  3  an act that was refused"]);
+    for command in ["status", "outbox", "parked", "dead", "retry", "relay", "scheduled", "audit", "replay", "erase"] {
+        let help = cli.env("MALOTE_STORE", "postgres://u:canary@h").text(&format!("{command} --help"));
+        assert!(!help.contains("canary"), "{help}");
+    }
+    assert!(cli.text("--version").starts_with("malote "));
+}
+
+#[test]
+fn numbers_that_several_services_have_need_the_service() {
+    let cli = Cli::new(&[]).migrated(&["data/a.db", "data/b.db"]);
+    cli.add_dead_letter("data/a.db", "order-1");
+    cli.add_dead_letter("data/b.db", "order-2");
+    let out = cli.text("dead list");
+    assert!(out.starts_with("SERVICE  ID") && out.matches("order-").count() == 2, "{out}");
+    let act = "--reason x --yes";
+    for command in ["dead show 1", &format!("dead redrive 1 {act}")] {
+        cli.complains(2, command, &["a and b both have", "--service"]);
+    }
+    cli.prints(0, "dead show 1 --service b", &["1 of b"]);
+    assert_eq!(cli.text(&format!("dead discard 1 --service b {act}")), "1 dead letter discarded\n");
+    // now one has it only
+    assert_eq!(cli.text(&format!("dead discard 1 {act}")), "1 dead letter discarded\n");
+    assert_eq!(cli.text(&format!("dead redrive --all {act}")), "no dead letters redriven\n");
+}
+
+#[test]
+fn a_demonstration_is_broken_and_mended() {
+    let cli = Cli::new(&[("data/mailbox/x", ""), ("other/x", "")]).migrated(&["data/ledger.db", "data/fraud.db"]);
+    let fault = cli.path("data/faults/ledger");
+    for class in ["transient", "final", "transient"] {
+        cli.prints(0, &format!("demo break ledger --class {class}"), &[class, "malote demo mend ledger"]);
+        assert_eq!(fs::read_to_string(&fault).expect("read").trim(), class);
+    }
+    assert_eq!(fs::read_dir(cli.path("data/faults")).expect("read").count(), 1);
+    let mended = || cli.text("demo mend ledger");
+    assert!(mended().contains("handles messages again"));
+    assert!(!fault.exists());
+    assert!(mended().contains("was not told to fail"));
+    cli.complains(2, "demo break ../../x --class final", &["no such service, only fraud, ledger"]);
+    cli.complains(2, "demo break ledger --class fatal", &["transient, final"]);
+    for folder in ["other", "none"] {
+        cli.env("MALOTE_DATA", folder)
+            .rejects("demo break ledger --class final", &format!("{folder}: no demonstration"));
+    }
+    assert!(!cli.path("other/faults").exists());
+}
+
+/// A terminal is made by `script`, which every Linux has.
+#[test]
+fn on_a_terminal_an_act_is_asked_for_first() {
+    let cli = Cli::on_file();
+    cli.add_dead_letter("a.db", "k");
+    let answered = |answer: &str| {
+        let mut script = cli.program("script");
+        script.args(["--quiet", "--return", "--command", "malote dead discard --all --reason x", "/dev/null"]);
+        let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("starts");
+        script.stdin.take().expect("piped").write_all(answer.as_bytes()).expect("written");
+        script.wait_with_output().expect("ends")
+    };
+    let (out, _) = ended(&answered("n\n"), 3);
+    assert!(out.contains("1 dead letter would be discarded") && out.contains("[y/N]"), "{out}");
+    assert!(out.contains("nothing was done"), "{out}");
+    let (out, _) = ended(&answered("y\n"), 0);
+    assert!(out.contains("1 dead letter discarded"), "{out}");
+    let (out, _) = ended(&answered(""), 0);
+    assert!(out.contains("no dead letters discarded") && !out.contains("[y/N]"), "{out}");
+}
+
+#[test]
+fn what_could_not_be_asked_is_not_said_to_be_empty() {
+    let cli = Cli::new(&[("text.db", "no database")]);
+    for look in ["relay", "parked", "dead list", "outbox", "audit"] {
+        cli.rejects(&format!("{look} --store text.db"), "text");
+    }
+}
+
+/// Whichever act it is: an act on one saga looks for its saga first.
+#[test]
+fn without_a_terminal_an_act_that_nobody_confirmed_ends_in_one_way() {
+    let cli = Cli::on_file();
+    let saga = "INSERT INTO malote_saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps, started_at, changed_at) \
+                VALUES ('5a110000-0000-7000-8000-000000000001', 'purchase', 1, 'running', 'do', 0, '{}', '[]', 0, 1, '[]', 0, 0)";
+    cli.sql("a.db", saga);
+    for act in [
+        "dead redrive --all",
+        "dead discard --all",
+        "retry --all",
+        "replay --all",
+        "erase k",
+        "prune audit --older-than 9d",
+        "saga retry 5a11",
+        "saga skip 5a11 --step x",
+        "saga compensate 5a11",
+        "saga abandon 5a11",
+    ] {
+        let (out, err) = cli.ends(3, &format!("{act} --reason x"));
+        assert!(out.is_empty() && err.contains("add --yes") && err.contains("nothing was done"), "{act:?}: {out}{err}");
+    }
+}
