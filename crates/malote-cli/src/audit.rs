@@ -12,7 +12,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = self.chosen.filter()?;
         self.listing.run(async |store: &Store, most| store.inspect().audit_of(&filter, most).await).await

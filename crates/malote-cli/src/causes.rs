@@ -14,9 +14,7 @@ use malote_console::failures::{self, Group, cause, cause_id};
 
 /// What failed, of one service.
 pub enum Failures {
-    /// Messages that are tried again.
     Parked(Vec<ParkedRow>),
-    /// Messages that were given up.
     Dead(Vec<DeadRow>),
 }
 
@@ -27,7 +25,7 @@ pub async fn print(
     as_json: bool,
     ask: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
 ) -> Result<End, Unusable> {
-    let results = database.query(async |store: &Store| ask(store).await).await?;
+    let results = database.query(ask).await?;
     let mut groups = failures::groups(results.answers.iter().flat_map(|ServiceRow { service, row }| {
         let (parked, dead): (&[_], &[_]) = match row {
             Failures::Parked(rows) => (rows, &[]),
@@ -45,7 +43,7 @@ pub async fn print(
         (_, true) => out::print("nothing failed\n")?,
         _ => out::tell(&table(database, &groups, results.several))?,
     }
-    Ok(if results.failed.is_empty() { End::Fine } else { End::Unusable })
+    Ok(results.end())
 }
 
 fn table(database: &DatabaseArgs, groups: &[Group], several: bool) -> String {

@@ -8,7 +8,7 @@ use clap_complete::{
 };
 use std::path::PathBuf;
 
-/// By which a shell says that it asks for completions.
+/// The variable by which a shell asks for completions.
 const ASKED: &str = "MALOTE_COMPLETE";
 
 /// Print what makes a shell complete commands, options and names of services
@@ -31,7 +31,6 @@ enum Shell {
 }
 
 impl Completions {
-    /// Runs the command.
     pub fn run(&self) -> Result<End, Unusable> {
         let shell: &dyn EnvCompleter = match self.shell {
             Shell::Bash => &Bash,
@@ -56,7 +55,7 @@ pub fn answer() {
 /// The services of the nearest `malote.toml`. A database is not looked for while somebody types.
 pub fn services() -> Vec<CompletionCandidate> {
     let services = settings::services(None).unwrap_or_default();
-    services.into_iter().map(|(name, ..)| CompletionCandidate::new(name)).collect()
+    services.into_iter().map(|(name, _)| CompletionCandidate::new(name)).collect()
 }
 
 /// Write the manual pages of all commands into a folder, such as ~/.local/share/man/man1
@@ -67,7 +66,6 @@ pub struct Man {
 }
 
 impl Man {
-    /// Runs the command.
     pub fn run(&self) -> Result<End, Unusable> {
         let failed = |error| Unusable::new(self.folder.display(), error);
         std::fs::create_dir_all(&self.folder).map_err(failed)?;

@@ -15,7 +15,7 @@ use crate::{
 };
 use malote::{
     StoreError, chain,
-    inspect::{Act, Acted, Filter, Refused, Rows},
+    inspect::{Act, Acted, Filter, Inspect, Refused, Rows},
 };
 use malote_console::acts;
 use serde::Serialize;
@@ -53,34 +53,36 @@ pub fn not_blank(text: &str) -> Result<String, String> {
     }
 }
 
-/// What an act is called.
+/// What an act is called in messages, and what `--wait` follows.
 #[derive(Clone, Copy)]
 pub struct ActWords {
-    /// As a verb.
     pub verb: &'static str,
-    /// When it has been done.
+    /// The past participle.
     pub done: &'static str,
-    /// What it is done to, one of it.
+    /// What it is done to, in the singular.
     pub what: &'static str,
     /// The command that lists what it can be done to.
     pub list: &'static str,
-    /// How long to wait for what comes of it, and among which rows it is done.
+    /// How long to wait for the outcome, and in which rows.
     pub wait: Option<(Wait, Rows)>,
 }
 
-/// A service, and which of its rows are meant.
+/// A service, and which of its rows an act applies to.
 pub struct Target {
-    /// The service.
     pub service: Service,
-    /// Its rows.
     pub filter: Filter,
+}
+
+impl Target {
+    pub fn inspect(&self) -> &dyn Inspect {
+        self.service.store.inspect()
+    }
 }
 
 /// The services and rows that an action applies to.
 pub struct ActionScope<'a> {
     /// The options that selected the services.
     pub database: &'a DatabaseArgs,
-    /// Each service with its rows.
     pub targets: Vec<Target>,
     /// Numbers that no service has.
     pub missing: Vec<Refused>,
@@ -104,14 +106,14 @@ impl<'a> ActionScope<'a> {
     }
 }
 
-/// What came of an act, as scripts read it.
+/// The result of an act, and its JSON.
 #[derive(Serialize)]
 struct Outcome {
     act: &'static str,
     dry_run: bool,
     done: u64,
     refused: Vec<ServiceRow<Refused>>,
-    /// Where somebody has waited: what came of it for each message.
+    /// With `--wait`: the outcome of each message.
     #[serde(skip_serializing_if = "Option::is_none")]
     outcomes: Option<Vec<ServiceRow<acts::Outcome>>>,
     #[serde(skip)]
@@ -127,7 +129,7 @@ impl ActionArgs {
         act: impl AsyncFn(&Target, &Act, bool) -> Result<Acted, StoreError>,
     ) -> Result<End, Unusable> {
         let who = self.act()?;
-        let done = async |dry: bool| {
+        let apply = async |dry: bool| {
             let refused =
                 scope.missing.iter().map(|row| ServiceRow { service: "-".into(), row: row.clone() }).collect();
             let mut outcome =
@@ -145,7 +147,7 @@ impl ActionArgs {
             if !can_ask() {
                 return Ok(no_terminal());
             }
-            let planned = done(true).await.map_err(|(_, why)| why)?;
+            let planned = apply(true).await.map_err(|(_, why)| why)?;
             if !planned.confirmed(words, scope)? {
                 return Ok(not_confirmed());
             }
@@ -155,7 +157,7 @@ impl ActionArgs {
             Some((wait, rows)) => wait.begin(rows, &scope.targets).await?,
             None => None,
         };
-        let mut outcome = match done(self.dry_run).await {
+        let mut outcome = match apply(self.dry_run).await {
             Ok(outcome) => outcome,
             Err((before, why)) => {
                 // report what succeeded before the failure
@@ -174,16 +176,12 @@ impl ActionArgs {
         if !self.json {
             outcome.print(words, scope, false)?;
         }
-        let outcomes = match awaited.outcomes(&outcome.refused).await {
-            Ok(outcomes) => outcomes,
-            Err(why) => {
-                // it has been done, whatever came of it
-                if self.json {
-                    out::json(&outcome)?;
-                }
-                return Err(why);
-            }
-        };
+        let outcomes = awaited.outcomes(&outcome.refused).await;
+        if self.json && outcomes.is_err() {
+            // the act has been done, although waiting for it failed
+            out::json(&outcome)?;
+        }
+        let outcomes = outcomes?;
         let end = outcomes.first().and_then(|worst| outcome::end(worst.row.state)).unwrap_or(end);
         if self.json {
             outcome.outcomes = Some(outcomes);
@@ -208,18 +206,12 @@ impl ActionArgs {
             return Ok(Some(no_terminal()));
         }
         say(stands);
-        let question = format!("{}? [y/N] ", plain(what));
-        let yes = prompt(&question, &mut io::stdin().lock(), &mut io::stderr());
-        let yes = yes.map_err(|error| Unusable::new("the terminal", error))?;
-        Ok((!yes).then(not_confirmed))
+        Ok((!ask(&plain(what))?).then(not_confirmed))
     }
 
-    /// Who acts, and why.
     pub fn act(&self) -> Result<Act, Unusable> {
-        Ok(Act {
-            actor: actor(self.actor.as_deref())?,
-            reason: self.reason.clone().unwrap_or_else(|| "dry run".into()),
-        })
+        let reason = self.reason.clone().unwrap_or_else(|| "dry run".into());
+        Ok(Act { actor: actor(self.actor.as_deref())?, reason })
     }
 
     /// Whether the action runs without anyone seeing its rows first.
@@ -227,12 +219,10 @@ impl ActionArgs {
         !self.dry_run && !self.has_to_ask()
     }
 
-    /// Whether it only says what would be done.
     pub fn is_dry(&self) -> bool {
         self.dry_run
     }
 
-    /// Whether it prints for scripts.
     pub fn is_json(&self) -> bool {
         self.json
     }
@@ -257,7 +247,7 @@ impl Outcome {
     fn add(&mut self, service: &str, Acted { done, refused }: Acted) {
         self.done += done;
         self.of_each.push((service.to_owned(), done));
-        self.refused.extend(refused.into_iter().map(|row| ServiceRow { service: service.to_owned(), row }));
+        self.refused.extend(ServiceRow::all(service.to_owned(), refused));
     }
 
     /// Whether specific rows were asked for and none matched. `--all` on no rows is a success.
@@ -271,9 +261,7 @@ impl Outcome {
             return Ok(true);
         }
         say(self.text(words, scope).trim_end());
-        let (mut answer, stdin) = (io::stderr(), io::stdin());
-        prompt(&format!("{} {}? [y/N] ", words.verb, count(self.done, words.what)), &mut stdin.lock(), &mut answer)
-            .map_err(|error| Unusable::new("the terminal", error))
+        ask(&format!("{} {}", words.verb, count(self.done, words.what)))
     }
 
     fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), Unusable> {
@@ -307,11 +295,16 @@ impl Outcome {
     }
 }
 
+/// Asks a question at the terminal.
+fn ask(question: &str) -> Result<bool, Unusable> {
+    prompt(&format!("{question}? [y/N] "), &mut io::stdin().lock(), &mut io::stderr())
+        .map_err(|error| Unusable::new("the terminal", error))
+}
+
 fn can_ask() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
 
-/// Nobody said yes, because nobody could be asked.
 fn no_terminal() -> End {
     say("malote: there is no terminal to ask for confirmation at: add --yes, or try --dry-run");
     not_confirmed()

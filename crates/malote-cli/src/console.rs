@@ -133,7 +133,6 @@ fn listed(database: impl Display, list: &str) -> Result<Vec<User>, Unusable> {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(self) -> Result<End, Unusable> {
         let (access, token) = self.who.access()?;
         let access = access.at_hosts(self.who.allowed_host.clone());

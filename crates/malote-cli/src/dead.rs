@@ -92,12 +92,9 @@ enum Command {
     },
 }
 
-/// The number of a dead letter.
 fn number(text: &str) -> Result<i64, String> {
-    text.trim()
-        .trim_start_matches('#')
-        .parse()
-        .map_err(|_| "a number is expected; `malote dead list` shows them".to_owned())
+    let digits = text.trim().trim_start_matches('#');
+    digits.parse().map_err(|_| "a number is expected; `malote dead list` shows them".to_owned())
 }
 
 /// Why they were given up.
@@ -118,7 +115,7 @@ fn cause_name(text: &str) -> Result<String, String> {
 }
 
 impl Cause {
-    /// The filter with the numbers of those letters that failed for it.
+    /// Narrows a filter to the dead letters of this cause.
     async fn within(&self, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
         let Some(cause) = &self.cause else { return Ok(filter) };
         let rows = store.inspect().dead(&filter, u32::MAX).await?;
@@ -143,7 +140,6 @@ pub struct DeadSelection {
     cause: Cause,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     match &args.command {
         Command::List { chosen, failing, cause, group, listing } => {
@@ -179,7 +175,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
             };
             let act = async |target: &Target, act: &Act, dry| {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
-                target.service.store.inspect().redrive(act, &target.filter, how).await
+                target.inspect().redrive(act, &target.filter, how).await
             };
             action.carry_out(words, &scope, act).await
         }
@@ -187,9 +183,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
             let scope = which.scope(database, action).await?;
             let words =
                 ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
-            let act = async |target: &Target, act: &Act, dry| {
-                target.service.store.inspect().discard(act, &target.filter, dry).await
-            };
+            let act = async |target: &Target, act: &Act, dry| target.inspect().discard(act, &target.filter, dry).await;
             action.carry_out(words, &scope, act).await
         }
     }
@@ -208,16 +202,16 @@ impl DeadSelection {
             let mut targets = Vec::new();
             for service in services {
                 let filter = self.cause.within(&service.store, filter.clone()).await;
-                let filter = filter.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
+                let filter = filter.map_err(|error| service.failure(&error))?;
                 targets.push(Target { service, filter });
             }
             return Ok(ActionScope { database, targets, missing: Vec::new(), is_named: !self.all });
         }
         let ids: Vec<_> = self.ids.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
         let found = by_number(services, &ids).await?;
-        let missing = ids.iter().filter(|id| !found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == **id)));
-        let missing = missing.map(|id| Refused { id: *id, why: "there is no such dead letter".into(), stale: false });
-        let missing = missing.collect();
+        let is_found = |id: i64| found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == id));
+        let refused = |id| Refused { id, why: "there is no such dead letter".into(), stale: false };
+        let missing = ids.into_iter().filter(|id| !is_found(*id)).map(refused).collect();
         let targets = found.into_iter().map(|(service, rows)| {
             let ids = Some(rows.iter().map(|row| row.id).collect());
             Target { service, filter: Filter { ids, ..filter.clone() } }
@@ -226,21 +220,18 @@ impl DeadSelection {
     }
 }
 
-/// Which service has dead letters of which number. Numbers are each service's own: one that several have says
-/// nothing.
+/// Finds dead letters by number. Each service counts for itself, so a number that several have is an error.
 async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, Unusable> {
     let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
     let most = ids.len().try_into().unwrap_or(u32::MAX);
     let mut found: Vec<(Service, Vec<DeadRow>)> = Vec::new();
     for service in services {
         let rows = service.store.inspect().dead(&filter, most).await;
-        let rows = rows.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
+        let rows = rows.map_err(|error| service.failure(&error))?;
         for row in &rows {
             if let Some((other, _)) = found.iter().find(|(_, rows)| rows.iter().any(|other| other.id == row.id)) {
-                let why = format!(
-                    "{} and {} both have a dead letter of this number: say --service",
-                    other.name, service.name
-                );
+                let both = format!("{} and {}", other.name, service.name);
+                let why = format!("{both} both have a dead letter of this number: say --service");
                 return Err(Unusable::new(row.id, why));
             }
         }
@@ -277,8 +268,8 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
     Ok(End::Fine)
 }
 
-/// The saga whose command, answer or timer it is. As it says itself, so that one which cannot be understood tells as much
-/// as it can.
+/// The saga whose command, answer or timer it is. Read from the headers, so that it is known even if the payload
+/// is unreadable.
 #[derive(Serialize)]
 struct SagaRef {
     definition: String,
@@ -366,12 +357,8 @@ fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Opt
 
 fn history(row: &DeadRow) -> String {
     let entries = row.history.entries().iter().map(|entry| {
-        vec![
-            Cell::new(time(entry.at)),
-            out::maybe(entry.attempt.map(|attempt| attempt.to_string())),
-            out::text(&entry.what),
-            Cell::new(plain(&entry.why)),
-        ]
+        let attempt = out::maybe(entry.attempt.map(|attempt| attempt.to_string()));
+        vec![Cell::new(time(entry.at)), attempt, out::text(&entry.what), Cell::new(plain(&entry.why))]
     });
     out::table(&["at", "attempt", "what", "why"], entries)
 }

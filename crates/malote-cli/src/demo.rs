@@ -1,4 +1,4 @@
-//! `malote demo`: faults to order in a demonstration, so that a person can see what happens then.
+//! `malote demo`: injects faults into the services of a demonstration.
 //!
 //! A demonstration is a folder with the SQLite files of its services, each named after its service.
 //! The services look into `faults/NAME` before they handle anything; this command writes that file
@@ -63,11 +63,10 @@ enum Class {
     Final,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let folder = told().unwrap_or_else(usual);
     let services: Vec<_> = services(&folder).await?.into_iter().map(|(name, _)| name).collect();
-    let (Command::Break { service, .. } | Command::Mend { service, .. }) = &args.command;
+    let (Command::Break { service, json: as_json, .. } | Command::Mend { service, json: as_json }) = &args.command;
     if !services.contains(service) {
         let why =
             format!("the demonstration in {} has no such service, only {}", folder.display(), services.join(", "));
@@ -75,50 +74,34 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
     }
     let file = folder.join("faults").join(service);
     let failed = |error: io::Error| Unusable::new(file.display(), error);
-    match args.command {
-        Command::Break { class, json: as_json, .. } => {
+    let name = plain(service);
+    let (fault, text) = match args.command {
+        Command::Break { class, .. } => {
             let (class, then) = match class {
                 Class::Transient => ("transient", "each message is tried again, and becomes a dead letter in the end"),
                 Class::Final => ("final", "each message becomes a dead letter at once"),
             };
             write(&file, class).map_err(failed)?;
-            match as_json {
-                true => json(&json!({"service": service, "fault": class}))?,
-                false => print(&format!(
-                    "{service} fails from now on ({class}): {then}.\n`malote demo mend {mend}` ends it.\n",
-                    service = plain(service),
-                    mend = plain(&quoted(service))
-                ))?,
-            }
+            let mend = plain(&quoted(service));
+            (Some(class), format!("{name} fails from now on ({class}): {then}.\n`malote demo mend {mend}` ends it.\n"))
         }
-        Command::Mend { json: as_json, .. } => {
-            let was = remove(&file).map_err(failed)?;
-            match as_json {
-                true => json(&json!({"service": service, "fault": null}))?,
-                false if was => print(&format!("{} handles messages again.\n", plain(service)))?,
-                false => print(&format!("{} was not told to fail.\n", plain(service)))?,
-            }
-        }
-    }
+        Command::Mend { .. } => match fs::remove_file(&file) {
+            Ok(()) => (None, format!("{name} handles messages again.\n")),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => (None, format!("{name} was not told to fail.\n")),
+            Err(error) => return Err(failed(error)),
+        },
+    };
+    if *as_json { json(&json!({"service": service, "fault": fault})) } else { print(&text) }?;
     Ok(End::Fine)
 }
 
-/// Puts the file there whole: a service may look at any moment.
+/// Writes the file atomically: a service may read it at any moment.
 fn write(file: &Path, class: &str) -> io::Result<()> {
     let folder = file.parent().unwrap_or(Path::new(""));
     fs::create_dir_all(folder)?;
     let part = folder.join(format!(".{}.part", std::process::id()));
     fs::write(&part, format!("{class}\n"))?;
     fs::rename(&part, file)
-}
-
-/// Whether it was there.
-fn remove(file: &Path) -> io::Result<bool> {
-    match fs::remove_file(file) {
-        Ok(()) => Ok(true),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
-        Err(error) => Err(error),
-    }
 }
 
 /// The folder that the environment names.
@@ -158,15 +141,16 @@ pub async fn services(folder: &Path) -> Result<Vec<(String, Url)>, Unusable> {
             services.push((name, Url::Sqlite(path)));
         }
     }
-    match services.is_empty() {
-        true => {
-            Err(none(format!("{} in it, and none with tables of malote", count(files.len() as u64, "SQLite file"))))
-        }
-        false => Ok(services),
+    if services.is_empty() {
+        return Err(none(format!(
+            "{} in it, and none with tables of malote",
+            count(files.len() as u64, "SQLite file")
+        )));
     }
+    Ok(services)
 }
 
-/// Whether it is one, or may be for all that this user can see.
+/// Whether it is a SQLite file, or a `.db` file that this user may not read.
 pub fn is_database(file: &Path) -> bool {
     // a pipe would keep its reader waiting
     if !file.is_file() {

@@ -21,21 +21,17 @@ pub struct Args {
     database: DatabaseArgs,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
-    let results = args.database.query_any_version(async |store: &Store| store.inspect().doctor().await).await?;
+    let mut results = args.database.query_any_version(async |store: &Store| store.inspect().doctor().await).await?;
+    let mut found = results.take_rows();
+    for ServiceRow { service, row } in &mut found {
+        row.says = args.database.advised(&row.says, results.several.then_some(service.as_str()));
+    }
     let unavailable = results.failed.iter().map(|ServiceRow { service, row: why }| {
         let finding = Finding { grade: Grade::Fault, what: "connection".into(), says: redacted(why) };
         ServiceRow { service: service.clone(), row: finding }
     });
-    let of_each = results.answers.into_iter().flat_map(|ServiceRow { service, row: findings }| {
-        findings.into_iter().map(move |row| ServiceRow { service: service.clone(), row })
-    });
-    let of_each = of_each.map(|mut of| {
-        of.row.says = args.database.advised(&of.row.says, results.several.then_some(of.service.as_str()));
-        of
-    });
-    let mut findings: Vec<_> = unavailable.chain(of_each).collect();
+    let mut findings: Vec<_> = unavailable.chain(found).collect();
     // the worst first, and otherwise as the services gave them
     findings.sort_by_key(|of| std::cmp::Reverse(of.row.grade));
     let worst = findings.first().map_or(Grade::Fine, |of| of.row.grade);

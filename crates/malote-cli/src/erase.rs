@@ -22,7 +22,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
         let scope =
@@ -30,7 +29,7 @@ impl Args {
         let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
         let act = async |target: &Target, act: &Act, dry| {
             let key = target.filter.key.as_deref().unwrap_or(&self.key);
-            target.service.store.inspect().erase(act, key, dry).await
+            target.inspect().erase(act, key, dry).await
         };
         self.action.carry_out(words, &scope, act).await
     }

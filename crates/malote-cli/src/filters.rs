@@ -60,21 +60,12 @@ fn class(text: &str) -> Result<Class, String> {
 }
 
 impl Filters {
-    /// For the store.
     pub fn filter(&self) -> Result<Filter, Unusable> {
         let (since, until) = span(self.since, self.until)?;
-        Ok(Filter {
-            kind: self.kind.clone(),
-            topic: self.topic.clone(),
-            key: self.key.clone(),
-            event: self.event.clone(),
-            since,
-            until,
-            ..Filter::default()
-        })
+        let Self { kind, topic, key, event, .. } = self.clone();
+        Ok(Filter { kind, topic, key, event, since, until, ..Filter::default() })
     }
 
-    /// Whether nothing is chosen, and so everything.
     pub fn is_empty(&self) -> bool {
         let texts = [&self.kind, &self.topic, &self.key, &self.event];
         texts.iter().all(|text| text.is_none()) && self.since.is_none() && self.until.is_none()
@@ -101,7 +92,6 @@ impl FailureFilters {
         self.class.map(|class| class.as_str().to_owned())
     }
 
-    /// Whether nothing is chosen.
     pub fn is_empty(&self) -> bool {
         self.by.is_none() && self.class.is_none()
     }
@@ -129,7 +119,6 @@ pub struct AuditFilters {
 }
 
 impl AuditFilters {
-    /// For the store.
     pub fn filter(&self) -> Result<AuditFilter, Unusable> {
         let (since, until) = span(self.since, self.until)?;
         let texts = [&self.key, &self.actor, &self.act];
@@ -141,7 +130,7 @@ impl AuditFilters {
 /// From the first, and before the second.
 type Span = (Option<DateTime<Utc>>, Option<DateTime<Utc>>);
 
-/// A time from one moment to another. Says which are meant where that depends on the time zone.
+/// Checks `--since` and `--until`, and prints them if UTC was assumed.
 fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Unusable> {
     let times = [("from", since), ("before", until)];
     let times = times.map(|(word, time)| time.map(|time| format!("{word} {}", when::exact(time.at))));
@@ -155,7 +144,7 @@ fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Unusable> 
     Ok((since.map(|time| time.at), until.map(|time| time.at)))
 }
 
-/// An act has to say what it is meant for, and not twice.
+/// An act needs either `--all` or filters.
 pub fn all_or_some(all: bool, some: bool) -> Result<(), Unusable> {
     match (all, some) {
         (false, false) => Err(Unusable("say which ones: --all, or a filter such as --key (see --help)".into())),

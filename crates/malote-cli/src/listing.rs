@@ -2,8 +2,8 @@
 
 use crate::{
     End, Unusable, causes,
-    database::{DatabaseArgs, ServiceResults},
-    out::{Listed, ServiceRow, list, say},
+    database::DatabaseArgs,
+    out::{Listed, list, say},
     store::Store,
     watch::{Keep, Watch},
 };
@@ -29,7 +29,7 @@ pub struct Listing {
 }
 
 impl Listing {
-    /// Asks every service for its rows and prints them, for as long as somebody watches.
+    /// Asks every service for its rows and prints them; repeatedly with `--watch`.
     pub async fn run<T: Listed>(
         &self,
         ask: impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
@@ -42,39 +42,34 @@ impl Listing {
         ask: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<End, Unusable> {
         // one more shows whether there are more
-        let results = self.database.query(async |store: &Store| ask(store, self.most + 1).await).await?;
-        let ServiceResults { answers, several, failed } = results;
-        // where nobody answered, nothing can be said to be empty
-        let answered = !answers.is_empty();
-        let (mut rows, mut cut) = (Vec::new(), Vec::new());
-        for ServiceRow { service, row: mut of_one } in answers {
-            if of_one.len() > self.most as usize {
-                of_one.truncate(self.most as usize);
-                cut.push(service.clone());
-            }
-            rows.extend(of_one.into_iter().map(|row| ServiceRow { service: service.clone(), row }));
+        let mut results = self.database.query(async |store: &Store| ask(store, self.most + 1).await).await?;
+        let has_answers = !results.answers.is_empty();
+        let mut cut = Vec::new();
+        for answer in results.answers.iter_mut().filter(|answer| answer.row.len() > self.most as usize) {
+            answer.row.truncate(self.most as usize);
+            cut.push(answer.service.as_str());
         }
         if !cut.is_empty() {
             let has = if cut.len() == 1 { "has" } else { "have" };
             say(&format!("malote: {} {has} more than these {}; --most N shows them", cut.join(", "), self.most));
         }
+        let mut rows = results.take_rows();
         // JSON keeps the store's order, which scripts rely on
         if !self.json {
-            rows.sort_by_key(|of| of.row.rank());
+            rows.sort_by_key(|entry| entry.row.rank());
         }
-        // rows name their service even if only one of several is available
-        if self.json || answered {
-            list(&self.database, &rows, several, failed.is_empty(), self.json)?;
+        // if no service answered, "no rows" would be false
+        if self.json || has_answers {
+            list(&self.database, &rows, results.several, results.failed.is_empty(), self.json)?;
         }
-        Ok(if failed.is_empty() { End::Fine } else { End::Unusable })
+        Ok(results.end())
     }
 
-    /// Whether it prints for programs.
     pub fn is_json(&self) -> bool {
         self.json
     }
 
-    /// Prints failures by their cause, for as long as somebody watches.
+    /// Prints failures by their cause; repeatedly with `--watch`.
     pub async fn by_cause(
         &self,
         ask: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,

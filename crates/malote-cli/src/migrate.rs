@@ -29,7 +29,6 @@ pub struct Args {
     database: DatabaseArgs,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let act = Act { actor: actor(args.actor.as_deref())?, reason: args.reason.clone() };
     let services = args.database.services().await?;

@@ -1,4 +1,4 @@
-//! What is printed, so that nothing that a message holds can disturb it.
+//! Output: tables, JSON and messages, all escaped.
 //!
 //! Keys and errors come from outside. On a terminal a control character could move the cursor, hide a
 //! line or paint a false one, so none is printed as it is, in tables and in JSON alike.
@@ -35,17 +35,17 @@ const BENEATH: usize = 240;
 pub trait Listed: Serialize {
     /// The heads of its columns.
     const HEAD: &'static [&'static str];
-    /// What is said where there is none.
+    /// Printed instead of an empty table.
     const NONE: &'static str;
-    /// Which command comes next, where there is one, between backticks.
+    /// A hint below the table, with commands between backticks.
     const NEXT: Option<&'static str> = None;
     /// One for each head.
     fn cells(&self) -> Vec<Cell>;
-    /// What explains it, a line each.
+    /// Lines beneath the row.
     fn beneath(&self) -> Vec<String> {
         Vec::new()
     }
-    /// Where it stands among the rows of all services; in the order in which they came where nothing is said.
+    /// Its place among the rows of all services; by default the store's order.
     fn rank(&self) -> Rank {
         Rank::default()
     }
@@ -70,11 +70,15 @@ impl Rank {
 /// A row, and the service that it comes from.
 #[derive(Serialize)]
 pub struct ServiceRow<T> {
-    /// The service's name.
     pub service: String,
-    /// The row.
     #[serde(flatten)]
     pub row: T,
+}
+
+impl<T> ServiceRow<T> {
+    pub fn all(service: String, rows: Vec<T>) -> impl Iterator<Item = Self> {
+        rows.into_iter().map(move |row| Self { service: service.clone(), row })
+    }
 }
 
 /// Prints rows, with the service of each where there are `several` services. Not `all` services may have answered.
@@ -88,13 +92,11 @@ pub fn list<T: Listed>(
     if as_json {
         return json(&rows);
     }
-    match rows.is_empty() {
-        true => print(&format!("{}{}\n", T::NONE, if all { "" } else { " in the other services" })),
-        false => {
-            let next = T::NEXT.map(|next| format!("\n{}\n", database.advised(next, None))).unwrap_or_default();
-            tell(&(table_of(rows, several) + &next))
-        }
+    if rows.is_empty() {
+        return print(&format!("{}{}\n", T::NONE, if all { "" } else { " in the other services" }));
     }
+    let next = T::NEXT.map(|next| format!("\n{}\n", database.advised(next, None))).unwrap_or_default();
+    tell(&(table_of(rows, several) + &next))
 }
 
 /// A table of rows, with the service of each where there are `several`.
@@ -138,11 +140,7 @@ pub fn table(head: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> String {
     for column in table.column_iter_mut() {
         column.set_padding((0, 2));
     }
-    let mut text = String::new();
-    for line in table.lines() {
-        let _ = writeln!(text, "{}", line.trim_end());
-    }
-    text
+    table.lines().map(|line| format!("{}\n", line.trim_end())).collect()
 }
 
 /// A cell of text, cut.
@@ -150,7 +148,7 @@ pub fn text(text: &str) -> Cell {
     Cell::new(short(text))
 }
 
-/// A cell of text that there need not be.
+/// A cell of text, or `-`.
 pub fn maybe(value: Option<impl AsRef<str>>) -> Cell {
     value.map_or_else(|| Cell::new("-"), |value| text(value.as_ref()))
 }
@@ -163,7 +161,7 @@ pub fn counted(count: u64) -> Cell {
     }
 }
 
-/// A number that should be nought.
+/// A count that is red unless it is zero.
 pub fn bad(count: u64) -> Cell {
     let cell = counted(count);
     if count == 0 { cell } else { cell.fg(Color::Red) }
@@ -174,7 +172,7 @@ pub fn short(text: &str) -> String {
     cut(text, CELL)
 }
 
-/// The same of what stands beneath a row.
+/// The same for a line beneath a row.
 pub fn sentence(text: &str) -> String {
     cut(text, BENEATH)
 }
@@ -186,17 +184,27 @@ fn cut(text: &str, most: usize) -> String {
     }
 }
 
+/// [`plain`] for each line of a text.
+pub fn plain_lines(text: &str) -> String {
+    text.lines().map(|line| plain(line) + "\n").collect()
+}
+
+/// The parts as one line; none if there are none.
+pub fn joined(parts: impl IntoIterator<Item = String>, separator: &str) -> Option<String> {
+    parts.into_iter().reduce(|line, part| line + separator + &part)
+}
+
 /// A time to the second, in UTC.
 pub fn time(at: DateTime<Utc>) -> String {
     at.to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
-/// How long ago it was, or how long it will be, by the clock of this machine; nought for what is past or to come.
+/// How long ago it was, by the clock of this machine; zero for the future.
 pub fn ago(at: DateTime<Utc>) -> String {
     age((SystemClock.now() - at).as_seconds_f64())
 }
 
-/// See [`ago`].
+/// How long it is until then; zero for the past.
 pub fn until(at: DateTime<Utc>) -> String {
     age((at - SystemClock.now()).as_seconds_f64())
 }
@@ -221,7 +229,7 @@ fn escaped(json: &str) -> String {
     text
 }
 
-/// What is printed and told while somebody watches: it is put on the screen at once.
+/// Collects both outputs during `--watch`, so that the screen is drawn in one go.
 static SCREEN: Mutex<Option<String>> = Mutex::new(None);
 /// Whether the reader of standard output has left, or it cannot be written for another reason.
 static IS_ALONE: AtomicBool = AtomicBool::new(false);
@@ -230,20 +238,18 @@ fn screen() -> MutexGuard<'static, Option<String>> {
     SCREEN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Does something, and returns what it would have printed and told.
+/// Runs something, and returns its output instead of printing it.
 pub async fn captured<T>(work: impl Future<Output = T>) -> (T, String) {
     *screen() = Some(String::new());
     let done = work.await;
     (done, screen().take().unwrap_or_default())
 }
 
-/// Whether nobody reads any more what is printed.
 pub fn is_alone() -> bool {
     IS_ALONE.load(Ordering::Relaxed)
 }
 
-/// Prints to standard output. A reader that has left has seen enough; anything else that keeps the output from being
-/// written counts.
+/// Prints to standard output. A broken pipe is no error.
 pub fn print(text: &str) -> Result<(), Unusable> {
     if let Some(screen) = &mut *screen() {
         screen.push_str(text);
@@ -298,10 +304,9 @@ pub fn put(text: &str) -> io::Result<()> {
     written
 }
 
-/// Tells people something, on standard error; nobody need listen. Passwords of URLs are taken out, wherever the text
-/// comes from.
+/// Writes to standard error, with passwords redacted. Failures are ignored.
 pub fn say(text: &str) {
-    let lines: String = redacted(text).lines().map(|line| plain(line) + "\n").collect();
+    let lines = plain_lines(&redacted(text));
     match &mut *screen() {
         Some(screen) => *screen += &lines,
         None => drop(io::stderr().write_all(fitted(&lines, &io::stderr()).as_bytes())),

@@ -17,7 +17,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = self.chosen.filter()?;
         let ask = async |store: &Store, most| {

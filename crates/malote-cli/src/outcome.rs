@@ -1,4 +1,4 @@
-//! `--wait`: what came of messages that are tried again. Not that this was accepted, but whether it has helped.
+//! `--wait`: whether messages that are tried again are handled, or fail again.
 
 use crate::{
     End, Unusable,
@@ -8,7 +8,7 @@ use crate::{
 };
 use futures::future::try_join_all;
 use malote::{
-    StoreError, chain,
+    StoreError,
     inspect::{Filter, Inspect, Refused, Rows, Status},
 };
 use malote_console::acts::{Outcome, State, Watched};
@@ -33,13 +33,13 @@ pub struct Wait {
 }
 
 impl Wait {
-    /// Takes note of how those messages stand that an act is meant for; nothing where nobody waits.
+    /// Records the state of the messages before the act; none without `--wait`.
     pub async fn begin(self, rows: Rows, targets: &[Target]) -> Result<Option<Awaited<'_>>, Unusable> {
         let Some(seconds) = self.wait else { return Ok(None) };
         let mut each = Vec::new();
         for target in targets {
-            let watched = watched(target.service.store.inspect(), rows, &target.filter).await;
-            each.push((target, watched.map_err(|error| Unusable::new(&target.service.name, chain(&error)))?));
+            let watched = watched(target.inspect(), rows, &target.filter).await;
+            each.push((target, watched.map_err(|error| target.service.failure(&error))?));
         }
         Ok(Some(Awaited { most: Duration::from_secs(seconds), each }))
     }
@@ -59,7 +59,7 @@ pub struct Awaited<'t> {
 }
 
 impl Awaited<'_> {
-    /// Waits until all have come to something, or the time is up. What was `refused` will not. The worst comes first.
+    /// Waits until all but the `refused` have an outcome, or the time is up. The worst comes first.
     pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, Unusable> {
         let mut all = 0;
         for (Target { service, .. }, watched) in &mut self.each {
@@ -72,8 +72,8 @@ impl Awaited<'_> {
         let end = Instant::now() + self.most;
         let settled = self.each.into_iter().map(async |(Target { service, .. }, mut watched)| {
             let settled = watched.settle(service.store.inspect(), end).await;
-            settled.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
-            Ok(watched.into_outcomes().into_iter().map(|row| ServiceRow { service: service.name.clone(), row }))
+            settled.map_err(|error| service.failure(&error))?;
+            Ok(ServiceRow::all(service.name.clone(), watched.into_outcomes()))
         });
         let mut outcomes: Vec<_> = try_join_all(settled).await?.into_iter().flatten().collect();
         outcomes.sort_by_key(|of| of.row.state);
@@ -118,7 +118,7 @@ pub fn text(outcomes: &[ServiceRow<Outcome>], several: bool) -> String {
     format!("{}{}\n", table_of(&outcomes[..outcomes.len().min(SHOWN)], several), counts.collect::<Vec<_>>().join(", "))
 }
 
-/// How a command ends that has waited, and saw this at the worst; nothing where the act has helped.
+/// The exit code for the worst outcome; none if all were handled.
 pub fn end(worst: State) -> Option<End> {
     match worst {
         State::GivenUp | State::Failed => Some(End::Again),

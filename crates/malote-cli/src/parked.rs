@@ -31,7 +31,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let filter = self.failing.of_parked(self.chosen.filter()?)?;
         // the store orders them by key, so finding the oldest takes all of them

@@ -16,7 +16,7 @@ use std::time::Duration;
 const STEP: u32 = 1_000;
 /// After each, so that the service gets its turn.
 const PAUSE: Duration = Duration::from_millis(20);
-/// The shortest time for which what tells a repeat from a first is kept unasked: a topic's usual week, another
+/// The least age of rows that detect duplicates, without `--although-short`: a topic's usual week, another
 /// until a segment of it is closed, and a day for the rounding to days.
 const SHORTEST: Duration = Duration::from_secs(15 * 86_400);
 
@@ -58,7 +58,6 @@ enum RowKind {
     Flows,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let what = match args.what {
         RowKind::Inbox => Prune::Inbox(args.older_than),
@@ -77,9 +76,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
                    message of this service can come back after so long";
         return Err(Unusable::new("--older-than", why));
     }
-    let targets = args.database.open().await?;
-    let targets = targets.into_iter().map(|service| Target { service, filter: Filter::default() }).collect();
-    let scope = ActionScope { database: &args.database, targets, missing: Vec::new(), is_named: false };
+    let scope = ActionScope::all_services(&args.database, &args.action, &[], Filter::default(), false).await?;
     let words = ActWords { verb: "prune", done: "removed", what: "row", list: "status", wait: None };
     let rows = format!("{} older than {}", what.name(), age(args.older_than.as_secs_f64()));
     let act = async |target: &Target, act: &Act, dry: bool| {

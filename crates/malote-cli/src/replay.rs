@@ -38,7 +38,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         all_or_some(self.all, !self.chosen.is_empty())?;
         let how = |dry| malote::inspect::Replay {
@@ -52,9 +51,7 @@ impl Args {
         let filter = self.chosen.filter()?;
         let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Outbox], filter, !self.all).await?;
         let words = ActWords { verb: "replay", done: "sent again", what: "row", list: "outbox", wait: None };
-        let act = async |target: &Target, act: &Act, dry| {
-            target.service.store.inspect().replay(act, &target.filter, how(dry)).await
-        };
+        let act = async |target: &Target, act: &Act, dry| target.inspect().replay(act, &target.filter, how(dry)).await;
         self.action.carry_out(words, &scope, act).await
     }
 }

@@ -28,7 +28,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         all_or_some(self.all, !(self.chosen.is_empty() && self.failing.is_empty()))?;
         let filter = self.failing.of_parked(self.chosen.filter()?)?;
@@ -40,9 +39,7 @@ impl Args {
             list: "parked",
             wait: Some((self.wait, Rows::Parked)),
         };
-        let act = async |target: &Target, act: &Act, dry| {
-            target.service.store.inspect().retry_now(act, &target.filter, dry).await
-        };
+        let act = async |target: &Target, act: &Act, dry| target.inspect().retry_now(act, &target.filter, dry).await;
         self.action.carry_out(words, &scope, act).await
     }
 }

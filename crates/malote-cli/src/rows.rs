@@ -1,6 +1,6 @@
 //! How each kind of row is shown to people. Scripts get all of it.
 
-use crate::out::{Cell, Color, Listed, Rank, age, ago, count, maybe, plain, text, time, until};
+use crate::out::{Cell, Color, Listed, Rank, age, ago, count, joined, maybe, plain, text, time, until};
 use chrono::{DateTime, Utc};
 use malote::inspect::{
     AuditRow, DeadRow, Finding, Grade, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, TableRelay,
@@ -48,9 +48,8 @@ impl Listed for OutboxEntry {
 pub struct ParkedEntry {
     #[serde(flatten)]
     pub row: ParkedRow,
-    /// When it failed first.
+    /// When it failed first, and why.
     pub first_at: Option<DateTime<Utc>>,
-    /// Why.
     pub first_error: Option<String>,
     /// How many attempts there are at most; none where no process has said so.
     pub most_attempts: Option<u32>,
@@ -95,12 +94,8 @@ impl Listed for ParkedEntry {
         if self.behind > 0 {
             facts.push(format!("{} behind it", count(self.behind, "message")));
         }
-        reasons(self.row.error.as_deref(), self.first_error.as_deref()).chain(joined(&facts)).collect()
+        reasons(self.row.error.as_deref(), self.first_error.as_deref()).chain(joined(facts, ", ")).collect()
     }
-}
-
-fn joined(facts: &[String]) -> Option<String> {
-    (!facts.is_empty()).then(|| facts.join(", "))
 }
 
 /// The last reason, and the first where that was another one.
@@ -145,7 +140,7 @@ impl Listed for DeadRow {
             facts.push(format!("{} newer handled since", self.newer));
         }
         let first = first_failure(&self.history).map(|(_, why)| why);
-        reasons(Some(&self.reason), first).chain(joined(&facts)).collect()
+        reasons(Some(&self.reason), first).chain(joined(facts, ", ")).collect()
     }
 }
 
@@ -201,7 +196,7 @@ impl RelayWithLeader {
         Self { leads, is_table: true, ..Self::new(row, Some(process)) }
     }
 
-    /// Whoever leads by the name that people know; by its number in the lease where it has said none.
+    /// The leader's host and pid, or else its id in the lease.
     fn process(&self) -> Option<String> {
         match (&self.host, self.pid) {
             (Some(host), Some(pid)) => Some(format!("{host} pid {pid}")),

@@ -10,7 +10,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         self.listing.run(async |store: &Store, most| store.inspect().scheduled(most).await).await
     }

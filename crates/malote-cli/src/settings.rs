@@ -1,4 +1,4 @@
-//! `malote.toml`: what a repository tells the command, so that nobody has to type it.
+//! `malote.toml`: a repository's defaults for the command.
 //!
 //! ```toml
 //! flows = ["flow.json"]
@@ -24,34 +24,26 @@ use std::{
 /// The file's name.
 pub const FILE: &str = "malote.toml";
 
-/// What stands in the file.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
 struct SettingsFile {
-    /// Flow documents, by paths from the file's own folder.
-    #[serde(default)]
+    /// Flow documents, relative to the file's folder.
     flows: Vec<PathBuf>,
     /// Whether `malote map` checks them as with `--strict`.
-    #[serde(default)]
     strict: bool,
-    /// Services by name.
-    #[serde(default)]
     services: BTreeMap<String, Service>,
-    /// What `malote relay run` is told.
-    #[serde(default)]
     relay: relay::Process,
 }
 
-/// Where a service has its database.
-#[derive(Clone, Debug, Deserialize)]
+/// A section `[services.NAME]`.
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Service {
+struct Service {
     /// As for `--store`; `${NAME}` stands for an environment variable.
-    pub store: String,
+    store: String,
     /// The schema of malote's tables on PostgreSQL.
-    pub schema: Option<String>,
-    /// What its relay is told.
-    pub relay: Option<relay::Settings>,
+    schema: Option<String>,
+    relay: Option<relay::Settings>,
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
@@ -113,13 +105,13 @@ pub fn is_strict() -> Result<bool, Unusable> {
 
 /// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names
 /// none. A `schema` that is given here counts for all.
-pub fn services(schema: Option<&str>) -> Result<Vec<(String, Service, Url)>, Unusable> {
+pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, Unusable> {
     let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
     let services = written.services.into_iter().map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
         let url = url(folder, &service, schema).map_err(|why| Unusable::new(what, why))?;
-        Ok((name, service, url))
+        Ok((name, url))
     });
     services.collect()
 }
@@ -132,18 +124,18 @@ fn url(folder: &Path, service: &Service, schema: Option<&str>) -> Result<Url, St
     Ok(read(&text)?.within(folder).or(coded.as_deref().map(read).transpose()?))
 }
 
-/// What the nearest `malote.toml` tells the process of a relay, as it stands there.
+/// The section `[relay]` of the nearest `malote.toml`, with its variables not filled in.
 pub fn relay() -> Result<relay::Process, Unusable> {
     Ok(nearest()?.map(|(_, written)| written.relay).unwrap_or_default())
 }
 
-/// What it tells the relay of each service.
+/// Its sections `[services.NAME.relay]`.
 pub fn relays() -> Result<BTreeMap<String, relay::Settings>, Unusable> {
     let services = nearest()?.map(|(_, written)| written.services).unwrap_or_default();
     Ok(services.into_iter().filter_map(|(name, service)| Some((name, service.relay?))).collect())
 }
 
-/// The transport that it names, with its variables.
+/// Fills in the variables of its transport.
 pub fn transport(written: &str) -> Result<String, Unusable> {
     let filled = filled(written, &|name| env::var(name).ok());
     Ok(filled.map_err(|why| Unusable::new(format!("{FILE}: relay.transport"), why))?.text)

@@ -1,6 +1,6 @@
-//! Keys and ids of which only the beginning was typed.
+//! Expands the prefixes of keys and ids.
 //!
-//! What begins so has to be one only. An act that nobody looks at before it is done takes them as they are typed:
+//! A prefix has to be unique. An act that nobody reviews (`--yes`) takes it literally:
 //! `customer-1` may well be whole, and gone, while `customer-17` is there.
 
 use crate::{
@@ -21,12 +21,12 @@ const NAMED: u32 = 5;
 /// Ends a text that was cut where it was printed.
 const CUT: char = '…';
 
-/// The rows of one store, for somebody who looks.
+/// Expands them in one store, for a listing.
 pub async fn of_one(store: &Store, rows: Rows, filter: &Filter) -> Result<Filter, StoreError> {
     whole(&[store], &[rows], filter.clone()).await
 }
 
-/// The same rows of all services, for an act.
+/// Expands them over all services, for an act.
 pub async fn of_all(
     services: &[Service],
     rows: &[Rows],

@@ -10,7 +10,7 @@ use crate::{
 use malote::{Clock as _, SystemClock, store_url::bare};
 use malote_console::{
     facts::{Asked, gather, read_payloads, read_reasons},
-    story::{self, Grade, Moment, Pending, Standing, Story},
+    story::{self, Deadline, Grade, Moment, Pending, Standing, Story},
 };
 
 /// Show what happened to an order or a payment over all services, what it waits for, and what you may do
@@ -36,7 +36,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let (index, flow) = (self.index.find()?, sources::flow()?);
         let services = Services::of(&self.database).await?;
@@ -85,21 +84,12 @@ fn told(story: &Story) -> String {
         _ => told += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
     }
     let expected = story.expected.iter().map(|expected| expected.says());
-    told += &section(
-        "Still to come",
-        expected.chain(story.deadlines.iter().map(|deadline| {
-            format!(
-                "{} is sent to {} at {}, unless it is cancelled",
-                deadline.event,
-                deadline.service,
-                time(deadline.at)
-            )
-        })),
-    );
-    told += &section(
-        "What you may do",
-        story.acts.iter().flat_map(|act| [format!("# {}", act.meaning), act.command.clone()]),
-    );
+    let deadlines = story.deadlines.iter().map(|Deadline { at, service, event }| {
+        format!("{event} is sent to {service} at {}, unless it is cancelled", time(*at))
+    });
+    told += &section("Still to come", expected.chain(deadlines));
+    let acts = story.acts.iter().flat_map(|act| [format!("# {}", act.meaning), act.command.clone()]);
+    told += &section("What you may do", acts);
     told + &section("Not known", story.notes.iter().cloned())
 }
 
@@ -134,8 +124,7 @@ fn moments(moments: &[Moment]) -> String {
         let about =
             moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));
         let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, maybe(Some(&about))];
-        let beneath: Vec<_> = moment.detail.iter().chain(&moment.payload).map(String::as_str).collect();
-        (cells, (!beneath.is_empty()).then(|| beneath.join(": ")))
+        (cells, out::joined(moment.detail.iter().chain(&moment.payload).cloned(), ": "))
     });
     out::explained(&["at", "service", "what", "about"], rows)
 }

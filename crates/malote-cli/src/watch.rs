@@ -1,4 +1,4 @@
-//! `--watch`: a look that is taken again and again.
+//! `--watch`: runs a command repeatedly, and redraws the screen.
 
 use crate::{
     End, Unusable,
@@ -15,9 +15,9 @@ use std::{
 use terminal_size::{Height, Width, terminal_size};
 use tokio::time::{sleep, timeout};
 
-/// How long a look may still take after Ctrl-C, so that files are left as they were found.
+/// How long a refresh may still take after Ctrl-C, so that files are left as they were found.
 const ENDING: Duration = Duration::from_secs(1);
-/// For how many looks a change stays marked.
+/// For how many refreshes a change stays marked.
 const MARKED: u32 = 3;
 
 /// How often to look.
@@ -44,8 +44,7 @@ pub enum Keep {
 }
 
 impl Watch {
-    /// Looks once; or until somebody ends it, which is a success whatever was seen. What cannot be looked at from the
-    /// beginning ends it, too.
+    /// Runs it once, or with `--watch` until Ctrl-C, which is a success. An error before the first screen ends it, too.
     pub async fn run(self, keep: Keep, look: impl AsyncFn() -> Result<End, Unusable>) -> Result<End, Unusable> {
         let Some(every) = self.watch else { return look().await };
         let mut screen: Option<Screen> = None;
@@ -78,12 +77,12 @@ impl Watch {
     }
 }
 
-/// Elsewhere it is printed as ever.
+/// Without a terminal the output is printed directly.
 async fn captured_on_a_terminal(look: &impl AsyncFn() -> Result<End, Unusable>) -> (Result<End, Unusable>, String) {
     if io::stdout().is_terminal() { captured(look()).await } else { (look().await, String::new()) }
 }
 
-/// A terminal's second screen, so that the first one stays as it was.
+/// The terminal's alternate screen.
 #[derive(Default)]
 struct Screen {
     changes: Changes,
@@ -94,7 +93,7 @@ struct Screen {
 #[derive(Default)]
 struct Changes {
     looks: u32,
-    /// In which look a line was seen first.
+    /// In which refresh a line was seen first.
     first: HashMap<String, u32>,
 }
 

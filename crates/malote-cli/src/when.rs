@@ -36,7 +36,6 @@ pub fn seconds(text: &str) -> Result<u64, String> {
 /// A time that somebody typed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
-    /// When it is.
     pub at: DateTime<Utc>,
     /// Whether UTC was assumed.
     pub is_assumed: bool,

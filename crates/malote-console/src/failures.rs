@@ -23,20 +23,13 @@ pub struct Failure<'l> {
     stands: Stands,
     service: &'l str,
     by: Option<&'l str>,
-    what: What<'l>,
+    /// A type, a saga's definition, or else a topic.
+    what: &'l str,
+    has_type: bool,
     class: Option<&'l str>,
     reason: &'l str,
     since: DateTime<Utc>,
     name: String,
-}
-
-/// What it is.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum What<'l> {
-    /// A type, or a saga's definition.
-    Type(&'l str),
-    /// The topic of something of which nobody knows the type.
-    Of(&'l str),
 }
 
 /// Failures of one cause.
@@ -87,10 +80,8 @@ impl Group {
             stands: failure.stands,
             service: failure.service.into(),
             by: failure.by.map(Into::into),
-            what: match failure.what {
-                What::Type(name) | What::Of(name) => name.into(),
-            },
-            has_type: matches!(failure.what, What::Type(_)),
+            what: failure.what.into(),
+            has_type: failure.has_type,
             class: failure.class.map(Into::into),
             reason: failure.reason.into(),
             cause_name: cause_id(&cause).to_string()[..CAUSE_DIGITS].to_owned(),
@@ -145,23 +136,16 @@ impl Group {
         let option = if self.has_type { "--type" } else { "--topic" };
         let by = self.by.as_deref().map(|by| format!(" --by {}", quoted(&who(by)))).unwrap_or_default();
         let these = format!("{option} {}{class}{by}", quoted(&self.what));
-        match self.stands {
+        let (arguments, meaning) = match self.stands {
             Stands::GivenUp => {
-                let redrive = format!("dead redrive {these} --cause {}", self.cause_name);
-                vec![
-                    act(&redrive, " --dry-run", "see what would happen"),
-                    act(&redrive, " --reason TEXT", "try them again, once the cause is fixed"),
-                ]
+                (format!("dead redrive {these} --cause {}", self.cause_name), "try them again, once the cause is fixed")
             }
-            Stands::Stuck => vec![act("saga list --stuck", "", "see all of them; each page says what may be done")],
-            Stands::Retried => {
-                let retry = format!("retry {these}");
-                vec![
-                    act(&retry, " --dry-run", "see what would happen"),
-                    act(&retry, " --reason TEXT", "try them now, once the cause is fixed"),
-                ]
+            Stands::Retried => (format!("retry {these}"), "try them now, once the cause is fixed"),
+            Stands::Stuck => {
+                return vec![act("saga list --stuck", "", "see all of them; each page says what may be done")];
             }
-        }
+        };
+        vec![act(&arguments, " --dry-run", "see what would happen"), act(&arguments, " --reason TEXT", meaning)]
     }
 }
 
@@ -178,8 +162,9 @@ pub fn groups<'l>(failures: impl IntoIterator<Item = Failure<'l>>) -> Vec<Group>
     let mut groups = HashMap::new();
     for failure in failures {
         let cause = cause(failure.reason);
-        let of = (failure.stands, failure.service, failure.by, failure.what, failure.class, cause.clone());
-        groups.entry(of).or_insert_with(|| Group::new(&failure, cause)).add(failure);
+        let Failure { stands, service, by, what, has_type, class, .. } = failure;
+        let key = (stands, service, by, what, has_type, class, cause.clone());
+        groups.entry(key).or_insert_with(|| Group::new(&failure, cause)).add(failure);
     }
     let mut groups: Vec<_> = groups.into_values().collect();
     groups.sort_by(|a, b| {
@@ -195,7 +180,8 @@ pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = F
         stands: Stands::GivenUp,
         service,
         by: Some(&row.by),
-        what: row.kind.as_deref().map_or(What::Of(&row.topic), What::Type),
+        what: row.kind.as_ref().unwrap_or(&row.topic),
+        has_type: row.kind.is_some(),
         class: Some(&row.class),
         reason: &row.reason,
         since: row.last_at,
@@ -209,7 +195,8 @@ pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item
         stands: Stands::Retried,
         service,
         by: Some(&row.consumer),
-        what: row.kind.as_deref().map_or(What::Of(&row.lane.topic), What::Type),
+        what: row.kind.as_ref().unwrap_or(&row.lane.topic),
+        has_type: row.kind.is_some(),
         class: row.class.as_deref(),
         reason: row.error.as_deref().unwrap_or_default(),
         since: row.parked_at,
@@ -223,7 +210,8 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
         stands: Stands::Stuck,
         service,
         by: None,
-        what: What::Type(&row.definition),
+        what: &row.definition,
+        has_type: true,
         class: None,
         reason: row.reason.as_deref().unwrap_or_default(),
         since: row.changed_at,
@@ -267,7 +255,8 @@ mod tests {
             stands,
             service: "ledger",
             by: Some("ledger"),
-            what: What::Type("moved.v1"),
+            what: "moved.v1",
+            has_type: true,
             class: Some(class),
             reason,
             since: DateTime::UNIX_EPOCH + chrono::TimeDelta::seconds(n),

@@ -10,7 +10,7 @@
 mod advice;
 
 use crate::{
-    Unusable, completions, demo, map,
+    End, Unusable, completions, demo, map,
     out::{ServiceRow, say},
     settings,
     store::{Store, Url},
@@ -49,20 +49,37 @@ pub struct DatabaseArgs {
 
 /// A service whose database is open.
 pub struct Service {
-    /// Its name.
     pub name: String,
-    /// Its database.
     pub store: Store,
 }
 
-/// What several services answered.
+impl Service {
+    pub fn failure(&self, error: &StoreError) -> Unusable {
+        Unusable::new(&self.name, chain(error))
+    }
+}
+
+/// The results of one query on all selected services.
 pub struct ServiceResults<T> {
-    /// Each answer with its service.
     pub answers: Vec<ServiceRow<T>>,
     /// Whether more than one service was asked.
     pub several: bool,
-    /// The services that gave none, and why.
+    /// The services that gave no answer, and why.
     pub failed: Vec<ServiceRow<String>>,
+}
+
+impl<T> ServiceResults<T> {
+    /// The exit code of a command that only prints them.
+    pub fn end(&self) -> End {
+        if self.failed.is_empty() { End::Fine } else { End::Unusable }
+    }
+}
+
+impl<T> ServiceResults<Vec<T>> {
+    /// Takes the rows of all services.
+    pub fn take_rows(&mut self) -> Vec<ServiceRow<T>> {
+        self.answers.drain(..).flat_map(|ServiceRow { service, row }| ServiceRow::all(service, row)).collect()
+    }
 }
 
 impl DatabaseArgs {
@@ -127,22 +144,19 @@ impl DatabaseArgs {
     pub async fn services(&self) -> Result<Vec<(String, Url)>, Unusable> {
         let mut found = self.all_services().await?;
         let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
-        let names: Vec<_> = found.iter().map(|(name, _)| name.clone()).collect();
+        let names = found.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
         found.retain(|(found, _)| found == name);
-        match found.is_empty() {
-            true if self.store.is_some() => Err(Unusable::new(
-                "--service",
-                format!(
-                    "--store (or MALOTE_STORE) names one database, that of {:?}, not of {name:?}: leave --service out, or \
-                     write {NAME} where the name stands in the URL",
-                    names.join(", ")
-                ),
-            )),
-            true => {
-                Err(Unusable::new("--service", format!("there is no service {name:?} here, only {}", names.join(", "))))
-            }
-            false => Ok(found),
+        if !found.is_empty() {
+            return Ok(found);
         }
+        let why = match self.store {
+            Some(_) => format!(
+                "--store (or MALOTE_STORE) names one database, that of {names:?}, not of {name:?}: leave --service out, or \
+                 write {NAME} where the name stands in the URL"
+            ),
+            None => format!("there is no service {name:?} here, only {names}"),
+        };
+        Err(Unusable::new("--service", why))
     }
 
     async fn all_services(&self) -> Result<Vec<(String, Url)>, Unusable> {
@@ -153,10 +167,7 @@ impl DatabaseArgs {
             return demo::services(&folder).await;
         }
         let services = settings::services(self.schema.as_deref())?;
-        match services.is_empty() {
-            true => demo::services(&demo::usual()).await,
-            false => Ok(services.into_iter().map(|(name, _, url)| (name, url)).collect()),
-        }
+        if services.is_empty() { demo::services(&demo::usual()).await } else { Ok(services) }
     }
 
     /// The services of `--store`.

@@ -5,16 +5,13 @@
 
 use malote::topology::{Contract, Map, ServiceFlow};
 use serde_json::{Value, json};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt::Write as _,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 type Object = serde_json::Map<String, Value>;
 /// By topic, the types of the messages on it.
 type Topics<'m> = BTreeMap<&'m str, BTreeSet<&'m str>>;
 
-/// The document of these services. What is said of their events is taken from themselves, before others.
+/// The document of these services. Their own contracts win over those of other services.
 pub fn document(map: &Map, services: &[&ServiceFlow]) -> String {
     let everybody = || map.flow.services.iter();
     let own = topics(services.iter().flat_map(|service| sent(service).chain(received(service))));
@@ -85,7 +82,7 @@ fn operations(service: &ServiceFlow, action: &str, topics: Topics<'_>) -> impl I
     })
 }
 
-/// A message, by what is said of it; who counts most comes first.
+/// A message from its contracts; the first one that has a value wins.
 fn message(event: &str, said: &[Contract], schemas: &mut Object) -> Value {
     let mut key = json!({ "type": "string" });
     if let Some(name) = said.iter().find_map(|contract| contract.key.as_ref()) {
@@ -170,13 +167,8 @@ fn reference(path: &[&str]) -> Value {
 
 /// A name as a key that AsyncAPI takes, and that needs no escape in a reference.
 fn id(name: &str) -> String {
-    name.chars().fold(String::new(), |mut id, c| {
-        match c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_') {
-            true => id.push(c),
-            false => write!(id, "_{:x}_", u32::from(c)).expect("a String takes all"),
-        }
-        id
-    })
+    let is_safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
+    name.chars().map(|c| if is_safe(c) { c.to_string() } else { format!("_{:x}_", u32::from(c)) }).collect()
 }
 
 #[cfg(test)]

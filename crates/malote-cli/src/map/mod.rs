@@ -7,7 +7,7 @@ mod asyncapi;
 
 use crate::{
     End, Unusable, demo, files,
-    out::{plain, print, say},
+    out::{plain_lines, print, say},
     settings,
 };
 use clap::ValueEnum;
@@ -58,7 +58,6 @@ enum Form {
     Asyncapi,
 }
 
-/// Runs the command.
 pub fn run(args: &Args) -> Result<End, Unusable> {
     let files = if args.files.is_empty() { found()? } else { args.files.clone() };
     let map = together(&files)?;
@@ -177,8 +176,4 @@ fn drawn_saga(flow: &Flow, wanted: &str, form: Form) -> Result<String, Unusable>
         Form::Dot => return Err(Unusable::new("--format", "a saga is drawn as mermaid, not as dot")),
         Form::Asyncapi => return Err(Unusable::new("--format", "AsyncAPI describes services, not sagas")),
     })
-}
-
-fn plain_lines(text: &str) -> String {
-    text.lines().map(|line| plain(line) + "\n").collect()
 }

@@ -11,7 +11,6 @@ pub struct ListArgs {
 }
 
 impl ListArgs {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let ask = async |store: &Store, _| {
             let relays = store.inspect().relays().await?;

@@ -53,7 +53,6 @@ impl Args {
         matches!(self.command, Some(Command::Run(_)))
     }
 
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         match &self.command {
             None => self.list.run().await,

@@ -20,7 +20,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let written = settings::relay()?.http;
         let address = self.http.clone().filter(|http| !http.is_empty()).or(written).unwrap_or_else(|| HTTP.into());

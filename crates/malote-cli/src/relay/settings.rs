@@ -1,4 +1,4 @@
-//! What a relay is told: by options, by the environment, by `malote.toml`.
+//! A relay's settings, from options, the environment and `malote.toml`.
 //!
 //! ```toml
 //! [relay]
@@ -15,9 +15,9 @@
 use crate::when;
 use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de::Error};
-use std::{collections::BTreeMap, fmt, time::Duration};
+use std::{collections::BTreeMap, time::Duration};
 
-/// What a relay's process is told, in `[relay]`.
+/// The settings of a relay's process, in `[relay]`. Not `Debug`: the transport may hold a password.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Process {
@@ -112,7 +112,7 @@ fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D
 }
 
 impl Settings {
-    /// Options count before what is written down.
+    /// Merges options with the settings file; options win.
     pub fn over(self, written: Self) -> Self {
         // the last one of a kind counts
         let columns = written.columns.into_iter().chain(self.columns).collect();
@@ -127,13 +127,6 @@ impl Settings {
             batch: self.batch.or(written.batch),
             keep: self.keep.or(written.keep),
         }
-    }
-}
-
-/// Names no transport: it may hold a password.
-impl fmt::Debug for Process {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Process").field("http", &self.http).finish_non_exhaustive()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Acts on a saga: written down, and dealt with by a process that has its definition.
+//! Acts on a saga: recorded in the store, and carried out by a process that has its definition.
 
 use super::find::{FoundSaga, IdPrefix};
 use crate::{
@@ -13,12 +13,15 @@ use malote::{
     StoreError,
     saga::{ActionOutcome, SagaAction, Status},
 };
-use malote_console::acts::{State, is_possible};
+use malote_console::{
+    acts::{State, is_possible},
+    story::saga_reason,
+};
 use serde::Serialize;
 use std::{path::Path, time::Duration};
 use tokio::time::{Instant, sleep};
+use uuid::Uuid;
 
-/// Between two looks whether somebody has dealt with it.
 const LOOK: Duration = Duration::from_millis(100);
 
 /// Asking for an act.
@@ -36,28 +39,20 @@ pub struct SagaActionArgs {
     database: DatabaseArgs,
 }
 
-/// An act, as scripts read it.
+/// The result of an act, and its JSON.
 #[derive(Serialize)]
 struct Outcome<'a> {
     service: &'a str,
-    saga: String,
+    saga: Uuid,
     act: &'static str,
     step: Option<&'a str>,
     dry_run: bool,
-    #[serde(flatten)]
-    result: ActionResult,
-}
-
-/// The result of an action on a saga.
-#[derive(Default, Serialize)]
-struct ActionResult {
-    /// The act's number in the store; none where nothing was asked.
+    /// The act's number in the store; none in a dry run.
     number: Option<i64>,
-    /// `done`, `denied`, or `open` as long as no process has dealt with it.
+    /// `done`, `denied`, or `open` as long as no process has carried it out.
     outcome: &'static str,
-    /// How the saga stands, or why it was denied.
+    /// The saga's status, or why the act was denied.
     says: String,
-    /// Where it was followed: how it stands at last, and why.
     #[serde(flatten)]
     followed: Option<FollowedStatus>,
 }
@@ -99,7 +94,6 @@ pub fn answer(text: &str) -> Result<String, Unusable> {
 }
 
 impl SagaActionArgs {
-    /// Runs the command.
     pub async fn run(&self, id: &IdPrefix, deed: SagaAction) -> Result<End, Unusable> {
         let Some(found) = id.find(&self.database).await? else {
             out::say(&format!("malote: {}", id.missing(&self.database)));
@@ -112,19 +106,22 @@ impl SagaActionArgs {
 
     async fn carry_out(&self, found: &FoundSaga, deed: &SagaAction) -> Result<End, Unusable> {
         let FoundSaga { service, saga, .. } = found;
-        let what = format!("{} {}", deed.as_str(), target(found, deed));
+        let step = deed.step().map(|step| format!(", step {step}")).unwrap_or_default();
+        let what = format!("{} saga {}{step}", deed.as_str(), saga.id);
+        let report = |text: String, number, outcome, says, followed| {
+            if !self.action.is_json() {
+                return out::print(&format!("{}: {}\n", plain(&what), plain(&text)));
+            }
+            let (service, act, step, dry_run) = (&service.name, deed.as_str(), deed.step(), self.action.is_dry());
+            out::json(&Outcome { service, saga: saga.id, act, step, dry_run, number, outcome, says, followed })
+        };
         if self.action.is_dry() {
-            let (may, says) = foreseen(found, deed);
+            let (is_allowed, says) = foreseen(found, deed);
             let says = self.database.advised(&says, None);
-            let outcome = if may { "would be asked" } else { "would be denied" };
-            let text = format!("{outcome}: {says}");
-            self.print(
-                found,
-                deed,
-                &text,
-                ActionResult { outcome: if may { "open" } else { "denied" }, says, ..ActionResult::default() },
-            )?;
-            return Ok(if may { End::Fine } else { End::Refused });
+            let (would_be, outcome, end) =
+                if is_allowed { ("asked", "open", End::Fine) } else { ("denied", "denied", End::Refused) };
+            report(format!("would be {would_be}: {says}"), None, outcome, says, None)?;
+            return Ok(end);
         }
         let act = self.action.act()?;
         let stands = format!("{} version {} is {}", saga.definition, saga.version, saga.status.as_str());
@@ -137,19 +134,12 @@ impl SagaActionArgs {
             Some(ActionOutcome { denied: false, says }) => {
                 let followed = self.followed(found).await.map_err(failed)?;
                 let then = followed.as_ref().map(|followed| format!(", then {}", followed.text())).unwrap_or_default();
-                let (text, end) =
-                    (format!("done: it is {says}{then}"), followed.as_ref().map_or(End::Fine, FollowedStatus::end));
-                self.print(found, deed, &text, ActionResult { number: Some(number), outcome: "done", says, followed })?;
+                let end = followed.as_ref().map_or(End::Fine, FollowedStatus::end);
+                report(format!("done: it is {says}{then}"), Some(number), "done", says, followed)?;
                 Ok(end)
             }
             Some(ActionOutcome { denied: true, says }) => {
-                let text = format!("denied: {says}");
-                self.print(
-                    found,
-                    deed,
-                    &text,
-                    ActionResult { number: Some(number), outcome: "denied", says, followed: None },
-                )?;
+                report(format!("denied: {says}"), Some(number), "denied", says, None)?;
                 Ok(End::Refused)
             }
             None => {
@@ -159,14 +149,13 @@ impl SagaActionArgs {
                     self.wait, saga.definition, saga.version
                 );
                 let says = self.database.advised(&says, None);
-                let result = ActionResult { number: Some(number), outcome: "open", says: says.clone(), followed: None };
-                self.print(found, deed, &says, result)?;
+                report(says.clone(), Some(number), "open", says, None)?;
                 Ok(End::Open)
             }
         }
     }
 
-    /// Waits for whoever deals with it, for a bounded time.
+    /// Waits until a process has carried the act out, for `--wait` at most.
     async fn outcome(&self, found: &FoundSaga, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
         let end = Instant::now() + Duration::from_secs(self.wait);
         loop {
@@ -178,47 +167,22 @@ impl SagaActionArgs {
         }
     }
 
-    /// Follows the saga where somebody wants to know what comes of the act.
-    async fn followed(
-        &self,
-        FoundSaga { service, saga, .. }: &FoundSaga,
-    ) -> Result<Option<FollowedStatus>, StoreError> {
+    /// With `--follow`, waits until the saga has ended or is stuck.
+    async fn followed(&self, found: &FoundSaga) -> Result<Option<FollowedStatus>, StoreError> {
         let Some(seconds) = self.follow else { return Ok(None) };
         out::say("malote: it is carried out; following the saga");
         let end = Instant::now() + Duration::from_secs(seconds);
         loop {
-            let Some(now) = service.store.inspect().saga(saga.id).await? else { return Ok(None) };
+            let Some(now) = found.service.store.inspect().saga(found.saga.id).await? else { return Ok(None) };
             if State::from(now.status) != State::Waiting || Instant::now() >= end {
-                return Ok(Some(FollowedStatus {
-                    status: now.status,
-                    reason: malote_console::story::saga_reason(&now),
-                }));
+                return Ok(Some(FollowedStatus { status: now.status, reason: saga_reason(&now) }));
             }
             sleep(LOOK).await;
         }
     }
-
-    fn print(&self, found: &FoundSaga, deed: &SagaAction, text: &str, result: ActionResult) -> Result<(), Unusable> {
-        if !self.action.is_json() {
-            return out::print(&format!("{} {}: {}\n", deed.as_str(), plain(&target(found, deed)), plain(text)));
-        }
-        out::json(&Outcome {
-            service: &found.service.name,
-            saga: found.saga.id.to_string(),
-            act: deed.as_str(),
-            step: deed.step(),
-            dry_run: self.action.is_dry(),
-            result,
-        })
-    }
 }
 
-fn target(found: &FoundSaga, deed: &SagaAction) -> String {
-    let step = deed.step().map(|step| format!(", step {step}")).unwrap_or_default();
-    format!("saga {}{step}", found.saga.id)
-}
-
-/// What the process that deals with it would most likely say, as far as the stored definition tells.
+/// For a dry run: whether the stored definition allows the act, and the text for that.
 fn foreseen(FoundSaga { saga, outline, .. }: &FoundSaga, deed: &SagaAction) -> (bool, String) {
     let stands = format!("it is {}", saga.status.as_str());
     match outline {

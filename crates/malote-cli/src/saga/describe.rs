@@ -1,9 +1,9 @@
 //! `malote saga describe`: a definition, as the service's processes told it.
 
-use super::super::{
+use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, ServiceRow, plain},
+    out::{self, ServiceRow, plain_lines},
     store::Store,
 };
 use malote::saga::Outline;
@@ -28,17 +28,10 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
-        let results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
-        let all: Vec<ServiceRow<Outline>> = results
-            .answers
-            .into_iter()
-            .flat_map(|ServiceRow { service, row }| {
-                row.into_iter().map(move |row| ServiceRow { service: service.clone(), row })
-            })
-            .collect();
-        // of what could not be asked nobody can say that it is not there
+        let mut results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
+        let all = results.take_rows();
+        // a service that did not answer may have it
         if all.is_empty() && !results.failed.is_empty() {
             return Ok(End::Unusable);
         }
@@ -46,12 +39,11 @@ impl Args {
         if self.json {
             out::json(&chosen)?;
         } else {
-            let shown = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
-            let texts =
-                chosen.iter().map(|of| shown(&of.row).lines().map(|line| plain(line) + "\n").collect::<String>());
+            let drawn = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
+            let texts = chosen.iter().map(|of| plain_lines(&drawn(&of.row)));
             out::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }
-        Ok(if results.failed.is_empty() { End::Fine } else { End::Unusable })
+        Ok(results.end())
     }
 
     /// The newest version of each service, or the one that is asked for.

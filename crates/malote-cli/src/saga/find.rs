@@ -6,17 +6,12 @@ use crate::{
     out::plain,
 };
 use malote::{
-    chain,
     saga::{Outline, Stored},
     store_url::bare,
 };
-use std::fmt;
+use malote_console::facts::{MIN_ID_DIGITS, id_range};
 use uuid::Uuid;
 
-/// Fewer digits say nothing.
-const LEAST: usize = 4;
-/// Digits of an id.
-const DIGITS: usize = 32;
 /// How many ids with the same beginning are named at most.
 const NAMED: u32 = 3;
 
@@ -28,32 +23,17 @@ pub struct IdPrefix {
     last: Uuid,
 }
 
-impl fmt::Display for IdPrefix {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
-}
-
 /// Reads it; hyphens do not count.
 pub fn beginning(text: &str) -> Result<IdPrefix, String> {
     let text = bare(text);
-    let digits: String = text.chars().filter(|c| *c != '-').collect();
-    let expected = || format!("a saga's id is expected, or at least its first {LEAST} digits (0-9, a-f)");
-    if !(LEAST..=DIGITS).contains(&digits.len()) || !digits.bytes().all(|b| b.is_ascii_hexdigit()) {
-        return Err(expected());
-    }
-    let filled = |with: &str| {
-        let text = digits.clone() + &with.repeat(DIGITS - digits.len());
-        Uuid::try_parse(&text).map_err(|_| expected())
-    };
-    Ok(IdPrefix { text: text.to_owned(), first: filled("0")?, last: filled("f")? })
+    let expected = || format!("a saga's id is expected, or at least its first {MIN_ID_DIGITS} digits (0-9, a-f)");
+    let (first, last) = id_range(text).ok_or_else(expected)?;
+    Ok(IdPrefix { text: text.to_owned(), first, last })
 }
 
 /// A saga with its service.
 pub struct FoundSaga {
-    /// Whose it is.
     pub service: Service,
-    /// As it is stored.
     pub saga: Stored,
     /// Its definition, where a process has told it.
     pub outline: Option<Outline>,
@@ -66,7 +46,7 @@ impl IdPrefix {
         let mut names: Vec<String> = Vec::new();
         for service in database.open().await? {
             let ids = service.store.inspect().saga_ids(self.first, self.last, NAMED).await;
-            let ids = ids.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
+            let ids = ids.map_err(|error| service.failure(&error))?;
             names.extend(ids.iter().map(|id| format!("{id} of {}", plain(&service.name))));
             match ids.first() {
                 Some(id) => found.push((service, *id)),
@@ -76,26 +56,23 @@ impl IdPrefix {
         if names.len() > 1 {
             let or = if found.len() > 1 { ", or --service" } else { "" };
             let why = format!("several begin so: {}; give more of it{or}", names.join(", "));
-            return Err(Unusable::new(self, why));
+            return Err(Unusable::new(&self.text, why));
         }
         let Some((service, id)) = found.into_iter().next() else { return Ok(None) };
-        let (saga, outlines) = async {
-            let inspect = service.store.inspect();
-            Ok((inspect.saga(id).await?, inspect.saga_definitions().await?))
-        }
-        .await
-        .map_err(|error: malote::StoreError| Unusable::new(&service.name, chain(&error)))?;
+        let failed = |error| service.failure(&error);
+        let saga = service.store.inspect().saga(id).await.map_err(failed)?;
+        let outlines = service.store.inspect().saga_definitions().await.map_err(failed)?;
         let Some(saga) = saga else { return Ok(None) };
         let outline = outlines.into_iter().find(|of| of.saga == saga.definition && of.version == saga.version);
         Ok(Some(FoundSaga { service, saga, outline }))
     }
 
-    /// What is said where there is none.
+    /// The error for an id that no saga has.
     pub fn missing(&self, database: &DatabaseArgs) -> Unusable {
         let list = database.command("saga list", None);
         let why =
             format!("there is no such saga; one that ended long ago is removed, and `{list}` shows what is there");
-        Unusable::new(self, why)
+        Unusable::new(&self.text, why)
     }
 }
 

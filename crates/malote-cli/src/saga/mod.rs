@@ -146,7 +146,6 @@ impl List {
     }
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     match &args.command {
         Command::List(list) => list.run().await,

@@ -8,13 +8,13 @@ use super::{
 use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, Cell, age, maybe, plain, text, time},
+    out::{self, Cell, age, joined, maybe, plain, plain_lines, text, time},
     status::SILENT_SECONDS,
     watch::{Keep, Watch},
 };
 use chrono::{DateTime, Utc};
 use malote::{
-    StoreError, chain,
+    StoreError,
     saga::{Direction, LogRow, Outline, Status},
 };
 use malote_console::story::{SagaAct, saga_acts};
@@ -90,7 +90,6 @@ struct Story {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         self.watch.run(Keep::End, async || self.print_once().await).await
     }
@@ -102,13 +101,12 @@ impl Args {
             let outline = found.outline.as_ref().ok_or_else(|| {
                 Unusable::new("--mermaid", "no process has told how this version is defined; one that starts does")
             })?;
-            let picture = outline.mermaid_of(&found.saga);
-            out::print(&picture.lines().map(|line| plain(line) + "\n").collect::<String>())?;
+            out::print(&plain_lines(&outline.mermaid_of(&found.saga)))?;
             return Ok(End::Fine);
         }
         let story = story(&self.database, &found, self.payload).await;
         found.service.store.close().await;
-        let story = story.map_err(|error| Unusable::new(&found.service.name, chain(&error)))?;
+        let story = story.map_err(|error| found.service.failure(&error))?;
         if self.json { out::json(&story) } else { out::tell(&story.text()) }?;
         Ok(End::Fine)
     }
@@ -171,13 +169,8 @@ impl Story {
         lines.extend(self.state.as_ref().map(|state| ("state", state.to_string())));
         let head: String = lines.iter().map(|(name, value)| format!("{name:<12} {}\n", plain(value))).collect();
         // what to do stands last, where a terminal shows it
-        format!(
-            "{head}\n{}\n{}\n{}{}",
-            steps::table(&self.steps),
-            history(&self.history),
-            self.awaited_text(),
-            self.may()
-        )
+        let (steps, history) = (steps::table(&self.steps), history(&self.history));
+        format!("{head}\n{steps}\n{history}\n{}{}", self.awaited_text(), self.may())
     }
 
     /// What was asked for and not done yet: asking again would ask twice.
@@ -186,14 +179,8 @@ impl Story {
             return String::new();
         }
         let rows = self.awaited.iter().map(|of| {
-            vec![
-                Cell::new(of.number),
-                Cell::new(time(of.at)),
-                Cell::new(of.act),
-                maybe(of.step.as_deref()),
-                text(&of.actor),
-                text(&of.reason),
-            ]
+            let (number, at) = (Cell::new(of.number), Cell::new(time(of.at)));
+            vec![number, at, Cell::new(of.act), maybe(of.step.as_deref()), text(&of.actor), text(&of.reason)]
         });
         let table = out::table(&["act", "asked at", "what", "step", "who", "reason"], rows);
         format!("Asked for, but not carried out by a process yet; do not ask again:\n{table}\n")
@@ -240,8 +227,7 @@ fn history(rows: &[LogRow]) -> String {
             entry.envelope.map(|id| format!("envelope {id}")),
             trace.as_ref().map(|trace| format!("trace {trace}")),
         ];
-        let beneath: Vec<_> = beneath.into_iter().flatten().collect();
-        (cells, (!beneath.is_empty()).then(|| beneath.join(", ")))
+        (cells, joined(beneath.into_iter().flatten(), ", "))
     });
     out::explained(&["at", "what", "step", "attempt"], rows)
 }

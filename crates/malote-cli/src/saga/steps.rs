@@ -10,11 +10,9 @@ use uuid::Uuid;
 /// A step, or one part of it.
 #[derive(Serialize)]
 pub struct StepView {
-    /// Its name.
     step: String,
     /// What it is in the saga; none where no process has told the definition.
     kind: Option<StepKind>,
-    /// How it stands.
     state: String,
     /// What it asks, or what was asked to undo it.
     command: Option<String>,
@@ -24,7 +22,6 @@ pub struct StepView {
     due_at: Option<DateTime<Utc>>,
     /// What the timer is for: `deadline`, or `again`.
     due: Option<&'static str>,
-    /// Why it stands so.
     reason: Option<String>,
 }
 
@@ -94,7 +91,6 @@ fn is_to_be_undone(saga: &Stored, leg: &Leg, step: Option<&StepOutline>) -> bool
     saga.status == Status::Compensating && done && step.is_some_and(undone)
 }
 
-/// For people.
 pub fn table(steps: &[StepView]) -> String {
     let rows = steps.iter().map(|step| {
         let state = Cell::new(&step.state);
@@ -111,8 +107,7 @@ pub fn table(steps: &[StepView]) -> String {
             out::maybe(step.command.as_deref()),
             Cell::new(step.asked),
         ];
-        let beneath: Vec<_> = step.reason.iter().chain(&next).map(String::as_str).collect();
-        (cells, (!beneath.is_empty()).then(|| beneath.join("; ")))
+        (cells, out::joined(step.reason.clone().into_iter().chain(next), "; "))
     });
     out::explained(&["step", "kind", "state", "command", "asked"], rows)
 }

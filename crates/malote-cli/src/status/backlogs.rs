@@ -1,5 +1,4 @@
-//! What waits for each service, asked of the transport itself: services write down what waits for them, but one that is
-//! not running sees nothing come.
+//! Backlogs from the transport itself: services record their own, but not while they are down.
 
 use super::ServiceStatus;
 use crate::{
@@ -12,13 +11,12 @@ use malote::{chain, inspect::Backlog};
 use malote_core::PartitionBacklog;
 use std::time::Duration;
 
-/// How long the transport may take for all services, where somebody named it, and where not: what the stores know is not to
-/// wait for a broker that is unavailable.
+/// The timeout for a transport that was named, and for one from `malote.toml`: an unavailable broker must not hold up
+/// what the stores know.
 const PATIENCE: Duration = Duration::from_secs(5);
 const SHORTLY: Duration = Duration::from_secs(1);
 
-/// Puts what the transport says in place of what services saw last. What cannot be asked changes nothing: whoever named a
-/// transport is told.
+/// Replaces the recorded backlogs with the transport's. A failure leaves them, and is reported if a transport was named.
 pub async fn ask(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) {
     if let (Err(why), Some(_)) = (asked(said, answers).await, said) {
         say(&format!("malote: the backlogs are as services saw them last: {why}"));
@@ -34,8 +32,8 @@ async fn asked(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) ->
         let Some(service) = flow.services.iter().find(|service| service.name == of.service) else { return Ok(()) };
         let waiting = transport.waiting(&of.service, &service.topics()).await.map_err(|error| chain(&error))?;
         if let Some(waiting) = waiting {
-            let said = of.row.backlogs.extract_if(.., |backlog| backlog.consumer == of.service).next();
-            of.row.backlogs.extend(backlog(&of.service, &waiting, said));
+            let recorded = of.row.backlogs.extract_if(.., |backlog| backlog.consumer == of.service).next();
+            of.row.backlogs.extend(backlog(&of.service, &waiting, recorded));
         }
         Ok::<_, String>(())
     });
@@ -44,13 +42,12 @@ async fn asked(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) ->
     asked.map_err(|_| format!("{} does not answer", transport.system()))?.map(drop)
 }
 
-/// Of all partitions together; none when nothing waits. Where nobody knows when it was written, it is as old as the service
-/// `said`.
-fn backlog(consumer: &str, waiting: &[PartitionBacklog], said: Option<Backlog>) -> Option<Backlog> {
+/// The sum over all partitions; none if nothing waits. Without an age from the transport, the recorded one is kept.
+fn backlog(consumer: &str, waiting: &[PartitionBacklog], recorded: Option<Backlog>) -> Option<Backlog> {
     let oldest = waiting.iter().filter_map(|first| first.age).max().map(|age| age.as_secs_f64());
     (!waiting.is_empty()).then(|| Backlog {
         consumer: consumer.to_owned(),
         messages: waiting.iter().map(|first| first.unread.records).sum(),
-        oldest_seconds: oldest.or(said.map(|said| said.oldest_seconds)).unwrap_or_default(),
+        oldest_seconds: oldest.or(recorded.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     })
 }

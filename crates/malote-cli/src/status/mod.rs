@@ -14,7 +14,7 @@ use crate::{
 };
 use malote::{
     StoreError,
-    inspect::{Backlog, FlowRow, FlowStatus, Inspect, Status, UnhandledType},
+    inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, Inspect, Status, UnhandledType},
     saga,
 };
 use malote_console::{facts::Processes, text::sagas as sagas_in};
@@ -95,7 +95,6 @@ impl Deref for ServiceStatus {
     }
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let mut results = args.database.query(async |store: &Store| ServiceStatus::of(store.inspect()).await).await?;
     backlogs::ask(args.transport.as_deref(), &mut results.answers).await;
@@ -103,7 +102,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         out::json(&results.answers.iter().map(document).collect::<Result<Vec<_>, _>>()?)?;
     } else if !results.answers.is_empty() {
         let notes = notes::text(&args.database, &results.answers, results.several);
-        // of what could not be asked nobody can say so
+        // a service that did not answer may need attention
         let fine = notes.is_empty() && results.failed.is_empty();
         let fine = if fine { "\nNothing needs attention.\n" } else { "" };
         out::tell(&(tables(&results.answers) + &notes::publishers(&results.answers) + &notes + fine))?;
@@ -118,7 +117,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 }
 
 impl Args {
-    /// What is more than it may be, in words; nothing without `--check`.
+    /// The limits of `--check` that a service exceeds, in words.
     fn too_much(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
         if !self.check {
             return Vec::new();
@@ -131,21 +130,24 @@ impl Args {
         let many = |n: u64, most: u64, what: &str| {
             (n > most).then(|| format!("{service}: {}, more than {most}", count(n, what)))
         };
-        [
+        let violations = [
             late(status.outbox.oldest_seconds, "the oldest unpublished row has waited"),
             late(status.scheduled_late_seconds, "a scheduled envelope has been due"),
             many(dead(status), self.max_dead, "dead letter"),
             many(stuck(status), self.max_stuck, "stuck saga"),
             many(stuck_flows(status), self.max_stuck.saturating_sub(stuck(status)), "stuck flow"),
-        ]
-        .into_iter()
-        .flatten()
-        .collect()
+        ];
+        violations.into_iter().flatten().collect()
     }
 }
 
+/// The sum of one count over all consumers.
+fn sum(status: &Status, count: fn(&ConsumerStatus) -> u64) -> u64 {
+    status.consumers.iter().map(count).sum()
+}
+
 fn dead(status: &Status) -> u64 {
-    status.relay_dead + status.consumers.iter().map(|consumer| consumer.dead).sum::<u64>()
+    status.relay_dead + sum(status, |consumer| consumer.dead)
 }
 
 fn stuck(status: &Status) -> u64 {
@@ -167,7 +169,6 @@ fn tables(answers: &[ServiceRow<ServiceStatus>]) -> String {
 }
 
 fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<Cell> {
-    let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| status.consumers.iter().map(of).sum::<u64>();
     let with = |count: Cell, says: &str, seconds: Option<f64>| match seconds {
         Some(seconds) => Cell::new(format!("{}{says} {}", count.content(), age(seconds))),
         None => count,
@@ -181,8 +182,8 @@ fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec
             Relay::Unneeded => Cell::new("-"),
         },
         backlog(status),
-        counted(sum(|consumer| consumer.parked_messages)),
-        bad(sum(|consumer| consumer.held_keys)),
+        counted(sum(status, |consumer| consumer.parked_messages)),
+        bad(sum(status, |consumer| consumer.held_keys)),
         bad(dead(status)),
         with(counted(status.scheduled), ", late by", status.scheduled_late_seconds),
     ]
@@ -217,7 +218,7 @@ fn sagas(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> imp
 enum Relay {
     Leads,
     Nobody,
-    /// A service that has never said anything needs nobody.
+    /// A service that has never published needs no relay.
     Unneeded,
 }
 

@@ -1,6 +1,6 @@
 //! What needs somebody, each with the command that says more about it.
 
-use super::{Relay, ServiceStatus, dead, stuck, stuck_flows};
+use super::{Relay, ServiceStatus, dead, stuck, stuck_flows, sum};
 use crate::{
     database::DatabaseArgs,
     out::{ServiceRow, age, count, plain, quoted, short},
@@ -90,19 +90,13 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
     for backlog in waiting(status) {
         let (waits, since) = (count(backlog.messages, "message"), age(backlog.oldest_seconds));
         let (whose, wait) = (plain(&backlog.consumer), if backlog.messages == 1 { "waits" } else { "wait" });
-        note(
-            format!(
-                "{waits} {wait} to be handled by {whose}, the first for {since} or more; is a process running, and quick \
-                 enough?"
-            ),
-            None,
-        );
+        let says = format!("{waits} {wait} to be handled by {whose}, the first for {since} or more");
+        note(says + "; is a process running, and quick enough?", None);
     }
     if let Some(seconds) = status.scheduled_late_seconds.filter(|seconds| *seconds > LATE_SECONDS) {
         note(format!("what was scheduled is {} late; is a process running?", age(seconds)), Some("scheduled"));
     }
-    let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| status.consumers.iter().map(of).sum::<u64>();
-    let (dead, held, parked) = (dead(status), sum(|of| of.held_keys), sum(|of| of.parked_messages));
+    let (dead, held, parked) = (dead(status), sum(status, |of| of.held_keys), sum(status, |of| of.parked_messages));
     if dead > 0 {
         let held = if held > 0 { format!("; {} held until then", count(held, "key")) } else { String::new() };
         note(undecided(dead, "dead letter") + &held, Some("dead list"));
@@ -117,9 +111,8 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
         let says = format!("{keys} wait for a process that handles {kind}, the first for {}", age(of.oldest_seconds));
         note(says + "; start one of the release that has the handler", Some("parked --class unhandled"));
     }
-    match stuck(status) {
-        0 => {}
-        stuck => note(undecided(stuck, "stuck saga"), Some("saga list --stuck")),
+    if let stuck @ 1.. = stuck(status) {
+        note(undecided(stuck, "stuck saga"), Some("saga list --stuck"));
     }
     if status.open_acts > 0 {
         let acts = count(status.open_acts, "act");

@@ -29,8 +29,8 @@ const REASONS: usize = 20;
 const CLOCKS: TimeDelta = TimeDelta::minutes(1);
 /// How many names are listed where several begin alike.
 const NAMED: usize = 6;
-/// Fewer characters say nothing.
-const LEAST: usize = 4;
+/// The shortest prefix of an id that is looked up.
+pub const MIN_ID_DIGITS: usize = 4;
 /// Digits of an id.
 const DIGITS: usize = 32;
 
@@ -86,10 +86,9 @@ pub async fn gather(
     }
     let mut services = join_all(services.iter().map(|service| ask(service, &about))).await;
     for (service, request) in requests {
-        services
-            .iter_mut()
-            .filter(|facts| facts.name == service)
-            .for_each(|facts| facts.requests.push(request.clone()));
+        for facts in services.iter_mut().filter(|facts| facts.name == service) {
+            facts.requests.push(request.clone());
+        }
     }
     let indexed = index.is_some();
     Ok(Asked::One(Box::new(Facts { name, now, events, services, flow: flow.clone(), indexed })))
@@ -128,6 +127,11 @@ impl About {
         let ids = events.iter().map(|event| event.id).collect();
         let begun = events.iter().map(|event| event.at).min();
         Self { names, ids, sagas: sagas.into_iter().take(ASKED).collect(), begun }
+    }
+
+    /// Each name as a key and as an event.
+    fn filters(&self) -> Vec<Filter> {
+        self.names.iter().flat_map(|name| [of_key(name), of_event(name)]).collect()
     }
 
     fn knows(&self, name: &str) -> bool {
@@ -176,7 +180,7 @@ async fn requests(
 async fn live_names(service: &Service, text: &str, unknown: bool, is_indexed: bool) -> Vec<String> {
     let Ok(store) = service.store().await else { return Vec::new() };
     let mut names = Vec::new();
-    if let Some((first, last)) = range(text) {
+    if let Some((first, last)) = id_range(text) {
         let ids = store.saga_ids(first, last, NAMED as u32).await.unwrap_or_default();
         names.extend(ids.iter().map(Uuid::to_string));
     }
@@ -194,28 +198,21 @@ async fn live_names(service: &Service, text: &str, unknown: bool, is_indexed: bo
     names
 }
 
-/// The ids that begin so.
-fn range(text: &str) -> Option<(Uuid, Uuid)> {
+/// The lowest and the highest id with this prefix; none if it is no prefix of an id. Hyphens are ignored.
+pub fn id_range(text: &str) -> Option<(Uuid, Uuid)> {
     let digits: String = text.chars().filter(|c| *c != '-').collect();
-    let fits = (LEAST..=DIGITS).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
+    let fits = (MIN_ID_DIGITS..=DIGITS).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
     let filled = |with: &str| Uuid::try_parse(&(digits.clone() + &with.repeat(DIGITS - digits.len()))).ok();
     if fits { filled("0").zip(filled("f")) } else { None }
 }
 
-/// Events in a service's outbox: all of them, or with an index those that have not left.
+/// Events in a service's outbox: all of them, or with an index the unpublished ones. One may be found twice.
 async fn written(service: &Service, about: &About, indexed: bool) -> Vec<Event> {
     let Ok(store) = service.store().await else { return Vec::new() };
-    let mut events: Vec<Event> = Vec::new();
-    for name in &about.names {
-        for filter in [of_key(name), of_event(name)] {
-            let rows = store.outbox(&Filter { pending: indexed, ..filter }, MOST).await.unwrap_or_default();
-            for row in rows {
-                let event = event(&service.name, row);
-                if !events.iter().any(|known| known.id == event.id) {
-                    events.push(event);
-                }
-            }
-        }
+    let mut events = Vec::new();
+    for filter in about.filters() {
+        let rows = store.outbox(&Filter { pending: indexed, ..filter }, MOST).await.unwrap_or_default();
+        events.extend(rows.into_iter().map(|row| event(&service.name, row)));
     }
     events
 }
@@ -315,11 +312,9 @@ async fn tell(store: &dyn Inspect, about: &About, facts: &mut ServiceFacts) -> R
 /// The lanes in which something of the flow waits, whole: what is in front may be of another flow.
 async fn parked(store: &dyn Inspect, about: &About) -> Result<Vec<ParkedRow>, StoreError> {
     let mut lanes = BTreeSet::new();
-    for name in &about.names {
-        for filter in [of_key(name), of_event(name)] {
-            let rows = store.parked(&filter, MOST).await?;
-            lanes.extend(rows.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
-        }
+    for filter in about.filters() {
+        let rows = store.parked(&filter, MOST).await?;
+        lanes.extend(rows.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
     }
     let mut rows = Vec::new();
     for (consumer, topic, key) in lanes {

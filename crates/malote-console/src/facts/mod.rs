@@ -3,7 +3,7 @@
 mod gather;
 mod processes;
 
-pub use gather::{Asked, find, gather, read_payloads, read_reasons};
+pub use gather::{Asked, MIN_ID_DIGITS, find, gather, id_range, read_payloads, read_reasons};
 pub use processes::{Processes, Publisher};
 
 use chrono::{DateTime, Utc};

@@ -36,12 +36,8 @@ impl Index {
                 false => include_str!("../../sql/rate_untallied.sql"),
             })?;
             let rate = |row: &Row<'_>| {
-                Ok(Rate {
-                    minute: row.get(0)?,
-                    source: row.get(1)?,
-                    kind: row.get(2)?,
-                    events: row.get::<_, i64>(3)?.unsigned_abs(),
-                })
+                let (minute, source, kind, events): (_, _, _, i64) = row.try_into()?;
+                Ok(Rate { minute, source, kind, events: events.unsigned_abs() })
             };
             statement.query_map([since.timestamp_millis()], rate)?.collect()
         })

@@ -40,10 +40,7 @@ pub(super) async fn page(visit: Visit, Query(Wanted { id }): Query<Wanted>) -> R
             visit.page("/flows", &shown(&story.id), "", &told(&story, &facts, &visit))
         }
         Ok(Asked::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
-        Ok(Asked::Unknown { silent }) => {
-            let body = html! { (layout::silent(&silent)) (flows::nothing(&id)) };
-            visit.page("/flows", "Nothing found", &id, &body)
-        }
+        Ok(Asked::Unknown { silent }) => visit.page("/flows", "Nothing found", &id, &flows::nothing(&id, &silent)),
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }

@@ -73,10 +73,7 @@ pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Resp
     match flow::ask(&visit.console, q).await {
         Ok(Asked::One(facts)) => Redirect::to(&link(&facts.name)).into_response(),
         Ok(Asked::Several(names)) => visit.page("/flows", "Flows", q, &choice(&names)),
-        Ok(Asked::Unknown { silent }) => {
-            let body = html! { (layout::silent(&silent)) (nothing(q)) };
-            visit.page("/flows", "Flows", q, &body)
-        }
+        Ok(Asked::Unknown { silent }) => visit.page("/flows", "Flows", q, &nothing(q, &silent)),
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }
@@ -91,8 +88,8 @@ pub(super) fn choice(names: &[String]) -> Markup {
 }
 
 /// No flow at all.
-pub(super) fn nothing(q: &str) -> Markup {
-    html! { h1 { "Nothing found" } p { "No id or key starts with " span.id { (shown(q)) } "." } }
+pub(super) fn nothing(q: &str, silent: &[(String, String)]) -> Markup {
+    html! { (layout::silent(silent)) h1 { "Nothing found" } p { "No id or key starts with " span.id { (shown(q)) } "." } }
 }
 
 async fn latest(visit: &Visit, searched: &Searched) -> Response {
@@ -153,10 +150,8 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
 fn in_state(service: &Live, state: &str) -> Vec<(String, String)> {
     match state {
         "needs_person" => {
-            let dead = service
-                .dead
-                .iter()
-                .map(|row| (row.what.clone(), flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned()));
+            let flow = |row: &malote::inspect::DeadRow| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned();
+            let dead = service.dead.iter().map(|row| (row.what.clone(), flow(row)));
             service.stuck.iter().map(|row| (row.id.to_string(), row.id.to_string())).chain(dead).collect()
         }
         "retrying" => {
@@ -222,10 +217,8 @@ impl Troubles {
         let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
         let parked = live.iter().flat_map(|service| &service.parked);
         let parked = parked.flat_map(|row| [&*row.what, flow_of_lane(&row.lane.key)].map(str::to_owned));
-        let late = live
-            .iter()
-            .flat_map(|service| service.late.iter().flat_map(|row| [row.event.to_string(), row.key.clone()]))
-            .collect();
+        let late = live.iter().flat_map(|service| &service.late);
+        let late = late.flat_map(|row| [row.event.to_string(), row.key.clone()]).collect();
         Self { dead: dead.chain(stuck).collect(), parked: parked.collect(), late, waiting: HashMap::new() }
     }
 

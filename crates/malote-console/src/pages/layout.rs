@@ -6,6 +6,10 @@ use crate::{
     story::{Act, Standing},
     text::age,
 };
+use axum::{
+    http::StatusCode,
+    response::{Html, IntoResponse as _, Response},
+};
 use chrono::{DateTime, SecondsFormat, Utc};
 use malote::{Clock as _, SystemClock};
 use maud::{DOCTYPE, Markup, html};
@@ -27,8 +31,8 @@ fn icon(path: &str) -> Markup {
 }
 
 /// A page: its path among [`PAGES`], its title, what was searched for, who looks at it, and its body.
-pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, body: &Markup) -> Markup {
-    html! {
+pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, body: &Markup) -> Response {
+    let page = html! {
         (DOCTYPE)
         html lang="en" {
             head {
@@ -61,7 +65,13 @@ pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, b
                 footer { (standing) p { "Updated " (time(SystemClock.now())) } }
             }
         }
-    }
+    };
+    Html(page.into_string()).into_response()
+}
+
+pub(super) fn error(status: StatusCode, why: &str, standing: &Markup) -> Response {
+    let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (shown(why)) } };
+    (status, page("", "Error", "", standing, &body)).into_response()
 }
 
 /// A time, whole for machines and short for people.

@@ -38,7 +38,7 @@ use crate::{access::Access, facts::Service, index::Index, secrets::redacted, sto
 use axum::{
     Router,
     http::{StatusCode, header},
-    response::{Html, IntoResponse, Response},
+    response::Response,
     routing::{MethodRouter, get, post},
 };
 use malote::{inspect::Right, topology::Flow};
@@ -63,17 +63,8 @@ pub struct Console {
 impl Console {
     /// Tells of these services, of what was published, and of who consumes and emits what.
     pub fn new(services: Vec<Service>, index: Option<Index>, flow: Flow, access: Access) -> Self {
-        let command = Box::new(plain_command);
-        Self {
-            services,
-            index,
-            flow,
-            access,
-            command,
-            masks: Masks::default(),
-            trace_url: None,
-            latest: act::Latest::default(),
-        }
+        let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::Latest::default());
+        Self { services, index, flow, access, command, masks, trace_url: None, latest }
     }
 
     /// How a command is written here.
@@ -155,11 +146,6 @@ fn shown(text: &str) -> String {
     plain(&redacted(text))
 }
 
-fn html(markup: Markup) -> Response {
-    Html(markup.into_string()).into_response()
-}
-
 fn failed(status: StatusCode, why: &str) -> Response {
-    let body = maud::html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (shown(why)) } };
-    (status, html(layout::page("", "Error", "", &Markup::default(), &body))).into_response()
+    layout::error(status, why, &Markup::default())
 }

@@ -7,7 +7,7 @@ use super::{
     shown,
     visit::Visit,
 };
-use crate::acts::Task;
+use crate::{acts::Task, story::steps_to_come};
 use axum::{extract::Query, response::Response};
 use futures::future::try_join_all;
 use malote::{
@@ -32,12 +32,6 @@ struct Saga {
     steps: Markup,
     /// What may be done about one that is stuck.
     tasks: Vec<Task>,
-}
-
-struct Step {
-    name: String,
-    /// None where it is still to come.
-    state: Option<StepState>,
 }
 
 pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Wanted>) -> Response {
@@ -99,12 +93,12 @@ async fn sagas(service: &str, store: &dyn Inspect, state: Option<Status>, most: 
 
 /// Those that were reached, and those still to come while it goes forward.
 pub(super) fn steps(saga: &Stored, outline: Option<&Outline>) -> Markup {
-    let reached = saga.legs.iter().map(|leg| Step { name: leg.id.to_string(), state: Some(leg.state.clone()) });
-    let is_reached = |name: &str| saga.legs.iter().any(|leg| leg.id.step == name);
-    let to_come = outline.into_iter().flat_map(|outline| &outline.steps).filter(|step| !is_reached(&step.name));
-    let goes_on = matches!(saga.status, Status::Running | Status::Stuck) && saga.heading == malote::saga::Direction::Do;
-    let to_come = to_come.filter(|_| goes_on).map(|step| Step { name: step.name.clone(), state: None });
-    html! { ol.steps { @for one in reached.chain(to_come) { (step(&one)) } } }
+    html! {
+        ol.steps {
+            @for leg in &saga.legs { (step(&leg.id.to_string(), Some(&leg.state))) }
+            @for to_come in steps_to_come(saga, outline) { (step(&to_come.name, None)) }
+        }
+    }
 }
 
 fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
@@ -130,7 +124,8 @@ fn status(status: Status) -> Markup {
     layout::signed(class, sign, status.as_str())
 }
 
-fn step(Step { name, state }: &Step) -> Markup {
+/// One that is still to come has no state.
+fn step(name: &str, state: Option<&StepState>) -> Markup {
     let (sign, class) = match state {
         None => ("○", "to-come"),
         Some(StepState::Done | StepState::Skipped) => ("✓", "good"),
@@ -140,7 +135,7 @@ fn step(Step { name, state }: &Step) -> Markup {
         Some(state) if state.is_undo() => ("↩", "warn"),
         Some(_) => ("…", "busy"),
     };
-    let says = state.as_ref().map_or("to come", StepState::as_str);
+    let says = state.map_or("to come", StepState::as_str);
     // the sign says as much of what is as it should be
     html! { li class=(class) { span aria-hidden="true" { (sign) " " } (shown(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
 }

@@ -1,11 +1,11 @@
 //! A request of somebody who may make it.
 
-use super::{Console, html as answer, layout};
+use super::{Console, layout};
 use crate::access::Visitor;
 use axum::{
     extract::FromRequestParts,
     http::{StatusCode, request::Parts},
-    response::{IntoResponse as _, Response},
+    response::Response,
 };
 use malote::inspect::Right;
 use maud::{Markup, html};
@@ -28,13 +28,12 @@ impl FromRequestParts<Arc<Console>> for Visit {
 impl Visit {
     /// A page; see [`layout::page`].
     pub fn page(&self, path: &str, title: &str, searched: &str, body: &Markup) -> Response {
-        answer(layout::page(path, title, searched, &self.standing(), body))
+        layout::page(path, title, searched, &self.standing(), body)
     }
 
     /// That something could not be shown or done.
     pub fn failed(&self, status: StatusCode, why: &str) -> Response {
-        let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (super::shown(why)) } };
-        (status, self.page("", "Error", "", &body)).into_response()
+        layout::error(status, why, &self.standing())
     }
 
     /// That somebody may not do what needs this right.

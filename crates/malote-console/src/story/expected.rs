@@ -5,7 +5,7 @@ use crate::{
     facts::{Facts, SagaFacts, ServiceFacts},
     text::one_of,
 };
-use malote::saga::{Direction, Status};
+use malote::saga::{Direction, Outline, Status, StepOutline, Stored};
 use serde::Serialize;
 use std::collections::VecDeque;
 
@@ -82,18 +82,22 @@ fn listeners(facts: &Facts, kind: &str) -> Vec<(String, String)> {
     services.map(|service| (service.name.clone(), kind.to_owned())).collect()
 }
 
-/// The steps that a saga has not reached, as long as it goes forward.
 fn to_come(service: &ServiceFacts, facts: &SagaFacts) -> Vec<Expected> {
-    let saga = &facts.saga;
+    let expected = |step: &StepOutline| Expected {
+        service: service.name.clone(),
+        step: Some(step.name.clone()),
+        handles: Vec::new(),
+        emits: vec![step.asks.command.name.clone()],
+    };
+    steps_to_come(&facts.saga, facts.outline.as_ref()).map(expected).collect()
+}
+
+/// The steps that a saga has not reached, as long as it goes forward.
+pub(crate) fn steps_to_come<'s>(
+    saga: &'s Stored,
+    outline: Option<&'s Outline>,
+) -> impl Iterator<Item = &'s StepOutline> {
     let goes_on = saga.heading == Direction::Do && matches!(saga.status, Status::Running | Status::Stuck);
-    let steps = facts.outline.iter().filter(|_| goes_on).flat_map(|outline| &outline.steps);
-    let steps = steps.filter(|step| !saga.legs.iter().any(|leg| leg.id.step == step.name));
-    steps
-        .map(|step| Expected {
-            service: service.name.clone(),
-            step: Some(step.name.clone()),
-            handles: Vec::new(),
-            emits: vec![step.asks.command.name.clone()],
-        })
-        .collect()
+    let steps = outline.filter(|_| goes_on).into_iter().flat_map(|outline| &outline.steps);
+    steps.filter(|step| !saga.legs.iter().any(|leg| leg.id.step == step.name))
 }

@@ -18,6 +18,7 @@ mod tests;
 
 pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
+pub(crate) use expected::steps_to_come;
 pub use moments::{Grade, Moment};
 pub(crate) use pending::REMEMBERED;
 pub use pending::{Pending, Why, saga_reason};
@@ -168,12 +169,9 @@ fn deadlines(facts: &Facts) -> Vec<Deadline> {
 }
 
 fn notes(facts: &Facts) -> Vec<String> {
-    let mut notes = Vec::new();
-    for service in &facts.services {
-        notes.extend(
-            service.silent.as_ref().map(|why| format!("{} could not be asked for everything: {why}", service.name)),
-        );
-    }
+    let silent = facts.services.iter().filter_map(|service| Some((&service.name, service.silent.as_ref()?)));
+    let mut notes: Vec<_> =
+        silent.map(|(name, why)| format!("{name} could not be asked for everything: {why}")).collect();
     if facts.flow.services.is_empty() {
         notes.push("no flow document is found (see `malote map`), so what is still to come is not known".into());
     }

@@ -89,6 +89,29 @@ impl Why {
 }
 
 impl Pending {
+    fn new(service: &str, what: String, why: Why, since: DateTime<Utc>) -> Self {
+        Self {
+            service: service.to_owned(),
+            what,
+            why,
+            since,
+            attempts: 0,
+            first_reason: None,
+            reason: None,
+            next_at: None,
+            behind: Vec::new(),
+            event: None,
+            key: None,
+            dead_letter: None,
+            saga: None,
+        }
+    }
+
+    fn of_event(service: &str, event: &Event, why: Why, reason: Option<String>) -> Self {
+        let key = Some(event.key.clone());
+        Self { reason, event: Some(event.id), key, ..Self::new(service, event.kind.clone(), why, event.at) }
+    }
+
     /// In a sentence.
     pub fn says(&self, now: DateTime<Utc>) -> String {
         let Self { service, what, .. } = self;
@@ -155,11 +178,9 @@ fn head_of(service: &ServiceFacts, head: &ParkedRow, behind: &[ParkedRow]) -> Pe
     let failed_attempts =
         service.failed_attempts.iter().find(|row| row.consumer == head.consumer && row.what == head.what);
     let failed = failed_attempts.and_then(|row| row.history.entries().iter().find(|entry| entry.attempt.is_some()));
+    let why = if head.held { Why::Held } else { Why::Failing };
+    let since = failed.map_or(head.parked_at, |entry| entry.at.min(head.parked_at));
     Pending {
-        service: service.name.clone(),
-        what: kind(head),
-        why: if head.held { Why::Held } else { Why::Failing },
-        since: failed.map_or(head.parked_at, |entry| entry.at.min(head.parked_at)),
         attempts: head.attempts,
         first_reason: failed.map(|entry| entry.why.clone()),
         reason: head.error.clone(),
@@ -167,8 +188,7 @@ fn head_of(service: &ServiceFacts, head: &ParkedRow, behind: &[ParkedRow]) -> Pe
         behind: behind.iter().map(kind).collect(),
         event: id_of(&head.what),
         key: Some(head.lane.key.clone()),
-        dead_letter: None,
-        saga: None,
+        ..Pending::new(&service.name, kind(head), why, since)
     }
 }
 
@@ -179,19 +199,13 @@ pub(super) fn id_of(what: &str) -> Option<Uuid> {
 
 fn dead(service: &ServiceFacts) -> impl Iterator<Item = Pending> {
     service.dead.iter().map(|row| Pending {
-        service: service.name.clone(),
-        what: row.kind.clone().unwrap_or_else(|| row.topic.clone()),
-        why: Why::GivenUp,
-        since: row.last_at,
         attempts: row.attempts,
         first_reason: row.history.entries().first().map(|entry| entry.why.clone()),
         reason: Some(row.reason.clone()),
-        next_at: None,
-        behind: Vec::new(),
         event: id_of(&row.what),
         key: row.key.clone(),
         dead_letter: Some(row.id),
-        saga: None,
+        ..Pending::new(&service.name, row.kind.as_ref().unwrap_or(&row.topic).clone(), Why::GivenUp, row.last_at)
     })
 }
 
@@ -200,7 +214,7 @@ fn unpublished(facts: &Facts, event: &Event) -> Pending {
     let reason = service
         .filter(|service| !service.is_published)
         .map(|service| format!("no process publishes its events{}", last_one(service)));
-    Pending { why: Why::Unpublished, reason, ..gist(&event.source, event) }
+    Pending::of_event(&event.source, event, Why::Unpublished, reason)
 }
 
 /// Why a service has not come to an event.
@@ -226,24 +240,6 @@ fn last_one(service: &ServiceFacts) -> String {
     service.process.as_ref().map(|process| format!("; the last one was {process}")).unwrap_or_default()
 }
 
-fn gist(service: &str, event: &Event) -> Pending {
-    Pending {
-        service: service.to_owned(),
-        what: event.kind.clone(),
-        why: Why::Unhandled,
-        since: event.at,
-        attempts: 0,
-        first_reason: None,
-        reason: None,
-        next_at: None,
-        behind: Vec::new(),
-        event: Some(event.id),
-        key: Some(event.key.clone()),
-        dead_letter: None,
-        saga: None,
-    }
-}
-
 /// A service and an event of which nobody can say whether the one has handled the other.
 pub(super) fn unknown(facts: &Facts) -> Option<(&str, &str)> {
     let is_asked = |name: &str| facts.services.iter().any(|service| service.name == name && service.has_inbox);
@@ -267,7 +263,7 @@ fn unhandled(facts: &Facts, event: &Event) -> Vec<Pending> {
     let asked = facts.services.iter().filter(|service| service.has_inbox);
     let waits = asked.filter(|service| consumes(facts, &service.name, &event.kind).is_some());
     let waits = waits.filter(|service| !has_met(facts, service, event));
-    waits.map(|service| Pending { reason: unreached(service), ..gist(&service.name, event) }).collect()
+    waits.map(|service| Pending::of_event(&service.name, event, Why::Unhandled, unreached(service))).collect()
 }
 
 /// How a service reacts to an event, by the map.
@@ -319,29 +315,10 @@ fn steps(service: &ServiceFacts, facts: &SagaFacts) -> Vec<Pending> {
     let mut steps: Vec<Pending> = legs.map(|leg| step(service, facts, leg)).collect();
     if steps.is_empty() && saga.status == Status::Stuck {
         let since = facts.log.last().map(|row| row.at).unwrap_or_default();
-        let why = Why::Stuck;
-        let what = saga.definition.clone();
-        steps.push(Pending { what, why, since, reason: saga.reason.clone(), ..of_saga(service, facts) });
+        let stuck = Pending::new(&service.name, saga.definition.clone(), Why::Stuck, since);
+        steps.push(Pending { reason: saga.reason.clone(), saga: Some(saga.id), ..stuck });
     }
     steps
-}
-
-fn of_saga(service: &ServiceFacts, facts: &SagaFacts) -> Pending {
-    Pending {
-        service: service.name.clone(),
-        what: String::new(),
-        why: Why::Unanswered,
-        since: DateTime::UNIX_EPOCH,
-        attempts: 0,
-        first_reason: None,
-        reason: None,
-        next_at: None,
-        behind: Vec::new(),
-        event: None,
-        key: None,
-        dead_letter: None,
-        saga: Some(facts.saga.id),
-    }
 }
 
 fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
@@ -358,14 +335,14 @@ fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
     let timer = timer(facts.saga.id, leg);
     let due = service.scheduled.iter().find(|row| Some(&row.id) == timer.as_ref());
     let undo = if direction == Direction::Undo { "the undoing of " } else { "" };
+    let why = if leg.state.is_pending() { Why::Unanswered } else { Why::Stuck };
+    let since = since.or(facts.log.last()).map(|row| row.at).unwrap_or_default();
     Pending {
-        what: format!("{undo}{}", leg.id),
-        why: if leg.state.is_pending() { Why::Unanswered } else { Why::Stuck },
-        since: since.or(facts.log.last()).map(|row| row.at).unwrap_or_default(),
         attempts: asking.map_or(0, |asking| asking.asks),
         first_reason: reasons().next(),
         reason: leg.state.reason().map(str::to_owned).or_else(|| reasons().next_back()),
         next_at: due.map(|row| row.due_at),
-        ..of_saga(service, facts)
+        saga: Some(facts.saga.id),
+        ..Pending::new(&service.name, format!("{undo}{}", leg.id), why, since)
     }
 }
