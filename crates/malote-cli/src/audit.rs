@@ -6,14 +6,14 @@ use crate::{End, Unusable, filters::AuditFilters, listing::Listing, store::Store
 #[derive(clap::Args)]
 pub struct Args {
     #[command(flatten)]
-    chosen: AuditFilters,
+    selection: AuditFilters,
     #[command(flatten)]
     listing: Listing,
 }
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        let filter = self.chosen.filter()?;
-        self.listing.run(async |store: &Store, most| store.inspect().audit_of(&filter, most).await).await
+        let filter = self.selection.filter()?;
+        self.listing.run(async |store: &Store, limit| store.inspect().audit_of(&filter, limit).await).await
     }
 }

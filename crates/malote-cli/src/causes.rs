@@ -21,11 +21,11 @@ pub enum Failures {
 /// Asks every service, and prints the largest groups of all.
 pub async fn print(
     database: &DatabaseArgs,
-    most: u32,
+    limit: u32,
     as_json: bool,
-    ask: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
+    fetch: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
 ) -> Result<End, Unusable> {
-    let results = database.query(ask).await?;
+    let results = database.query(fetch).await?;
     let mut groups = failures::groups(results.answers.iter().flat_map(|ServiceRow { service, row }| {
         let (parked, dead): (&[_], &[_]) = match row {
             Failures::Parked(rows) => (rows, &[]),
@@ -33,9 +33,9 @@ pub async fn print(
         };
         failures::parked(service, parked).chain(failures::dead(service, dead))
     }));
-    if groups.len() > most as usize {
-        groups.truncate(most as usize);
-        say(&format!("malote: there are more than these {most} causes; --most N shows them"));
+    if groups.len() > limit as usize {
+        groups.truncate(limit as usize);
+        say(&format!("malote: there are more than these {limit} causes; --most N shows them"));
     }
     match (as_json, groups.is_empty()) {
         (true, _) => out::json(&groups)?,
@@ -53,17 +53,17 @@ fn table(database: &DatabaseArgs, groups: &[Group], several: bool) -> String {
         let cells = [
             Cell::new(group.count),
             text(&group.what),
-            out::maybe(group.class.as_deref()),
+            out::optional(group.class.as_deref()),
             Cell::new(format!("{} ago", ago(group.since))),
         ];
         let acts = group.acts(|arguments, service| database.command(arguments, service));
         // one is short enough to be copied, and `malote show` tells the rest
         let sample = group.samples.first().map(|key| format!("such as {key}"));
-        let beneath = [out::sentence(&group.reason)].into_iter().chain(sample);
+        let details = [out::short_detail(&group.reason)].into_iter().chain(sample);
         let act = acts.last().map(|act| act.command.clone());
-        (service.into_iter().chain(cells).collect(), beneath.chain(act).map(|line| plain(&line)))
+        (service.into_iter().chain(cells).collect(), details.chain(act).map(|line| plain(&line)))
     });
-    out::explained(&head, rows)
+    out::table_with_details(&head, rows)
 }
 
 /// The numbers of those dead letters that failed for one cause, by the first digits of its name.

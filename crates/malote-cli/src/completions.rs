@@ -9,7 +9,7 @@ use clap_complete::{
 use std::path::PathBuf;
 
 /// The variable by which a shell asks for completions.
-const ASKED: &str = "MALOTE_COMPLETE";
+const COMPLETE_VARIABLE: &str = "MALOTE_COMPLETE";
 
 /// Print what makes a shell complete commands, options and names of services
 ///
@@ -40,7 +40,7 @@ impl Completions {
             Shell::Zsh => &Zsh,
         };
         let mut script = Vec::new();
-        let written = shell.write_registration(ASKED, "malote", "malote", "malote", &mut script);
+        let written = shell.write_registration(COMPLETE_VARIABLE, "malote", "malote", "malote", &mut script);
         written.map_err(|error| Unusable::new("the script", error))?;
         out::print(&String::from_utf8_lossy(&script))?;
         Ok(End::Fine)
@@ -49,7 +49,7 @@ impl Completions {
 
 /// Answers a shell that asks for completions, and ends then.
 pub fn answer() {
-    CompleteEnv::with_factory(Cli::command).var(ASKED).complete();
+    CompleteEnv::with_factory(Cli::command).var(COMPLETE_VARIABLE).complete();
 }
 
 /// The services of the nearest `malote.toml`. A database is not looked for while somebody types.

@@ -11,7 +11,7 @@ use crate::{
     database::{DatabaseArgs, Service},
     out::{self, ServiceRow, count, plain, say},
     outcome::{self, Wait},
-    shortened,
+    prefixes,
 };
 use malote::{
     StoreError, chain,
@@ -22,7 +22,7 @@ use serde::Serialize;
 use std::io::{self, BufRead, IsTerminal as _, Write};
 
 /// Refused rows that people are shown.
-const SHOWN: usize = 10;
+const MAX_REFUSALS_SHOWN: usize = 10;
 
 /// Who acts, why, and how sure they are.
 #[derive(clap::Args)]
@@ -100,7 +100,7 @@ impl<'a> ActionScope<'a> {
         is_named: bool,
     ) -> Result<Self, Unusable> {
         let services = database.open().await?;
-        let filter = shortened::of_all(&services, rows, filter, action).await?;
+        let filter = prefixes::expand_for_act(&services, rows, filter, action).await?;
         let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
         Ok(Self { database, targets, missing: Vec::new(), is_named })
     }
@@ -117,12 +117,12 @@ struct Outcome {
     #[serde(skip_serializing_if = "Option::is_none")]
     outcomes: Option<Vec<ServiceRow<acts::Outcome>>>,
     #[serde(skip)]
-    of_each: Vec<(String, u64)>,
+    per_service: Vec<(String, u64)>,
 }
 
 impl ActionArgs {
     /// Carries an act out on each target in turn. What is missing counts as refused.
-    pub async fn carry_out(
+    pub async fn execute(
         &self,
         words: ActWords,
         scope: &ActionScope<'_>,
@@ -133,7 +133,7 @@ impl ActionArgs {
             let refused =
                 scope.missing.iter().map(|row| ServiceRow { service: "-".into(), row: row.clone() }).collect();
             let mut outcome =
-                Outcome { act: words.verb, dry_run: dry, done: 0, refused, outcomes: None, of_each: Vec::new() };
+                Outcome { act: words.verb, dry_run: dry, done: 0, refused, outcomes: None, per_service: Vec::new() };
             for target in &scope.targets {
                 let name = &target.service.name;
                 match act(target, &who, dry).await {
@@ -143,7 +143,7 @@ impl ActionArgs {
             }
             Ok(outcome)
         };
-        if !self.dry_run && self.has_to_ask() {
+        if !self.dry_run && self.needs_confirmation() {
             if !can_ask() {
                 return Ok(no_terminal());
             }
@@ -193,13 +193,13 @@ impl ActionArgs {
     }
 
     /// Whether somebody has to be asked first.
-    fn has_to_ask(&self) -> bool {
+    fn needs_confirmation(&self) -> bool {
         !self.yes
     }
 
     /// Confirms a single action, by --yes or at the terminal. Returns the exit code if it is not confirmed.
     pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<End>, Unusable> {
-        if !self.has_to_ask() {
+        if !self.needs_confirmation() {
             return Ok(None);
         }
         if !can_ask() {
@@ -216,7 +216,7 @@ impl ActionArgs {
 
     /// Whether the action runs without anyone seeing its rows first.
     pub fn is_unreviewed(&self) -> bool {
-        !self.dry_run && !self.has_to_ask()
+        !self.dry_run && !self.needs_confirmation()
     }
 
     pub fn is_dry(&self) -> bool {
@@ -232,7 +232,7 @@ impl ActionArgs {
 pub fn action_failed(database: &DatabaseArgs, service: &str, error: &StoreError) -> Unusable {
     let why = chain(error);
     let hint = if why.contains("database is locked") { "; `malote doctor` says which process holds it" } else { "" };
-    Unusable::new(service, database.advised(&(why + hint), None))
+    Unusable::new(service, database.complete_commands(&(why + hint), None))
 }
 
 /// The login name of the operating system's user, unless another name is given.
@@ -246,7 +246,7 @@ pub fn actor(given: Option<&str>) -> Result<String, Unusable> {
 impl Outcome {
     fn add(&mut self, service: &str, Acted { done, refused }: Acted) {
         self.done += done;
-        self.of_each.push((service.to_owned(), done));
+        self.per_service.push((service.to_owned(), done));
         self.refused.extend(ServiceRow::all(service.to_owned(), refused));
     }
 
@@ -272,7 +272,7 @@ impl Outcome {
         let several = scope.targets.len() > 1;
         let is = if self.dry_run { "would be " } else { "" };
         let mut lines = String::new();
-        for (service, done) in self.of_each.iter().filter(|(_, done)| *done > 0) {
+        for (service, done) in self.per_service.iter().filter(|(_, done)| *done > 0) {
             let of = if several { format!("{}: ", plain(service)) } else { String::new() };
             lines += &format!("{of}{} {is}{}\n", count(*done, words.what), words.done);
         }
@@ -283,9 +283,9 @@ impl Outcome {
             lines += &format!("nothing matches; `{}` shows what is there\n", scope.database.command(words.list, None));
         }
         if !self.refused.is_empty() {
-            lines += &out::table_of(&self.refused[..self.refused.len().min(SHOWN)], several);
+            lines += &out::table_of(&self.refused[..self.refused.len().min(MAX_REFUSALS_SHOWN)], several);
         }
-        if self.refused.len() > SHOWN {
+        if self.refused.len() > MAX_REFUSALS_SHOWN {
             lines += &format!("{} were refused, of which these are the first; --json names all\n", self.refused.len());
         }
         if self.refused.iter().any(|of| of.row.stale) {

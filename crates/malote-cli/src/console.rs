@@ -43,7 +43,7 @@ pub struct Args {
     #[command(flatten)]
     index: IndexArgs,
     #[command(flatten)]
-    who: AccessArgs,
+    access_options: AccessArgs,
     #[command(flatten)]
     database: DatabaseArgs,
 }
@@ -134,8 +134,8 @@ fn listed(database: impl Display, list: &str) -> Result<Vec<User>, Unusable> {
 
 impl Args {
     pub async fn run(self) -> Result<End, Unusable> {
-        let (access, token) = self.who.access()?;
-        let access = access.at_hosts(self.who.allowed_host.clone());
+        let (access, token) = self.access_options.access()?;
+        let access = access.at_hosts(self.access_options.allowed_host.clone());
         let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
         let trace_url = trace_url.transpose().map_err(|why| Unusable::new("--trace-url", why))?;
         let _telemetry = telemetry::init("malote-console");
@@ -149,12 +149,12 @@ impl Args {
         let stop = CancellationToken::new();
         let topics: BTreeSet<String> =
             flow.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
-        let reads = index.clone().zip(transport).filter(|_| !topics.is_empty()).map(|(index, transport)| {
+        let indexing = index.clone().zip(transport).filter(|_| !topics.is_empty()).map(|(index, transport)| {
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), self.keep, stop.clone()))
         });
         if index.is_none() {
             say("malote: there is no index of events; --transport URL makes one");
-        } else if reads.is_none() && self.transport.is_some() {
+        } else if indexing.is_none() && self.transport.is_some() {
             say("malote: no flow document says which topics there are, so no events are read (see malote map --help)");
         }
         print(&format!("The console is at http://{at}. Ctrl-C stops it.\n"))?;
@@ -163,15 +163,15 @@ impl Args {
         }
         let database = self.database;
         let command = Box::new(move |arguments: &str, service: Option<&str>| database.command(arguments, service));
-        let masks = self.who.mask.as_deref().map(Masks::read).unwrap_or_default();
+        let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
         let console =
             Console::new(list, index, flow, access).with_command(command).with_masks(masks).with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
         stop.cancel();
         let _ = serving.await;
-        if let Some(reads) = reads {
-            let _ = reads.await;
+        if let Some(indexing) = indexing {
+            let _ = indexing.await;
         }
         opened.close().await;
         Ok(End::Fine)

@@ -8,7 +8,7 @@ use crate::{
     listing::{Listing, OUTPUT},
     out::{self, Cell, count, plain, time},
     outcome::Wait,
-    shortened,
+    prefixes,
     store::Store,
 };
 use clap::Subcommand;
@@ -39,9 +39,9 @@ enum Command {
     /// List dead letters, the latest first
     List {
         #[command(flatten)]
-        chosen: Filters,
+        selection: Filters,
         #[command(flatten)]
-        failing: FailureFilters,
+        failures: FailureFilters,
         #[command(flatten)]
         cause: Cause,
         /// Show them by cause, with the command for all of one cause
@@ -133,35 +133,35 @@ pub struct DeadSelection {
     #[arg(long)]
     all: bool,
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     #[command(flatten)]
-    failing: FailureFilters,
+    failures: FailureFilters,
     #[command(flatten)]
     cause: Cause,
 }
 
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     match &args.command {
-        Command::List { chosen, failing, cause, group, listing } => {
-            let filter = failing.of_dead(chosen.filter()?);
+        Command::List { selection, failures, cause, group, listing } => {
+            let filter = failures.of_dead(selection.filter()?);
             let full_filter = async |store: &Store| {
-                let filter = shortened::of_one(store, Rows::Dead, &filter).await?;
+                let filter = prefixes::expand(store, Rows::Dead, &filter).await?;
                 cause.within(store, filter).await
             };
             if *group {
                 let all = Status::COUNTED as u32;
-                let ask = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
-                return listing.by_cause(async |store| ask(store).await.map(causes::Failures::Dead)).await;
+                let fetch = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
+                return listing.by_cause(async |store| fetch(store).await.map(causes::Failures::Dead)).await;
             }
-            let ask = async |store: &Store, most| {
+            let fetch = async |store: &Store, limit| {
                 let filter = full_filter(store).await?;
                 // programs were promised the order of their numbers
                 match listing.is_json() {
-                    true => store.inspect().dead(&filter, most).await,
-                    false => store.inspect().latest_dead(&filter, most).await,
+                    true => store.inspect().dead(&filter, limit).await,
+                    false => store.inspect().latest_dead(&filter, limit).await,
                 }
             };
-            listing.run(ask).await
+            listing.run(fetch).await
         }
         Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
         Command::Redrive { which, rate, although_newer, wait, action, database } => {
@@ -177,14 +177,14 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
                 target.inspect().redrive(act, &target.filter, how).await
             };
-            action.carry_out(words, &scope, act).await
+            action.execute(words, &scope, act).await
         }
         Command::Discard { which, action, database } => {
             let scope = which.scope(database, action).await?;
             let words =
                 ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
             let act = async |target: &Target, act: &Act, dry| target.inspect().discard(act, &target.filter, dry).await;
-            action.carry_out(words, &scope, act).await
+            action.execute(words, &scope, act).await
         }
     }
 }
@@ -192,12 +192,11 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 impl DeadSelection {
     /// The services with what is meant of each, and the numbers that none has.
     async fn scope<'a>(&self, database: &'a DatabaseArgs, action: &ActionArgs) -> Result<ActionScope<'a>, Unusable> {
-        let some =
-            !(self.ids.is_empty() && self.chosen.is_empty() && self.failing.is_empty()) || self.cause.cause.is_some();
-        all_or_some(self.all, some)?;
+        let has_filter = !(self.selection.is_empty() && self.failures.is_empty()) || self.cause.cause.is_some();
+        all_or_some(self.all, has_filter || !self.ids.is_empty())?;
         let services = database.open().await?;
-        let filter = self.failing.of_dead(self.chosen.filter()?);
-        let filter = shortened::of_all(&services, &[Rows::Dead], filter, action).await?;
+        let filter = self.failures.of_dead(self.selection.filter()?);
+        let filter = prefixes::expand_for_act(&services, &[Rows::Dead], filter, action).await?;
         if self.ids.is_empty() {
             let mut targets = Vec::new();
             for service in services {
@@ -223,10 +222,10 @@ impl DeadSelection {
 /// Finds dead letters by number. Each service counts for itself, so a number that several have is an error.
 async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, Unusable> {
     let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
-    let most = ids.len().try_into().unwrap_or(u32::MAX);
+    let limit = ids.len().try_into().unwrap_or(u32::MAX);
     let mut found: Vec<(Service, Vec<DeadRow>)> = Vec::new();
     for service in services {
-        let rows = service.store.inspect().dead(&filter, most).await;
+        let rows = service.store.inspect().dead(&filter, limit).await;
         let rows = rows.map_err(|error| service.failure(&error))?;
         for row in &rows {
             if let Some((other, _)) = found.iter().find(|(_, rows)| rows.iter().any(|other| other.id == row.id)) {
@@ -357,7 +356,7 @@ fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Opt
 
 fn history(row: &DeadRow) -> String {
     let entries = row.history.entries().iter().map(|entry| {
-        let attempt = out::maybe(entry.attempt.map(|attempt| attempt.to_string()));
+        let attempt = out::optional(entry.attempt.map(|attempt| attempt.to_string()));
         vec![Cell::new(time(entry.at)), attempt, out::text(&entry.what), Cell::new(plain(&entry.why))]
     });
     out::table(&["at", "attempt", "what", "why"], entries)

@@ -25,7 +25,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
     let mut results = args.database.query_any_version(async |store: &Store| store.inspect().doctor().await).await?;
     let mut found = results.take_rows();
     for ServiceRow { service, row } in &mut found {
-        row.says = args.database.advised(&row.says, results.several.then_some(service.as_str()));
+        row.says = args.database.complete_commands(&row.says, results.several.then_some(service.as_str()));
     }
     let unavailable = results.failed.iter().map(|ServiceRow { service, row: why }| {
         let finding = Finding { grade: Grade::Fault, what: "connection".into(), says: redacted(why) };

@@ -31,6 +31,6 @@ impl Args {
             let key = target.filter.key.as_deref().unwrap_or(&self.key);
             target.inspect().erase(act, key, dry).await
         };
-        self.action.carry_out(words, &scope, act).await
+        self.action.execute(words, &scope, act).await
     }
 }

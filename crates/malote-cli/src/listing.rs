@@ -3,7 +3,7 @@
 use crate::{
     End, Unusable, causes,
     database::DatabaseArgs,
-    out::{Listed, list, say},
+    out::{TableRow, list, say},
     store::Store,
     watch::{Keep, Watch},
 };
@@ -30,19 +30,19 @@ pub struct Listing {
 
 impl Listing {
     /// Asks every service for its rows and prints them; repeatedly with `--watch`.
-    pub async fn run<T: Listed>(
+    pub async fn run<T: TableRow>(
         &self,
-        ask: impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
+        fetch: impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<End, Unusable> {
-        self.watch.run(Keep::Top, async || self.print_once(&ask).await).await
+        self.watch.run(Keep::Top, async || self.print_once(&fetch).await).await
     }
 
-    async fn print_once<T: Listed>(
+    async fn print_once<T: TableRow>(
         &self,
-        ask: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
+        fetch: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<End, Unusable> {
         // one more shows whether there are more
-        let mut results = self.database.query(async |store: &Store| ask(store, self.most + 1).await).await?;
+        let mut results = self.database.query(async |store: &Store| fetch(store, self.most + 1).await).await?;
         let has_answers = !results.answers.is_empty();
         let mut cut = Vec::new();
         for answer in results.answers.iter_mut().filter(|answer| answer.row.len() > self.most as usize) {
@@ -72,8 +72,8 @@ impl Listing {
     /// Prints failures by their cause; repeatedly with `--watch`.
     pub async fn by_cause(
         &self,
-        ask: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,
+        fetch: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,
     ) -> Result<End, Unusable> {
-        self.watch.run(Keep::Top, async || causes::print(&self.database, self.most, self.json, &ask).await).await
+        self.watch.run(Keep::Top, async || causes::print(&self.database, self.most, self.json, &fetch).await).await
     }
 }

@@ -24,15 +24,15 @@ pub use comfy_table::{Cell, Color};
 pub use malote_console::text::{age, count, plain, quoted};
 
 /// The longest text in a cell of a listing, in characters.
-const CELL: usize = 80;
+const MAX_CELL: usize = 80;
 /// The longest text beneath a row.
-const BENEATH: usize = 240;
+const MAX_DETAIL: usize = 240;
 
 /// A row of a listing.
 ///
 /// A listing is read on a terminal of 80 columns, where an id and a type fill most of a line: only what is short or is
 /// typed again stands in columns, and what explains it stands beneath.
-pub trait Listed: Serialize {
+pub trait TableRow: Serialize {
     /// The heads of its columns.
     const HEAD: &'static [&'static str];
     /// Printed instead of an empty table.
@@ -42,7 +42,7 @@ pub trait Listed: Serialize {
     /// One for each head.
     fn cells(&self) -> Vec<Cell>;
     /// Lines beneath the row.
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         Vec::new()
     }
     /// Its place among the rows of all services; by default the store's order.
@@ -82,7 +82,7 @@ impl<T> ServiceRow<T> {
 }
 
 /// Prints rows, with the service of each where there are `several` services. Not `all` services may have answered.
-pub fn list<T: Listed>(
+pub fn list<T: TableRow>(
     database: &DatabaseArgs,
     rows: &[ServiceRow<T>],
     several: bool,
@@ -95,33 +95,36 @@ pub fn list<T: Listed>(
     if rows.is_empty() {
         return print(&format!("{}{}\n", T::NONE, if all { "" } else { " in the other services" }));
     }
-    let next = T::NEXT.map(|next| format!("\n{}\n", database.advised(next, None))).unwrap_or_default();
+    let next = T::NEXT.map(|next| format!("\n{}\n", database.complete_commands(next, None))).unwrap_or_default();
     tell(&(table_of(rows, several) + &next))
 }
 
 /// A table of rows, with the service of each where there are `several`.
-pub fn table_of<T: Listed>(rows: &[ServiceRow<T>], several: bool) -> String {
+pub fn table_of<T: TableRow>(rows: &[ServiceRow<T>], several: bool) -> String {
     let service = several.then_some("service");
     let head: Vec<_> = service.into_iter().chain(T::HEAD.iter().copied()).collect();
     let rows = rows.iter().map(|of| {
         let service = several.then(|| text(&of.service));
-        let beneath: Vec<_> = of.row.beneath().iter().map(|beneath| sentence(beneath)).collect();
-        (service.into_iter().chain(of.row.cells()).collect(), beneath)
+        let details: Vec<_> = of.row.details().iter().map(|line| short_detail(line)).collect();
+        (service.into_iter().chain(of.row.cells()).collect(), details)
     });
-    explained(&head, rows)
+    table_with_details(&head, rows)
 }
 
 /// A table in which lines may stand beneath each row.
-pub fn explained<B: IntoIterator<Item = String>>(head: &[&str], rows: impl Iterator<Item = (Vec<Cell>, B)>) -> String {
-    let (cells, beneath): (Vec<_>, Vec<_>) = rows.unzip();
+pub fn table_with_details<B: IntoIterator<Item = String>>(
+    head: &[&str],
+    rows: impl Iterator<Item = (Vec<Cell>, B)>,
+) -> String {
+    let (cells, details): (Vec<_>, Vec<_>) = rows.unzip();
     let table = table(head, cells.into_iter());
     let mut lines = table.lines();
     let mut text = lines.next().unwrap_or_default().to_owned() + "\n";
     // no cell has more than one line
-    for (line, beneath) in lines.zip(beneath) {
+    for (line, details) in lines.zip(details) {
         let _ = writeln!(text, "{line}");
-        for beneath in beneath {
-            let _ = writeln!(text, "    {}", plain(&beneath));
+        for detail in details {
+            let _ = writeln!(text, "    {}", plain(&detail));
         }
     }
     text
@@ -149,7 +152,7 @@ pub fn text(text: &str) -> Cell {
 }
 
 /// A cell of text, or `-`.
-pub fn maybe(value: Option<impl AsRef<str>>) -> Cell {
+pub fn optional(value: Option<impl AsRef<str>>) -> Cell {
     value.map_or_else(|| Cell::new("-"), |value| text(value.as_ref()))
 }
 
@@ -169,16 +172,16 @@ pub fn bad(count: u64) -> Cell {
 
 /// Text without control characters, at most as long as a cell.
 pub fn short(text: &str) -> String {
-    cut(text, CELL)
+    cut(text, MAX_CELL)
 }
 
 /// The same for a line beneath a row.
-pub fn sentence(text: &str) -> String {
-    cut(text, BENEATH)
+pub fn short_detail(text: &str) -> String {
+    cut(text, MAX_DETAIL)
 }
 
-fn cut(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
+fn cut(text: &str, limit: usize) -> String {
+    match text.char_indices().nth(limit) {
         None => plain(text),
         Some((end, _)) => plain(&text[..end]) + "…",
     }
@@ -232,7 +235,7 @@ fn escaped(json: &str) -> String {
 /// Collects both outputs during `--watch`, so that the screen is drawn in one go.
 static SCREEN: Mutex<Option<String>> = Mutex::new(None);
 /// Whether the reader of standard output has left, or it cannot be written for another reason.
-static IS_ALONE: AtomicBool = AtomicBool::new(false);
+static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 
 fn screen() -> MutexGuard<'static, Option<String>> {
     SCREEN.lock().unwrap_or_else(PoisonError::into_inner)
@@ -245,8 +248,9 @@ pub async fn captured<T>(work: impl Future<Output = T>) -> (T, String) {
     (done, screen().take().unwrap_or_default())
 }
 
-pub fn is_alone() -> bool {
-    IS_ALONE.load(Ordering::Relaxed)
+/// Whether the reader of standard output has left.
+pub fn is_closed() -> bool {
+    IS_CLOSED.load(Ordering::Relaxed)
 }
 
 /// Prints to standard output. A broken pipe is no error.
@@ -263,44 +267,44 @@ pub fn print(text: &str) -> Result<(), Unusable> {
 
 /// Prints sentences, tables and commands for people.
 pub fn tell(text: &str) -> Result<(), Unusable> {
-    print(&fitted(text, &io::stdout()))
+    print(&wrapped_for(text, &io::stdout()))
 }
 
 /// On a terminal a sentence that is too long goes on in the next line, between two words; rows and commands stay whole.
-fn fitted(text: &str, to: &impl IsTerminal) -> String {
+fn wrapped_for(text: &str, to: &impl IsTerminal) -> String {
     match terminal_size().filter(|_| to.is_terminal()) {
-        Some((Width(width), _)) => text.lines().map(|line| folded(line, width.into()) + "\n").collect(),
+        Some((Width(width), _)) => text.lines().map(|line| wrapped(line, width.into()) + "\n").collect(),
         None => text.to_owned(),
     }
 }
 
-fn folded(line: &str, width: usize) -> String {
+fn wrapped(line: &str, width: usize) -> String {
     let words = line.trim_start();
     if line.chars().count() <= width || words.starts_with("malote ") || words.contains("  ") {
         return line.to_owned();
     }
     let indent = line.len() - words.len();
-    let (mut folded, mut at) = (" ".repeat(indent), indent);
+    let (mut wrapped, mut at) = (" ".repeat(indent), indent);
     for word in words.split(' ') {
         let length = word.chars().count();
         if at > indent && at + 1 + length > width {
-            folded += &format!("\n{}", " ".repeat(indent));
+            wrapped += &format!("\n{}", " ".repeat(indent));
             at = indent;
         } else if at > indent {
-            folded.push(' ');
+            wrapped.push(' ');
             at += 1;
         }
-        folded += word;
+        wrapped += word;
         at += length;
     }
-    folded
+    wrapped
 }
 
 /// Writes to standard output at once.
 pub fn put(text: &str) -> io::Result<()> {
     let mut out = io::stdout();
     let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-    IS_ALONE.fetch_or(written.is_err(), Ordering::Relaxed);
+    IS_CLOSED.fetch_or(written.is_err(), Ordering::Relaxed);
     written
 }
 
@@ -309,7 +313,7 @@ pub fn say(text: &str) {
     let lines = plain_lines(&redacted(text));
     match &mut *screen() {
         Some(screen) => *screen += &lines,
-        None => drop(io::stderr().write_all(fitted(&lines, &io::stderr()).as_bytes())),
+        None => drop(io::stderr().write_all(wrapped_for(&lines, &io::stderr()).as_bytes())),
     }
 }
 
@@ -327,18 +331,18 @@ mod tests {
         assert_eq!(serde_json::from_str::<serde_json::Value>(&text).expect("read"), value);
         let table = table(&["key"], [vec![super::text("x\ny\u{1b}[1m")]].into_iter());
         assert_eq!(table, "KEY\nx\\ny\\u{1b}[1m\n");
-        assert_eq!(short(&"é".repeat(200)), "é".repeat(CELL) + "…");
+        assert_eq!(short(&"é".repeat(200)), "é".repeat(MAX_CELL) + "…");
     }
 
     #[test]
     fn sentences_are_folded_between_words_and_nothing_else_is() {
         assert_eq!(
-            folded("  the bank is away, and so is the ledger", 20),
+            wrapped("  the bank is away, and so is the ledger", 20),
             "  the bank is away,\n  and so is the\n  ledger"
         );
-        assert_eq!(folded("  unbreakable-and-too-long word", 10), "  unbreakable-and-too-long\n  word");
+        assert_eq!(wrapped("  unbreakable-and-too-long word", 10), "  unbreakable-and-too-long\n  word");
         for whole in ["  malote dead redrive 1 --reason TEXT", "ledger   payment.approved.v1  01a2aa26"] {
-            assert_eq!(folded(whole, 20), whole);
+            assert_eq!(wrapped(whole, 20), whole);
         }
     }
 

@@ -1,6 +1,6 @@
 //! `malote outbox`: lists the events in the outbox.
 
-use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, rows::OutboxEntry, shortened, store::Store};
+use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, prefixes, rows::OutboxEntry, store::Store};
 use malote::inspect::{Filter, Rows};
 use std::collections::HashSet;
 
@@ -8,7 +8,7 @@ use std::collections::HashSet;
 #[derive(clap::Args)]
 pub struct Args {
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     /// Only events that are still to be published, the oldest first
     #[arg(long)]
     pending: bool,
@@ -18,21 +18,21 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        let filter = self.chosen.filter()?;
-        let ask = async |store: &Store, most| {
-            let filter = shortened::of_one(store, Rows::Outbox, &filter).await?;
+        let filter = self.selection.filter()?;
+        let fetch = async |store: &Store, limit| {
+            let filter = prefixes::expand(store, Rows::Outbox, &filter).await?;
             let inspect = store.inspect();
             let pending = Filter { pending: true, ..filter.clone() };
             // JSON is ordered by position, which scripts rely on
             let rows = match (self.pending, self.listing.is_json()) {
-                (true, _) => inspect.outbox(&pending, most).await?,
-                (_, true) => inspect.outbox(&filter, most).await?,
+                (true, _) => inspect.outbox(&pending, limit).await?,
+                (_, true) => inspect.outbox(&filter, limit).await?,
                 _ => {
-                    let mut rows = inspect.newest(&pending, most).await?;
+                    let mut rows = inspect.newest(&pending, limit).await?;
                     let waits: HashSet<_> = rows.iter().map(|row| row.seq).collect();
-                    let latest = inspect.newest(&filter, most).await?;
+                    let latest = inspect.newest(&filter, limit).await?;
                     rows.extend(latest.into_iter().filter(|row| !waits.contains(&row.seq)));
-                    rows.truncate(most as usize);
+                    rows.truncate(limit as usize);
                     rows
                 }
             };
@@ -47,6 +47,6 @@ impl Args {
             });
             Ok(written.collect())
         };
-        self.listing.run(ask).await
+        self.listing.run(fetch).await
     }
 }

@@ -3,7 +3,7 @@
 use crate::{
     End, Unusable,
     confirm::Target,
-    out::{Cell, Color, Listed, ServiceRow, count, maybe, say, table_of},
+    out::{Cell, Color, ServiceRow, TableRow, count, optional, say, table_of},
     when,
 };
 use futures::future::try_join_all;
@@ -16,9 +16,9 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// How many messages of a service are followed at most.
-const MOST: u32 = Status::COUNTED as u32;
+const MAX_WATCHED: u32 = Status::COUNTED as u32;
 /// How many are shown to people at most, the worst first.
-const SHOWN: usize = 100;
+const MAX_SHOWN: usize = 100;
 
 /// How long to wait for what comes of an act.
 #[derive(clap::Args, Clone, Copy)]
@@ -36,41 +36,41 @@ impl Wait {
     /// Records the state of the messages before the act; none without `--wait`.
     pub async fn begin(self, rows: Rows, targets: &[Target]) -> Result<Option<Awaited<'_>>, Unusable> {
         let Some(seconds) = self.wait else { return Ok(None) };
-        let mut each = Vec::new();
+        let mut per_target = Vec::new();
         for target in targets {
             let watched = watched(target.inspect(), rows, &target.filter).await;
-            each.push((target, watched.map_err(|error| target.service.failure(&error))?));
+            per_target.push((target, watched.map_err(|error| target.service.failure(&error))?));
         }
-        Ok(Some(Awaited { most: Duration::from_secs(seconds), each }))
+        Ok(Some(Awaited { timeout: Duration::from_secs(seconds), per_target }))
     }
 }
 
 async fn watched(store: &dyn Inspect, rows: Rows, filter: &Filter) -> Result<Watched, StoreError> {
     match rows {
-        Rows::Dead => Watched::letters(store, store.dead(filter, MOST).await?).await,
-        _ => Watched::parked(store, store.parked(filter, MOST).await?).await,
+        Rows::Dead => Watched::letters(store, store.dead(filter, MAX_WATCHED).await?).await,
+        _ => Watched::parked(store, store.parked(filter, MAX_WATCHED).await?).await,
     }
 }
 
 /// Messages of which an outcome will come, for each of the targets.
 pub struct Awaited<'t> {
-    most: Duration,
-    each: Vec<(&'t Target, Watched)>,
+    timeout: Duration,
+    per_target: Vec<(&'t Target, Watched)>,
 }
 
 impl Awaited<'_> {
     /// Waits until all but the `refused` have an outcome, or the time is up. The worst comes first.
     pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, Unusable> {
         let mut all = 0;
-        for (Target { service, .. }, watched) in &mut self.each {
+        for (Target { service, .. }, watched) in &mut self.per_target {
             watched.leave_out(refused.iter().filter(|of| of.service == service.name).map(|of| of.row.id));
             all += watched.outcomes().len();
         }
         if all > 0 {
             say(&format!("malote: waiting for what comes of {}", count(all as u64, "message")));
         }
-        let end = Instant::now() + self.most;
-        let settled = self.each.into_iter().map(async |(Target { service, .. }, mut watched)| {
+        let end = Instant::now() + self.timeout;
+        let settled = self.per_target.into_iter().map(async |(Target { service, .. }, mut watched)| {
             let settled = watched.settle(service.store.inspect(), end).await;
             settled.map_err(|error| service.failure(&error))?;
             Ok(ServiceRow::all(service.name.clone(), watched.into_outcomes()))
@@ -81,7 +81,7 @@ impl Awaited<'_> {
     }
 }
 
-impl Listed for Outcome {
+impl TableRow for Outcome {
     const HEAD: &'static [&'static str] = &["type", "key", "outcome"];
     const NONE: &'static str = "nothing was waited for";
     fn cells(&self) -> Vec<Cell> {
@@ -92,9 +92,9 @@ impl Listed for Outcome {
             State::Waiting => Cell::new("still waits"),
             State::Done => Cell::new("handled").fg(Color::Green),
         };
-        vec![maybe(self.kind.as_deref()), maybe(self.key.as_deref()), outcome]
+        vec![optional(self.kind.as_deref()), optional(self.key.as_deref()), outcome]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         self.reason.iter().cloned().collect()
     }
 }
@@ -115,7 +115,8 @@ pub fn text(outcomes: &[ServiceRow<Outcome>], several: bool) -> String {
         };
         format!("{n} {says}")
     });
-    format!("{}{}\n", table_of(&outcomes[..outcomes.len().min(SHOWN)], several), counts.collect::<Vec<_>>().join(", "))
+    let table = table_of(&outcomes[..outcomes.len().min(MAX_SHOWN)], several);
+    format!("{table}{}\n", counts.collect::<Vec<_>>().join(", "))
 }
 
 /// The exit code for the worst outcome; none if all were handled.

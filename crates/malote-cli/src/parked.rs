@@ -4,8 +4,8 @@ use crate::{
     End, Unusable, causes,
     filters::{FailureFilters, Filters},
     listing::{Listing, OUTPUT},
+    prefixes,
     rows::{ParkedEntry, first_failure},
-    shortened,
     store::Store,
 };
 use chrono::TimeDelta;
@@ -20,9 +20,9 @@ use std::collections::HashMap;
 #[derive(clap::Args)]
 pub struct Args {
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     #[command(flatten)]
-    failing: FailureFilters,
+    failures: FailureFilters,
     /// Show them by cause, with the command for all of one cause
     #[arg(long, help_heading = OUTPUT)]
     group: bool,
@@ -32,26 +32,26 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        let filter = self.failing.of_parked(self.chosen.filter()?)?;
+        let filter = self.failures.of_parked(self.selection.filter()?)?;
         // the store orders them by key, so finding the oldest takes all of them
         let all = Status::COUNTED as u32;
-        let ask = async |store: &Store, most| {
-            let filter = shortened::of_one(store, Rows::Parked, &filter).await?;
-            store.inspect().parked(&filter, most).await
+        let fetch = async |store: &Store, limit| {
+            let filter = prefixes::expand(store, Rows::Parked, &filter).await?;
+            store.inspect().parked(&filter, limit).await
         };
         if self.group {
-            return self.listing.by_cause(async |store| ask(store, all).await.map(causes::Failures::Parked)).await;
+            return self.listing.by_cause(async |store| fetch(store, all).await.map(causes::Failures::Parked)).await;
         }
-        let ask = async |store: &Store, most| match self.listing.is_json() {
-            true => with_attempts(store, ask(store, most).await?.into_iter().map(|row| (row, 0)).collect()).await,
+        let fetch = async |store: &Store, limit| match self.listing.is_json() {
+            true => with_attempts(store, fetch(store, limit).await?.into_iter().map(|row| (row, 0)).collect()).await,
             false => {
-                let mut rows = heads(ask(store, all).await?);
+                let mut rows = heads(fetch(store, all).await?);
                 rows.sort_by_key(|(row, _)| (!row.held, row.parked_at));
-                rows.truncate(most as usize);
+                rows.truncate(limit as usize);
                 with_attempts(store, rows).await
             }
         };
-        self.listing.run(ask).await
+        self.listing.run(fetch).await
     }
 }
 
@@ -84,7 +84,7 @@ async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec
         ParkedEntry {
             first_at: first.map(|(at, _)| at),
             first_error: first.map(|(_, why)| why.to_owned()),
-            most_attempts: limits.map(|(most, _)| most),
+            most_attempts: limits.map(|(limit, _)| limit),
             given_up_at: end,
             behind,
             row,

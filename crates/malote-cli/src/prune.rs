@@ -13,12 +13,12 @@ use malote_core::Prune;
 use std::time::Duration;
 
 /// Rows removed in one transaction.
-const STEP: u32 = 1_000;
+const BATCH: u32 = 1_000;
 /// After each, so that the service gets its turn.
 const PAUSE: Duration = Duration::from_millis(20);
 /// The least age of rows that detect duplicates, without `--although-short`: a topic's usual week, another
 /// until a segment of it is closed, and a day for the rounding to days.
-const SHORTEST: Duration = Duration::from_secs(15 * 86_400);
+const MIN_AGE: Duration = Duration::from_secs(15 * 86_400);
 
 /// Remove old rows by hand; services do this by themselves
 #[derive(clap::Args)]
@@ -69,8 +69,8 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         RowKind::Operations => Prune::Operations(args.older_than),
         RowKind::Flows => Prune::Flows(args.older_than),
     };
-    let is_memory = matches!(what, Prune::Inbox(_) | Prune::Tombstones(_) | Prune::Operations(_));
-    if is_memory && what.keep() < SHORTEST && !args.although_short {
+    let detects_duplicates = matches!(what, Prune::Inbox(_) | Prune::Tombstones(_) | Prune::Operations(_));
+    if detects_duplicates && what.keep() < MIN_AGE && !args.although_short {
         let why = "these rows are how duplicates are recognised, and a message that comes back after its row is gone takes \
                    effect twice. Kafka keeps messages for up to two weeks by default: use 15d or more, or add --although-short if no \
                    message of this service can come back after so long";
@@ -89,7 +89,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         store.inspect().note(act, "prune", &rows, "begun").await?;
         let mut done = 0;
         loop {
-            let pruned = store.prune(what, STEP, false).await?;
+            let pruned = store.prune(what, BATCH, false).await?;
             done += pruned.rows;
             if !pruned.more {
                 break;
@@ -99,5 +99,5 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         store.inspect().note(act, "prune", &rows, &format!("{} removed", count(done, "row"))).await?;
         Ok(Acted { done, refused: Vec::new() })
     };
-    args.action.carry_out(words, &scope, act).await
+    args.action.execute(words, &scope, act).await
 }

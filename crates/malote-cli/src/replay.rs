@@ -30,7 +30,7 @@ pub struct Args {
     #[arg(long)]
     although_forgotten: bool,
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -39,7 +39,7 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        all_or_some(self.all, !self.chosen.is_empty())?;
+        all_or_some(self.all, !self.selection.is_empty())?;
         let how = |dry| malote::inspect::Replay {
             dry,
             topic: self.topic_to.clone(),
@@ -48,10 +48,10 @@ impl Args {
             although_forgotten: self.although_forgotten,
         };
         how(true).check("replay").map_err(|error| Unusable(error.to_string()))?;
-        let filter = self.chosen.filter()?;
+        let filter = self.selection.filter()?;
         let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Outbox], filter, !self.all).await?;
         let words = ActWords { verb: "replay", done: "sent again", what: "row", list: "outbox", wait: None };
         let act = async |target: &Target, act: &Act, dry| target.inspect().replay(act, &target.filter, how(dry)).await;
-        self.action.carry_out(words, &scope, act).await
+        self.action.execute(words, &scope, act).await
     }
 }

@@ -16,9 +16,9 @@ pub struct Args {
     #[arg(long)]
     all: bool,
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     #[command(flatten)]
-    failing: FailureFilters,
+    failures: FailureFilters,
     #[command(flatten)]
     wait: Wait,
     #[command(flatten)]
@@ -29,8 +29,8 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        all_or_some(self.all, !(self.chosen.is_empty() && self.failing.is_empty()))?;
-        let filter = self.failing.of_parked(self.chosen.filter()?)?;
+        all_or_some(self.all, !(self.selection.is_empty() && self.failures.is_empty()))?;
+        let filter = self.failures.of_parked(self.selection.filter()?)?;
         let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Parked], filter, !self.all).await?;
         let words = ActWords {
             verb: "retry",
@@ -40,6 +40,6 @@ impl Args {
             wait: Some((self.wait, Rows::Parked)),
         };
         let act = async |target: &Target, act: &Act, dry| target.inspect().retry_now(act, &target.filter, dry).await;
-        self.action.carry_out(words, &scope, act).await
+        self.action.execute(words, &scope, act).await
     }
 }

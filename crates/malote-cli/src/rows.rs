@@ -1,6 +1,6 @@
 //! How each kind of row is shown to people. Scripts get all of it.
 
-use crate::out::{Cell, Color, Listed, Rank, age, ago, count, joined, maybe, plain, text, time, until};
+use crate::out::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
 use chrono::{DateTime, Utc};
 use malote::inspect::{
     AuditRow, DeadRow, Finding, Grade, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, TableRelay,
@@ -22,7 +22,7 @@ pub struct OutboxEntry {
     pub rank: Rank,
 }
 
-impl Listed for OutboxEntry {
+impl TableRow for OutboxEntry {
     const HEAD: &'static [&'static str] = &["seq", "type", "key"];
     const NONE: &'static str = "no rows in the outbox";
     fn cells(&self) -> Vec<Cell> {
@@ -31,7 +31,7 @@ impl Listed for OutboxEntry {
     fn rank(&self) -> Rank {
         self.rank
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         let Self { row, refused, .. } = self;
         let bytes = count(row.payload_bytes.cast_unsigned(), "byte");
         let state = match (refused, row.published) {
@@ -60,7 +60,7 @@ pub struct ParkedEntry {
     pub behind: u64,
 }
 
-impl Listed for ParkedEntry {
+impl TableRow for ParkedEntry {
     const HEAD: &'static [&'static str] = &["type", "key", "next"];
     const NONE: &'static str = "nothing is parked";
     const NEXT: Option<&'static str> = Some(
@@ -77,9 +77,9 @@ impl Listed for ParkedEntry {
             (false, Some(due)) => Cell::new(format!("in {}", until(due))),
             (false, None) => Cell::new("waits"),
         };
-        vec![maybe(row.kind.as_ref().or(Some(&row.lane.topic))), text(&row.lane.key), next]
+        vec![optional(row.kind.as_ref().or(Some(&row.lane.topic))), text(&row.lane.key), next]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         let mut facts = Vec::new();
         if self.row.attempts > 0 {
             let class = self.row.class.as_deref().unwrap_or("failed");
@@ -110,7 +110,7 @@ pub fn first_failure(history: &History) -> Option<(DateTime<Utc>, &str)> {
     history.entries().iter().find(|entry| entry.attempt.is_some()).map(|entry| (entry.at, entry.why.as_str()))
 }
 
-impl Listed for DeadRow {
+impl TableRow for DeadRow {
     const HEAD: &'static [&'static str] = &["id", "type", "key"];
     const NONE: &'static str = "no dead letters";
     const NEXT: Option<&'static str> = Some(
@@ -121,9 +121,9 @@ impl Listed for DeadRow {
         Rank::newest(0, self.last_at)
     }
     fn cells(&self) -> Vec<Cell> {
-        vec![Cell::new(self.id), maybe(self.kind.as_ref().or(Some(&self.topic))), maybe(self.key.as_deref())]
+        vec![Cell::new(self.id), optional(self.kind.as_ref().or(Some(&self.topic))), optional(self.key.as_deref())]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         let tried = (self.last_at - self.first_at).as_seconds_f64();
         let within = if tried < 1.0 { String::new() } else { format!(" in {}", age(tried)) };
         let mut facts = vec![
@@ -144,7 +144,7 @@ impl Listed for DeadRow {
     }
 }
 
-impl Listed for ScheduledRow {
+impl TableRow for ScheduledRow {
     const HEAD: &'static [&'static str] = &["type", "key", "due"];
     const NONE: &'static str = "nothing is scheduled";
     fn rank(&self) -> Rank {
@@ -157,7 +157,7 @@ impl Listed for ScheduledRow {
     }
 }
 
-impl Listed for AuditRow {
+impl TableRow for AuditRow {
     const HEAD: &'static [&'static str] = &["at", "actor", "act", "reason"];
     const NONE: &'static str = "no such acts";
     fn rank(&self) -> Rank {
@@ -166,7 +166,7 @@ impl Listed for AuditRow {
     fn cells(&self) -> Vec<Cell> {
         vec![Cell::new(time(self.at)), text(&self.actor), text(&self.act), text(&self.reason)]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         vec![format!("{}: {}", without_key(&self.target), self.outcome)]
     }
 }
@@ -205,26 +205,26 @@ impl RelayWithLeader {
     }
 }
 
-impl Listed for RelayWithLeader {
+impl TableRow for RelayWithLeader {
     const HEAD: &'static [&'static str] = &["relay", "leader", "lease", "high", "gaps"];
     const NONE: &'static str = "no relay has run yet";
     fn cells(&self) -> Vec<Cell> {
         let of_outbox = |cell: Cell| if self.is_table { Cell::new("-") } else { cell };
         vec![
             text(&self.row.name),
-            maybe(self.process().filter(|_| self.leads)),
-            maybe(self.row.lease_seconds.filter(|_| self.leads).map(age)),
+            optional(self.process().filter(|_| self.leads)),
+            optional(self.row.lease_seconds.filter(|_| self.leads).map(age)),
             of_outbox(Cell::new(self.row.high)),
             of_outbox(Cell::new(self.row.gaps)),
         ]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         let last = self.process().filter(|_| !self.leads);
         last.map(|process| format!("nobody leads; the last was {process}")).into_iter().collect()
     }
 }
 
-impl Listed for SagaRow {
+impl TableRow for SagaRow {
     const HEAD: &'static [&'static str] = &["id", "saga", "status"];
     const NONE: &'static str = "no such sagas";
     const NEXT: Option<&'static str> =
@@ -244,7 +244,7 @@ impl Listed for SagaRow {
             if self.status == Status::Stuck { status.fg(Color::Red) } else { status },
         ]
     }
-    fn beneath(&self) -> Vec<String> {
+    fn details(&self) -> Vec<String> {
         let changed = ago(self.changed_at);
         let text = if self.status.is_final() { format!("ended {changed} ago") } else { format!("for {changed}") };
         let steps = self.steps.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
@@ -259,7 +259,7 @@ impl Listed for SagaRow {
     }
 }
 
-impl Listed for Finding {
+impl TableRow for Finding {
     const HEAD: &'static [&'static str] = &["grade", "what", "finding"];
     const NONE: &'static str = "nothing was found";
     fn cells(&self) -> Vec<Cell> {
@@ -273,7 +273,7 @@ impl Listed for Finding {
     }
 }
 
-impl Listed for Refused {
+impl TableRow for Refused {
     const HEAD: &'static [&'static str] = &["id", "not done because"];
     const NONE: &'static str = "nothing was refused";
     fn cells(&self) -> Vec<Cell> {
@@ -294,7 +294,7 @@ mod tests {
     const TYPE: &str = "payment.approved.v1";
 
     /// The longest line of the table itself; what stands beneath a row is a sentence.
-    fn width(row: impl Listed) -> usize {
+    fn width(row: impl TableRow) -> usize {
         let table = table_of(&[ServiceRow { service: "inventory".into(), row }], true);
         let lines = table.lines().filter(|line| !line.starts_with(' '));
         lines.map(|line| line.chars().count()).max().expect("lines")

@@ -11,6 +11,6 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        self.listing.run(async |store: &Store, most| store.inspect().scheduled(most).await).await
+        self.listing.run(async |store: &Store, limit| store.inspect().scheduled(limit).await).await
     }
 }

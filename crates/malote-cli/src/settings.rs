@@ -47,20 +47,20 @@ struct Service {
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
-fn nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
+fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
     let here = env::current_dir().map_err(|error| Unusable::new("the current folder", error))?;
     let Some(file) = here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()) else {
         return Ok(None);
     };
     let text = files::text(&file).map_err(|error| Unusable::new(file.display(), error))?;
-    let written = Figment::from(Toml::string(&text)).extract();
-    let written = written.map_err(|error| Unusable::new(file.display(), without_values(error)))?;
-    Ok(Some((file, written)))
+    let settings = Figment::from(Toml::string(&text)).extract();
+    let settings = settings.map_err(|error| Unusable::new(file.display(), without_values(error)))?;
+    Ok(Some((file, settings)))
 }
 
 /// What is wrong, without the values: they may hold passwords.
 fn without_values(errors: figment::Error) -> String {
-    let said = errors.into_iter().map(|error| {
+    let messages = errors.into_iter().map(|error| {
         let what = match &error.kind {
             Kind::InvalidType(_, expected) | Kind::InvalidValue(_, expected) => format!("{expected} is expected"),
             Kind::MissingField(name) => format!("`{name}` is missing"),
@@ -71,7 +71,7 @@ fn without_values(errors: figment::Error) -> String {
         };
         if error.path.is_empty() { what } else { format!("{}: {what}", error.path.join(".")) }
     });
-    said.collect::<Vec<_>>().join("; ")
+    messages.collect::<Vec<_>>().join("; ")
 }
 
 /// A setting that does not exist, and the one that is most like it.
@@ -93,22 +93,22 @@ fn unquoted(message: &str) -> String {
 
 /// The flow documents that the nearest `malote.toml` names; none when there is no such file, or it names none.
 pub fn flows() -> Result<Vec<PathBuf>, Unusable> {
-    let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
+    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
-    Ok(written.flows.iter().map(|flow| folder.join(flow)).collect())
+    Ok(settings.flows.iter().map(|flow| folder.join(flow)).collect())
 }
 
 /// Whether the nearest `malote.toml` asks for a strict check of its flow documents.
 pub fn is_strict() -> Result<bool, Unusable> {
-    Ok(nearest()?.is_some_and(|(_, written)| written.strict))
+    Ok(load_nearest()?.is_some_and(|(_, settings)| settings.strict))
 }
 
 /// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names
 /// none. A `schema` that is given here counts for all.
 pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, Unusable> {
-    let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
+    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
-    let services = written.services.into_iter().map(|(name, service)| {
+    let services = settings.services.into_iter().map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
         let url = url(folder, &service, schema).map_err(|why| Unusable::new(what, why))?;
         Ok((name, url))
@@ -126,17 +126,17 @@ fn url(folder: &Path, service: &Service, schema: Option<&str>) -> Result<Url, St
 
 /// The section `[relay]` of the nearest `malote.toml`, with its variables not filled in.
 pub fn relay() -> Result<relay::Process, Unusable> {
-    Ok(nearest()?.map(|(_, written)| written.relay).unwrap_or_default())
+    Ok(load_nearest()?.map(|(_, settings)| settings.relay).unwrap_or_default())
 }
 
 /// Its sections `[services.NAME.relay]`.
 pub fn relays() -> Result<BTreeMap<String, relay::Settings>, Unusable> {
-    let services = nearest()?.map(|(_, written)| written.services).unwrap_or_default();
+    let services = load_nearest()?.map(|(_, settings)| settings.services).unwrap_or_default();
     Ok(services.into_iter().filter_map(|(name, service)| Some((name, service.relay?))).collect())
 }
 
 /// Fills in the variables of its transport.
-pub fn transport(written: &str) -> Result<String, Unusable> {
-    let filled = filled(written, &|name| env::var(name).ok());
+pub fn transport(url: &str) -> Result<String, Unusable> {
+    let filled = filled(url, &|name| env::var(name).ok());
     Ok(filled.map_err(|why| Unusable::new(format!("{FILE}: relay.transport"), why))?.text)
 }

@@ -3,7 +3,7 @@
 use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, Cell, Color, count, json, maybe, plain, print, say, tell, text, time},
+    out::{self, Cell, Color, count, json, optional, plain, print, say, tell, text, time},
     sources::{self, IndexArgs, Services},
     watch::Watch,
 };
@@ -64,8 +64,8 @@ impl Args {
                 match (self.json, self.payload) {
                     (true, _) => json(&story),
                     // what an event says is copied as it is
-                    (_, true) => print(&told(&story)),
-                    _ => tell(&told(&story)),
+                    (_, true) => print(&render(&story)),
+                    _ => tell(&render(&story)),
                 }?;
                 let silent = facts.services.iter().any(|service| service.silent.is_some());
                 Ok(if silent { End::Unusable } else { End::Fine })
@@ -75,22 +75,22 @@ impl Args {
 }
 
 /// For people. What to do stands last, where a terminal shows it.
-fn told(story: &Story) -> String {
-    let mut told = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
-    told += &section("Traces", story.traces().into_iter().map(str::to_owned));
+fn render(story: &Story) -> String {
+    let mut rendered = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
+    rendered += &section("Traces", story.traces().into_iter().map(str::to_owned));
     match story.stands {
-        Standing::Ended => told += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
-        Standing::Unknown => told += &format!("\n{}.\n", plain(&story.headline)),
-        _ => told += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
+        Standing::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
+        Standing::Unknown => rendered += &format!("\n{}.\n", plain(&story.headline)),
+        _ => rendered += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
     }
     let expected = story.expected.iter().map(|expected| expected.says());
     let deadlines = story.deadlines.iter().map(|Deadline { at, service, event }| {
         format!("{event} is sent to {service} at {}, unless it is cancelled", time(*at))
     });
-    told += &section("Still to come", expected.chain(deadlines));
+    rendered += &section("Still to come", expected.chain(deadlines));
     let acts = story.acts.iter().flat_map(|act| [format!("# {}", act.meaning), act.command.clone()]);
-    told += &section("What you may do", acts);
-    told + &section("Not known", story.notes.iter().cloned())
+    rendered += &section("What you may do", acts);
+    rendered + &section("Not known", story.notes.iter().cloned())
 }
 
 fn pending(one: &Pending) -> Vec<String> {
@@ -123,8 +123,8 @@ fn moments(moments: &[Moment]) -> String {
         };
         let about =
             moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));
-        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, maybe(Some(&about))];
+        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, optional(Some(&about))];
         (cells, out::joined(moment.detail.iter().chain(&moment.payload).cloned(), ": "))
     });
-    out::explained(&["at", "service", "what", "about"], rows)
+    out::table_with_details(&["at", "service", "what", "about"], rows)
 }

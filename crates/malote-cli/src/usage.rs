@@ -1,14 +1,14 @@
-//! What is said to somebody who mistyped a command.
+//! Usage errors.
 //!
-//! The parser proposes what is spelled alike. Nobody should be led from a slip to a command that destroys, or to an
-//! option that takes a question away, so these are never proposed.
+//! clap suggests similar words. A typo must not lead to a destructive command, or to an option that turns a safeguard off,
+//! so these are never suggested.
 
 use crate::{End, out, secrets::redacted};
 use clap::error::{ContextKind, ContextValue};
 use std::{env, process::ExitCode};
 
-const DESTROYING: [&str; 7] = ["discard", "erase", "prune", "skip", "compensate", "abandon", "break"];
-const UNASKED: [&str; 3] = ["--yes", "--all", "--although"];
+const DESTRUCTIVE: [&str; 7] = ["discard", "erase", "prune", "skip", "compensate", "abandon", "break"];
+const OVERRIDES: [&str; 3] = ["--yes", "--all", "--although"];
 
 /// Help and version go where they were asked for. An error quotes what was typed, which may hold a password.
 pub fn tell(mut error: clap::Error) -> ExitCode {
@@ -44,6 +44,6 @@ pub fn tell(mut error: clap::Error) -> ExitCode {
 
 /// The values that an argument takes are listed in any case.
 fn is_harmless(kind: ContextKind, proposed: &str) -> bool {
-    let destroys = DESTROYING.contains(&proposed) || UNASKED.iter().any(|option| proposed.starts_with(option));
+    let destroys = DESTRUCTIVE.contains(&proposed) || OVERRIDES.iter().any(|option| proposed.starts_with(option));
     kind != ContextKind::SuggestedValue && !destroys
 }

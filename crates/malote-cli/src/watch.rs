@@ -16,9 +16,9 @@ use terminal_size::{Height, Width, terminal_size};
 use tokio::time::{sleep, timeout};
 
 /// How long a refresh may still take after Ctrl-C, so that files are left as they were found.
-const ENDING: Duration = Duration::from_secs(1);
+const GRACE: Duration = Duration::from_secs(1);
 /// For how many refreshes a change stays marked.
-const MARKED: u32 = 3;
+const HIGHLIGHTED_FOR: u32 = 3;
 
 /// How often to look.
 #[derive(clap::Args, Clone, Copy)]
@@ -45,20 +45,20 @@ pub enum Keep {
 
 impl Watch {
     /// Runs it once, or with `--watch` until Ctrl-C, which is a success. An error before the first screen ends it, too.
-    pub async fn run(self, keep: Keep, look: impl AsyncFn() -> Result<End, Unusable>) -> Result<End, Unusable> {
-        let Some(every) = self.watch else { return look().await };
+    pub async fn run(self, keep: Keep, refresh: impl AsyncFn() -> Result<End, Unusable>) -> Result<End, Unusable> {
+        let Some(every) = self.watch else { return refresh().await };
         let mut screen: Option<Screen> = None;
         let mut stop = pin!(shutdown_signal());
-        while !out::is_alone() {
-            let mut looked = pin!(captured_on_a_terminal(&look));
+        while !out::is_closed() {
+            let mut refreshed = pin!(captured_on_a_terminal(&refresh));
             let (ended, text) = tokio::select! {
                 // first, so that it is listened for from the beginning
                 biased;
                 () = &mut stop => {
-                    let _ = timeout(ENDING, looked).await;
+                    let _ = timeout(GRACE, refreshed).await;
                     break;
                 }
-                looked = &mut looked => looked,
+                refreshed = &mut refreshed => refreshed,
             };
             match (ended, &mut screen) {
                 (Err(unusable), None) => return Err(unusable),
@@ -78,8 +78,8 @@ impl Watch {
 }
 
 /// Without a terminal the output is printed directly.
-async fn captured_on_a_terminal(look: &impl AsyncFn() -> Result<End, Unusable>) -> (Result<End, Unusable>, String) {
-    if io::stdout().is_terminal() { captured(look()).await } else { (look().await, String::new()) }
+async fn captured_on_a_terminal(refresh: &impl AsyncFn() -> Result<End, Unusable>) -> (Result<End, Unusable>, String) {
+    if io::stdout().is_terminal() { captured(refresh()).await } else { (refresh().await, String::new()) }
 }
 
 /// The terminal's alternate screen.
@@ -92,7 +92,7 @@ struct Screen {
 /// What was seen when.
 #[derive(Default)]
 struct Changes {
-    looks: u32,
+    refreshes: u32,
     /// In which refresh a line was seen first.
     first: HashMap<String, u32>,
 }
@@ -114,12 +114,12 @@ impl Screen {
 impl Changes {
     /// The lines, of which those are in reverse that have changed lately. That time passes is no change.
     fn marked(&mut self, text: &str) -> Vec<String> {
-        self.looks += 1;
+        self.refreshes += 1;
         let before = std::mem::take(&mut self.first);
         let lines = text.lines().map(|line| {
-            let shape = shape(line);
-            let first = before.get(&shape).copied().unwrap_or(self.looks);
-            let is_new = first > 1 && self.looks - first < MARKED && !shape.is_empty();
+            let shape = without_ages(line);
+            let first = before.get(&shape).copied().unwrap_or(self.refreshes);
+            let is_new = first > 1 && self.refreshes - first < HIGHLIGHTED_FOR && !shape.is_empty();
             self.first.insert(shape, first);
             // a cell's colour ends with the colour alone
             if is_new { format!("\u{1b}[7m{line}\u{1b}[0m") } else { line.to_owned() }
@@ -141,7 +141,7 @@ fn put(text: &str) {
 }
 
 /// A line without the ages in it.
-fn shape(line: &str) -> String {
+fn without_ages(line: &str) -> String {
     let is_age = |word: &&str| {
         let word = word.trim_matches(|c: char| !c.is_alphanumeric());
         word.strip_suffix(['s', 'm', 'h', 'd']).is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
@@ -151,7 +151,7 @@ fn shape(line: &str) -> String {
 
 /// As many lines as there is room for, and how many there are beside them.
 fn fitting(lines: &[String], width: usize, height: usize, keep: Keep) -> String {
-    let rows = |line: &String| seen_width(line).div_ceil(width.max(1)).max(1);
+    let rows = |line: &String| visible_width(line).div_ceil(width.max(1)).max(1);
     // the cursor stands in the last row
     let room = height.saturating_sub(1);
     if lines.iter().map(rows).sum::<usize>() <= room {
@@ -175,7 +175,7 @@ fn fitting(lines: &[String], width: usize, height: usize, keep: Keep) -> String 
 }
 
 /// How many characters of a line are seen: colours are not.
-fn seen_width(line: &str) -> usize {
+fn visible_width(line: &str) -> usize {
     let (mut width, mut chars) = (0, line.chars());
     while let Some(c) = chars.next() {
         match c {
@@ -194,7 +194,7 @@ mod tests {
     fn what_changes_is_marked_for_a_moment_and_time_alone_is_no_change() {
         let mut changes = Changes::default();
         let mut is_marked = |text: &str| changes.marked(text).iter().map(|line| line.starts_with('\u{1b}')).collect();
-        let looks: [(&str, Vec<bool>); 6] = [
+        let refreshes: [(&str, Vec<bool>); 6] = [
             ("ledger 5 in 3s\n", vec![false]),
             ("ledger 5 in 1m 2s\n", vec![false]),
             ("order 1\nledger 5 in 0s\n", vec![true, false]),
@@ -202,7 +202,7 @@ mod tests {
             ("order 1\nledger 6 in 1s\n", vec![true, true]),
             ("order 1\nledger 6 in 2s\n", vec![false, true]),
         ];
-        for (text, marked) in looks {
+        for (text, marked) in refreshes {
             let found: Vec<bool> = is_marked(text);
             assert_eq!(found, marked, "{text}");
         }

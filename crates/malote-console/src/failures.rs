@@ -62,7 +62,7 @@ pub struct Group {
     pub samples: Vec<String>,
 }
 
-/// How they stand; what needs a person first.
+/// The kind of a failure; those that need a person sort first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stands {
@@ -125,7 +125,7 @@ impl Group {
         }
     }
 
-    /// The commands for all of it, by whoever writes commands for a service.
+    /// The commands for the whole group; `command` adds the options that select the service.
     pub fn acts(&self, command: impl Fn(&str, Option<&str>) -> String) -> Vec<Act> {
         let act = |arguments: &str, rest: &str, meaning: &str| Act {
             command: command(arguments, Some(&self.service)) + rest,
@@ -228,7 +228,7 @@ pub fn cause(reason: &str) -> String {
 /// How many digits of a cause's name are typed.
 pub const CAUSE_DIGITS: usize = 8;
 
-/// Names a cause where its text is too long.
+/// A stable id for a cause.
 pub fn cause_id(cause: &str) -> Uuid {
     Uuid::new_v5(&Uuid::NAMESPACE_OID, cause.as_bytes())
 }

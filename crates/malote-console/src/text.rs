@@ -1,11 +1,11 @@
-//! Text for people, so that nothing that a message holds can disturb it.
+//! Escaping and formatting of text for people.
 //!
 //! Keys, ids and errors come from outside. On a terminal a control character could move the cursor, hide a line or paint a
 //! false one, and on any page others turn the direction of writing.
 
 use malote_core::saga::{SagaCount, Status};
 
-/// Text in which characters that are not seen, or that change how others are seen, are written out.
+/// Escapes the characters that are [`unseen`].
 pub fn plain(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for c in text.chars() {
@@ -23,7 +23,7 @@ pub fn unseen(c: char) -> bool {
         || matches!(c, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
-/// A word for a shell.
+/// Quotes a word for a shell.
 pub fn quoted(word: &str) -> String {
     shlex::try_quote(word).map_or_else(|_| word.escape_default().to_string(), Into::into)
 }

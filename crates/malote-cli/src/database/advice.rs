@@ -21,7 +21,7 @@ impl DatabaseArgs {
     }
 
     /// A text in which commands stand between backticks, each as [`DatabaseArgs::command`] says it.
-    pub fn advised(&self, text: &str, service: Option<&str>) -> String {
+    pub fn complete_commands(&self, text: &str, service: Option<&str>) -> String {
         let pieces = text.split('`').enumerate().map(|(n, piece)| match piece.strip_prefix("malote ") {
             Some(command) if n % 2 == 1 => self.command(command, service),
             _ => piece.to_owned(),

@@ -86,9 +86,9 @@ impl DatabaseArgs {
     /// Queries all selected services concurrently, and reports those that fail.
     pub async fn query<T>(
         &self,
-        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+        fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, Unusable> {
-        let results = self.query_each(async |url: &Url| open_and_query(url, &ask).await).await?;
+        let results = self.query_each(async |url: &Url| open_and_query(url, &fetch).await).await?;
         for ServiceRow { service, row } in &results.failed {
             say(&format!("malote: {service}: {row}"));
         }
@@ -98,16 +98,16 @@ impl DatabaseArgs {
     /// As [`DatabaseArgs::query`], but accepts any schema version and leaves reporting failures to the caller.
     pub async fn query_any_version<T>(
         &self,
-        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+        fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, Unusable> {
-        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &ask).await).await
+        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &fetch).await).await
     }
 
-    async fn query_each<T>(&self, ask: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
+    async fn query_each<T>(&self, run: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let answers = join_all(services.into_iter().map(async |(name, url)| {
-            let answer = tokio::time::timeout(QUERY_TIMEOUT, ask(&url)).await;
+            let answer = tokio::time::timeout(QUERY_TIMEOUT, run(&url)).await;
             let answer = answer.unwrap_or_else(|_| Err(format!("no answer within {} s", QUERY_TIMEOUT.as_secs())));
             (name, answer)
         }));
@@ -116,7 +116,7 @@ impl DatabaseArgs {
             match answer {
                 Ok(row) => results.answers.push(ServiceRow { service, row }),
                 Err(why) => {
-                    let row = self.advised(&why, several.then_some(service.as_str()));
+                    let row = self.complete_commands(&why, several.then_some(service.as_str()));
                     results.failed.push(ServiceRow { service, row });
                 }
             }
@@ -135,7 +135,7 @@ impl DatabaseArgs {
                 }
                 Ok(Service { name, store })
             }
-            Err(why) => Err(Unusable::new(&name, self.advised(&why, several.then_some(name.as_str())))),
+            Err(why) => Err(Unusable::new(&name, self.complete_commands(&why, several.then_some(name.as_str())))),
         });
         join_all(services).await.into_iter().collect()
     }
@@ -191,14 +191,14 @@ impl DatabaseArgs {
     }
 }
 
-async fn open_and_query<T>(url: &Url, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+async fn open_and_query<T>(url: &Url, fetch: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
     let (store, newer) = url.open().await?;
-    let answer = query_and_close(store, ask).await;
+    let answer = query_and_close(store, fetch).await;
     answer.map_err(|why| newer.map_or(why.clone(), |newer| format!("{why}; {newer}")))
 }
 
-async fn query_and_close<T>(store: Store, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
-    let answer = ask(&store).await;
+async fn query_and_close<T>(store: Store, fetch: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+    let answer = fetch(&store).await;
     store.close().await;
     answer.map_err(|error| chain(&error))
 }

@@ -13,17 +13,17 @@ type Topics<'m> = BTreeMap<&'m str, BTreeSet<&'m str>>;
 
 /// The document of these services. Their own contracts win over those of other services.
 pub fn document(map: &Map, services: &[&ServiceFlow]) -> String {
-    let everybody = || map.flow.services.iter();
+    let all_services = || map.flow.services.iter();
     let own = topics(services.iter().flat_map(|service| sent(service).chain(received(service))));
     // a channel has to name whatever travels on it, whoever sends it
-    let mut channels = topics(everybody().flat_map(|service| sent(service).chain(received(service))));
+    let mut channels = topics(all_services().flat_map(|service| sent(service).chain(received(service))));
     channels.retain(|topic, _| own.contains_key(topic));
-    let speakers: Vec<&str> = services.iter().copied().chain(everybody()).map(|of| of.name.as_str()).collect();
+    let owners: Vec<&str> = services.iter().copied().chain(all_services()).map(|of| of.name.as_str()).collect();
 
     let (mut messages, mut schemas) = (Object::new(), Object::new());
     for event in channels.values().flatten() {
-        let said: Vec<_> = speakers.iter().map(|service| map.contract(service, event)).collect();
-        messages.insert(id(event), message(event, &said, &mut schemas));
+        let contracts: Vec<_> = owners.iter().map(|service| map.contract(service, event)).collect();
+        messages.insert(id(event), message(event, &contracts, &mut schemas));
     }
     let operations = services.iter().flat_map(|service| {
         let sends = operations(service, "send", topics(sent(service)));
@@ -83,9 +83,9 @@ fn operations(service: &ServiceFlow, action: &str, topics: Topics<'_>) -> impl I
 }
 
 /// A message from its contracts; the first one that has a value wins.
-fn message(event: &str, said: &[Contract], schemas: &mut Object) -> Value {
+fn message(event: &str, contracts: &[Contract], schemas: &mut Object) -> Value {
     let mut key = json!({ "type": "string" });
-    if let Some(name) = said.iter().find_map(|contract| contract.key.as_ref()) {
+    if let Some(name) = contracts.iter().find_map(|contract| contract.key.as_ref()) {
         key["description"] = json!(name);
     }
     let mut message = json!({
@@ -94,7 +94,7 @@ fn message(event: &str, said: &[Contract], schemas: &mut Object) -> Value {
         "traits": [reference(&["components", "messageTraits", "cloudEvent"])],
         "bindings": { "kafka": { "key": key, "bindingVersion": "0.5.0" } },
     });
-    if let Some(schema) = said.iter().find_map(|contract| contract.schema.clone()) {
+    if let Some(schema) = contracts.iter().find_map(|contract| contract.schema.clone()) {
         message["payload"] = reference(&["components", "schemas", &id(event)]);
         add_schema(schemas, &id(event), schema);
     }
@@ -139,14 +139,14 @@ fn add_schema(schemas: &mut Object, event: &str, mut schema: Value) {
     }
     let named = definitions.into_iter().map(|(name, definition)| (format!("{event}.{}", id(&name)), definition));
     for (name, mut schema) in named.chain([(event.to_owned(), schema)]) {
-        lead_from_root(&mut schema, event);
+        rebase_references(&mut schema, event);
         schemas.insert(name, schema);
     }
 }
 
-fn lead_from_root(schema: &mut Value, event: &str) {
+fn rebase_references(schema: &mut Value, event: &str) {
     match schema {
-        Value::Array(members) => members.iter_mut().for_each(|member| lead_from_root(member, event)),
+        Value::Array(members) => members.iter_mut().for_each(|member| rebase_references(member, event)),
         Value::Object(members) => {
             if let Some(Value::String(target)) = members.get_mut("$ref")
                 && let Some(within) = target.strip_prefix('#')
@@ -155,7 +155,7 @@ fn lead_from_root(schema: &mut Value, event: &str) {
                 let path = defined.map_or_else(|| within.to_owned(), |path| format!(".{path}"));
                 *target = format!("#/components/schemas/{event}{path}");
             }
-            members.values_mut().for_each(|member| lead_from_root(member, event));
+            members.values_mut().for_each(|member| rebase_references(member, event));
         }
         _ => {}
     }

@@ -37,14 +37,14 @@ pub struct Args {
     service: Option<String>,
     /// Output format
     #[arg(long, value_enum, ignore_case = true, default_value_t)]
-    format: Form,
+    format: Format,
     /// Also refuse a flow without a failure path or a deadline [default: `strict = true` in malote.toml, for its documents]
     #[arg(long)]
     strict: bool,
 }
 
 #[derive(Clone, Copy, Default, ValueEnum)]
-enum Form {
+enum Format {
     /// Lines: consumes → service → emits; then each saga as a table
     #[default]
     Text,
@@ -62,9 +62,9 @@ pub fn run(args: &Args) -> Result<End, Unusable> {
     let files = if args.files.is_empty() { found()? } else { args.files.clone() };
     let map = together(&files)?;
     print(&match (&args.saga, &args.service) {
-        (Some(saga), _) => drawn_saga(&map.flow, saga, args.format)?,
-        (None, Some(service)) => described(&map, service, args.format)?,
-        (None, None) => drawn(&map, args.format)?,
+        (Some(saga), _) => render_saga(&map.flow, saga, args.format)?,
+        (None, Some(service)) => render_service(&map, service, args.format)?,
+        (None, None) => render(&map, args.format)?,
     })?;
     let (faults, advice) = (map.check(), map.advice());
     faults.iter().for_each(|fault| say(&format!("malote: {fault}")));
@@ -125,35 +125,35 @@ fn read(file: &Path) -> Result<Map, Unusable> {
     }
 }
 
-fn drawn(map: &Map, form: Form) -> Result<String, Unusable> {
+fn render(map: &Map, format: Format) -> Result<String, Unusable> {
     let flow = &map.flow;
-    Ok(match form {
-        Form::Text => flow.sagas().fold(plain_lines(&flow.text()), |text, (service, saga)| {
+    Ok(match format {
+        Format::Text => flow.sagas().fold(plain_lines(&flow.text()), |text, (service, saga)| {
             let of = format!("\n{}\ncoordinated by {service}\n", saga.table().trim_end());
             text + &plain_lines(&of)
         }),
-        Form::Mermaid => plain_lines(&flow.mermaid()),
-        Form::Dot => plain_lines(&flow.dot()),
-        Form::Json => map.json(),
-        Form::Asyncapi => asyncapi::document(map, &flow.services.iter().collect::<Vec<_>>()),
+        Format::Mermaid => plain_lines(&flow.mermaid()),
+        Format::Dot => plain_lines(&flow.dot()),
+        Format::Json => map.json(),
+        Format::Asyncapi => asyncapi::document(map, &flow.services.iter().collect::<Vec<_>>()),
     })
 }
 
 /// One service.
-fn described(map: &Map, wanted: &str, form: Form) -> Result<String, Unusable> {
+fn render_service(map: &Map, wanted: &str, format: Format) -> Result<String, Unusable> {
     let services = &map.flow.services;
     let Some(service) = services.iter().find(|service| service.name == wanted) else {
         let names: Vec<_> = services.iter().map(|service| service.name.as_str()).collect();
         return Err(Unusable::new("--service", format!("there is no {wanted:?}; there are {}", names.join(", "))));
     };
-    match form {
-        Form::Asyncapi => Ok(asyncapi::document(map, &[service])),
+    match format {
+        Format::Asyncapi => Ok(asyncapi::document(map, &[service])),
         _ => Err(Unusable::new("--service", "it is for --format asyncapi; a picture shows all services")),
     }
 }
 
 /// One saga, or one for each version that is asked for.
-fn drawn_saga(flow: &Flow, wanted: &str, form: Form) -> Result<String, Unusable> {
+fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, Unusable> {
     let (name, version) = match wanted.rsplit_once('@') {
         Some((name, version)) => match version.parse::<u32>() {
             Ok(version) => (name, Some(version)),
@@ -169,11 +169,11 @@ fn drawn_saga(flow: &Flow, wanted: &str, form: Form) -> Result<String, Unusable>
             if names.is_empty() { "no service has any".into() } else { format!("there are {}", names.join(", ")) };
         return Err(Unusable::new("--saga", format!("there is no saga {wanted:?}; {there}")));
     };
-    Ok(match form {
-        Form::Text => plain_lines(&saga.table()),
-        Form::Mermaid => plain_lines(&saga.mermaid()),
-        Form::Json => serde_json::to_string_pretty(saga).map_err(|error| Unusable::new("the saga", error))? + "\n",
-        Form::Dot => return Err(Unusable::new("--format", "a saga is drawn as mermaid, not as dot")),
-        Form::Asyncapi => return Err(Unusable::new("--format", "AsyncAPI describes services, not sagas")),
+    Ok(match format {
+        Format::Text => plain_lines(&saga.table()),
+        Format::Mermaid => plain_lines(&saga.mermaid()),
+        Format::Json => serde_json::to_string_pretty(saga).map_err(|error| Unusable::new("the saga", error))? + "\n",
+        Format::Dot => return Err(Unusable::new("--format", "a saga is drawn as mermaid, not as dot")),
+        Format::Asyncapi => return Err(Unusable::new("--format", "AsyncAPI describes services, not sagas")),
     })
 }

@@ -12,7 +12,7 @@ pub struct ListArgs {
 
 impl ListArgs {
     pub async fn run(&self) -> Result<End, Unusable> {
-        let ask = async |store: &Store, _| {
+        let fetch = async |store: &Store, _| {
             let relays = store.inspect().relays().await?;
             let leaders = store.inspect().settings(LeaderProcess::PREFIX).await?;
             let with_leaders = relays.into_iter().map(|row| {
@@ -22,6 +22,6 @@ impl ListArgs {
             let tables = store.inspect().table_relays().await?;
             Ok(with_leaders.chain(tables.into_iter().map(RelayWithLeader::of_table)).collect())
         };
-        self.listing.run(ask).await
+        self.listing.run(fetch).await
     }
 }

@@ -30,8 +30,8 @@ enum Command {
 }
 
 /// Where events go: as it was said, or as `malote.toml` tells relays; none where neither says it.
-pub async fn transport(said: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
-    let process = crate::settings::relay()?.under(said, None)?;
+pub async fn transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
+    let process = crate::settings::relay()?.under(named, None)?;
     match process.transport {
         Some(_) => open::transport(&process).await.map(Some),
         None => Ok(None),
@@ -39,8 +39,8 @@ pub async fn transport(said: Option<&str>) -> Result<Option<Arc<dyn Transport>>,
 }
 
 /// The same for somebody who only looks: a log in a file is not made for that.
-pub async fn existing_transport(said: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
-    let url = crate::settings::relay()?.under(said, None)?.transport;
+pub async fn existing_transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
+    let url = crate::settings::relay()?.under(named, None)?.transport;
     match url.as_deref().and_then(|url| url.strip_prefix("embedded:")).filter(|path| !Path::new(path).is_file()) {
         Some(path) => Err(Unusable(format!("there is no log {path}"))),
         None => transport(url.as_deref()).await,

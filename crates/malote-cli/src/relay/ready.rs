@@ -9,7 +9,7 @@ use tokio::{
 };
 
 /// The longest answer that is read.
-const MOST: u64 = 64 << 10;
+const MAX_RESPONSE: u64 = 64 << 10;
 
 /// Ask a running relay whether it is at work; ends with 0 if it is, and with 1 if not
 #[derive(clap::Args)]
@@ -21,9 +21,9 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<End, Unusable> {
-        let written = settings::relay()?.http;
-        let address = self.http.clone().filter(|http| !http.is_empty()).or(written).unwrap_or_else(|| HTTP.into());
-        let asked = tokio::time::timeout(Duration::from_secs(5), ask(&address)).await;
+        let configured = settings::relay()?.http;
+        let address = self.http.clone().filter(|http| !http.is_empty()).or(configured).unwrap_or_else(|| HTTP.into());
+        let asked = tokio::time::timeout(Duration::from_secs(5), get_ready(&address)).await;
         let answer = asked.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         let why = match answer {
             Ok(answer) if answer.starts_with("HTTP/1.1 200 ") => return Ok(End::Fine),
@@ -35,10 +35,10 @@ impl Args {
     }
 }
 
-async fn ask(address: &str) -> io::Result<String> {
+async fn get_ready(address: &str) -> io::Result<String> {
     let mut stream = TcpStream::connect(address).await?;
     stream.write_all(format!("GET /ready HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").as_bytes()).await?;
     let mut answer = Vec::new();
-    stream.take(MOST).read_to_end(&mut answer).await?;
+    stream.take(MAX_RESPONSE).read_to_end(&mut answer).await?;
     Ok(String::from_utf8_lossy(&answer).into_owned())
 }

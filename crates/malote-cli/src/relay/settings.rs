@@ -113,19 +113,19 @@ fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D
 
 impl Settings {
     /// Merges options with the settings file; options win.
-    pub fn over(self, written: Self) -> Self {
+    pub fn over(self, file: Self) -> Self {
         // the last one of a kind counts
-        let columns = written.columns.into_iter().chain(self.columns).collect();
+        let columns = file.columns.into_iter().chain(self.columns).collect();
         Self {
-            table: self.table.or(written.table),
-            layout: self.layout.or(written.layout),
+            table: self.table.or(file.table),
+            layout: self.layout.or(file.layout),
             columns,
-            topic_prefix: self.topic_prefix.or(written.topic_prefix),
-            source: self.source.or(written.source),
-            media_type: self.media_type.or(written.media_type),
-            parallel: self.parallel || written.parallel,
-            batch: self.batch.or(written.batch),
-            keep: self.keep.or(written.keep),
+            topic_prefix: self.topic_prefix.or(file.topic_prefix),
+            source: self.source.or(file.source),
+            media_type: self.media_type.or(file.media_type),
+            parallel: self.parallel || file.parallel,
+            batch: self.batch.or(file.batch),
+            keep: self.keep.or(file.keep),
         }
     }
 }

@@ -22,7 +22,7 @@ use std::{path::Path, time::Duration};
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Asking for an act.
 #[derive(clap::Args)]
@@ -94,42 +94,42 @@ pub fn answer(text: &str) -> Result<String, Unusable> {
 }
 
 impl SagaActionArgs {
-    pub async fn run(&self, id: &IdPrefix, deed: SagaAction) -> Result<End, Unusable> {
+    pub async fn run(&self, id: &IdPrefix, request: SagaAction) -> Result<End, Unusable> {
         let Some(found) = id.find(&self.database).await? else {
             out::say(&format!("malote: {}", id.missing(&self.database)));
             return Ok(End::Refused);
         };
-        let end = self.carry_out(&found, &deed).await;
+        let end = self.execute(&found, &request).await;
         found.service.store.close().await;
         end
     }
 
-    async fn carry_out(&self, found: &FoundSaga, deed: &SagaAction) -> Result<End, Unusable> {
+    async fn execute(&self, found: &FoundSaga, request: &SagaAction) -> Result<End, Unusable> {
         let FoundSaga { service, saga, .. } = found;
-        let step = deed.step().map(|step| format!(", step {step}")).unwrap_or_default();
-        let what = format!("{} saga {}{step}", deed.as_str(), saga.id);
+        let step = request.step().map(|step| format!(", step {step}")).unwrap_or_default();
+        let what = format!("{} saga {}{step}", request.as_str(), saga.id);
         let report = |text: String, number, outcome, says, followed| {
             if !self.action.is_json() {
                 return out::print(&format!("{}: {}\n", plain(&what), plain(&text)));
             }
-            let (service, act, step, dry_run) = (&service.name, deed.as_str(), deed.step(), self.action.is_dry());
+            let (service, act, step, dry_run) = (&service.name, request.as_str(), request.step(), self.action.is_dry());
             out::json(&Outcome { service, saga: saga.id, act, step, dry_run, number, outcome, says, followed })
         };
         if self.action.is_dry() {
-            let (is_allowed, says) = foreseen(found, deed);
-            let says = self.database.advised(&says, None);
+            let (is_allowed, says) = predict(found, request);
+            let says = self.database.complete_commands(&says, None);
             let (would_be, outcome, end) =
                 if is_allowed { ("asked", "open", End::Fine) } else { ("denied", "denied", End::Refused) };
             report(format!("would be {would_be}: {says}"), None, outcome, says, None)?;
             return Ok(end);
         }
         let act = self.action.act()?;
-        let stands = format!("{} version {} is {}", saga.definition, saga.version, saga.status.as_str());
-        if let Some(end) = self.action.confirm(&stands, &what)? {
+        let status_line = format!("{} version {} is {}", saga.definition, saga.version, saga.status.as_str());
+        if let Some(end) = self.action.confirm(&status_line, &what)? {
             return Ok(end);
         }
         let failed = |error: StoreError| action_failed(&self.database, &service.name, &error);
-        let number = service.store.inspect().ask_deed(&act, saga.id, deed).await.map_err(failed)?;
+        let number = service.store.inspect().ask_deed(&act, saga.id, request).await.map_err(failed)?;
         match self.outcome(found, number).await.map_err(failed)? {
             Some(ActionOutcome { denied: false, says }) => {
                 let followed = self.followed(found).await.map_err(failed)?;
@@ -148,7 +148,7 @@ impl SagaActionArgs {
                      runs that has the code of {} version {}. Do not ask again; `malote audit` shows the result",
                     self.wait, saga.definition, saga.version
                 );
-                let says = self.database.advised(&says, None);
+                let says = self.database.complete_commands(&says, None);
                 report(says.clone(), Some(number), "open", says, None)?;
                 Ok(End::Open)
             }
@@ -163,7 +163,7 @@ impl SagaActionArgs {
             if outcome.is_some() || Instant::now() >= end {
                 return Ok(outcome);
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -177,17 +177,17 @@ impl SagaActionArgs {
             if State::from(now.status) != State::Waiting || Instant::now() >= end {
                 return Ok(Some(FollowedStatus { status: now.status, reason: saga_reason(&now) }));
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 }
 
 /// For a dry run: whether the stored definition allows the act, and the text for that.
-fn foreseen(FoundSaga { saga, outline, .. }: &FoundSaga, deed: &SagaAction) -> (bool, String) {
-    let stands = format!("it is {}", saga.status.as_str());
+fn predict(FoundSaga { saga, outline, .. }: &FoundSaga, request: &SagaAction) -> (bool, String) {
+    let status_line = format!("it is {}", saga.status.as_str());
     match outline {
-        None => (true, format!("{stands}, and no process has told how it is defined")),
-        Some(outline) if is_possible(outline, saga, deed) => (true, stands),
-        Some(_) => (false, format!("{stands}; `malote saga show {}` says what may be done", saga.id)),
+        None => (true, format!("{status_line}, and no process has told how it is defined")),
+        Some(outline) if is_possible(outline, saga, request) => (true, status_line),
+        Some(_) => (false, format!("{status_line}; `malote saga show {}` says what may be done", saga.id)),
     }
 }

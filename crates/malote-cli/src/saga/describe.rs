@@ -35,19 +35,19 @@ impl Args {
         if all.is_empty() && !results.failed.is_empty() {
             return Ok(End::Unusable);
         }
-        let chosen = self.chosen(&all)?;
+        let selected = self.selected(&all)?;
         if self.json {
-            out::json(&chosen)?;
+            out::json(&selected)?;
         } else {
             let drawn = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
-            let texts = chosen.iter().map(|of| plain_lines(&drawn(&of.row)));
+            let texts = selected.iter().map(|of| plain_lines(&drawn(&of.row)));
             out::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }
         Ok(results.end())
     }
 
     /// The newest version of each service, or the one that is asked for.
-    fn chosen<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
+    fn selected<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
         let named: Vec<_> = all.iter().filter(|of| of.row.saga == self.definition).collect();
         if named.is_empty() {
             let names: BTreeSet<_> = all.iter().map(|of| of.row.saga.as_str()).collect();
@@ -62,12 +62,12 @@ impl Args {
         };
         let wanted =
             |of: &ServiceRow<Outline>| self.version.map_or_else(|| newest(of), |version| of.row.version == version);
-        let chosen: Vec<_> = named.iter().copied().filter(|of| wanted(of)).collect();
-        if chosen.is_empty() {
+        let selected: Vec<_> = named.iter().copied().filter(|of| wanted(of)).collect();
+        if selected.is_empty() {
             let versions: BTreeSet<_> = named.iter().map(|of| of.row.version.to_string()).collect();
             let why = format!("there is no such version, only {}", versions.into_iter().collect::<Vec<_>>().join(", "));
             return Err(Unusable::new(format!("{} --version", self.definition), why));
         }
-        Ok(chosen)
+        Ok(selected)
     }
 }

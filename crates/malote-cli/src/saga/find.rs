@@ -13,7 +13,7 @@ use malote_console::facts::{MIN_ID_DIGITS, id_range};
 use uuid::Uuid;
 
 /// How many ids with the same beginning are named at most.
-const NAMED: u32 = 3;
+const MAX_LISTED: u32 = 3;
 
 /// An id, or the beginning of one.
 #[derive(Clone)]
@@ -24,7 +24,7 @@ pub struct IdPrefix {
 }
 
 /// Reads it; hyphens do not count.
-pub fn beginning(text: &str) -> Result<IdPrefix, String> {
+pub fn parse_prefix(text: &str) -> Result<IdPrefix, String> {
     let text = bare(text);
     let expected = || format!("a saga's id is expected, or at least its first {MIN_ID_DIGITS} digits (0-9, a-f)");
     let (first, last) = id_range(text).ok_or_else(expected)?;
@@ -45,7 +45,7 @@ impl IdPrefix {
         let mut found: Vec<(Service, Uuid)> = Vec::new();
         let mut names: Vec<String> = Vec::new();
         for service in database.open().await? {
-            let ids = service.store.inspect().saga_ids(self.first, self.last, NAMED).await;
+            let ids = service.store.inspect().saga_ids(self.first, self.last, MAX_LISTED).await;
             let ids = ids.map_err(|error| service.failure(&error))?;
             names.extend(ids.iter().map(|id| format!("{id} of {}", plain(&service.name))));
             match ids.first() {
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn the_beginning_of_an_id_is_a_range() {
-        let read = |text| beginning(text).map(|b| (b.first.to_string(), b.last.to_string()));
+        let read = |text| parse_prefix(text).map(|b| (b.first.to_string(), b.last.to_string()));
         let (first, last) = read("0193-ab").expect("a beginning");
         assert_eq!(first, "0193ab00-0000-0000-0000-000000000000");
         assert_eq!(last, "0193abff-ffff-ffff-ffff-ffffffffffff");

@@ -10,7 +10,7 @@ mod find;
 mod show;
 mod steps;
 
-use crate::{End, Unusable, listing::Listing, out::Listed, store::Store, when};
+use crate::{End, Unusable, listing::Listing, out::TableRow, store::Store, when};
 use act::SagaActionArgs;
 use clap::Subcommand;
 use find::IdPrefix;
@@ -40,7 +40,7 @@ enum Command {
         #[arg(long, value_name = "STEP")]
         step: Option<String>,
         #[command(flatten)]
-        asking: SagaActionArgs,
+        options: SagaActionArgs,
     },
     /// Treat a step as done (or as undone, if it is being undone)
     Skip {
@@ -56,21 +56,21 @@ enum Command {
         #[arg(long, value_name = "JSON")]
         answer: Option<String>,
         #[command(flatten)]
-        asking: SagaActionArgs,
+        options: SagaActionArgs,
     },
     /// Turn back and undo what was done; after the pivot, as far as the definition says how
     Compensate {
         #[command(flatten)]
         id: Id,
         #[command(flatten)]
-        asking: SagaActionArgs,
+        options: SagaActionArgs,
     },
     /// End it as it is; nothing is undone
     Abandon {
         #[command(flatten)]
         id: Id,
         #[command(flatten)]
-        asking: SagaActionArgs,
+        options: SagaActionArgs,
     },
 }
 
@@ -78,7 +78,7 @@ enum Command {
 #[derive(clap::Args)]
 struct Id {
     /// Its id, or the first digits of it
-    #[arg(value_name = "ID", value_parser = find::beginning)]
+    #[arg(value_name = "ID", value_parser = find::parse_prefix)]
     id: IdPrefix,
 }
 
@@ -122,10 +122,10 @@ impl List {
             older_than: self.older_than,
             step: self.step.clone(),
         };
-        let ask = async |store: &Store, most: u32| {
+        let fetch = async |store: &Store, limit: u32| {
             // programs were promised the longest unchanged first
             if self.listing.is_json() {
-                return store.inspect().sagas(&filter, most).await;
+                return store.inspect().sagas(&filter, limit).await;
             }
             let wanted = filter.wanted();
             let (ended, under_way): (Vec<_>, Vec<_>) = wanted.into_iter().partition(|status| status.is_final());
@@ -133,16 +133,16 @@ impl List {
             let of = |statuses| SagaFilter { statuses, ..filter.clone() };
             let mut rows = Vec::new();
             for status in under_way {
-                rows.extend(store.inspect().sagas(&of(vec![status]), most).await?);
+                rows.extend(store.inspect().sagas(&of(vec![status]), limit).await?);
             }
             if !ended.is_empty() {
-                rows.extend(store.inspect().latest_sagas(&of(ended), most).await?);
+                rows.extend(store.inspect().latest_sagas(&of(ended), limit).await?);
             }
-            rows.sort_by_key(Listed::rank);
-            rows.truncate(most as usize);
+            rows.sort_by_key(TableRow::rank);
+            rows.truncate(limit as usize);
             Ok(rows)
         };
-        self.listing.run(ask).await
+        self.listing.run(fetch).await
     }
 }
 
@@ -151,12 +151,12 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         Command::List(list) => list.run().await,
         Command::Show(args) => args.run().await,
         Command::Describe(args) => args.run().await,
-        Command::Retry { id, step, asking } => asking.run(&id.id, SagaAction::Retry { step: step.clone() }).await,
-        Command::Skip { id, step, answer, asking } => {
+        Command::Retry { id, step, options } => options.run(&id.id, SagaAction::Retry { step: step.clone() }).await,
+        Command::Skip { id, step, answer, options } => {
             let answer = answer.as_deref().map(act::answer).transpose()?;
-            asking.run(&id.id, SagaAction::Skip { step: step.clone(), answer }).await
+            options.run(&id.id, SagaAction::Skip { step: step.clone(), answer }).await
         }
-        Command::Compensate { id, asking } => asking.run(&id.id, SagaAction::Compensate).await,
-        Command::Abandon { id, asking } => asking.run(&id.id, SagaAction::Abandon).await,
+        Command::Compensate { id, options } => options.run(&id.id, SagaAction::Compensate).await,
+        Command::Abandon { id, options } => options.run(&id.id, SagaAction::Abandon).await,
     }
 }

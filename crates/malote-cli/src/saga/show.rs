@@ -8,7 +8,7 @@ use super::{
 use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, Cell, age, joined, maybe, plain, plain_lines, text, time},
+    out::{self, Cell, age, joined, optional, plain, plain_lines, text, time},
     status::SILENT_SECONDS,
     watch::{Keep, Watch},
 };
@@ -119,7 +119,8 @@ async fn story(database: &DatabaseArgs, found: &FoundSaga, payload: bool) -> Res
     let due: BTreeMap<_, _> = due.iter().filter_map(|row| Some((row.id.parse().ok()?, row.due_at))).collect();
     let history = inspect.saga_log(saga.id).await?;
     let versions = inspect.status().await?.saga_versions;
-    let ours = |of: &malote_core::saga::SagaVersion| of.definition == saga.definition && of.version == saga.version;
+    let is_its_version =
+        |of: &malote_core::saga::SagaVersion| of.definition == saga.definition && of.version == saga.version;
     Ok(Story {
         service: service.name.clone(),
         id: saga.id.to_string(),
@@ -130,7 +131,7 @@ async fn story(database: &DatabaseArgs, found: &FoundSaga, payload: bool) -> Res
         reason: saga.reason.clone(),
         started_at: history.first().map(|row| row.at),
         changed_at: history.last().map(|row| row.at),
-        code_seen_seconds: versions.into_iter().find(ours).map(|of| of.seen_seconds),
+        code_seen_seconds: versions.into_iter().find(is_its_version).map(|of| of.seen_seconds),
         state: payload.then(|| serde_json::from_str(&saga.state).unwrap_or_else(|_| saga.state.clone().into())),
         steps: steps::of(saga, outline.as_ref(), &due),
         awaited: inspect.open_deeds(saga.id).await?.into_iter().map(awaited).collect(),
@@ -170,7 +171,7 @@ impl Story {
         let head: String = lines.iter().map(|(name, value)| format!("{name:<12} {}\n", plain(value))).collect();
         // what to do stands last, where a terminal shows it
         let (steps, history) = (steps::table(&self.steps), history(&self.history));
-        format!("{head}\n{steps}\n{history}\n{}{}", self.awaited_text(), self.may())
+        format!("{head}\n{steps}\n{history}\n{}{}", self.awaited_text(), self.actions_text())
     }
 
     /// What was asked for and not done yet: asking again would ask twice.
@@ -180,14 +181,14 @@ impl Story {
         }
         let rows = self.awaited.iter().map(|of| {
             let (number, at) = (Cell::new(of.number), Cell::new(time(of.at)));
-            vec![number, at, Cell::new(of.act), maybe(of.step.as_deref()), text(&of.actor), text(&of.reason)]
+            vec![number, at, Cell::new(of.act), optional(of.step.as_deref()), text(&of.actor), text(&of.reason)]
         });
         let table = out::table(&["act", "asked at", "what", "step", "who", "reason"], rows);
         format!("Asked for, but not carried out by a process yet; do not ask again:\n{table}\n")
     }
 
     /// What may be done, and what stands in the way of it.
-    fn may(&self) -> String {
+    fn actions_text(&self) -> String {
         let (name, version) = (plain(&self.definition), self.version);
         let mut text = match (self.outlined, self.acts.is_empty()) {
             (false, _) => format!(
@@ -218,16 +219,16 @@ fn history(rows: &[LogRow]) -> String {
         let cells = vec![
             Cell::new(time(*at)),
             Cell::new(entry.what.as_str()),
-            maybe(entry.leg.as_ref().map(|leg| format!("{leg}{undo}"))),
-            maybe(entry.attempt.map(|attempt| attempt.to_string())),
+            optional(entry.leg.as_ref().map(|leg| format!("{leg}{undo}"))),
+            optional(entry.attempt.map(|attempt| attempt.to_string())),
         ];
-        let beneath = [
+        let details = [
             entry.reason.clone(),
             entry.actor.as_ref().map(|actor| format!("by {actor}")),
             entry.envelope.map(|id| format!("envelope {id}")),
             trace.as_ref().map(|trace| format!("trace {trace}")),
         ];
-        (cells, joined(beneath.into_iter().flatten(), ", "))
+        (cells, joined(details.into_iter().flatten(), ", "))
     });
-    out::explained(&["at", "what", "step", "attempt"], rows)
+    out::table_with_details(&["at", "what", "step", "attempt"], rows)
 }

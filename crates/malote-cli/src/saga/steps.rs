@@ -102,12 +102,12 @@ pub fn table(steps: &[StepView]) -> String {
         });
         let cells = vec![
             out::text(&step.step),
-            out::maybe(step.kind.map(StepKind::as_str)),
+            out::optional(step.kind.map(StepKind::as_str)),
             if step.reason.is_some() { state.fg(Color::Red) } else { state },
-            out::maybe(step.command.as_deref()),
+            out::optional(step.command.as_deref()),
             Cell::new(step.asked),
         ];
         (cells, out::joined(step.reason.clone().into_iter().chain(next), "; "))
     });
-    out::explained(&["step", "kind", "state", "command", "asked"], rows)
+    out::table_with_details(&["step", "kind", "state", "command", "asked"], rows)
 }

@@ -13,22 +13,22 @@ use std::time::Duration;
 
 /// The timeout for a transport that was named, and for one from `malote.toml`: an unavailable broker must not hold up
 /// what the stores know.
-const PATIENCE: Duration = Duration::from_secs(5);
-const SHORTLY: Duration = Duration::from_secs(1);
+const NAMED_TIMEOUT: Duration = Duration::from_secs(5);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Replaces the recorded backlogs with the transport's. A failure leaves them, and is reported if a transport was named.
-pub async fn ask(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) {
-    if let (Err(why), Some(_)) = (asked(said, answers).await, said) {
+pub async fn refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) {
+    if let (Err(why), Some(_)) = (try_refresh(named, answers).await, named) {
         say(&format!("malote: the backlogs are as services saw them last: {why}"));
     }
 }
 
 /// The flow documents say which topics each service reads.
-async fn asked(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) -> Result<(), String> {
+async fn try_refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) -> Result<(), String> {
     let unusable = |error: Unusable| error.to_string();
-    let Some(transport) = relay::existing_transport(said).await.map_err(unusable)? else { return Ok(()) };
+    let Some(transport) = relay::existing_transport(named).await.map_err(unusable)? else { return Ok(()) };
     let flow = sources::flow().map_err(unusable)?;
-    let of_each = answers.iter_mut().map(async |of| {
+    let queries = answers.iter_mut().map(async |of| {
         let Some(service) = flow.services.iter().find(|service| service.name == of.service) else { return Ok(()) };
         let waiting = transport.waiting(&of.service, &service.topics()).await.map_err(|error| chain(&error))?;
         if let Some(waiting) = waiting {
@@ -37,9 +37,9 @@ async fn asked(said: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) ->
         }
         Ok::<_, String>(())
     });
-    let patience = if said.is_some() { PATIENCE } else { SHORTLY };
-    let asked = tokio::time::timeout(patience, try_join_all(of_each)).await;
-    asked.map_err(|_| format!("{} does not answer", transport.system()))?.map(drop)
+    let limit = if named.is_some() { NAMED_TIMEOUT } else { DEFAULT_TIMEOUT };
+    let done = tokio::time::timeout(limit, try_join_all(queries)).await;
+    done.map_err(|_| format!("{} does not answer", transport.system()))?.map(drop)
 }
 
 /// The sum over all partitions; none if nothing waits. Without an age from the transport, the recorded one is kept.

@@ -25,7 +25,7 @@ use std::{ops::Deref, time::Duration};
 pub use notes::SILENT_SECONDS;
 
 /// How many flows that stand still are listed at most.
-const LISTED: u32 = 100;
+const MAX_STUCK_FLOWS: u32 = 100;
 
 /// Show how everything stands, what needs attention, and which command comes next
 #[derive(clap::Args)]
@@ -83,7 +83,7 @@ impl ServiceStatus {
             backlogs: store.backlogs().await?,
             unhandled: store.unhandled().await?,
             flows: store.flows().await?,
-            stuck_flows: store.stuck_flows(LISTED).await?,
+            stuck_flows: store.stuck_flows(MAX_STUCK_FLOWS).await?,
         })
     }
 }
@@ -97,7 +97,7 @@ impl Deref for ServiceStatus {
 
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let mut results = args.database.query(async |store: &Store| ServiceStatus::of(store.inspect()).await).await?;
-    backlogs::ask(args.transport.as_deref(), &mut results.answers).await;
+    backlogs::refresh(args.transport.as_deref(), &mut results.answers).await;
     if args.json {
         out::json(&results.answers.iter().map(document).collect::<Result<Vec<_>, _>>()?)?;
     } else if !results.answers.is_empty() {
@@ -107,7 +107,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         let fine = if fine { "\nNothing needs attention.\n" } else { "" };
         out::tell(&(tables(&results.answers) + &notes::publishers(&results.answers) + &notes + fine))?;
     }
-    let late: Vec<_> = results.answers.iter().flat_map(|of| args.too_much(of)).collect();
+    let late: Vec<_> = results.answers.iter().flat_map(|of| args.violations(of)).collect();
     late.iter().for_each(|late| say(&format!("malote: {late}")));
     Ok(match (results.failed.is_empty(), late.is_empty()) {
         (false, _) => End::Unusable,
@@ -118,7 +118,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 
 impl Args {
     /// The limits of `--check` that a service exceeds, in words.
-    fn too_much(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
+    fn violations(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
         if !self.check {
             return Vec::new();
         }
@@ -154,8 +154,8 @@ fn stuck(status: &Status) -> u64 {
     status.sagas.iter().filter(|of| of.status == saga::Status::Stuck).map(|of| of.count).sum()
 }
 
-fn stuck_flows(standing: &ServiceStatus) -> u64 {
-    standing.flows.iter().map(|of| of.stuck).sum()
+fn stuck_flows(status: &ServiceStatus) -> u64 {
+    status.flows.iter().map(|of| of.stuck).sum()
 }
 
 fn tables(answers: &[ServiceRow<ServiceStatus>]) -> String {
@@ -190,8 +190,8 @@ fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec
 }
 
 /// How much has waited for more than a moment, and since when.
-fn backlog(standing: &ServiceStatus) -> Cell {
-    let waits = notes::waiting(standing);
+fn backlog(status: &ServiceStatus) -> Cell {
+    let waits = notes::waiting(status);
     let oldest = waits.clone().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     match waits.map(|backlog| backlog.messages).sum::<u64>() {
         0 => Cell::new(0),
@@ -223,10 +223,10 @@ enum Relay {
 }
 
 impl Relay {
-    fn of(standing: &ServiceStatus) -> Self {
-        match standing.processes.publish() {
+    fn of(status: &ServiceStatus) -> Self {
+        match status.processes.publish() {
             true => Self::Leads,
-            false if standing.processes.publishers.is_empty() && standing.outbox.last == 0 => Self::Unneeded,
+            false if status.processes.publishers.is_empty() && status.outbox.last == 0 => Self::Unneeded,
             false => Self::Nobody,
         }
     }

@@ -20,7 +20,7 @@ const LONG_SECONDS: f64 = 60.0;
 const LARGE_WAL: u64 = 256 << 20;
 
 /// How many flows that stand still are named at most.
-const NAMED: usize = 3;
+const MAX_NAMED_FLOWS: usize = 3;
 
 /// What is out of the ordinary, and the commands that come next where there are any.
 struct Note(String, Vec<String>);
@@ -41,8 +41,8 @@ pub fn text(database: &DatabaseArgs, answers: &[ServiceRow<ServiceStatus>], seve
 }
 
 /// What has waited to be handled for more than a moment.
-pub fn waiting(standing: &ServiceStatus) -> impl Iterator<Item = &Backlog> + Clone {
-    standing.backlogs.iter().filter(|backlog| backlog.oldest_seconds > BACKLOG_SECONDS)
+pub fn waiting(status: &ServiceStatus) -> impl Iterator<Item = &Backlog> + Clone {
+    status.backlogs.iter().filter(|backlog| backlog.oldest_seconds > BACKLOG_SECONDS)
 }
 
 /// Which processes publish, each with its services.
@@ -134,11 +134,11 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
 }
 
 /// Flows that stand still, with a command for each of the first.
-fn flows(standing: &ServiceStatus) -> Option<Note> {
-    let stuck = stuck_flows(standing);
-    let oldest = standing.flows.iter().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
-    let first = standing.stuck_flows.iter().take(NAMED);
-    let began: Vec<_> = standing.flows.iter().filter(|of| of.stuck > 0).map(|of| short(&of.kind)).collect();
+fn flows(status: &ServiceStatus) -> Option<Note> {
+    let stuck = stuck_flows(status);
+    let oldest = status.flows.iter().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
+    let first = status.stuck_flows.iter().take(MAX_NAMED_FLOWS);
+    let began: Vec<_> = status.flows.iter().filter(|of| of.stuck > 0).map(|of| short(&of.kind)).collect();
     let (flows, has) = (count(stuck, "flow"), if stuck == 1 { "has" } else { "have" });
     let says = format!(
         "{flows} that began with {} {has} not ended in time; the first began {} ago",

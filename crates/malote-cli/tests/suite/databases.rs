@@ -94,7 +94,7 @@ fn looking_changes_no_file_of_somebody_else() {
 #[test]
 fn bad_input_is_explained_and_no_secret_is_told() {
     let cli = Cli::on_file();
-    for (arguments, said) in [
+    for (arguments, expected) in [
         ("dead redrive --all --yes", "--reason"),
         ("dead redrive --all --yes --reason '  '", "empty"),
         ("dead redrive --all --yes --reason x --actor ''", "empty"),
@@ -126,16 +126,16 @@ fn bad_input_is_explained_and_no_secret_is_told() {
         ("status postgres://u:canary@h/d", "unexpected argument"),
         ("dead", "redrive"),
     ] {
-        cli.rejects(arguments, said);
+        cli.rejects(arguments, expected);
     }
-    for (store, said) in [
+    for (store, expected) in [
         ("mysql://u:canary@h/d", "mysql"),
         ("postgres://u:canary@[/d", "postgres://user:password@host"),
         ("postgres://u:canary/{service}@h/d", "--service"),
     ] {
         for command in ["status", "dead list --json", "doctor", "migrate"] {
             let all = cli.both(2, &format!("{command} --store {store}"));
-            assert!(all.contains(said) && !all.contains("canary"), "{store} {command:?}: {all}");
+            assert!(all.contains(expected) && !all.contains("canary"), "{store} {command:?}: {all}");
         }
     }
     // one that refuses is asked for some seconds
@@ -149,7 +149,7 @@ fn bad_input_is_explained_and_no_secret_is_told() {
         scope.spawn(|| asked("doctor", "postgres://u:canary@127.0.0.1:1/d?password=canary"));
         scope.spawn(|| asked("migrate", "postgres://u:canary@127.0.0.1:1"));
     });
-    for (settings, said) in [
+    for (settings, expected) in [
         ("[services.a]\nstore = 'postgres://u:canary@h/d", "line 2, column "),
         ("[services.a]\nstore = 'postgres://u:canary@h/d", "literal string"),
         ("flows = []\n\n[services.a\nstore = 'postgres://u:canary@h/d'", "line 3, column "),
@@ -165,7 +165,7 @@ fn bad_input_is_explained_and_no_secret_is_told() {
         ("[services.a]\nstore = 'redis://u:canary@h/'", "redis"),
         ("services = 'canary'", "services"),
     ] {
-        Cli::new(&[("malote.toml", settings)]).rejects("status", said);
+        Cli::new(&[("malote.toml", settings)]).rejects("status", expected);
     }
 }
 

@@ -83,13 +83,13 @@ fn shows_sagas_as_tables_and_pictures() {
     let picture = cli.text(&map("--saga buy --format mermaid"));
     assert!(picture.starts_with("flowchart TD\n") && picture.contains("take money"), "{picture}");
     cli.prints(0, &map("--format json"), &["\"sagas\""]);
-    for (arguments, said) in [
+    for (arguments, expected) in [
         ("--saga sell --format text", "there are buy@3"),
         ("--saga buy@2 --format text", "there are buy@3"),
         ("--saga buy@x --format text", "NAME@VERSION"),
         ("--saga buy --format dot", "not as dot"),
     ] {
-        cli.rejects(&map(arguments), said);
+        cli.rejects(&map(arguments), expected);
     }
 }
 
@@ -102,20 +102,17 @@ fn tells_what_is_wrong_with_sagas() {
         ("till.json", &till("paid.v1")),
         ("other.json", &till("paid.v2")),
     ]);
-    let said =
+    let expected =
         "saga buy version 3 of shop asks for pay.v1 in its step \"take money\", and nobody handles it: add .command(…)";
-    cli.complains(1, "map shop.json", &[said]);
-    cli.complains(
-        1,
-        "map wrong.json till.json",
-        &["shop would not start: the step \"take money\" may be left out\n  and more\n"],
-    );
+    cli.complains(1, "map shop.json", &[expected]);
+    let mistake = "shop would not start: the step \"take money\" may be left out\n  and more\n";
+    cli.complains(1, "map wrong.json till.json", &[mistake]);
     cli.complains(1, "map shop.json other.json", &["awaits paid.v1 as the answer to pay.v1, and till gives paid.v2"]);
 }
 
 #[test]
 fn says_what_it_cannot_read_and_ends_with_2() {
-    for (files, arguments, said) in [
+    for (files, arguments, expected) in [
         (vec![], "map missing.json", "missing.json"),
         (vec![("bad.json", "{")], "map bad.json", "bad.json: not a flow document"),
         (vec![("empty.json", "{\"services\": []}")], "map empty.json", "without services"),
@@ -128,7 +125,7 @@ fn says_what_it_cannot_read_and_ends_with_2() {
         (vec![], "draw", "draw"),
         (vec![], "migrate", "--store"),
     ] {
-        Cli::new(&files).rejects(arguments, said);
+        Cli::new(&files).rejects(arguments, expected);
     }
 }
 
@@ -204,8 +201,9 @@ fn what_services_say_of_their_events_is_compared() {
 fn a_step_without_a_limit_is_advised() {
     let cli = Cli::new(&[("shop.json", &shop(u64::MAX, "")), ("till.json", &till("paid.v1"))]);
     let (_, err) = cli.ends(0, "map shop.json till.json");
-    let said = "malote: advice: saga buy version 3 of shop waits for ever in its step \"take money\": say .within(…)";
-    assert!(err.starts_with(said) && err.lines().count() == 1, "{err}");
+    let expected =
+        "malote: advice: saga buy version 3 of shop waits for ever in its step \"take money\": say .within(…)";
+    assert!(err.starts_with(expected) && err.lines().count() == 1, "{err}");
 }
 
 #[test]

@@ -305,7 +305,7 @@ async fn the_doctor_finds_nothing_wrong_with_a_fresh_database<S: TestStore>(cli:
 async fn nothing_in_a_message_disturbs_the_output<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
     let running = ledger.start(Policy::default()).await;
     ledger.books.fail(|_| true, || Failure::reject("\u{1b}[2J\r\nledger  1  fine \u{9b}1m\u{202e}"));
-    let key = "k\u{1b}]0;x\u{7}\n\u{9b}2J\u{202e}";
+    let key = "k\u{1b}]0;x\u{7}\n\u{9b}2J\u{202e}'; rm -rf x";
     ledger.publish(&[moved(key, 1)]).await;
     let dead = cli.until_rows("dead list", 1).await;
     running.stop().await;
@@ -318,10 +318,12 @@ async fn nothing_in_a_message_disturbs_the_output<S: TestStore>(cli: Cli, ledger
         &format!("dead show {id} --payload --json"),
         "outbox",
         "outbox --json",
+        "show k",
+        &format!("show {} --json", quoted(key)),
     ] {
         let text = cli.text(arguments);
         let odd = text.chars().find(|c| *c != '\n' && (c.is_control() || *c == '\u{202e}'));
-        assert_eq!(odd, None, "{arguments:?}: {text:?}");
+        assert!(odd.is_none() && !text.contains("\nledger  1  fine"), "{arguments:?}: {text:?}");
     }
     // the heads, the row, two lines beneath it, and what comes next
     assert_eq!(cli.text("dead list").lines().count(), 7);

@@ -37,13 +37,13 @@ fn it_makes_the_tables_of_a_database() {
 #[test]
 fn it_says_what_is_wrong_without_the_password() {
     let cli = Cli::new(&[("text.db", "this is no database, whatever its name says, and long enough to be looked at")]);
-    for (store, said) in [
+    for (store, expected) in [
         ("mysql://u:canary@h/d", "postgres://"),
         ("postgres://u:canary@[/d", "postgres://user:password@host"),
         ("postgres://u:canary@127.0.0.1:1/d", "connecting to PostgreSQL"),
         ("no/such/folder/x.db", "no/such/folder/x.db"),
         ("text.db", "text.db"),
     ] {
-        cli.rejects(&format!("migrate --store {store}"), said);
+        cli.rejects(&format!("migrate --store {store}"), expected);
     }
 }

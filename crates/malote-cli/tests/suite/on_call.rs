@@ -45,11 +45,8 @@ async fn the_first_and_the_last_failure_are_told_and_what_is_left<S: TestStore>(
     assert!(parked[0]["first_at"].is_string() && parked[0]["given_up_at"].is_string(), "{parked:#}");
     assert!(parked[1]["given_up_at"].is_null(), "it only waits: {parked:#}");
     let reasons = "    the bank is closed\n    at first: the bank is away\n";
-    cli.prints(
-        0,
-        "parked",
-        &[reasons, "2 of 9 attempts made, given up in 23h 59m at the latest, 1 message behind it\n"],
-    );
+    let rest = "2 of 9 attempts made, given up in 23h 59m at the latest, 1 message behind it\n";
+    cli.prints(0, "parked", &[reasons, rest]);
     running.stop().await;
 }
 

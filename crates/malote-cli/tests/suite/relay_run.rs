@@ -17,7 +17,7 @@ use std::{
 /// The relay as a process; killed when it is dropped.
 struct Relay {
     child: Child,
-    said: Arc<(Mutex<Vec<String>>, Condvar)>,
+    logged: Arc<(Mutex<Vec<String>>, Condvar)>,
 }
 
 impl Relay {
@@ -28,35 +28,35 @@ impl Relay {
     fn spawn(command: &mut Command) -> Self {
         let mut child = command.stderr(Stdio::piped()).env_remove("RUST_LOG").spawn().expect("starts");
         let lines = BufReader::new(child.stderr.take().expect("piped")).lines();
-        let said = Arc::new((Mutex::new(Vec::new()), Condvar::new()));
-        let hears = said.clone();
+        let logged = Arc::new((Mutex::new(Vec::new()), Condvar::new()));
+        let writer = logged.clone();
         std::thread::spawn(move || {
             for line in lines.map_while(Result::ok) {
-                hears.0.lock().expect("whole").push(line);
-                hears.1.notify_all();
+                writer.0.lock().expect("whole").push(line);
+                writer.1.notify_all();
             }
         });
-        Self { child, said }
+        Self { child, logged }
     }
 
-    /// Waits until it has said something, and returns the line.
+    /// Waits for a line of its log, and returns it.
     #[track_caller]
-    fn says(&self, what: &str) -> String {
+    fn logs(&self, what: &str) -> String {
         let end = Instant::now() + LONG;
-        let mut said = self.said.0.lock().expect("whole");
+        let mut logged = self.logged.0.lock().expect("whole");
         loop {
-            if let Some(line) = said.iter().find(|line| line.contains(what)) {
+            if let Some(line) = logged.iter().find(|line| line.contains(what)) {
                 return line.clone();
             }
             let left = end.saturating_duration_since(Instant::now());
-            assert!(!left.is_zero(), "not said: {what}\n{}", said.join("\n"));
-            said = self.said.1.wait_timeout(said, left).expect("whole").0;
+            assert!(!left.is_zero(), "not logged: {what}\n{}", logged.join("\n"));
+            logged = self.logged.1.wait_timeout(logged, left).expect("whole").0;
         }
     }
 
     /// Where it serves HTTP.
     fn address(&self) -> String {
-        self.says("are served at http://").rsplit_once("http://").expect("said").1.to_owned()
+        self.logs("are served at http://").rsplit_once("http://").expect("said").1.to_owned()
     }
 
     /// What it answers to a GET.
@@ -71,7 +71,7 @@ impl Relay {
     /// Sends SIGTERM, checks that it ends with 0, and returns its log.
     fn stop(mut self) -> String {
         assert!(Command::new("kill").arg(self.child.id().to_string()).status().expect("starts").success());
-        let (status, log) = (self.child.wait().expect("ends"), self.said.0.lock().expect("whole").join("\n"));
+        let (status, log) = (self.child.wait().expect("ends"), self.logged.0.lock().expect("whole").join("\n"));
         assert!(status.success(), "{status}: {log}");
         log
     }
@@ -120,9 +120,9 @@ async fn run(db: &PgPool, sql: &str) {
 
 async fn insert(db: &PgPool, kind: &str, from: i64, to: i64) {
     let insert = format!(
-            "INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)
-             SELECT 'payment', ('00000000-0000-4000-8000-00000000000' || n % 5)::uuid, '{kind}', jsonb_build_object('n', n)
-               FROM generate_series({from}, {to}) n"
+        "INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)
+         SELECT 'payment', ('00000000-0000-4000-8000-00000000000' || n % 5)::uuid, '{kind}', jsonb_build_object('n', n)
+           FROM generate_series({from}, {to}) n"
     );
     run(db, &insert).await;
 }
@@ -142,10 +142,10 @@ async fn two_relays_bring_a_table_to_kafka_in_order_though_one_is_killed() {
     let relays = [0; 2].map(|_| Relay::start(&cli, &arguments));
     for relay in &relays {
         let asked = format!("relay ready --http {}", relay.address());
-        relay.says("publishes the rows of outbox");
+        relay.logs("publishes the rows of outbox");
         let end = Instant::now() + LONG;
         while !cli.output(&asked).status.success() {
-            assert!(Instant::now() < end, "{}", relay.said.0.lock().expect("whole").join("\n"));
+            assert!(Instant::now() < end, "{}", relay.logged.0.lock().expect("whole").join("\n"));
         }
     }
     let [mut one, other] = relays;
@@ -161,15 +161,15 @@ async fn two_relays_bring_a_table_to_kafka_in_order_though_one_is_killed() {
     while sqlx::query_scalar::<_, i64>(unmarked).fetch_one(&db).await.expect("asked") > 0 {
         assert!(Instant::now() < end, "not all are marked");
     }
-    let said = other.stop();
-    assert!(said.contains("stopped") && !said.contains("ERROR"), "{said}");
+    let logged = other.stop();
+    assert!(logged.contains("stopped") && !logged.contains("ERROR"), "{logged}");
 }
 
 /// Rows of other programs, whose topics nobody has declared.
 async fn malotes_own_outbox_is_served<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
     ledger.publish(&(1..=50).map(|n| moved("k", n)).collect::<Vec<_>>()).await;
     let relay = Relay::start(&cli, "--transport embedded:log.db");
-    relay.says("publishes malote's outbox");
+    relay.logs("publishes malote's outbox");
     let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
     let found = events(&reader, &["moved.v1".to_owned()], 50).await;
     assert_eq!(found.iter().map(n).collect::<Vec<_>>(), (1..=50).collect::<Vec<_>>());
@@ -180,7 +180,7 @@ async fn malotes_own_outbox_is_served<S: TestStore>(cli: Cli, ledger: Ledger<S>)
 /// Metrics and alarms tell relays apart by the service, and the database has another name.
 async fn is_named_after_its_service<S: TestStore>(cli: Cli, Ledger { store, log, .. }: Ledger<S>, service_leads: bool) {
     let relay = Relay::start(&cli, "--transport embedded:log.db");
-    relay.says("waits for the first event");
+    relay.logs("waits for the first event");
     assert!(relay.get("/ready").starts_with("HTTP/1.1 200 "), "{}", relay.get("/ready"));
     let bank = Service::new("bank", store.clone(), log);
     let running = start(Runtime::new().with(if service_leads { bank } else { bank.without_relay() })).await;
@@ -225,7 +225,7 @@ async fn a_database_that_is_not_there_yet_is_waited_for() {
     db.close().await;
     server.kill9().expect("killed");
     let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport embedded:log.db"));
-    relay.says("waiting for shop database");
+    relay.logs("waiting for shop database");
     cli.complains(1, &format!("relay ready --http {}", relay.address()), &["shop database", "failing"]);
     server.start_again().expect("started");
     let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
@@ -239,7 +239,7 @@ async fn what_waiting_does_not_mend_ends_it() {
     connect(&url, "CREATE TABLE outbox (id uuid PRIMARY KEY, kind text, payload jsonb, created_at timestamptz)").await;
     let cli = Cli::new(&[]);
     let log = "--transport embedded:log.db";
-    for (arguments, said) in [
+    for (arguments, expected) in [
         ("", "where do events go? kafka://"),
         ("--transport amqp://u:canary@h", "kafka://host:port"),
         ("--transport kafka://127.0.0.1:1?sasl.passwort=canary", "sasl.passwort"),
@@ -250,7 +250,7 @@ async fn what_waiting_does_not_mend_ends_it() {
         (&format!("{log} --table 'outbox; DROP TABLE x'"), "not a valid name"),
         (log, "no tables of malote"),
     ] {
-        cli.rejects(&format!("relay run --http none --store {url} {arguments}"), said);
+        cli.rejects(&format!("relay run --http none --store {url} {arguments}"), expected);
     }
     cli.rejects(&format!("relay run --http none --store x.db {log}"), "x.db");
 }
@@ -282,8 +282,8 @@ async fn settings_may_stand_in_a_file() {
     let reader = Embedded::open(&log).await.expect("opened");
     let mut found = events(&reader, &["shop.placed".to_owned()], 2).await;
     found.sort_by_key(|event| event.content_type.clone());
-    let told: Vec<_> = found.iter().map(|event| (&*event.key, &*event.source, &*event.content_type)).collect();
-    assert_eq!(told, [("o1", "/shop", "application/json"), ("o1", "/shop", "text/plain; charset=utf-8")]);
+    let attributes: Vec<_> = found.iter().map(|event| (&*event.key, &*event.source, &*event.content_type)).collect();
+    assert_eq!(attributes, [("o1", "/shop", "application/json"), ("o1", "/shop", "text/plain; charset=utf-8")]);
     relay.stop();
 }
 
@@ -324,7 +324,7 @@ async fn debeziums_table_is_published_as_debezium_does_it() {
     let transport = format!("kafka://{kafka}?partitions=2");
     let table = "--table outboxevent --layout debezium --column order=timestamp";
     let relay = Relay::start(&cli, &format!("--store {url} --transport {transport} {table}"));
-    relay.says("publishes the rows of outboxevent");
+    relay.logs("publishes the rows of outboxevent");
 
     let insert = format!(
         "INSERT INTO outboxevent SELECT ('00000000-0000-4000-8000-00000000000' || n)::uuid, '{aggregate}', 'c' || n % 2,
@@ -332,8 +332,8 @@ async fn debeziums_table_is_published_as_debezium_does_it() {
     );
     // as the extension does it unless told otherwise; the server's figures follow at once
     run(&db, &format!("BEGIN; {insert}; DELETE FROM outboxevent; COMMIT; SELECT pg_stat_force_next_flush()")).await;
-    let said = relay.says("6 rows were written to public.outboxevent and deleted again");
-    assert!(said.contains("WARN") && said.contains("quarkus.debezium-outbox.remove-after-insert=false"), "{said}");
+    let line = relay.logs("6 rows were written to public.outboxevent and deleted again");
+    assert!(line.contains("WARN") && line.contains("quarkus.debezium-outbox.remove-after-insert=false"), "{line}");
 
     run(&db, &insert).await;
     let service = url.rsplit_once('/').expect("a name").1;

@@ -149,10 +149,8 @@ async fn what_nobody_has_dealt_with_ends_with_4_and_is_done_later<S: TestStore>(
     cli.prints(0, "status", &["1 act on sagas not carried out yet"]);
     assert_eq!(cli.json("saga list --stuck")[0]["id"], json!(STUCK), "it stands as it did");
     let story = cli.json("saga show 7b3e");
-    assert_eq!(
-        ["act", "reason"].map(|field| column(&story["awaited"], field)),
-        [["abandon"], ["the warehouse is open"]]
-    );
+    let awaited = ["act", "reason"].map(|field| column(&story["awaited"], field));
+    assert_eq!(awaited, [["abandon"], ["the warehouse is open"]]);
     cli.prints(0, "saga show 7b3e", &["not carried out by a process yet; do not ask again"]);
     let running = order(&orders.store, &orders.log, &orders.refusals, &orders.sagas).await;
     cli.until("status", |found| found[0]["open_acts"] == 0).await;
@@ -264,7 +262,7 @@ async fn a_definition_is_described<S: TestStore>(cli: Cli, orders: Orders<S>) {
 
 async fn bad_input_is_told_what_is_expected<S: TestStore>(cli: Cli, orders: Orders<S>) {
     orders.stuck(STUCK).await;
-    for (arguments, said) in [
+    for (arguments, expected) in [
         ("saga", "Usage"),
         ("saga mend 7b3e", "mend"),
         ("saga list --status broken", "running, compensating, completed"),
@@ -286,7 +284,7 @@ async fn bad_input_is_told_what_is_expected<S: TestStore>(cli: Cli, orders: Orde
         ("saga skip 7b3e --step a --answer {secret --reason x --yes", "JSON is expected"),
         ("saga skip 7b3e --step a --answer @no/such --reason x --yes", "no/such"),
     ] {
-        let err = cli.rejects(arguments, said);
+        let err = cli.rejects(arguments, expected);
         assert!(!err.contains('\u{1b}') && !err.contains("{secret"), "{arguments:?}: {err:?}");
     }
     cli.complains(3, "saga abandon ffff --reason x --yes", &["there is no such saga"]);

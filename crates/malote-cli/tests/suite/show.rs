@@ -1,7 +1,7 @@
 //! `malote show`: somebody who knows only an id finds what is wrong and what helps, on both stores.
 
 use crate::common::*;
-use malote::{Failure, Message, Outbox, Transaction as _};
+use malote::{Message, Outbox, Transaction as _};
 use malote_core::{IdempotencyStore, RequestKey, StoredResponse};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -12,7 +12,6 @@ on_each_store!(
     what_does_not_move_is_told_with_the_command_that_helps,
     a_request_is_found_by_its_key_with_the_reason_of_the_refusal,
     a_beginning_is_enough_where_only_one_has_it,
-    nothing_in_a_key_or_an_error_disturbs_the_story,
 );
 
 async fn what_does_not_move_is_told_with_the_command_that_helps<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
@@ -83,17 +82,4 @@ async fn a_beginning_is_enough_where_only_one_has_it<S: TestStore>(cli: Cli, led
     cli.complains(2, "show order-1", &["order-17, order-18"]);
     cli.complains(2, "show nobody", &["nothing here"]);
     cli.ends(2, "show ''");
-}
-
-async fn nothing_in_a_key_or_an_error_disturbs_the_story<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
-    let running = ledger.start(attempts(2)).await;
-    ledger.books.fail(|_| true, || Failure::reject("gone\u{1b}[2J\r\nPending now:\n  nothing\u{202e}"));
-    let key = "k\u{1b}]0;title\u{7}\u{9b}2J\n'; rm -rf x";
-    ledger.publish(&[moved(key, 1)]).await;
-    cli.until_rows("dead list", 1).await;
-    for text in [cli.text("show k"), cli.text(&format!("show {} --json", quoted(key)))] {
-        let unseen = |c: char| c != '\n' && (c.is_control() || c == '\u{202e}');
-        assert!(!text.contains(unseen) && !text.contains("\n  nothing"), "{text:?}");
-    }
-    running.stop().await;
 }

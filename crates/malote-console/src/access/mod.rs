@@ -19,7 +19,7 @@ use malote::{
     Clock as _, SystemClock,
     inspect::{Act, Right},
 };
-use seal::Seal;
+use seal::Signer;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
@@ -32,18 +32,18 @@ pub struct Access {
     users: Vec<User>,
     proxies: Option<Proxies>,
     hosts: Vec<String>,
-    seal: Seal,
+    signer: Signer,
 }
 
-/// Reverse proxies that have asked who somebody is.
+/// Reverse proxies that authenticate users.
 pub struct Proxies {
     /// The header with the name.
     pub header: HeaderName,
-    /// Where the proxies are. From anywhere else the header says nothing.
+    /// Their networks. From anywhere else the header is ignored.
     pub from: Vec<IpNet>,
 }
 
-/// That somebody is logged in, as a cookie keeps it.
+/// The content of the session cookie.
 #[derive(Serialize, Deserialize)]
 struct Session {
     until: i64,
@@ -54,7 +54,7 @@ struct Session {
 /// Who makes a request.
 #[derive(Clone, Debug, Default)]
 pub struct Visitor {
-    /// None for one whom nobody knows.
+    /// None for an anonymous visitor.
     pub name: Option<String>,
     rights: Vec<Right>,
 }
@@ -62,12 +62,12 @@ pub struct Visitor {
 impl Access {
     /// Everybody may look, and nobody may act. The pages answer this machine only.
     pub fn open() -> Self {
-        Self { open: true, users: Vec::new(), proxies: None, hosts: Vec::new(), seal: Seal::new() }
+        Self { open: true, users: Vec::new(), proxies: None, hosts: Vec::new(), signer: Signer::new() }
     }
 
     /// Only those who are listed may do anything.
     pub fn listed(users: Vec<User>, proxies: Option<Proxies>) -> Self {
-        Self { open: false, users, proxies, hosts: Vec::new(), seal: Seal::new() }
+        Self { open: false, users, proxies, hosts: Vec::new(), signer: Signer::new() }
     }
 
     /// Everybody may look, and whoever has the token that is returned may also act, under this name.
@@ -77,14 +77,13 @@ impl Access {
         (Self { users: vec![User::new(name, rights, &token)], ..Self::open() }, token)
     }
 
-    /// Answers those only who ask for it by one of these names, at whichever port, or by one that stands for this machine.
+    /// Accepts only requests whose `Host` is one of these names, on any port, or a loopback name.
     #[must_use]
     pub fn at_hosts(self, hosts: Vec<String>) -> Self {
         Self { hosts: hosts.iter().map(|host| host::bare(host).to_owned()).collect(), ..self }
     }
 
-    /// Whether it answers to the name of a host. Another site may have its name lead to this machine, and then send what a
-    /// browser takes for its own requests: they carry that name.
+    /// Whether a `Host` is accepted. This stops DNS rebinding: such requests carry the other site's name.
     pub(crate) fn answers_to(&self, host: &str) -> bool {
         match self.hosts.is_empty() {
             true => !self.open,
@@ -138,23 +137,23 @@ impl Access {
     pub(crate) fn session(&self, token: &str) -> Option<String> {
         let name = self.owner(token)?.to_owned();
         let until = (SystemClock.now() + SESSION).timestamp();
-        let seal = self.seal.of("session", &format!("{until} {name}"));
+        let seal = self.signer.sign("session", &format!("{until} {name}"));
         serde_urlencoded::to_string(Session { until, seal, name }).ok()
     }
 
     fn name_in(&self, session: &str) -> Option<String> {
         let Session { until, seal, name } = serde_urlencoded::from_str(session).ok()?;
-        let is_ours = self.seal.is_of("session", &format!("{until} {name}"), &seal);
+        let is_ours = self.signer.verify("session", &format!("{until} {name}"), &seal);
         (is_ours && until > SystemClock.now().timestamp()).then_some(name)
     }
 
-    /// What the forms of a visitor bring back, so that no other site can send them.
+    /// The CSRF token of a visitor's forms.
     pub(crate) fn form_token(&self, visitor: &Visitor) -> String {
-        self.seal.of("form", visitor.name.as_deref().unwrap_or_default())
+        self.signer.sign("form", visitor.name.as_deref().unwrap_or_default())
     }
 
     pub(crate) fn is_form_token(&self, visitor: &Visitor, token: &str) -> bool {
-        self.seal.is_of("form", visitor.name.as_deref().unwrap_or_default(), token)
+        self.signer.verify("form", visitor.name.as_deref().unwrap_or_default(), token)
     }
 }
 
@@ -208,7 +207,7 @@ mod tests {
     fn a_session_ends() {
         let access = access();
         let ended = SystemClock.now().timestamp() - 1;
-        let seal = access.seal.of("session", &format!("{ended} ana"));
+        let seal = access.signer.sign("session", &format!("{ended} ana"));
         assert!(access.name_in(&format!("until={ended}&seal={seal}&name=ana")).is_none());
     }
 

@@ -6,15 +6,15 @@ use std::fmt::Write as _;
 use subtle::ConstantTimeEq as _;
 
 /// A key that lives as long as the process.
-pub(super) struct Seal(String);
+pub(super) struct Signer(String);
 
-impl Seal {
+impl Signer {
     pub(super) fn new() -> Self {
         Self(secret())
     }
 
-    /// The seal of a text, which is of no use for another purpose.
-    pub(super) fn of(&self, purpose: &str, text: &str) -> String {
+    /// The signature of a text, valid for one purpose only.
+    pub(super) fn sign(&self, purpose: &str, text: &str) -> String {
         let mut mac = Hmac::<Sha256>::new_from_slice(self.0.as_bytes()).expect("a key of any length");
         mac.update(purpose.as_bytes());
         mac.update(&[0]);
@@ -22,12 +22,12 @@ impl Seal {
         hex(&mac.finalize().into_bytes())
     }
 
-    pub(super) fn is_of(&self, purpose: &str, text: &str, seal: &str) -> bool {
-        is_same(&self.of(purpose, text), seal)
+    pub(super) fn verify(&self, purpose: &str, text: &str, seal: &str) -> bool {
+        is_same(&self.sign(purpose, text), seal)
     }
 }
 
-/// What nobody guesses: 256 random bits.
+/// 256 random bits.
 pub(super) fn secret() -> String {
     let mut bytes = [0; 32];
     getrandom::fill(&mut bytes).expect("the system has random numbers");
@@ -39,7 +39,7 @@ pub(super) fn hash(token: &str) -> String {
     hex(&Sha256::digest(token))
 }
 
-/// Takes as long whatever differs.
+/// Compares in constant time.
 pub(super) fn is_same(one: &str, other: &str) -> bool {
     one.as_bytes().ct_eq(other.as_bytes()).into()
 }

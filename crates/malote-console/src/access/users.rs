@@ -12,7 +12,7 @@ use malote::inspect::Right;
 /// The name of a line for everybody whom a proxy knows and who has no line.
 pub(super) const ANYBODY: &str = "*";
 /// A token that is shorter could be guessed.
-const SHORTEST: usize = 16;
+const MIN_TOKEN_LENGTH: usize = 16;
 const HASHED: &str = "sha256:";
 
 /// Somebody who may use the pages.
@@ -101,7 +101,7 @@ fn hashed(token: &str) -> Result<String, String> {
             Ok(hash.to_ascii_lowercase())
         }
         Some(_) => Err("a SHA-256 has 64 digits of base 16".into()),
-        None if token.len() < SHORTEST => Err(format!("a token has {SHORTEST} characters at least")),
+        None if token.len() < MIN_TOKEN_LENGTH => Err(format!("a token has {MIN_TOKEN_LENGTH} characters at least")),
         None => Ok(hash(token)),
     }
 }

@@ -1,4 +1,4 @@
-//! Acts on the messages and sagas of a service, as the pages carry them out; and what comes of acts, for the command, too.
+//! Acts on the messages and sagas of a service, as the pages carry them out, and their outcomes, which the command uses, too.
 //!
 //! ```text
 //!   Task, in a page's address ─▶ run, dry ─▶ run ─▶ Watched ─▶ outcomes: handled, failed again, waiting
@@ -16,8 +16,8 @@ use malote::{inspect::Right, saga::SagaAction};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// What is to be done, and to what. One of the optional fields says so, or `of` and `cause` together; nothing is done to
-/// everything.
+/// An act and its target. One optional field names the target, or `of` and `cause` together; without a target nothing is
+/// done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Task {
     /// The service.
@@ -26,7 +26,7 @@ pub struct Task {
     pub act: Verb,
     /// A dead letter, by its number.
     pub letter: Option<i64>,
-    /// Parked messages of this topic, for those of which nobody knows the type.
+    /// Parked messages of this topic, if their type is unknown.
     pub topic: Option<String>,
     /// Messages of this consumer or relay only.
     pub by: Option<String>,
@@ -44,7 +44,7 @@ pub struct Task {
     pub saga: Option<Uuid>,
     /// Its step; all that wait where none is given.
     pub step: Option<String>,
-    /// Also dead letters of whose key something newer has been handled.
+    /// Also dead letters whose key has had a newer message handled.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub newer: bool,
 }
@@ -59,7 +59,7 @@ pub enum Verb {
     Redrive,
     /// Dead letters are given up for good.
     Discard,
-    /// What is kept of a key goes.
+    /// The stored data of a key is erased.
     Erase,
     /// Steps of a saga are asked for again.
     SagaRetry,
@@ -72,7 +72,7 @@ pub enum Verb {
 }
 
 impl Task {
-    /// An act on nothing yet.
+    /// An act without a target.
     pub fn new(service: &str, act: Verb) -> Self {
         Self {
             service: service.to_owned(),
@@ -109,12 +109,12 @@ impl Task {
 }
 
 impl Verb {
-    /// What somebody needs who does it.
+    /// The right that it needs.
     pub fn needs(self) -> Right {
         if self == Self::Erase { Right::Administer } else { Right::Act }
     }
 
-    /// On a button.
+    /// The label of its button.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Retry => "Retry now",
@@ -128,7 +128,7 @@ impl Verb {
         }
     }
 
-    /// What it is done to, one of it.
+    /// What it is done to, in the singular.
     pub fn thing(self) -> &'static str {
         match self {
             Self::Retry => "parked key",
@@ -155,7 +155,7 @@ impl Verb {
         }
     }
 
-    /// Whether nobody can take it back.
+    /// Whether it is irreversible.
     pub fn is_final(self) -> bool {
         matches!(self, Self::Discard | Self::Erase | Self::SagaSkip | Self::SagaAbandon)
     }

@@ -1,7 +1,7 @@
-//! What came of an act: not that it was accepted, but whether it has helped.
+//! The outcome of an act: whether its messages and sagas went through, or failed again.
 //!
 //! ```text
-//!   Watched: how everything stands ─▶ the act ─▶ settle: look until nothing more comes of it ─▶ outcomes
+//!   Watched: the state before ─▶ the act ─▶ settle: poll until nothing changes any more ─▶ outcomes
 //! ```
 
 use crate::facts::flow_of_lane;
@@ -20,14 +20,13 @@ use std::{
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-/// Between two looks.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Rows among which messages are looked for.
-const MOST: u32 = Status::COUNTED as u32;
-/// How long before its transaction ended, and it could be seen, a dead letter may have been written.
-const UNDER_WAY: TimeDelta = TimeDelta::minutes(5);
+const MAX_ROWS: u32 = Status::COUNTED as u32;
+/// The longest time between the writing of a dead letter and its commit.
+const MAX_COMMIT_DELAY: TimeDelta = TimeDelta::minutes(5);
 
-/// What an act is done to, and how it stands with each.
+/// The messages and sagas of an act, each with its outcome so far.
 #[derive(Clone, Debug, Default)]
 pub struct Watched {
     messages: Vec<Message>,
@@ -46,8 +45,8 @@ struct Message {
     letter: Option<i64>,
     /// Its last failure before the act.
     failed: Option<FailureRecord>,
-    /// Whether nothing behind it is tried before long.
-    stops_key: bool,
+    /// Whether the messages behind it have to wait.
+    blocks_key: bool,
     outcome: Outcome,
 }
 
@@ -59,7 +58,7 @@ struct Saga {
     outcome: Outcome,
 }
 
-/// How it stands with one of them.
+/// The outcome for one message or saga.
 #[derive(Clone, Debug, Serialize)]
 pub struct Outcome {
     /// The message, by its event or its place; or the saga.
@@ -87,9 +86,9 @@ pub enum State {
     Denied,
     /// It failed again, and is tried again later.
     Failed,
-    /// Nobody has come to it yet.
+    /// No process has tried it yet.
     Waiting,
-    /// It has helped.
+    /// The message was handled, or the saga has ended.
     #[serde(rename = "handled")]
     Done,
 }
@@ -107,7 +106,7 @@ impl Watched {
             by: row.by,
             topic: row.topic,
             letter: Some(row.id),
-            stops_key: false,
+            blocks_key: false,
             outcome: Outcome::awaited(row.what, row.kind, row.key),
         });
         Self::of(store, messages.collect()).await
@@ -127,7 +126,7 @@ impl Watched {
             by: format!("consumer {}", row.consumer),
             topic: row.lane.topic,
             letter: None,
-            stops_key: false,
+            blocks_key: false,
             outcome: Outcome::awaited(row.what, row.kind, Some(row.lane.key)),
         });
         Self::of(store, messages.collect()).await
@@ -135,11 +134,11 @@ impl Watched {
 
     async fn of(store: &dyn Inspect, messages: Vec<Message>) -> Result<Self, StoreError> {
         let latest = store.latest_dead(&Filter::default(), 1).await?;
-        let since = latest.first().map(|letter| letter.last_at - UNDER_WAY);
+        let since = latest.first().map(|letter| letter.last_at - MAX_COMMIT_DELAY);
         Ok(Self { messages, since, ..Self::default() })
     }
 
-    /// Adds a saga on which an act was asked for, by the number of that.
+    /// Adds a saga, with the number of the act on it.
     pub(super) fn add_saga(&mut self, id: Uuid, number: i64) {
         self.sagas.push(Saga { id, number, outcome: Outcome::awaited(id.to_string(), None, None) });
     }
@@ -150,7 +149,7 @@ impl Watched {
         self.messages.retain(|message| !message.letter.is_some_and(|letter| letters.contains(&letter)));
     }
 
-    /// How it stands with each, as far as somebody has looked.
+    /// The outcomes as of the last poll.
     pub fn outcomes(&self) -> Vec<&Outcome> {
         self.messages.iter().map(|one| &one.outcome).chain(self.sagas.iter().map(|one| &one.outcome)).collect()
     }
@@ -163,24 +162,24 @@ impl Watched {
         outcomes
     }
 
-    /// Looks until nothing more comes of them before long, or until `end`.
+    /// Polls until each has an outcome or waits behind a failure, or until `end`.
     ///
     /// # Errors
     /// When the store fails.
     pub async fn settle(&mut self, store: &dyn Inspect, end: Instant) -> Result<(), StoreError> {
         loop {
-            self.look_at_messages(store).await?;
+            self.poll_messages(store).await?;
             for saga in self.sagas.iter_mut().filter(|saga| saga.outcome.is_awaited()) {
                 (saga.outcome.state, saga.outcome.reason) = of_saga(store, saga.id, saga.number).await?;
             }
             if !self.is_open() || Instant::now() >= end {
                 return Ok(());
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn look_at_messages(&mut self, store: &dyn Inspect) -> Result<(), StoreError> {
+    async fn poll_messages(&mut self, store: &dyn Inspect) -> Result<(), StoreError> {
         let awaited: Vec<_> = self.messages.iter_mut().filter(|message| message.outcome.is_awaited()).collect();
         if awaited.is_empty() {
             return Ok(());
@@ -188,13 +187,13 @@ impl Watched {
         let names: Vec<_> = awaited.iter().map(|message| message.outcome.what.clone()).collect();
         // in this order: what leaves one table meanwhile is found in the next
         let unsent = match awaited.iter().any(|message| message.by.starts_with("relay ")) {
-            true => store.newest(&Filter { pending: true, ..Filter::default() }, MOST).await?,
+            true => store.newest(&Filter { pending: true, ..Filter::default() }, MAX_ROWS).await?,
             false => Vec::new(),
         };
         let parked = store.failed_attempts(&names).await?;
         // the first ones, since what is watched was done first
-        let dead = store.dead(&Filter { since: self.since, ..Filter::default() }, MOST).await?;
-        let has_more = dead.len() >= MOST as usize;
+        let dead = store.dead(&Filter { since: self.since, ..Filter::default() }, MAX_ROWS).await?;
+        let has_more = dead.len() >= MAX_ROWS as usize;
         let unsent: HashSet<_> = unsent.iter().map(|row| &*row.id).collect();
         let (parked, dead) = (histories(&parked), dead.iter().map(|row| ((&*row.by, &*row.what), row)));
         let dead: HashMap<_, _> = dead.collect();
@@ -215,16 +214,16 @@ impl Watched {
 
     /// Whether something may still come of one of them: not of what is behind a message that has failed again.
     fn is_open(&self) -> bool {
-        let stopped: HashSet<_> = self.messages.iter().filter(|one| one.stops_key).map(Message::lane).collect();
+        let stopped: HashSet<_> = self.messages.iter().filter(|one| one.blocks_key).map(Message::lane).collect();
         let mut awaited = self.messages.iter().filter(|one| one.outcome.is_awaited());
         awaited.any(|one| !stopped.contains(&one.lane())) || self.sagas.iter().any(|one| one.outcome.is_awaited())
     }
 }
 
 impl Message {
-    fn is(&mut self, state: State, reason: Option<&str>, stops_key: bool) {
+    fn is(&mut self, state: State, reason: Option<&str>, blocks_key: bool) {
         (self.outcome.state, self.outcome.reason) = (state, reason.map(str::to_owned));
-        self.stops_key = stops_key;
+        self.blocks_key = blocks_key;
     }
 
     /// Whose messages are tried one after the other. What has no key has a lane to itself.
@@ -242,7 +241,7 @@ impl Outcome {
         self.state == State::Waiting
     }
 
-    /// By which its flow is found.
+    /// The id or key of its flow.
     pub fn flow(&self) -> &str {
         flow_of_lane(self.key.as_deref().unwrap_or(&self.what))
     }
@@ -264,7 +263,7 @@ impl State {
     }
 }
 
-/// How an act went that a saga has taken, by how that stands now.
+/// The outcome of an act on a saga, from the saga's status.
 impl From<saga::Status> for State {
     fn from(status: saga::Status) -> Self {
         match status {
@@ -301,11 +300,11 @@ async fn of_saga(store: &dyn Inspect, id: Uuid, number: i64) -> Result<(State, O
 mod tests {
     use super::*;
 
-    fn message(topic: &str, key: Option<&str>, state: State, stops_key: bool) -> Message {
+    fn message(topic: &str, key: Option<&str>, state: State, blocks_key: bool) -> Message {
         let what = Uuid::now_v7().to_string();
         let outcome = Outcome { state, ..Outcome::awaited(what, None, key.map(str::to_owned)) };
         let (by, topic) = ("consumer ledger".into(), topic.into());
-        Message { by, topic, letter: None, failed: None, stops_key, outcome }
+        Message { by, topic, letter: None, failed: None, blocks_key, outcome }
     }
 
     #[test]
@@ -318,7 +317,7 @@ mod tests {
             assert!(is_open(failed(), message(topic, key, State::Waiting, false)), "{topic} {key:?}");
         }
         let without_key = || message("paid", None, State::Waiting, false);
-        assert!(is_open(Message { stops_key: true, ..without_key() }, without_key()));
+        assert!(is_open(Message { blocks_key: true, ..without_key() }, without_key()));
         let given_up = |holds_key| message("paid", Some("a"), State::GivenUp, holds_key);
         let behind = || message("paid", Some("a"), State::Waiting, false);
         assert_eq!([true, false].map(|holds_key| is_open(given_up(holds_key), behind())), [false, true]);

@@ -9,21 +9,21 @@ use malote::{
 };
 use uuid::Uuid;
 
-/// Messages or sagas of one act that a dry run tries, and after which somebody looks; the others are only counted.
-const MOST: usize = 10_000;
+/// How many messages or sagas a dry run checks and an act watches; the others are only counted.
+const MAX_CHECKED: usize = 10_000;
 /// Dead letters that are read at once.
-const STEP: u32 = 1_000;
+const PAGE_SIZE: u32 = 1_000;
 
 /// What an act did, or would do.
 #[derive(Clone, Debug, Default)]
 pub struct Done {
-    /// To how many.
+    /// How many messages or sagas it applies to.
     pub count: u64,
     /// How many of these a dry run has not tried.
     pub untried: u64,
-    /// To which not, and why.
+    /// Those that were refused.
     pub refused: Vec<Refusal>,
-    /// Those of which something will come.
+    /// Those whose outcome can be awaited.
     pub watched: Watched,
     /// The type of the answer that it needs; see [`SagaAction::Skip`].
     pub answer: Option<String>,
@@ -34,7 +34,7 @@ pub struct Done {
 /// Something that is not done.
 #[derive(Clone, Debug)]
 pub struct Refusal {
-    /// To what.
+    /// The dead letter or saga.
     pub what: String,
     /// Why, and what to do instead.
     pub why: String,
@@ -77,7 +77,7 @@ fn done(Acted { done, refused }: Acted, watched: Watched) -> Done {
 
 /// All at once: the store does it in steps, and keeps those of a key together.
 async fn letters(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Result<Done, StoreError> {
-    let (mut ids, first) = chosen(store, task).await?;
+    let (mut ids, first) = select_letters(store, task).await?;
     let seen = ids.last().copied();
     let untried = if dry { leave_untried(&mut ids) } else { 0 };
     let filter = Filter { ids: Some(ids), ..Filter::default() };
@@ -96,28 +96,28 @@ async fn letters(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Resu
 
 /// Takes out what a dry run does not try, and says how many that is.
 fn leave_untried<T>(ids: &mut Vec<T>) -> u64 {
-    ids.split_off(ids.len().min(MOST)).len() as u64
+    ids.split_off(ids.len().min(MAX_CHECKED)).len() as u64
 }
 
 /// The numbers of the dead letters that are meant, and the first of them: one, or those of a type that have one cause.
-async fn chosen(store: &dyn Inspect, task: &Task) -> Result<(Vec<i64>, Vec<DeadRow>), StoreError> {
+async fn select_letters(store: &dyn Inspect, task: &Task) -> Result<(Vec<i64>, Vec<DeadRow>), StoreError> {
     let filter = Filter { ids: task.letter.map(|id| vec![id]), by: task.by.clone(), ..Filter::default() };
     let is_of_group = |row: &DeadRow| {
-        task.of.as_deref() == Some(row.kind.as_deref().unwrap_or(&row.topic)) && is_for(task, &row.reason)
+        task.of.as_deref() == Some(row.kind.as_deref().unwrap_or(&row.topic)) && has_cause(task, &row.reason)
     };
     let (mut ids, mut first, mut above) = (Vec::new(), Vec::new(), 0);
     loop {
-        let mut rows = store.dead_above(&filter, above, STEP).await?;
+        let mut rows = store.dead_above(&filter, above, PAGE_SIZE).await?;
         let Some(last) = rows.last().map(|row| row.id) else { return Ok((ids, first)) };
         above = last;
         rows.retain(|row| task.letter.is_some() || is_of_group(row));
         rows.retain(|row| task.seen.is_none_or(|seen| row.id <= seen));
         ids.extend(rows.iter().map(|row| row.id));
-        first.extend(rows.into_iter().take(MOST - first.len()));
+        first.extend(rows.into_iter().take(MAX_CHECKED - first.len()));
     }
 }
 
-fn is_for(task: &Task, reason: &str) -> bool {
+fn has_cause(task: &Task, reason: &str) -> bool {
     task.cause == Some(cause_id(&cause(reason)))
 }
 
@@ -128,7 +128,7 @@ async fn retry(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Result
     let event = task.event.map(|event| event.to_string());
     let (by, key, kind, topic) = (task.by.clone(), task.key.clone(), task.of.clone(), task.topic.clone());
     let filter = Filter { by, event, key, kind, topic, ..Filter::default() };
-    let watched = Watched::parked(store, store.parked(&filter, MOST as u32).await?).await?;
+    let watched = Watched::parked(store, store.parked(&filter, MAX_CHECKED as u32).await?).await?;
     Ok(done(store.retry_now(act, &filter, dry).await?, watched))
 }
 
@@ -151,7 +151,7 @@ async fn sagas(
         let outline = outlines.iter().find(|of| of.saga == saga.definition && of.version == saga.version);
         if !dry {
             let number = store.ask_deed(act, id, &deed).await?;
-            if done.count < MOST as u64 {
+            if done.count < MAX_CHECKED as u64 {
                 done.watched.add_saga(id, number);
             }
         } else if !outline.is_none_or(|outline| is_possible(outline, &saga, &deed)) {
@@ -174,7 +174,7 @@ async fn saga_ids(store: &dyn Inspect, task: &Task) -> Result<Vec<Uuid>, StoreEr
     let Some(definition) = task.of.clone() else { return Ok(Vec::new()) };
     let filter = SagaFilter { definition: Some(definition), statuses: vec![Status::Stuck], ..SagaFilter::default() };
     let rows = store.sagas(&filter, u32::MAX).await?;
-    let rows = rows.into_iter().filter(|row| is_for(task, row.reason.as_deref().unwrap_or_default()));
+    let rows = rows.into_iter().filter(|row| has_cause(task, row.reason.as_deref().unwrap_or_default()));
     Ok(rows.map(|row| row.id).collect())
 }
 
@@ -188,7 +188,7 @@ fn deed(task: &Task, answer: Option<&str>) -> SagaAction {
     }
 }
 
-/// Whether a process that has the definition would do it to a saga as it stands, as far as the definition tells.
+/// Whether the definition allows this act on the saga in its present state.
 pub fn is_possible(outline: &Outline, saga: &Stored, deed: &SagaAction) -> bool {
     outline.possible(saga).iter().any(|may| match (may, deed) {
         (SagaAction::Retry { .. }, SagaAction::Retry { step: None }) => true,

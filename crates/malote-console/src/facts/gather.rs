@@ -18,25 +18,24 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Rows of one kind that a service is asked for.
-const MOST: u32 = 200;
+const MAX_ROWS: u32 = 200;
 /// Keys and conversations that the services are asked for.
-const ASKED: usize = 20;
+const MAX_NAMES: usize = 20;
 /// Acts among which one on an event is looked for.
-const LATEST: u32 = 1_000;
+const MAX_AUDIT_ROWS: u32 = 1_000;
 /// How many events are searched for a reason at most.
-const REASONS: usize = 20;
-/// So far apart are the clocks of services and databases at most, as far as anybody is told.
-const CLOCKS: TimeDelta = TimeDelta::minutes(1);
+const MAX_REASONS: usize = 20;
+const MAX_CLOCK_SKEW: TimeDelta = TimeDelta::minutes(1);
 /// How many names are listed where several begin alike.
-const NAMED: usize = 6;
+const MAX_MATCHES: usize = 6;
 /// The shortest prefix of an id that is looked up.
 pub const MIN_ID_DIGITS: usize = 4;
 /// Digits of an id.
 const DIGITS: usize = 32;
 
-/// What came of asking about an id.
+/// The result of looking up an id.
 pub enum Asked {
-    /// Nobody knows it.
+    /// Neither the index nor a service knows it.
     Unknown {
         /// The services that could not be asked, and why.
         silent: Vec<(String, String)>,
@@ -71,7 +70,7 @@ pub async fn gather(
         Some(index) => index.flow(&name).await?,
         None => Vec::new(),
     };
-    let about = About::of(&name, &events);
+    let about = FlowIds::of(&name, &events);
     let written = join_all(services.iter().map(|service| written(service, &about, index.is_some()))).await;
     for event in written.into_iter().flatten() {
         if !events.iter().any(|known| known.id == event.id) {
@@ -79,12 +78,12 @@ pub async fn gather(
         }
     }
     events.sort_by_key(|event| (event.at, event.id));
-    let about = About::of(&name, &events);
+    let about = FlowIds::of(&name, &events);
     // what begins alike and belongs to one flow is one answer
     if names.iter().any(|other| !about.knows(other)) {
         return Ok(Asked::Several(names.into_iter().collect()));
     }
-    let mut services = join_all(services.iter().map(|service| ask(service, &about))).await;
+    let mut services = join_all(services.iter().map(|service| service_facts(service, &about))).await;
     for (service, request) in requests {
         for facts in services.iter_mut().filter(|facts| facts.name == service) {
             facts.requests.push(request.clone());
@@ -94,7 +93,7 @@ pub async fn gather(
     Ok(Asked::One(Box::new(Facts { name, now, events, services, flow: flow.clone(), indexed })))
 }
 
-/// The one id or key that a text stands for, or begins; none where there is no such, or are several.
+/// The id or key that equals or begins with a text; none unless exactly one matches.
 ///
 /// # Errors
 /// When the index cannot be read.
@@ -104,7 +103,7 @@ pub async fn find(text: &str, index: Option<&Index>, services: &[Service]) -> Re
 }
 
 /// What a flow is known by.
-struct About {
+struct FlowIds {
     /// Keys, the conversations and the name itself.
     names: Vec<String>,
     ids: Vec<Uuid>,
@@ -113,7 +112,7 @@ struct About {
     begun: Option<DateTime<Utc>>,
 }
 
-impl About {
+impl FlowIds {
     fn of(name: &str, events: &[Event]) -> Self {
         let mut names = BTreeSet::new();
         let mut sagas: BTreeSet<Uuid> = name.parse().into_iter().collect();
@@ -123,10 +122,10 @@ impl About {
             sagas.extend(event.saga);
         }
         names.remove(name);
-        let names = std::iter::once(name.to_owned()).chain(names).take(ASKED).collect();
+        let names = std::iter::once(name.to_owned()).chain(names).take(MAX_NAMES).collect();
         let ids = events.iter().map(|event| event.id).collect();
         let begun = events.iter().map(|event| event.at).min();
-        Self { names, ids, sagas: sagas.into_iter().take(ASKED).collect(), begun }
+        Self { names, ids, sagas: sagas.into_iter().take(MAX_NAMES).collect(), begun }
     }
 
     /// Each name as a key and as an event.
@@ -144,13 +143,14 @@ impl About {
 /// What the text may stand for: itself where it is whole.
 async fn names(text: &str, index: Option<&Index>, services: &[Service]) -> Result<BTreeSet<String>, IndexError> {
     let mut names: BTreeSet<String> = match index {
-        Some(index) if !text.is_empty() => index.names(text, NAMED).await?.into_iter().collect(),
+        Some(index) if !text.is_empty() => index.names(text, MAX_MATCHES).await?.into_iter().collect(),
         _ => BTreeSet::new(),
     };
     let is_indexed = index.is_some();
     let live = join_all(services.iter().map(|service| live_names(service, text, names.is_empty(), is_indexed))).await;
     names.extend(live.into_iter().flatten());
-    Ok(if names.contains(text) { BTreeSet::from([text.to_owned()]) } else { names.into_iter().take(NAMED).collect() })
+    let matches = if names.contains(text) { BTreeSet::from([text.to_owned()]) } else { names };
+    Ok(matches.into_iter().take(MAX_MATCHES).collect())
 }
 
 /// The text may be the key of a request, whose answer names what it began: those that did, each with its service and the
@@ -181,17 +181,17 @@ async fn live_names(service: &Service, text: &str, unknown: bool, is_indexed: bo
     let Ok(store) = service.store().await else { return Vec::new() };
     let mut names = Vec::new();
     if let Some((first, last)) = id_range(text) {
-        let ids = store.saga_ids(first, last, NAMED as u32).await.unwrap_or_default();
+        let ids = store.saga_ids(first, last, MAX_MATCHES as u32).await.unwrap_or_default();
         names.extend(ids.iter().map(Uuid::to_string));
     }
     if unknown && !text.is_empty() {
         // an index knows all but the latest, and going through a whole outbox takes its time
-        let latest = store.newest(&Filter::default(), MOST).await.unwrap_or_default().into_iter();
+        let latest = store.newest(&Filter::default(), MAX_ROWS).await.unwrap_or_default().into_iter();
         names.extend(latest.flat_map(|row| [row.key, row.id]).filter(|name| name.starts_with(text)));
         let kept = [Rows::Parked, Rows::Dead, Rows::Outbox];
         for rows in kept.into_iter().filter(|rows| !(is_indexed && matches!(rows, Rows::Outbox))) {
             for named in [Named::Key, Named::Event] {
-                names.extend(store.complete(rows, named, text, NAMED as u32).await.unwrap_or_default());
+                names.extend(store.complete(rows, named, text, MAX_MATCHES as u32).await.unwrap_or_default());
             }
         }
     }
@@ -207,11 +207,11 @@ pub fn id_range(text: &str) -> Option<(Uuid, Uuid)> {
 }
 
 /// Events in a service's outbox: all of them, or with an index the unpublished ones. One may be found twice.
-async fn written(service: &Service, about: &About, indexed: bool) -> Vec<Event> {
+async fn written(service: &Service, about: &FlowIds, indexed: bool) -> Vec<Event> {
     let Ok(store) = service.store().await else { return Vec::new() };
     let mut events = Vec::new();
     for filter in about.filters() {
-        let rows = store.outbox(&Filter { pending: indexed, ..filter }, MOST).await.unwrap_or_default();
+        let rows = store.outbox(&Filter { pending: indexed, ..filter }, MAX_ROWS).await.unwrap_or_default();
         events.extend(rows.into_iter().map(|row| event(&service.name, row)));
     }
     events
@@ -237,18 +237,18 @@ fn event(service: &str, row: OutboxRow) -> Event {
     }
 }
 
-/// Adds what the events say, as far as the outboxes still have them. That may be private.
+/// Adds the payloads that the outboxes still have. They may be private.
 pub async fn read_payloads(facts: &mut Facts, services: &[Service]) {
     read(&mut facts.events, services, |event, payload| event.payload = Some(payload)).await;
 }
 
-/// Adds why something was refused, where one of the latest events says so and `hide` leaves it there.
+/// Adds the field `reason` from the payloads of the latest events, after `hide` has masked them.
 pub async fn read_reasons(facts: &mut Facts, services: &[Service], hide: impl Fn(&mut Value)) {
-    let first = facts.events.len().saturating_sub(REASONS);
+    let first = facts.events.len().saturating_sub(MAX_REASONS);
     read(&mut facts.events[first..], services, |event, payload| {
-        let mut said = serde_json::from_str::<Value>(&payload).unwrap_or_default();
-        hide(&mut said);
-        event.reason = said.get("reason").and_then(Value::as_str).map(cut_reason);
+        let mut value = serde_json::from_str::<Value>(&payload).unwrap_or_default();
+        hide(&mut value);
+        event.reason = value.get("reason").and_then(Value::as_str).map(cut_reason);
     })
     .await;
 }
@@ -275,17 +275,17 @@ fn of_event(event: &str) -> Filter {
     Filter { event: Some(event.to_owned()), ..Filter::default() }
 }
 
-async fn ask(service: &Service, about: &About) -> ServiceFacts {
+async fn service_facts(service: &Service, about: &FlowIds) -> ServiceFacts {
     let mut facts = ServiceFacts { name: service.name.clone(), ..ServiceFacts::default() };
-    let told = match service.store().await {
-        Ok(store) => tell(store, about, &mut facts).await.map_err(|error| chain(&error)),
+    let result = match service.store().await {
+        Ok(store) => read_facts(store, about, &mut facts).await.map_err(|error| chain(&error)),
         Err(why) => Err(why),
     };
-    facts.silent = told.err();
+    facts.silent = result.err();
     facts
 }
 
-async fn tell(store: &dyn Inspect, about: &About, facts: &mut ServiceFacts) -> Result<(), StoreError> {
+async fn read_facts(store: &dyn Inspect, about: &FlowIds, facts: &mut ServiceFacts) -> Result<(), StoreError> {
     let processes = Processes::with_consumers(store, &store.relays().await?).await?;
     facts.is_running = processes.runs;
     facts.is_published = processes.publish();
@@ -296,7 +296,7 @@ async fn tell(store: &dyn Inspect, about: &About, facts: &mut ServiceFacts) -> R
     facts.failed_attempts = store.failed_attempts(&whats).await?;
     let handled = store.handled(&about.ids).await;
     facts.dead = dead(store, about, handled.as_deref().ok()).await?;
-    facts.scheduled = store.scheduled_for(&about.names, MOST).await?;
+    facts.scheduled = store.scheduled_for(&about.names, MAX_ROWS).await?;
     facts.audit = audit(store, about).await?;
     for id in &about.sagas {
         facts.sagas.extend(saga(store, *id).await?);
@@ -310,26 +310,30 @@ async fn tell(store: &dyn Inspect, about: &About, facts: &mut ServiceFacts) -> R
 }
 
 /// The lanes in which something of the flow waits, whole: what is in front may be of another flow.
-async fn parked(store: &dyn Inspect, about: &About) -> Result<Vec<ParkedRow>, StoreError> {
+async fn parked(store: &dyn Inspect, about: &FlowIds) -> Result<Vec<ParkedRow>, StoreError> {
     let mut lanes = BTreeSet::new();
     for filter in about.filters() {
-        let rows = store.parked(&filter, MOST).await?;
+        let rows = store.parked(&filter, MAX_ROWS).await?;
         lanes.extend(rows.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
     }
     let mut rows = Vec::new();
     for (consumer, topic, key) in lanes {
         let lane = Filter { by: Some(consumer), topic: Some(topic), ..of_key(&key) };
-        rows.extend(store.parked(&lane, MOST).await?);
+        rows.extend(store.parked(&lane, MAX_ROWS).await?);
     }
     Ok(rows)
 }
 
-/// By their keys. Whoever looks for an event has to go through all dead letters, so that is done only for those of the flow
-/// that have another key, and where nobody can say which these are.
-async fn dead(store: &dyn Inspect, about: &About, handled: Option<&[HandledRow]>) -> Result<Vec<DeadRow>, StoreError> {
+/// Looks dead letters up by key. A search by event scans them all, so it is used only for the flow's letters that have
+/// another key, or if the inbox cannot say which these are.
+async fn dead(
+    store: &dyn Inspect,
+    about: &FlowIds,
+    handled: Option<&[HandledRow]>,
+) -> Result<Vec<DeadRow>, StoreError> {
     let mut rows: Vec<DeadRow> = Vec::new();
     for name in &about.names {
-        rows.extend(store.dead(&of_key(name), MOST).await?);
+        rows.extend(store.dead(&of_key(name), MAX_ROWS).await?);
     }
     let events: Vec<String> = match handled.filter(|_| !about.ids.is_empty()) {
         Some(handled) => {
@@ -339,7 +343,7 @@ async fn dead(store: &dyn Inspect, about: &About, handled: Option<&[HandledRow]>
         None => about.names.clone(),
     };
     for event in &events {
-        rows.extend(store.dead(&of_event(event), MOST).await?);
+        rows.extend(store.dead(&of_event(event), MAX_ROWS).await?);
     }
     rows.sort_by_key(|row| row.id);
     rows.dedup_by_key(|row| row.id);
@@ -357,8 +361,8 @@ async fn saga(store: &dyn Inspect, id: Uuid) -> Result<Option<SagaFacts>, StoreE
 
 /// Acts on the flow's dead letters, messages, keys and sagas, since it began. Where an act names an event alone, it has to be
 /// one of the latest: a flow may have more events than can be searched for one by one.
-async fn audit(store: &dyn Inspect, about: &About) -> Result<Vec<AuditRow>, StoreError> {
-    let since = about.begun.map(|at| at - CLOCKS);
+async fn audit(store: &dyn Inspect, about: &FlowIds) -> Result<Vec<AuditRow>, StoreError> {
+    let since = about.begun.map(|at| at - MAX_CLOCK_SKEW);
     let of = |key: String| AuditFilter { key: Some(key), since, ..AuditFilter::default() };
     // a key by its hash: the ids of others may begin like the key itself
     let is_id = |name: &String| Uuid::parse_str(name).is_ok();
@@ -366,11 +370,11 @@ async fn audit(store: &dyn Inspect, about: &About) -> Result<Vec<AuditRow>, Stor
     let keys: BTreeSet<String> =
         about.sagas.iter().map(Uuid::to_string).chain(about.names.iter().filter_map(by_name)).collect();
     let filters: Vec<AuditFilter> = keys.into_iter().map(of).collect();
-    let latest = store.audit_of(&AuditFilter { since, ..AuditFilter::default() }, LATEST).await?;
+    let latest = store.audit_of(&AuditFilter { since, ..AuditFilter::default() }, MAX_AUDIT_ROWS).await?;
     let mut rows = Vec::new();
-    if latest.len() >= LATEST as usize {
+    if latest.len() >= MAX_AUDIT_ROWS as usize {
         for filter in &filters {
-            rows.extend(store.audit_of(filter, MOST).await?);
+            rows.extend(store.audit_of(filter, MAX_ROWS).await?);
         }
     }
     let is_known = |word: &str| Uuid::parse_str(word).is_ok_and(|id| about.ids.contains(&id));

@@ -1,4 +1,4 @@
-//! What is known of a flow, before anybody makes sense of it: what was published, and what the services' databases say.
+//! The raw facts about a flow: its events, and its rows in the services' databases.
 
 mod gather;
 mod processes;
@@ -48,7 +48,7 @@ pub struct Event {
     pub sequence: Option<i64>,
     /// Whether it has left its service.
     pub published: bool,
-    /// What it says; only where that was asked for, see [`read_payloads`].
+    /// Its payload; only after [`read_payloads`].
     pub payload: Option<String>,
     /// Why something was refused, where it says so in a field `reason`; see [`read_reasons`].
     pub reason: Option<String>,
@@ -77,7 +77,7 @@ pub struct SagaFacts {
 pub struct ServiceFacts {
     /// The service's name.
     pub name: String,
-    /// Why it could not be asked, or not for everything.
+    /// The error, if a query failed.
     pub silent: Option<String>,
     /// Whether its inbox could be asked.
     pub has_inbox: bool,
@@ -87,19 +87,19 @@ pub struct ServiceFacts {
     pub is_published: bool,
     /// The process that publishes its events, or did so last.
     pub process: Option<String>,
-    /// What has come for it and waits.
+    /// Its consumers' backlogs.
     pub backlogs: Vec<Backlog>,
     /// What its consumers did with the events.
     pub handled: Vec<HandledRow>,
     /// Messages that failed, and those that wait behind them, lane by lane in their order.
     pub parked: Vec<ParkedRow>,
-    /// How attempts failed at them, and at what was handled in the end.
+    /// The failed attempts at parked messages, and at those that were handled later.
     pub failed_attempts: Vec<FailedAttemptsRow>,
     /// Messages that were given up.
     pub dead: Vec<DeadRow>,
     /// Messages that are not due yet.
     pub scheduled: Vec<ScheduledRow>,
-    /// Sagas that it leads.
+    /// Sagas that it coordinates.
     pub sagas: Vec<SagaFacts>,
     /// Requests that began the flow, where it was asked for by their key.
     pub requests: Vec<RequestRow>,

@@ -13,7 +13,7 @@ const SILENT_SECONDS: i64 = 120;
 /// Who publishes what a service writes, and whether the service itself runs.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Processes {
-    /// Whether a process of the service runs; none where nobody can say so.
+    /// Whether a process of the service runs; none if that is unknown.
     pub runs: Option<bool>,
     /// Who publishes malote's outbox, and other tables.
     pub publishers: Vec<Publisher>,
@@ -26,7 +26,7 @@ pub struct Publisher {
     pub relay: String,
     /// Whether it does so now.
     pub leads: bool,
-    /// None of an earlier release.
+    /// None if an earlier release runs there.
     #[serde(flatten)]
     pub process: Option<LeaderProcess>,
 }
@@ -37,11 +37,11 @@ impl Processes {
     /// # Errors
     /// When the store fails.
     pub async fn of(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Self, StoreError> {
-        let (said, tables) = (store.settings(LeaderProcess::PREFIX).await?, store.table_relays().await?);
+        let (leaders, tables) = (store.settings(LeaderProcess::PREFIX).await?, store.table_relays().await?);
         let relay = |relay: &RelayStatus| Publisher {
             relay: relay.name.clone(),
             leads: leads(relay),
-            process: LeaderProcess::of(&said, relay.epoch),
+            process: LeaderProcess::of(&leaders, relay.epoch),
         };
         let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
         // another is left of a former name
@@ -75,10 +75,10 @@ impl Processes {
 
 /// By the lease that a process of the service renews; or by its own word, where a relay elsewhere has that.
 async fn runs(store: &dyn Inspect, relays: &[Publisher]) -> Result<Option<bool>, StoreError> {
-    let is_apart = |one: &Publisher| one.process.as_ref().is_some_and(|process| process.only_relay);
+    let is_relay_only = |one: &Publisher| one.process.as_ref().is_some_and(|process| process.only_relay);
     Ok(match relays.iter().find(|one| one.leads) {
         _ if relays.is_empty() => None,
-        Some(leader) if is_apart(leader) => reports(store).await?,
+        Some(leader) if is_relay_only(leader) => reports(store).await?,
         Some(_) => Some(true),
         None => Some(!store.settings("at-work:").await?.is_empty()),
     })

@@ -1,4 +1,4 @@
-//! The latest flows: what one page tells is one line.
+//! Lists the latest flows, one line each.
 
 use super::{Index, IndexError, event};
 use crate::facts::Event;
@@ -9,11 +9,11 @@ use std::{
 };
 
 /// Events that are looked at for each line, at most: one flow may have thousands.
-const LOOKED_AT: usize = 20;
+const MAX_EVENTS_PER_FLOW: usize = 20;
 
 /// A flow in a list.
 pub struct Line {
-    /// By which its story is found: its saga, or the key of its first event.
+    /// Its name: its saga, or the key of its first event.
     pub name: String,
     /// The type of its first event.
     pub began_with: String,
@@ -64,7 +64,7 @@ impl Index {
         self.run(false, move |connection| {
             // one snapshot, and one lock of the file for hundreds of statements
             let connection = &connection.transaction()?;
-            let mut list = List { lines: Vec::new(), known: HashMap::new(), most, joins_keys: true };
+            let mut list = FlowList { lines: Vec::new(), known: HashMap::new(), most, joins_keys: true };
             let mut unindexed = Vec::new();
             let has_more = match &filter.among {
                 Some(ids) => {
@@ -85,7 +85,7 @@ impl Index {
 }
 
 /// Groups events into flows.
-struct List {
+struct FlowList {
     lines: Vec<Line>,
     /// The line of each saga, conversation and key.
     known: HashMap<String, usize>,
@@ -94,13 +94,13 @@ struct List {
     joins_keys: bool,
 }
 
-impl List {
+impl FlowList {
     /// Returns whether there are more.
     fn add_latest(&mut self, connection: &Connection) -> rusqlite::Result<bool> {
         let mut statement = connection.prepare_cached(include_str!("../../sql/latest.sql"))?;
-        let looked_at = self.most * LOOKED_AT;
-        for (n, event) in statement.query_map([looked_at as i64], event)?.enumerate() {
-            if !self.add(event?) || n + 1 == looked_at {
+        let max_events = self.most * MAX_EVENTS_PER_FLOW;
+        for (n, event) in statement.query_map([max_events as i64], event)?.enumerate() {
+            if !self.add(event?) || n + 1 == max_events {
                 return Ok(true);
             }
         }
@@ -109,13 +109,13 @@ impl List {
 
     /// Returns whether there are more.
     fn add_matching(&mut self, connection: &Connection, filter: &FlowFilter) -> rusqlite::Result<bool> {
-        let looked_at = self.most * LOOKED_AT;
+        let max_events = self.most * MAX_EVENTS_PER_FLOW;
         let mut matching = connection.prepare_cached(match connection.table_exists(None, "tally")? {
             true => include_str!("../../sql/matching.sql"),
             false => include_str!("../../sql/matching_untallied.sql"),
         })?;
         let (mut matched, mut kept) = (0, 0);
-        for name in matching.query_map(params![filter.kind, filter.source, looked_at as i64], |row| row.get(0))? {
+        for name in matching.query_map(params![filter.kind, filter.source, max_events as i64], |row| row.get(0))? {
             let name: String = name?;
             matched += 1;
             if self.known.contains_key(&name) {
@@ -123,11 +123,11 @@ impl List {
             }
             let events = newest(connection, &name)?;
             kept += events.len();
-            if kept > looked_at || !events.into_iter().all(|event| self.add(event)) {
+            if kept > max_events || !events.into_iter().all(|event| self.add(event)) {
                 return Ok(true);
             }
         }
-        Ok(matched == looked_at)
+        Ok(matched == max_events)
     }
 
     /// Returns whether there are more. Ids without an event go to `unindexed`.
@@ -190,7 +190,7 @@ impl List {
 fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/newest.sql"))?;
     let (mut rows, mut events, mut last) = (statement.query([name])?, Vec::new(), None);
-    while events.len() < LOOKED_AT
+    while events.len() < MAX_EVENTS_PER_FLOW
         && let Some(row) = rows.next()?
     {
         let n: i64 = row.get(0)?;
@@ -204,7 +204,7 @@ fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {
     let mut statement = connection.prepare_cached(include_str!("../../sql/beginning.sql"))?;
     let mut first = None;
-    for name in line.names.iter().take(super::FOLLOWED) {
+    for name in line.names.iter().take(super::MAX_FOLLOWED) {
         for found in statement.query_map([name], |row| <(i64, String, String, String)>::try_from(row))? {
             first = first.into_iter().chain([found?]).min();
         }

@@ -26,13 +26,13 @@ use std::{
 use uuid::Uuid;
 
 /// Tells the file from others (`PRAGMA application_id`).
-const OURS: i32 = 0x6d61_6c69;
+const APPLICATION_ID: i32 = 0x6d61_6c69;
 /// The version of its tables.
 const VERSION: i32 = 1;
 /// The most events that one story has.
 pub const MOST: usize = 1_000;
 /// Conversations and sagas that a name leads to are followed up to this many: a key may have thousands.
-const FOLLOWED: usize = 20;
+const MAX_FOLLOWED: usize = 20;
 
 /// Why the index cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -60,13 +60,13 @@ struct Inner {
     group: String,
 }
 
-/// An event and where it lies.
+/// An event and its position in its topic.
 pub struct Published {
     /// The event; its payload is not looked at.
     pub envelope: Envelope,
     /// The partition of its topic.
     pub partition: i32,
-    /// Its place there.
+    /// Its offset.
     pub offset: i64,
 }
 
@@ -94,15 +94,15 @@ impl Index {
             Ok::<_, rusqlite::Error>(connection)
         };
         let mut writer = open()?;
-        let ours = |connection: &Connection| {
+        let is_index = |connection: &Connection| {
             let pragma = |name| connection.query_row(&format!("PRAGMA {name}"), [], |row| row.get::<_, i32>(0));
-            Ok::<_, rusqlite::Error>((pragma("application_id")?, pragma("user_version")?) == (OURS, VERSION))
+            Ok::<_, rusqlite::Error>((pragma("application_id")?, pragma("user_version")?) == (APPLICATION_ID, VERSION))
         };
-        if !ours(&writer)? {
+        if !is_index(&writer)? {
             writer.pragma_update(None, "journal_mode", "WAL")?;
             let tx = writer.transaction_with_behavior(rusqlite::TransactionBehavior::Immediate)?;
             // somebody else may have made it meanwhile
-            if !ours(&tx)? {
+            if !is_index(&tx)? {
                 let tables: i64 = tx.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
                 if tables > 0 {
                     return Err(IndexError::Foreign(path.display().to_string()));
@@ -110,7 +110,7 @@ impl Index {
                 tx.execute_batch(include_str!("../../sql/schema.sql"))?;
                 let group = format!("malote-console-{}", &Uuid::now_v7().simple().to_string()[20..]);
                 tx.execute("INSERT INTO reader VALUES (?1)", [group])?;
-                tx.pragma_update(None, "application_id", OURS)?;
+                tx.pragma_update(None, "application_id", APPLICATION_ID)?;
                 tx.pragma_update(None, "user_version", VERSION)?;
             }
             tx.commit()?;
@@ -143,7 +143,7 @@ impl Index {
         Ok(tokio::task::spawn_blocking(work).await??)
     }
 
-    /// Writes events down; those that are known are passed over.
+    /// Inserts events; duplicates are skipped.
     ///
     /// # Errors
     /// When they could not be written; none of them is then.
@@ -158,7 +158,7 @@ impl Index {
         .await
     }
 
-    /// Lets events go that are from before a time, some at once; says how many.
+    /// Deletes one batch of events from before a time, and returns how many.
     ///
     /// # Errors
     /// When they could not be removed.
@@ -167,7 +167,7 @@ impl Index {
         self.run(true, move |connection| connection.execute(include_str!("../../sql/prune.sql"), [before])).await
     }
 
-    /// Ids, keys, conversations and sagas that begin with a text; a whole one alone.
+    /// Ids, keys, conversations and sagas that begin with a text; only the exact match if there is one.
     ///
     /// # Errors
     /// When the index cannot be read.
@@ -192,9 +192,10 @@ impl Index {
         let name = name.to_owned();
         self.run(false, move |connection| {
             let mut events = named(connection, &name)?;
-            let led = events.iter().flat_map(|event| event.correlation.clone().into_iter().chain(event.saga_text()));
-            let led: BTreeSet<String> = led.filter(|other| *other != name).collect();
-            for other in led.iter().take(FOLLOWED) {
+            let related =
+                events.iter().flat_map(|event| event.correlation.clone().into_iter().chain(event.saga_text()));
+            let related: BTreeSet<String> = related.filter(|other| *other != name).collect();
+            for other in related.iter().take(MAX_FOLLOWED) {
                 events.extend(named(connection, other)?);
             }
             events.sort_by(|a, b| (a.at, a.id, &a.source).cmp(&(b.at, b.id, &b.source)));

@@ -11,12 +11,12 @@ use tokio_util::sync::CancellationToken;
 /// Events that are written at once, and how long to gather them: each commit waits for the disk, and so does each
 /// acknowledgement on an embedded log.
 const BATCH: usize = 2_000;
-const GATHER: Duration = Duration::from_millis(500);
-const AGAIN: Backoff = Backoff { first: Duration::from_millis(500), most: Duration::from_secs(30) };
+const LINGER: Duration = Duration::from_millis(500);
+const BACKOFF: Backoff = Backoff { first: Duration::from_millis(500), most: Duration::from_secs(30) };
 const PRUNE_EVERY: Duration = Duration::from_secs(600);
 
-/// Reads these topics into the index until it is told to stop, and lets events go that are older than `keep`. What goes
-/// wrong is logged, and tried again.
+/// Reads these topics into the index until `stop`, and deletes events that are older than `keep`. Errors are logged
+/// and retried.
 pub async fn follow(
     index: Index,
     transport: Arc<dyn Transport>,
@@ -28,7 +28,7 @@ pub async fn follow(
         for attempt in 1.. {
             let begun = Instant::now();
             let Err(why) = read(&index, &*transport, &topics, keep).await else { continue };
-            let wait = AGAIN.wait(if begun.elapsed() > AGAIN.most { 1 } else { attempt }, 1.0);
+            let wait = BACKOFF.wait(if begun.elapsed() > BACKOFF.most { 1 } else { attempt }, 1.0);
             tracing::warn!("the index of events falls behind, next try in {wait:.1?}: {why}");
             sleep(wait).await;
         }
@@ -37,24 +37,24 @@ pub async fn follow(
 }
 
 async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep: Duration) -> Result<(), String> {
-    let lost = |error: TransportError| chain(&error);
-    let mut subscription = transport.subscribe(index.group(), topics).await.map_err(lost)?;
+    let describe = |error: TransportError| chain(&error);
+    let mut subscription = transport.subscribe(index.group(), topics).await.map_err(describe)?;
     let mut pruned = None::<Instant>;
     loop {
         if pruned.is_none_or(|at| at.elapsed() > PRUNE_EVERY) {
             prune(index, keep).await.map_err(|error| error.to_string())?;
             pruned = Some(Instant::now());
         }
-        let deliveries = subscription.next(BATCH).await.map_err(lost)?;
+        let deliveries = subscription.next(BATCH).await.map_err(describe)?;
         let is_behind = deliveries.len() >= BATCH / 10;
-        take(index, &mut *subscription, deliveries).await?;
+        store_batch(index, &mut *subscription, deliveries).await?;
         if !is_behind {
-            sleep(GATHER).await;
+            sleep(LINGER).await;
         }
     }
 }
 
-async fn take(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delivery>) -> Result<(), String> {
+async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delivery>) -> Result<(), String> {
     let mut last = BTreeMap::new();
     let mut events = Vec::with_capacity(deliveries.len());
     for Delivery { place, record } in deliveries {

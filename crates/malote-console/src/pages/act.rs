@@ -7,7 +7,7 @@
 use super::{
     Console,
     layout::{self, back, flow_link, time},
-    shown,
+    sanitize,
     visit::Visit,
 };
 use crate::{
@@ -36,18 +36,18 @@ use tokio::{
 };
 
 /// How many outcomes of a kind are listed one by one.
-const TOLD: usize = 20;
+const MAX_LISTED: usize = 20;
 /// Acts of which the outcome can still be looked up here; the audit has all of them.
-const KEPT: usize = 100;
+const MAX_KEPT: usize = 100;
 /// How long a page waits for an outcome.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The latest acts, the last one last.
 #[derive(Default)]
-pub(super) struct Latest(Mutex<VecDeque<Arc<Acted>>>);
+pub(super) struct RecentActs(Mutex<VecDeque<Arc<ActRecord>>>);
 
 /// An act that is done here, or was.
-struct Acted {
+struct ActRecord {
     n: u64,
     at: DateTime<Utc>,
     task: Task,
@@ -56,50 +56,50 @@ struct Acted {
     ended: watch::Sender<Option<Result<Done, String>>>,
 }
 
-impl Latest {
-    fn all(&self) -> MutexGuard<'_, VecDeque<Arc<Acted>>> {
+impl RecentActs {
+    fn all(&self) -> MutexGuard<'_, VecDeque<Arc<ActRecord>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn begin(&self, task: Task, act: Act) -> Arc<Acted> {
+    fn begin(&self, task: Task, act: Act) -> Arc<ActRecord> {
         let mut all = self.all();
         let n = all.back().map_or(1, |last| last.n + 1);
-        let acted = Arc::new(Acted { n, at: SystemClock.now(), task, act, ended: watch::Sender::new(None) });
-        all.push_back(acted.clone());
-        if all.len() > KEPT {
+        let record = Arc::new(ActRecord { n, at: SystemClock.now(), task, act, ended: watch::Sender::new(None) });
+        all.push_back(record.clone());
+        if all.len() > MAX_KEPT {
             all.pop_front();
         }
-        acted
+        record
     }
 
-    /// What the same act does, or did before: whoever has pressed twice has left nothing to do for the second time.
-    fn before(&self, acted: &Acted) -> u64 {
-        let does_it = |other: &Acted| match &*other.ended.borrow() {
+    /// The number of the same act that ran before: a second press finds nothing to do, and is shown the first result.
+    fn earlier_attempt(&self, record: &ActRecord) -> u64 {
+        let does_it = |other: &ActRecord| match &*other.ended.borrow() {
             Some(Ok(done)) => done.count > 0,
             Some(Err(_)) => false,
             None => true,
         };
-        let is_same = |other: &&Arc<Acted>| other.task == acted.task && other.act == acted.act && does_it(other);
-        self.all().iter().rfind(is_same).map_or(acted.n, |before| before.n)
+        let is_same = |other: &&Arc<ActRecord>| other.task == record.task && other.act == record.act && does_it(other);
+        self.all().iter().rfind(is_same).map_or(record.n, |earlier| earlier.n)
     }
 
-    fn find(&self, n: u64) -> Option<Arc<Acted>> {
-        self.all().iter().find(|acted| acted.n == n).cloned()
+    fn find(&self, n: u64) -> Option<Arc<ActRecord>> {
+        self.all().iter().find(|record| record.n == n).cloned()
     }
 }
 
-impl Acted {
+impl ActRecord {
     /// How it ended, once it has; none if that takes longer than a page waits.
     async fn ended(&self) -> Option<Result<Done, String>> {
         let mut ended = self.ended.subscribe();
-        let waited = timeout(PATIENCE, ended.wait_for(Option::is_some)).await;
+        let waited = timeout(TIMEOUT, ended.wait_for(Option::is_some)).await;
         waited.ok().and_then(Result::ok).and_then(|ended| ended.clone())
     }
 }
 
-/// What somebody says of an act.
+/// The form that confirms an act.
 #[derive(Default, Deserialize)]
-pub(super) struct Why {
+pub(super) struct ActForm {
     reason: String,
     /// What a skipped step would have answered.
     answer: Option<String>,
@@ -110,22 +110,22 @@ const NOTHING: &str = "Nothing to do. Somebody may have done it already, or the 
 
 /// What would happen.
 pub(super) async fn plan(visit: Visit, Query(task): Query<Task>) -> Response {
-    planned(&visit, &task, &Why::default(), None).await
+    dry_run_page(&visit, &task, &ActForm::default(), None).await
 }
 
-async fn planned(visit: &Visit, task: &Task, why: &Why, wrong: Option<&str>) -> Response {
+async fn dry_run_page(visit: &Visit, task: &Task, why: &ActForm, error_text: Option<&str>) -> Response {
     let Some(act) = visit.visitor.act(task.act.needs(), "dry run") else { return visit.denied(task.act.needs()) };
-    let done = match carried_out(&visit.console, task, &act, None, true).await {
+    let done = match run_task(&visit.console, task, &act, None, true).await {
         Ok(done) => done,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     };
     let title = format!("{} {}", task.act.as_str(), count(done.count, task.act.thing()));
     let body = html! {
-        h1 { (title) " in " (shown(&task.service)) "?" }
+        h1 { (title) " in " (sanitize(&task.service)) "?" }
         p.headline { (task.act.means()) }
         p.facts { "This is a dry run: nothing has changed yet." }
-        @if let Some(what) = task.step.as_ref().or(task.of.as_ref()).or(task.topic.as_ref()) { p.facts { (shown(what)) } }
-        @if let Some(wrong) = wrong { p.notice role="alert" { (shown(wrong)) } }
+        @if let Some(what) = task.step.as_ref().or(task.of.as_ref()).or(task.topic.as_ref()) { p.facts { (sanitize(what)) } }
+        @if let Some(error_text) = error_text { p.notice role="alert" { (sanitize(error_text)) } }
         @if done.count == 0 { p.empty { (NOTHING) } }
         @if done.untried > 0 { p.facts { (count(done.untried, task.act.thing())) " counted but not checked by this dry run." } }
         (refusals(&done.refused, task))
@@ -135,16 +135,16 @@ async fn planned(visit: &Visit, task: &Task, why: &Why, wrong: Option<&str>) -> 
     visit.page("", &title, "", &body)
 }
 
-fn form(visit: &Visit, task: &Task, done: &Done, title: &str, why: &Why) -> Markup {
+fn form(visit: &Visit, task: &Task, done: &Done, title: &str, why: &ActForm) -> Markup {
     // what comes meanwhile is left alone
     let task = Task { seen: done.seen, ..task.clone() };
     html! {
         form.entry method="post" action=(task.link()) {
             (visit.form_token())
             label for="reason" { "Reason (recorded in the audit log with your name)" }
-            input #reason name="reason" value=(shown(&why.reason)) required maxlength="500" autocomplete="off" autofocus;
+            input #reason name="reason" value=(sanitize(&why.reason)) required maxlength="500" autocomplete="off" autofocus;
             @if let Some(answer) = &done.answer {
-                label for="answer" { "What the step would have answered, as JSON of " code { (shown(answer)) } ". Later steps use it." }
+                label for="answer" { "What the step would have answered, as JSON of " code { (sanitize(answer)) } ". Later steps use it." }
                 textarea #answer name="answer" rows="4" required spellcheck="false" { (why.answer.as_deref().unwrap_or_default()) }
             }
             p.choice {
@@ -159,8 +159,8 @@ fn flows(watched: &[&Outcome]) -> Markup {
     html! {
         @if !watched.is_empty() {
             ul.samples {
-                @for one in watched.iter().take(TOLD) { li { (flow_link(one.flow())) } }
-                @if watched.len() > TOLD { li { "and " (watched.len() - TOLD) " more" } }
+                @for one in watched.iter().take(MAX_LISTED) { li { (flow_link(one.flow())) } }
+                @if watched.len() > MAX_LISTED { li { "and " (watched.len() - MAX_LISTED) " more" } }
             }
         }
     }
@@ -172,8 +172,8 @@ fn refusals(refused: &[Refusal], task: &Task) -> Markup {
         @if !refused.is_empty() {
             section {
                 h2 { "Refused: " (refused.len()) }
-                ul.plain { @for one in refused.iter().take(TOLD) { li { (shown(&one.what)) ": " (shown(&one.why)) } } }
-                @if refused.len() > TOLD { p.facts { "And " (refused.len() - TOLD) " more." } }
+                ul.plain { @for one in refused.iter().take(MAX_LISTED) { li { (sanitize(&one.what)) ": " (sanitize(&one.why)) } } }
+                @if refused.len() > MAX_LISTED { p.facts { "And " (refused.len() - MAX_LISTED) " more." } }
                 @if refused.iter().any(|one| one.is_stale) {
                     p { a.button href=(newer.link()) { "Include those with newer messages" } }
                 }
@@ -182,29 +182,28 @@ fn refusals(refused: &[Refusal], task: &Task) -> Markup {
     }
 }
 
-/// Does it.
-pub(super) async fn carry_out(visit: Visit, Query(task): Query<Task>, Form(why): Form<Why>) -> Response {
+pub(super) async fn submit(visit: Visit, Query(task): Query<Task>, Form(why): Form<ActForm>) -> Response {
     let Some(act) = visit.visitor.act(task.act.needs(), &why.reason) else { return visit.denied(task.act.needs()) };
     if act.reason.is_empty() {
-        return planned(&visit, &task, &why, Some("Give a reason for the audit log.")).await;
+        return dry_run_page(&visit, &task, &why, Some("Give a reason for the audit log.")).await;
     }
     let answer = why.answer.as_deref().map(str::trim).filter(|answer| !answer.is_empty()).map(str::to_owned);
     if let Some(Err(error)) = answer.as_deref().map(serde_json::from_str::<serde::de::IgnoredAny>) {
-        return planned(&visit, &task, &why, Some(&format!("The answer is not valid JSON: {error}"))).await;
+        return dry_run_page(&visit, &task, &why, Some(&format!("The answer is not valid JSON: {error}"))).await;
     }
-    let acted = visit.console.latest.begin(task, act);
-    let (console, what) = (visit.console.clone(), acted.clone());
-    let doing = async move { carried_out(&console, &what.task, &what.act, answer.as_deref(), false).await };
+    let record = visit.console.latest.begin(task, act);
+    let (console, what) = (visit.console.clone(), record.clone());
+    let doing = async move { run_task(&console, &what.task, &what.act, answer.as_deref(), false).await };
     // a task of its own: whoever leaves the page does not stop it halfway
-    let (doing, what) = (tokio::spawn(doing), acted.clone());
+    let (doing, what) = (tokio::spawn(doing), record.clone());
     tokio::spawn(async move {
         let done = doing.await.unwrap_or_else(|error| Err(error.to_string()));
         what.ended.send_replace(Some(done));
     });
-    let n = match acted.ended().await {
+    let n = match record.ended().await {
         Some(Err(why)) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &broken_off(&why)),
-        Some(Ok(done)) if done.count == 0 => visit.console.latest.before(&acted),
-        _ => acted.n,
+        Some(Ok(done)) if done.count == 0 => visit.console.latest.earlier_attempt(&record),
+        _ => record.n,
     };
     Redirect::to(&format!("/done?n={n}")).into_response()
 }
@@ -213,13 +212,7 @@ fn broken_off(why: &str) -> String {
     format!("{why}. Part of it may have been done: see the audit log.")
 }
 
-async fn carried_out(
-    console: &Console,
-    task: &Task,
-    act: &Act,
-    answer: Option<&str>,
-    dry: bool,
-) -> Result<Done, String> {
+async fn run_task(console: &Console, task: &Task, act: &Act, answer: Option<&str>, dry: bool) -> Result<Done, String> {
     let store = service(console, task)?.store().await?;
     run(store, task, act, answer, dry).await.map_err(|error| chain(&error))
 }
@@ -236,13 +229,13 @@ pub(super) struct Number {
 
 /// What came of it.
 pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Response {
-    let Some(acted) = visit.console.latest.find(n) else {
+    let Some(record) = visit.console.latest.find(n) else {
         let why = "The console no longer has the result of this action. See the audit log.";
         return visit.failed(StatusCode::NOT_FOUND, why);
     };
-    let Acted { task, act, at, .. } = &*acted;
-    let facts = html! { p.facts { (time(*at)) ", by " (shown(&act.actor)) ": " (shown(&act.reason)) } };
-    let done = match acted.ended().await {
+    let ActRecord { task, act, at, .. } = &*record;
+    let facts = html! { p.facts { (time(*at)) ", by " (sanitize(&act.actor)) ": " (sanitize(&act.reason)) } };
+    let done = match record.ended().await {
         Some(Ok(done)) => done,
         Some(Err(why)) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &broken_off(&why)),
         None => return visit.page("", "Under way", "", &under_way(task, &facts, n)),
@@ -257,7 +250,7 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
     let title = format!("{}: {}", task.act.as_str(), count(done.count, task.act.thing()));
     let of = |state: State| outcomes.iter().filter(|one| one.state == state).count();
     let body = html! {
-        h1 { (title) " in " (shown(&task.service)) }
+        h1 { (title) " in " (sanitize(&task.service)) }
         (facts)
         @if done.count == 0 { p.empty { (NOTHING) } } @else if outcomes.is_empty() { p.headline { "It is done." } } @else {
             ul.tally {
@@ -266,8 +259,8 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
                 }
             }
             @if (outcomes.len() as u64) < done.count { p.facts { "Results are tracked for " (outcomes.len()) " of them." } }
-            ul.plain.outcomes { @for one in outcomes.iter().take(TOLD) { (told(one)) } }
-            @if outcomes.len() > TOLD { p.facts { "And " (outcomes.len() - TOLD) " more." } }
+            ul.plain.outcomes { @for one in outcomes.iter().take(MAX_LISTED) { (outcome_item(one)) } }
+            @if outcomes.len() > MAX_LISTED { p.facts { "And " (outcomes.len() - MAX_LISTED) " more." } }
         }
         (refusals(&done.refused, task))
         p.choice {
@@ -282,7 +275,7 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
 /// Of an act that takes its time, because it is done to so many.
 fn under_way(task: &Task, facts: &Markup, n: u64) -> Markup {
     html! {
-        h1 { (task.act.as_str()) " at " (shown(&task.service)) ": under way" }
+        h1 { (task.act.as_str()) " at " (sanitize(&task.service)) ": under way" }
         (facts)
         p.headline { "It continues if you leave this page. The audit log shows its progress." }
         p.choice { (look_again(n)) (back("/audit", "To the audit")) }
@@ -293,11 +286,11 @@ fn look_again(n: u64) -> Markup {
     html! { a.button href=(format!("/done?n={n}")) { "Refresh" } }
 }
 
-fn told(outcome: &Outcome) -> Markup {
+fn outcome_item(outcome: &Outcome) -> Markup {
     html! {
         li {
             (flow_link(outcome.flow())) " " (layout::outcome(outcome.state))
-            @if let Some(why) = &outcome.reason { p.why { (shown(why)) } }
+            @if let Some(why) = &outcome.reason { p.why { (sanitize(why)) } }
         }
     }
 }
@@ -305,7 +298,7 @@ fn told(outcome: &Outcome) -> Markup {
 /// How it stands once nothing more comes of it, or after a while.
 async fn settled(console: &Console, task: &Task, done: &Done) -> Result<Vec<Outcome>, String> {
     let (store, mut watched) = (service(console, task)?.store().await?, done.watched.clone());
-    watched.settle(store, Instant::now() + PATIENCE).await.map_err(|error| chain(&error))?;
+    watched.settle(store, Instant::now() + TIMEOUT).await.map_err(|error| chain(&error))?;
     Ok(watched.into_outcomes())
 }
 
@@ -316,20 +309,20 @@ mod tests {
 
     #[test]
     fn whoever_presses_twice_is_told_what_the_first_time_did() {
-        let latest = Latest::default();
+        let latest = RecentActs::default();
         let press = |ended| {
             let act = Act { actor: "ana".into(), reason: "the bank has opened".into() };
-            let acted = latest.begin(Task::new("ledger", Verb::Redrive), act);
-            acted.ended.send_replace(ended);
-            acted
+            let record = latest.begin(Task::new("ledger", Verb::Redrive), act);
+            record.ended.send_replace(ended);
+            record
         };
         let did = |count| Some(Ok(Done { count, ..Done::default() }));
         press(Some(Err("the database is away".into())));
         let nothing = press(did(0));
-        assert_eq!(latest.before(&nothing), nothing.n, "what failed says nothing of how it stands now");
+        assert_eq!(latest.earlier_attempt(&nothing), nothing.n, "what failed says nothing of how it stands now");
         for first in [did(3), None] {
             let first = press(first);
-            assert_eq!(latest.before(&press(did(0))), first.n);
+            assert_eq!(latest.earlier_attempt(&press(did(0))), first.n);
         }
     }
 }

@@ -1,26 +1,26 @@
 //! Who did what, and why.
 
-use super::{layout, live, most::Most, shown, visit::Visit};
+use super::{layout, limit::Limit, live, sanitize, visit::Visit};
 use axum::{extract::Query, response::Response};
 use malote::inspect::{AuditFilter, AuditRow, hidden_key, without_key};
 use maud::{Markup, html};
 use serde::Deserialize;
 
 /// Acts of a service among which a text is looked for.
-const LATEST: u32 = 10_000;
+const MAX_SEARCHED: u32 = 10_000;
 
 /// What is looked for; what is empty chooses all.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Searched {
+pub(super) struct Search {
     actor: String,
     act: String,
     key: String,
     text: String,
-    most: Most,
+    most: Limit,
 }
 
-impl Searched {
+impl Search {
     /// Each field's name, what stands above it, and what is in it.
     fn fields(&self) -> [(&str, &str, &str); 4] {
         [
@@ -39,44 +39,44 @@ impl Searched {
 
     /// Acts of each service that are asked for: one more than are shown, so that it is known whether there are more.
     fn asked(&self) -> u32 {
-        if self.text.trim().is_empty() { self.most.rows() as u32 + 1 } else { LATEST }
+        if self.text.trim().is_empty() { self.most.rows() as u32 + 1 } else { MAX_SEARCHED }
     }
 
     /// Whether the text is in any of it. Of a key the audit has a hash only.
-    fn is_in(&self, service: &str, row: &AuditRow) -> bool {
+    fn matches(&self, service: &str, row: &AuditRow) -> bool {
         let (text, wanted) = (self.text.trim(), self.text.trim().to_lowercase());
         let fields = [service, &row.actor, &row.act, &row.target, &row.reason, &row.outcome];
         fields.iter().any(|field| field.to_lowercase().contains(&wanted)) || row.target.contains(&hidden_key(text))
     }
 }
 
-pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Response {
-    let (filter, most, asked) = (searched.filter(), searched.most, searched.asked());
-    let (told, silent) = live::each(&visit.console, |name, store| {
+pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response {
+    let (filter, most, asked) = (search.filter(), search.most, search.asked());
+    let (answers, silent) = live::each(&visit.console, |name, store| {
         let filter = filter.clone();
         Box::pin(async move { Ok((name.to_owned(), store.audit_of(&filter, asked).await?)) })
     })
     .await;
-    let rows = told.into_iter().flat_map(|(service, rows)| rows.into_iter().map(move |row| (service.clone(), row)));
-    let mut rows: Vec<(String, AuditRow)> = rows.filter(|(service, row)| searched.is_in(service, row)).collect();
+    let rows = answers.into_iter().flat_map(|(service, rows)| rows.into_iter().map(move |row| (service.clone(), row)));
+    let mut rows: Vec<(String, AuditRow)> = rows.filter(|(service, row)| search.matches(service, row)).collect();
     rows.sort_by_key(|(_, row)| std::cmp::Reverse(row.at));
     let has_more = rows.len() > most.rows();
     rows.truncate(most.rows());
-    let fields = searched.fields();
+    let fields = search.fields();
     let is_all = fields.iter().all(|(.., text)| text.trim().is_empty());
     let body = html! {
         (layout::heading("Audit", "Who did what, why, and with what result."))
         (layout::silent(&silent))
         form.filter role="search" action="/audit" {
             @for (name, says, text) in fields {
-                label { (says) input type="search" name=(name) value=(shown(text)) autocomplete="off" spellcheck="false"; }
+                label { (says) input type="search" name=(name) value=(sanitize(text)) autocomplete="off" spellcheck="false"; }
             }
             button { "Search" }
         }
         @if !rows.is_empty() { ol.panel.audit { @for (service, act) in &rows { (entry(service, act)) } } }
         @else if is_all { p.empty { "No actions yet." } }
         @else { p.empty { "No actions match." } }
-        @if !searched.text.trim().is_empty() { p.facts { "Searched the latest " (LATEST) " actions of each service." } }
+        @if !search.text.trim().is_empty() { p.facts { "Searched the latest " (MAX_SEARCHED) " actions of each service." } }
         @if has_more { (most.cut("the latest actions", "/audit", &fields.map(|(name, _, text)| (name, text)))) }
     };
     visit.page("/audit", "Audit", "", &body)
@@ -85,9 +85,9 @@ pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Resp
 fn entry(service: &str, act: &AuditRow) -> Markup {
     html! {
         li {
-            p { (layout::time(act.at)) " " strong { (shown(&act.actor)) } " " span.verb { (shown(&act.act)) } " at " (shown(service)) }
-            p.why { (shown(&act.reason)) }
-            p.detail { (shown(without_key(&act.target))) ": " (shown(&act.outcome)) }
+            p { (layout::time(act.at)) " " strong { (sanitize(&act.actor)) } " " span.verb { (sanitize(&act.act)) } " at " (sanitize(service)) }
+            p.why { (sanitize(&act.reason)) }
+            p.detail { (sanitize(without_key(&act.target))) ": " (sanitize(&act.outcome)) }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Charts, drawn here as SVG. Each has its numbers in words beside it.
 
-use super::shown;
+use super::sanitize;
 use crate::{index::Rate, text::sagas};
 use malote::saga::Status;
 use maud::{Markup, html};
@@ -47,7 +47,7 @@ impl Traffic {
                 svg.chart viewBox=(format!("0 0 {} {HEIGHT}", span * 10)) preserveAspectRatio="none" aria-hidden="true" {
                     @for y in [0.0, HEIGHT / 2.0, HEIGHT] { line.grid x1="0" x2=(span * 10) y1=(y) y2=(y) {} }
                     @for (n, (source, counts)) in self.sources.iter().enumerate() {
-                        @let source = shown(source);
+                        @let source = sanitize(source);
                         @for (at, events) in counts.iter().enumerate().filter(|(_, events)| **events > 0) {
                             rect class=(colour(n)) x=(at * 10 + 1) y=(scaled(top - stacked(at, n + 1))) width="8" height=(scaled(*events)) {
                                 title { (clock(first + at as i64)) " UTC, " (source) ": " (events) }
@@ -59,7 +59,7 @@ impl Traffic {
             }
             dl.legend.inline {
                 @for (n, (source, counts)) in self.sources.iter().enumerate() {
-                    div class=(colour(n)) { dt { (shown(source)) } dd { (counts.iter().sum::<u64>()) } }
+                    div class=(colour(n)) { dt { (sanitize(source)) } dd { (counts.iter().sum::<u64>()) } }
                 }
             }
         }

@@ -2,8 +2,8 @@
 
 use super::{
     layout::{self, ago, button, flow_link},
-    live::{self, Live},
-    shown,
+    live::{self, Snapshot},
+    sanitize,
     visit::Visit,
 };
 use crate::{
@@ -14,7 +14,7 @@ use axum::response::Response;
 use maud::{Markup, html};
 
 /// All groups of what these services told.
-pub(super) fn groups(live: &[Live]) -> Vec<Group> {
+pub(super) fn groups(live: &[Snapshot]) -> Vec<Group> {
     failures::groups(live.iter().flat_map(|of| {
         let (dead, parked) = (failures::dead(&of.name, &of.dead), failures::parked(&of.name, &of.parked));
         dead.chain(failures::stuck(&of.name, &of.stuck)).chain(parked)
@@ -22,11 +22,11 @@ pub(super) fn groups(live: &[Live]) -> Vec<Group> {
 }
 
 /// Says that the groups do not have everything, where that is so.
-pub(super) fn cut(live: &[Live]) -> Markup {
-    let is_cut = |of: &Live| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MOST as usize;
+pub(super) fn cut(live: &[Snapshot]) -> Markup {
+    let is_cut = |of: &Snapshot| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MAX_ROWS as usize;
     html! {
         @if live.iter().any(is_cut) {
-            p.notice { "There are more: this page reads at most " (live::MOST) " failures of each kind per service. Actions cover all." }
+            p.notice { "There are more: this page reads at most " (live::MAX_ROWS) " failures of each kind per service. Actions cover all." }
         }
     }
 }
@@ -45,8 +45,8 @@ pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
     html! {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, says))
-            h3 { (shown(&group.service)) ": " (shown(&group.what)) }
-            p.why { @if group.reason.is_empty() { "No reason is known." } @else { (shown(&group.reason)) } }
+            h3 { (sanitize(&group.service)) ": " (sanitize(&group.what)) }
+            p.why { @if group.reason.is_empty() { "No reason is known." } @else { (sanitize(&group.reason)) } }
             p.facts { strong { (count(group.count, thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
             ul.samples { @for sample in &group.samples { li { (flow_link(sample)) } } }
             @let tasks = group.tasks();
@@ -59,7 +59,7 @@ pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
 }
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let (live, silent) = live::rows(&visit.console, live::MOST).await;
+    let (live, silent) = live::rows(&visit.console, live::MAX_ROWS).await;
     let groups = groups(&live);
     let body = html! {
         (layout::heading("Failures", "Grouped by cause. An action covers its whole group, and shows a dry run first."))

@@ -3,7 +3,7 @@
 use super::{
     Console, flows, lanes,
     layout::{self, acts, badge, button, time},
-    sagas, shown,
+    sagas, sanitize,
     visit::Visit,
 };
 use crate::{
@@ -23,21 +23,21 @@ use std::collections::BTreeSet;
 const TRACES: usize = 3;
 
 #[derive(Deserialize)]
-pub(super) struct Wanted {
+pub(super) struct Params {
     #[serde(default)]
     pub id: String,
 }
 
-pub(super) async fn page(visit: Visit, Query(Wanted { id }): Query<Wanted>) -> Response {
+pub(super) async fn page(visit: Visit, Query(Params { id }): Query<Params>) -> Response {
     match ask(&visit.console, &id).await {
         Ok(Asked::One(mut facts)) => {
             // why something was refused stands in what an event says
             if visit.may(Right::ViewPayload) {
-                let hide = |said: &mut Value| visit.console.masks.hide(said);
+                let hide = |payload: &mut Value| visit.console.masks.hide(payload);
                 read_reasons(&mut facts, &visit.console.services, hide).await;
             }
             let story = story::tell(&facts, &visit.console.command);
-            visit.page("/flows", &shown(&story.id), "", &told(&story, &facts, &visit))
+            visit.page("/flows", &sanitize(&story.id), "", &render(&story, &facts, &visit))
         }
         Ok(Asked::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
         Ok(Asked::Unknown { silent }) => visit.page("/flows", "Nothing found", &id, &flows::nothing(&id, &silent)),
@@ -57,12 +57,12 @@ pub(super) async fn ask(console: &Console, id: &str) -> Result<Asked, String> {
     asked.map_err(|error| error.to_string())
 }
 
-fn told(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
+fn render(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
     html! {
-        h1.flow { span.id { (shown(&story.id)) } " " (badge(story.stands)) }
-        p.headline { (shown(&story.headline)) "." }
+        h1.flow { span.id { (sanitize(&story.id)) } " " (badge(story.stands)) }
+        p.headline { (sanitize(&story.headline)) "." }
         @for of in facts.services.iter().flat_map(|service| &service.sagas) {
-            section.panel { h2 { "Saga " (shown(&of.saga.definition)) } (sagas::steps(&of.saga, of.outline.as_ref())) }
+            section.panel { h2 { "Saga " (sanitize(&of.saga.definition)) } (sagas::steps(&of.saga, of.outline.as_ref())) }
         }
         div.halves {
             @if !story.pending.is_empty() {
@@ -72,7 +72,7 @@ fn told(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
         }
         (to_come(story))
         section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (lanes::timeline(story)) }
-        @for note in &story.notes { p.notice { (shown(note)) } }
+        @for note in &story.notes { p.notice { (sanitize(note)) } }
         @if visit.may(Right::Administer) { (erase(story, visit)) }
     }
 }
@@ -83,9 +83,9 @@ fn to_come(story: &Story) -> Markup {
             section.panel {
                 h2 { "Still to come" }
                 ul.plain {
-                    @for expected in &story.expected { li { (shown(&expected.says())) } }
+                    @for expected in &story.expected { li { (sanitize(&expected.says())) } }
                     @for due in &story.deadlines {
-                        li { (shown(&due.event)) " is sent to " (shown(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
+                        li { (sanitize(&due.event)) " is sent to " (sanitize(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
                     }
                 }
             }
@@ -114,7 +114,7 @@ fn erase(story: &Story, visit: &Visit) -> Markup {
     html! {
         section { details {
             summary { "Erase personal data" }
-            p.choice { @for service in services { span { (button(&task(service), visit)) " in " (shown(service)) } } }
+            p.choice { @for service in services { span { (button(&task(service), visit)) " in " (sanitize(service)) } } }
         } }
     }
 }
@@ -128,14 +128,14 @@ fn pending(one: &Pending) -> Markup {
     html! {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, one.why.as_str()))
-            h3 { (shown(&one.service)) ": " (shown(&one.what)) }
-            @if let Some(reason) = &one.reason { p.why { (shown(reason)) } }
+            h3 { (sanitize(&one.service)) ": " (sanitize(&one.what)) }
+            @if let Some(reason) = &one.reason { p.why { (sanitize(reason)) } }
             dl {
                 div { dt { "Since" } dd { (time(one.since)) } }
                 @if one.attempts > 0 { div { dt { "Attempts" } dd { (one.attempts) } } }
                 @if let Some(at) = one.next_at { div { dt { (if one.why == Why::Unanswered { "Deadline" } else { "Next attempt" }) } dd { (time(at)) } } }
                 @if let Some(first) = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first)) {
-                    div { dt { "First error" } dd { (shown(first)) } }
+                    div { dt { "First error" } dd { (sanitize(first)) } }
                 }
                 @if !one.behind.is_empty() { div { dt { "Waiting behind it" } dd { (count(one.behind.len() as u64, "message")) } } }
             }

@@ -3,15 +3,15 @@
 use super::{
     Console, flow,
     layout::{self, badge, flow_link, link, time},
-    live::{self, Live},
-    most::Most,
-    shown,
+    limit::Limit,
+    live::{self, Snapshot},
+    sanitize,
     visit::Visit,
 };
 use crate::{
     facts::{Asked, Event, Processes, find, flow_of_lane},
     index::{FlowFilter, Found, IndexError, Line},
-    story::{REMEMBERED, Standing},
+    story::{INBOX_RETENTION, Standing},
 };
 use axum::{
     extract::Query,
@@ -31,20 +31,20 @@ use uuid::Uuid;
 /// A search, or filters; what is empty chooses all.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Searched {
+pub(super) struct Search {
     q: String,
     state: String,
     service: String,
     #[serde(rename = "type")]
     kind: String,
-    most: Most,
+    most: Limit,
 }
 
 /// The states to filter by, and their names for people.
 const STATES: [(&str, &str); 3] =
     [("needs_person", "needs a person"), ("retrying", "retrying"), ("overdue", "overdue")];
 
-impl Searched {
+impl Search {
     fn filters(&self) -> [(&str, &str); 3] {
         [("state", &self.state), ("service", &self.service), ("type", &self.kind)]
     }
@@ -54,17 +54,17 @@ impl Searched {
     fn troubles_to_read(&self) -> u32 {
         let shown = self.most.rows() as u32 + 1;
         match (&*self.state, &*self.service, &*self.kind) {
-            ("", ..) => live::MOST,
+            ("", ..) => live::MAX_ROWS,
             ("needs_person", "", "") => shown,
-            _ => shown.max(live::MOST),
+            _ => shown.max(live::MAX_ROWS),
         }
     }
 }
 
-pub(super) async fn page(visit: Visit, Query(searched): Query<Searched>) -> Response {
-    let q = searched.q.trim();
+pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response {
+    let q = search.q.trim();
     if q.is_empty() {
-        return latest(&visit, &searched).await;
+        return latest(&visit, &search).await;
     }
     // the flow's page asks for everything itself
     if let Ok(Some(name)) = find(q, visit.console.index.as_ref(), &visit.console.services).await {
@@ -89,18 +89,18 @@ pub(super) fn choice(names: &[String]) -> Markup {
 
 /// No flow at all.
 pub(super) fn nothing(q: &str, silent: &[(String, String)]) -> Markup {
-    html! { (layout::silent(silent)) h1 { "Nothing found" } p { "No id or key starts with " span.id { (shown(q)) } "." } }
+    html! { (layout::silent(silent)) h1 { "Nothing found" } p { "No id or key starts with " span.id { (sanitize(q)) } "." } }
 }
 
-async fn latest(visit: &Visit, searched: &Searched) -> Response {
+async fn latest(visit: &Visit, search: &Search) -> Response {
     let Some(index) = &visit.console.index else {
         let body = html! { h1 { "Flows" } p.empty { "There is no index of events, so flows are not listed. The search finds what the services still have." } };
         return visit.page("/flows", "Flows", "", &body);
     };
-    let read = searched.troubles_to_read();
+    let read = search.troubles_to_read();
     // shared, so that the plain list waits only once for a service that does not answer
     let asked = live::rows(&visit.console, read).map(Arc::new).shared();
-    let names: Option<BTreeMap<String, String>> = match searched.state.as_str() {
+    let names: Option<BTreeMap<String, String>> = match search.state.as_str() {
         "" => None,
         state if STATES.iter().all(|(known, _)| *known != state) => {
             return visit.failed(StatusCode::BAD_REQUEST, "The state is one of needs_person, retrying and overdue.");
@@ -108,9 +108,9 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
         state => Some(asked.clone().await.0.iter().flat_map(|service| in_state(service, state)).collect()),
     };
     let among = names.as_ref().map(|names| names.keys().cloned().collect());
-    let filter = FlowFilter { among, kind: searched.kind.clone(), source: searched.service.clone() };
+    let filter = FlowFilter { among, kind: search.kind.clone(), source: search.service.clone() };
     let listed = async {
-        let found = index.flows_of(filter, searched.most.rows()).await?;
+        let found = index.flows_of(filter, search.most.rows()).await?;
         Ok::<_, IndexError>((waiting(&visit.console, &found.lines).await, found))
     };
     let (answers, listed) = join(asked, listed).await;
@@ -120,12 +120,12 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
     };
     let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
     let (live, silent) = &*answers;
-    let is_partial = live.iter().any(|service| is_cut(service, &searched.state, read));
+    let is_partial = live.iter().any(|service| is_cut(service, &search.state, read));
     let troubles = Troubles { waiting, ..Troubles::of(live) };
     let body = html! {
         (layout::heading("Flows", "Every flow across all services, the most recently changed first."))
         (layout::silent(silent))
-        (filters(&visit.console, searched))
+        (filters(&visit.console, search))
         @if !unindexed.is_empty() {
             p.notice { "These are in this state but not in the index, so the other filters do not apply to them:" }
             ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
@@ -141,13 +141,13 @@ async fn latest(visit: &Visit, searched: &Searched) -> Response {
                 }
             }
         }
-        @if has_more || is_partial { (searched.most.cut(if is_partial { "some of them" } else { "the latest flows" }, "/flows", &searched.filters())) }
+        @if has_more || is_partial { (search.most.cut(if is_partial { "some of them" } else { "the latest flows" }, "/flows", &search.filters())) }
     };
     visit.page("/flows", "Flows", "", &body)
 }
 
 /// The ids of a service's events and sagas that are in one of [`STATES`], each with the name of its flow.
-fn in_state(service: &Live, state: &str) -> Vec<(String, String)> {
+fn in_state(service: &Snapshot, state: &str) -> Vec<(String, String)> {
     match state {
         "needs_person" => {
             let flow = |row: &malote::inspect::DeadRow| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned();
@@ -164,7 +164,7 @@ fn in_state(service: &Live, state: &str) -> Vec<(String, String)> {
 }
 
 /// Whether a service may have more in a state than the `read` rows of each kind that it was asked for.
-fn is_cut(service: &Live, state: &str, read: u32) -> bool {
+fn is_cut(service: &Snapshot, state: &str, read: u32) -> bool {
     let longest = match state {
         "needs_person" => service.dead.len().max(service.stuck.len()),
         "retrying" => service.parked.len(),
@@ -174,14 +174,14 @@ fn is_cut(service: &Live, state: &str, read: u32) -> bool {
     longest >= read as usize
 }
 
-fn filters(console: &Console, searched: &Searched) -> Markup {
+fn filters(console: &Console, search: &Search) -> Markup {
     let services = console.services.iter().map(|service| (&*service.name, &*service.name));
     let kinds = console.flow.services.iter().flat_map(|service| service.all_emitted());
     html! {
         form.filter action="/flows" {
-            label { "State" (select("state", &searched.state, STATES.into())) }
-            label { "Has an event from" (select("service", &searched.service, services.collect())) }
-            label { "Has an event of type" (select("type", &searched.kind, kinds.map(|of| (&*of.name, &*of.name)).collect())) }
+            label { "State" (select("state", &search.state, STATES.into())) }
+            label { "Has an event from" (select("service", &search.service, services.collect())) }
+            label { "Has an event of type" (select("type", &search.kind, kinds.map(|of| (&*of.name, &*of.name)).collect())) }
             button { "Filter" }
         }
     }
@@ -193,7 +193,7 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
     options.entry(chosen).or_insert(chosen);
     html! {
         select name=(name) {
-            @for (value, label) in options { option value=(shown(value)) selected[value == chosen] { (shown(label)) } }
+            @for (value, label) in options { option value=(sanitize(value)) selected[value == chosen] { (sanitize(label)) } }
         }
     }
 }
@@ -208,7 +208,7 @@ struct Troubles {
 }
 
 impl Troubles {
-    fn of(live: &[Live]) -> Self {
+    fn of(live: &[Snapshot]) -> Self {
         // a line has only its latest events, so messages are also known by their conversation or key
         let dead = live.iter().flat_map(|service| &service.dead).flat_map(|row| {
             let flow = row.correlation_id.as_deref().or(row.key.as_deref().map(flow_of_lane));
@@ -233,34 +233,33 @@ impl Troubles {
             () if has(&self.dead) => Some(badge(Standing::NeedsPerson)),
             () if has(&self.parked) => Some(badge(Standing::Retrying)),
             () if has(&self.late) && waits_for().is_none() => Some(layout::signed("badge warn", "!", "overdue")),
-            () => {
-                waits_for().map(|service| layout::signed("badge warn", "…", &format!("waits for {}", shown(service))))
-            }
+            () => waits_for()
+                .map(|service| layout::signed("badge warn", "…", &format!("waits for {}", sanitize(service)))),
         }
     }
 }
 
 /// Events of these flows that a service should have handled of which no process runs.
 async fn waiting(console: &Console, lines: &[Line]) -> HashMap<Uuid, String> {
-    let (told, _) = live::each(console, |name, store| {
-        let events = coming(console, lines, name);
-        Box::pin(async move { Ok((name.to_owned(), forsaken(store, events).await?)) })
+    let (answered, _) = live::each(console, |name, store| {
+        let events = consumed_by(console, lines, name);
+        Box::pin(async move { Ok((name.to_owned(), unhandled_while_down(store, events).await?)) })
     })
     .await;
-    told.into_iter().flat_map(|(name, events)| events.into_iter().map(move |event| (event, name.clone()))).collect()
+    answered.into_iter().flat_map(|(name, events)| events.into_iter().map(move |event| (event, name.clone()))).collect()
 }
 
 /// What a service handles, by the map, and would remember.
-fn coming(console: &Console, lines: &[Line], service: &str) -> Vec<Uuid> {
+fn consumed_by(console: &Console, lines: &[Line], service: &str) -> Vec<Uuid> {
     let Some(flow) = console.flow.services.iter().find(|of| of.name == service) else { return Vec::new() };
     let comes = |event: &&Event| flow.routes.iter().any(|route| route.consumes.name == event.kind);
-    let is_recent = |event: &&Event| SystemClock.now() - event.at < REMEMBERED;
+    let is_recent = |event: &&Event| SystemClock.now() - event.at < INBOX_RETENTION;
     let events = lines.iter().flat_map(|line| &line.events).filter(comes).filter(is_recent);
     events.map(|event| event.id).collect()
 }
 
 /// Those that were not handled, where no process runs.
-async fn forsaken(store: &dyn Inspect, mut events: Vec<Uuid>) -> Result<Vec<Uuid>, StoreError> {
+async fn unhandled_while_down(store: &dyn Inspect, mut events: Vec<Uuid>) -> Result<Vec<Uuid>, StoreError> {
     if !events.is_empty() {
         let handled = store.handled(&events).await?;
         events.retain(|event| !handled.iter().any(|row| row.event == *event));
@@ -276,8 +275,8 @@ fn row(line: &Line, troubles: &Troubles) -> Markup {
         tr {
             th scope="row" { (flow_link(&line.name)) }
             td { @if let Some(trouble) = troubles.with(line) { (trouble) } @else { span.none { "–" } } }
-            td { (shown(&line.latest.kind)) }
-            td { (shown(&line.began_with)) }
+            td { (sanitize(&line.latest.kind)) }
+            td { (sanitize(&line.began_with)) }
             td { (time(line.latest.at)) }
         }
     }

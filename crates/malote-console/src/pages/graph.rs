@@ -1,6 +1,6 @@
 //! Services in a row, and an arc for the events between each two: forwards above, backwards below.
 
-use super::shown;
+use super::sanitize;
 use maud::{Markup, html};
 
 /// From one service to the next, and the size of its box.
@@ -36,7 +36,7 @@ pub(super) fn draw(services: &[&str], edges: &[Edge]) -> Markup {
             // after all arcs, so that none crosses a label
             @for edge in edges.iter().filter(|edge| !edge.label.is_empty()) { (label(edge)) }
             @for (n, service) in services.iter().enumerate() {
-                @let name = shown(service);
+                @let name = sanitize(service);
                 rect.node x=(middle(n) - WIDTH / 2) y=(-HEIGHT / 2) width=(WIDTH) height=(HEIGHT) rx="10" {}
                 text.middle.name x=(middle(n)) y="5" {
                     (name.chars().take(NAME).collect::<String>()) @if name.chars().count() > NAME { "…" }

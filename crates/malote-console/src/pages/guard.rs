@@ -33,10 +33,10 @@ const WRONG_HOST: &str = "These pages are not at this address. Ask for them as 1
                           `malote console --allowed-host` lists.";
 
 /// The longest form, in bytes.
-const FORM: usize = 256 << 10;
+const MAX_FORM_BYTES: usize = 256 << 10;
 
 /// Before anything else; see [`Access::answers_to`].
-pub(super) async fn outside(State(console): State<Arc<Console>>, request: Request, next: Next) -> Response {
+pub(super) async fn check_host(State(console): State<Arc<Console>>, request: Request, next: Next) -> Response {
     let host = bare(host(request.headers()));
     let mut response = match is_loopback(host) || console.access.answers_to(host) {
         true => next.run(request).await,
@@ -60,10 +60,10 @@ pub(super) async fn admit(
         let visit = Visit { console, visitor };
         return match (&visit.visitor.name, needs) {
             (Some(_), Some(needs)) => visit.denied(needs),
-            _ => login::asked(&visit, &request),
+            _ => login::required(&visit, &request),
         };
     }
-    let Some(mut request) = own(&console.access, &visitor, request).await else {
+    let Some(mut request) = check_csrf(&console.access, &visitor, request).await else {
         let why = "This form is not from these pages, or the console has restarted. Reload the page and try again.";
         return failed(StatusCode::FORBIDDEN, why);
     };
@@ -73,18 +73,18 @@ pub(super) async fn admit(
 
 /// What every form brings along.
 #[derive(Deserialize)]
-struct Formed {
+struct CsrfField {
     form: String,
 }
 
 /// The request, unless it would change something and was not sent by a form of these pages.
-async fn own(access: &Access, visitor: &Visitor, request: Request) -> Option<Request> {
+async fn check_csrf(access: &Access, visitor: &Visitor, request: Request) -> Option<Request> {
     if matches!(*request.method(), Method::GET | Method::HEAD) {
         return Some(request);
     }
     let (parts, body) = request.into_parts();
-    let body = to_bytes(body, FORM).await.ok()?;
-    let Formed { form } = serde_urlencoded::from_bytes(&body).ok()?;
+    let body = to_bytes(body, MAX_FORM_BYTES).await.ok()?;
+    let CsrfField { form } = serde_urlencoded::from_bytes(&body).ok()?;
     let is_own = !is_foreign(&parts.headers) && access.is_form_token(visitor, &form);
     is_own.then(|| Request::from_parts(parts, Body::from(body)))
 }

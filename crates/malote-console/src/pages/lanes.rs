@@ -6,7 +6,7 @@
 //!    +0.08s      ├───────▶●        │     fraud handled payment.received.v1
 //! ```
 
-use super::{layout::time, shown};
+use super::{layout::time, sanitize};
 use crate::story::{Grade, Moment, Story};
 use maud::{Markup, html};
 
@@ -35,10 +35,10 @@ pub(super) fn timeline(story: &Story) -> Markup {
                     div.lanes aria-hidden="true" { (row(story, moment, &lanes)) }
                     div.what {
                         p {
-                            strong { (shown(&moment.service)) } " " span.verb { (verb(moment)) } " " (shown(&moment.about))
+                            strong { (sanitize(&moment.service)) } " " span.verb { (verb(moment)) } " " (sanitize(&moment.about))
                             @if let Some(timing) = moment.timing() { " " small.timing { (timing) } }
                         }
-                        @if let Some(detail) = &moment.detail { p.detail { (shown(detail)) } }
+                        @if let Some(detail) = &moment.detail { p.detail { (sanitize(detail)) } }
                     }
                 }
             }
@@ -64,7 +64,7 @@ fn middle(lane: usize) -> usize {
 }
 
 fn short(name: &str) -> String {
-    let name = shown(name);
+    let name = sanitize(name);
     match name.char_indices().nth(NAME) {
         Some((end, _)) => name[..end].to_owned() + "…",
         None => name,

@@ -1,6 +1,6 @@
 //! What all pages have in common.
 
-use super::{shown, visit::Visit};
+use super::{sanitize, visit::Visit};
 use crate::{
     acts::{State, Task},
     story::{Act, Standing},
@@ -31,7 +31,7 @@ fn icon(path: &str) -> Markup {
 }
 
 /// A page: its path among [`PAGES`], its title, what was searched for, who looks at it, and its body.
-pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, body: &Markup) -> Response {
+pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, body: &Markup) -> Response {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -55,23 +55,23 @@ pub(super) fn page(path: &str, title: &str, searched: &str, standing: &Markup, b
                     }
                     form role="search" action="/flows" {
                         label.unseen for="q" { "Find an order, a payment or any id" }
-                        input #q type="search" name="q" value=(shown(searched)) placeholder="Find any id"
+                        input #q type="search" name="q" value=(sanitize(searched)) placeholder="Find any id"
                             autocomplete="off" spellcheck="false";
                         kbd aria-hidden="true" { "/" }
                     }
                 }
                 p #stale role="status" {}
                 main #main tabindex="-1" { (body) }
-                footer { (standing) p { "Updated " (time(SystemClock.now())) } }
+                footer { (account) p { "Updated " (time(SystemClock.now())) } }
             }
         }
     };
     Html(page.into_string()).into_response()
 }
 
-pub(super) fn error(status: StatusCode, why: &str, standing: &Markup) -> Response {
-    let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (shown(why)) } };
-    (status, page("", "Error", "", standing, &body)).into_response()
+pub(super) fn error(status: StatusCode, why: &str, account: &Markup) -> Response {
+    let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (sanitize(why)) } };
+    (status, page("", "Error", "", account, &body)).into_response()
 }
 
 /// A time, whole for machines and short for people.
@@ -137,7 +137,7 @@ pub(super) fn acts(acts: &[Act], visit: &Visit) -> Markup {
         @if tasks.is_empty() { (commands(acts)) } @else {
             ul.buttons {
                 @for (task, meaning) in tasks {
-                    li { (button(task, visit)) span { @if let Some(step) = &task.step { strong { (shown(step)) } ": " } (meaning) } }
+                    li { (button(task, visit)) span { @if let Some(step) = &task.step { strong { (sanitize(step)) } ": " } (meaning) } }
                 }
             }
             details { summary { "Show commands" } (commands(acts)) }
@@ -148,7 +148,7 @@ pub(super) fn acts(acts: &[Act], visit: &Visit) -> Markup {
 /// Commands to copy.
 pub(super) fn commands(acts: &[Act]) -> Markup {
     html! {
-        ul.acts { @for act in acts { li { p { (act.meaning) } pre tabindex="0" { code { (shown(&act.command)) } } } } }
+        ul.acts { @for act in acts { li { p { (act.meaning) } pre tabindex="0" { code { (sanitize(&act.command)) } } } } }
     }
 }
 
@@ -169,14 +169,14 @@ pub(super) fn link(id: &str) -> String {
 
 /// An id in a link to its flow.
 pub(super) fn flow_link(id: &str) -> Markup {
-    html! { a.id href=(link(id)) { (shown(id)) } }
+    html! { a.id href=(link(id)) { (sanitize(id)) } }
 }
 
 /// Services that could not be asked.
 pub(super) fn silent(silent: &[(String, String)]) -> Markup {
     html! {
         @for (service, why) in silent {
-            p.notice role="alert" { strong { (shown(service)) " is unreachable: " } (shown(why)) }
+            p.notice role="alert" { strong { (sanitize(service)) " is unreachable: " } (sanitize(why)) }
         }
     }
 }

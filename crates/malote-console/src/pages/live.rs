@@ -1,11 +1,8 @@
-//! What all services say now.
+//! Queries the present state of all services.
 
 use super::Console;
 use crate::facts::{Processes, Service};
-use futures::{
-    TryFutureExt as _,
-    future::{join_all, try_join, try_join3, try_join4},
-};
+use futures::future::{join_all, try_join, try_join3, try_join4};
 use malote::{
     StoreError, chain,
     inspect::{Backlog, ConsumerProcess, DeadRow, Filter, FlowRow, Inspect, ParkedRow, Status},
@@ -15,13 +12,13 @@ use malote_core::BoxFuture;
 use std::time::Duration;
 
 /// Rows of one kind that a service is asked for: pages are to come fast however bad things are.
-pub(super) const MOST: u32 = 200;
+pub(super) const MAX_ROWS: u32 = 200;
 /// The longest that a page waits for a service.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// One service, as far as it was asked.
 #[derive(Default)]
-pub(super) struct Live {
+pub(super) struct Snapshot {
     pub name: String,
     pub status: Status,
     pub processes: Processes,
@@ -35,55 +32,59 @@ pub(super) struct Live {
 }
 
 /// Those that could not be asked, and why.
-pub(super) type Silent = Vec<(String, String)>;
+pub(super) type Unreachable = Vec<(String, String)>;
 
 /// What a service answers.
 pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
 /// Asks all services at once for everything.
-pub(super) async fn ask(console: &Console) -> (Vec<Live>, Silent) {
-    let both =
-        |(counted, Live { parked, dead, stuck, late, .. }): (Live, Live)| Live { parked, dead, stuck, late, ..counted };
-    each(console, move |name, store| Box::pin(try_join(count(name, store), list(name, store, MOST)).map_ok(both))).await
+pub(super) async fn ask(console: &Console) -> (Vec<Snapshot>, Unreachable) {
+    each(console, |name, store| Box::pin(everything(name, store))).await
 }
 
 /// Asks them for numbers only.
-pub(super) async fn numbers(console: &Console) -> (Vec<Live>, Silent) {
+pub(super) async fn numbers(console: &Console) -> (Vec<Snapshot>, Unreachable) {
     each(console, |name, store| Box::pin(count(name, store))).await
 }
 
-/// Asks them only for what stands still, `most` of each kind.
-pub(super) async fn rows(console: &Console, most: u32) -> (Vec<Live>, Silent) {
-    each(console, move |name, store| Box::pin(list(name, store, most))).await
+/// Asks them only for what stands still, `limit` of each kind.
+pub(super) async fn rows(console: &Console, limit: u32) -> (Vec<Snapshot>, Unreachable) {
+    each(console, move |name, store| Box::pin(list(name, store, limit))).await
 }
 
-async fn count(name: &str, store: &dyn Inspect) -> Result<Live, StoreError> {
+async fn everything(name: &str, store: &dyn Inspect) -> Result<Snapshot, StoreError> {
+    let (counted, Snapshot { parked, dead, stuck, late, .. }) =
+        try_join(count(name, store), list(name, store, MAX_ROWS)).await?;
+    Ok(Snapshot { parked, dead, stuck, late, ..counted })
+}
+
+async fn count(name: &str, store: &dyn Inspect) -> Result<Snapshot, StoreError> {
     let ((status, processes), backlogs, consumers) =
-        try_join3(standing(store), store.backlogs(), store.settings(ConsumerProcess::PREFIX)).await?;
+        try_join3(status_and_processes(store), store.backlogs(), store.settings(ConsumerProcess::PREFIX)).await?;
     let consumers = consumers.iter().filter_map(ConsumerProcess::of).collect();
-    Ok(Live { name: name.to_owned(), status, processes, consumers, backlogs, ..Live::default() })
+    Ok(Snapshot { name: name.to_owned(), status, processes, consumers, backlogs, ..Snapshot::default() })
 }
 
-async fn standing(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {
+async fn status_and_processes(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {
     let status = store.status().await?;
     let processes = Processes::with_consumers(store, &status.relays).await?;
     Ok((status, processes))
 }
 
 /// Of dead letters and sagas the latest: a new trouble is not to be hidden by an old one.
-async fn list(name: &str, store: &dyn Inspect, most: u32) -> Result<Live, StoreError> {
+async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Snapshot, StoreError> {
     let (all, stuck) = (Filter::default(), SagaFilter { statuses: vec![SagaStatus::Stuck], ..SagaFilter::default() });
-    let told = try_join4(
-        store.parked(&all, most),
-        store.latest_dead(&all, most),
-        store.latest_sagas(&stuck, most),
-        store.stuck_flows(most),
+    let answered = try_join4(
+        store.parked(&all, limit),
+        store.latest_dead(&all, limit),
+        store.latest_sagas(&stuck, limit),
+        store.stuck_flows(limit),
     );
-    let (parked, dead, stuck, late) = told.await?;
-    Ok(Live { name: name.to_owned(), parked, dead, stuck, late, ..Live::default() })
+    let (parked, dead, stuck, late) = answered.await?;
+    Ok(Snapshot { name: name.to_owned(), parked, dead, stuck, late, ..Snapshot::default() })
 }
 
-impl Live {
+impl Snapshot {
     pub fn is_down(&self) -> bool {
         self.processes.runs == Some(false)
     }
@@ -104,16 +105,16 @@ impl Live {
 pub(super) async fn each<T>(
     console: &Console,
     question: impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
-) -> (Vec<T>, Silent) {
+) -> (Vec<T>, Unreachable) {
     let answers = join_all(console.services.iter().map(|service| answer(service, &question))).await;
-    let (mut told, mut silent) = (Vec::new(), Silent::new());
+    let (mut answered, mut silent) = (Vec::new(), Unreachable::new());
     for (service, answer) in console.services.iter().zip(answers) {
         match answer {
-            Ok(one) => told.push(one),
+            Ok(one) => answered.push(one),
             Err(why) => silent.push((service.name.clone(), why)),
         }
     }
-    (told, silent)
+    (answered, silent)
 }
 
 async fn answer<T>(
@@ -121,6 +122,6 @@ async fn answer<T>(
     question: &impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
 ) -> Result<T, String> {
     let answer = async { question(&service.name, service.store().await?).await.map_err(|error| chain(&error)) };
-    let answer = tokio::time::timeout(PATIENCE, answer).await;
-    answer.unwrap_or_else(|_| Err(format!("no answer within {PATIENCE:?}")))
+    let answer = tokio::time::timeout(TIMEOUT, answer).await;
+    answer.unwrap_or_else(|_| Err(format!("no answer within {TIMEOUT:?}")))
 }

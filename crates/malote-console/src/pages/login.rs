@@ -15,7 +15,7 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
-pub(super) struct Given {
+pub(super) struct LoginForm {
     token: Option<String>,
     /// Where to go then.
     back: Option<String>,
@@ -23,19 +23,19 @@ pub(super) struct Given {
 
 /// The form. With a token in the address, as it is printed for whoever has started the console, one press is enough. The
 /// address alone logs nobody in: a link on another site could make somebody act under a name that is not theirs.
-pub(super) async fn page(visit: Visit, Query(given): Query<Given>) -> Response {
-    let Some(token) = &given.token else {
-        return visit.page("", "Log in", "", &form(&visit, given.back.as_deref(), false));
+pub(super) async fn page(visit: Visit, Query(login): Query<LoginForm>) -> Response {
+    let Some(token) = &login.token else {
+        return visit.page("", "Log in", "", &form(&visit, login.back.as_deref(), false));
     };
     match visit.console.access.owner(token) {
         Some(name) => visit.page("", "Log in", "", &invitation(&visit, name, token)),
-        None => wrong(&visit, None),
+        None => invalid_token(&visit, None),
     }
 }
 
 fn invitation(visit: &Visit, name: &str, token: &str) -> Markup {
     html! {
-        h1 { "Log in as " (super::shown(name)) "?" }
+        h1 { "Log in as " (super::sanitize(name)) "?" }
         p { "The audit log will record your actions under this name." }
         form.entry method="post" action="/login" {
             (visit.form_token())
@@ -45,13 +45,13 @@ fn invitation(visit: &Visit, name: &str, token: &str) -> Markup {
     }
 }
 
-fn wrong(visit: &Visit, back: Option<&str>) -> Response {
+fn invalid_token(visit: &Visit, back: Option<&str>) -> Response {
     (StatusCode::UNAUTHORIZED, visit.page("", "Log in", "", &form(visit, back, true))).into_response()
 }
 
 /// In place of a page that is not for everybody. Whoever follows a link from another site, such as a chat, seems to be nobody:
 /// the browser keeps the session to itself until they follow one from here.
-pub(super) fn asked(visit: &Visit, request: &Request) -> Response {
+pub(super) fn required(visit: &Visit, request: &Request) -> Response {
     let back = request.uri().path_and_query().map(|path| path.as_str());
     let here = back.filter(|_| is_foreign(request.headers()));
     let body = html! {
@@ -61,18 +61,18 @@ pub(super) fn asked(visit: &Visit, request: &Request) -> Response {
     (StatusCode::UNAUTHORIZED, visit.page("", "Log in", "", &body)).into_response()
 }
 
-pub(super) async fn enter(visit: Visit, headers: HeaderMap, Form(given): Form<Given>) -> Response {
-    let back = given.back.as_deref().filter(|back| is_here(back));
-    match visit.console.access.session(given.token.as_deref().unwrap_or_default()) {
+pub(super) async fn log_in(visit: Visit, headers: HeaderMap, Form(login): Form<LoginForm>) -> Response {
+    let back = login.back.as_deref().filter(|back| is_local_path(back));
+    match visit.console.access.session(login.token.as_deref().unwrap_or_default()) {
         Some(session) => {
             let cookie = cookie(&headers, &session, SESSION.num_seconds());
             ([(header::SET_COOKIE, cookie)], Redirect::to(back.unwrap_or("/"))).into_response()
         }
-        None => wrong(&visit, back),
+        None => invalid_token(&visit, back),
     }
 }
 
-pub(super) async fn leave(headers: HeaderMap) -> Response {
+pub(super) async fn log_out(headers: HeaderMap) -> Response {
     ([(header::SET_COOKIE, cookie(&headers, "", 0))], Redirect::to("/")).into_response()
 }
 
@@ -82,7 +82,7 @@ fn form(visit: &Visit, back: Option<&str>, is_wrong: bool) -> Markup {
         @if visit.console.access.has_tokens() {
             form.entry method="post" action="/login" {
                 (visit.form_token())
-                @if let Some(back) = back { input type="hidden" name="back" value=(super::shown(back)); }
+                @if let Some(back) = back { input type="hidden" name="back" value=(super::sanitize(back)); }
                 label for="token" { "Your token" }
                 input #token type="password" name="token" required autofocus autocomplete="current-password";
                 @if is_wrong { p.notice role="alert" { "This token is not valid." } }
@@ -98,7 +98,7 @@ fn form(visit: &Visit, back: Option<&str>, is_wrong: bool) -> Markup {
 }
 
 /// Whether an address leads to a page of this console, and to no other site.
-fn is_here(address: &str) -> bool {
+fn is_local_path(address: &str) -> bool {
     address.starts_with('/')
         && !address.starts_with("//")
         && !address.contains('\\')
@@ -132,12 +132,12 @@ mod tests {
     #[test]
     fn a_login_leads_to_no_other_site() {
         for address in ["/", "/flow?id=a%2Fb", "/act?service=ledger&act=redrive&letter=4"] {
-            assert!(is_here(address), "{address}");
+            assert!(is_local_path(address), "{address}");
         }
         for address in
             ["", "//evil.example", "/\\evil.example", "https://evil.example", "/\t/evil.example", "/\u{7f}", "evil"]
         {
-            assert!(!is_here(address), "{address}");
+            assert!(!is_local_path(address), "{address}");
         }
     }
 }

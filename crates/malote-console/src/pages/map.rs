@@ -4,8 +4,8 @@ use super::{
     Console, failures,
     graph::{self, Edge},
     layout,
-    live::{self, Live},
-    shown,
+    live::{self, Snapshot},
+    sanitize,
     visit::Visit,
 };
 use crate::text::count;
@@ -36,7 +36,7 @@ struct System<'f> {
 }
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let ((live, silent), rates) = join(live::rows(&visit.console, live::MOST), rates(&visit.console)).await;
+    let ((live, silent), rates) = join(live::rows(&visit.console, live::MAX_ROWS), rates(&visit.console)).await;
     let systems = systems(&visit.console.flow);
     let body = html! {
         (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))
@@ -44,7 +44,7 @@ pub(super) async fn page(visit: Visit) -> Response {
         (failures::cut(&live))
         @if systems.is_empty() { p.empty { "No flow document says who consumes and emits what; see " code { "malote map --help" } "." } }
         @for system in &systems {
-            section.panel.wide tabindex="0" role="region" aria-label=(shown(&system.services.join(", "))) {
+            section.panel.wide tabindex="0" role="region" aria-label=(sanitize(&system.services.join(", "))) {
                 (graph::draw(&system.services, &edges(system, rates.as_deref(), &live)))
                 table {
                     thead { tr { th { "Event" } th { "From" } th { "To" } th.number { "Last hour" } th { "Trouble" } } }
@@ -122,7 +122,7 @@ struct Trouble {
 }
 
 impl Trouble {
-    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Live> + Clone) -> Self {
+    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Snapshot> + Clone) -> Self {
         let is = |kind: &Option<String>| kind.as_deref().is_some_and(|kind| events.contains(&kind));
         Self {
             dead: at.clone().flat_map(|service| &service.dead).filter(|row| is(&row.kind)).count(),
@@ -132,7 +132,7 @@ impl Trouble {
 }
 
 /// One for each two services of which the first sends something to the second.
-fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Live]) -> Vec<Edge> {
+fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Snapshot]) -> Vec<Edge> {
     let edge = |(from, to): (usize, usize)| {
         let (sender, receiver) = (system.services[from], system.services[to]);
         let arrows = system.arrows.iter().filter(|arrow| arrow.from.contains(&sender) && arrow.to.contains(&receiver));
@@ -154,14 +154,14 @@ fn sum(rates: &Rates, is_meant: impl Fn(&str, &str) -> bool) -> u64 {
     rates.iter().filter(|(source, kind, _)| is_meant(source, kind)).map(|(.., events)| events).sum()
 }
 
-fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Live]) -> Markup {
+fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Snapshot]) -> Markup {
     let Trouble { dead, parked } = Trouble::of(&[arrow.event], live.iter());
     let flows = format!("/flows?{}", serde_urlencoded::to_string([("type", arrow.event)]).unwrap_or_default());
     html! {
         tr {
-            th scope="row" { a.id href=(flows) { (shown(arrow.event)) } }
-            td { (shown(&arrow.from.join(", "))) }
-            td { @if arrow.to.is_empty() { "nobody" } @else { (shown(&arrow.to.join(", "))) } }
+            th scope="row" { a.id href=(flows) { (sanitize(arrow.event)) } }
+            td { (sanitize(&arrow.from.join(", "))) }
+            td { @if arrow.to.is_empty() { "nobody" } @else { (sanitize(&arrow.to.join(", "))) } }
             td.number { @if let Some(rates) = rates { (sum(rates, |_, kind| kind == arrow.event)) } @else { "–" } }
             td {
                 @if dead > 0 { a href="/failures" { (layout::signed("badge bad", "✕", &count(dead as u64, "dead letter"))) } " " }

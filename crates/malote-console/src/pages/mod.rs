@@ -6,7 +6,7 @@
 //!                                                      └ story, index, acts
 //! ```
 //!
-//! What comes from outside reaches a page through `shown` alone, and maud escapes it.
+//! What comes from outside reaches a page through `sanitize` alone, and maud escapes it.
 
 mod act;
 mod audit;
@@ -18,10 +18,10 @@ mod graph;
 mod guard;
 mod lanes;
 mod layout;
+mod limit;
 mod live;
 mod login;
 mod map;
-mod most;
 mod overview;
 mod payload;
 mod relays;
@@ -48,7 +48,7 @@ use std::sync::Arc;
 /// Writes a command for a shell; see [`story::Command`](crate::story::Command).
 pub type Command = Box<dyn Fn(&str, Option<&str>) -> String + Send + Sync>;
 
-/// What the pages tell of, and to whom.
+/// The console's data sources and access rules.
 pub struct Console {
     services: Vec<Service>,
     index: Option<Index>,
@@ -57,23 +57,23 @@ pub struct Console {
     command: Command,
     masks: Masks,
     trace_url: Option<TraceUrl>,
-    latest: act::Latest,
+    latest: act::RecentActs,
 }
 
 impl Console {
-    /// Tells of these services, of what was published, and of who consumes and emits what.
+    /// A console for these services, with their index of events and their flow.
     pub fn new(services: Vec<Service>, index: Option<Index>, flow: Flow, access: Access) -> Self {
-        let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::Latest::default());
+        let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
         Self { services, index, flow, access, command, masks, trace_url: None, latest }
     }
 
-    /// How a command is written here.
+    /// Sets how suggested commands are written.
     #[must_use]
     pub fn with_command(self, command: Command) -> Self {
         Self { command, ..self }
     }
 
-    /// What nobody gets to see of a payload.
+    /// Sets the fields of payloads that are hidden.
     #[must_use]
     pub fn with_masks(self, masks: Masks) -> Self {
         Self { masks, ..self }
@@ -103,10 +103,10 @@ fn routes() -> Vec<Route> {
         ("/relays", Some(Right::View), get(relays::page)),
         ("/audit", Some(Right::View), get(audit::page)),
         // some acts need more, see `Verb::needs`
-        ("/act", Some(Right::Act), get(act::plan).post(act::carry_out)),
+        ("/act", Some(Right::Act), get(act::plan).post(act::submit)),
         ("/done", Some(Right::View), get(act::done)),
-        ("/login", None, get(login::page).post(login::enter)),
-        ("/logout", None, post(login::leave)),
+        ("/login", None, get(login::page).post(login::log_in)),
+        ("/logout", None, post(login::log_out)),
         ("/console.css", None, asset("text/css; charset=utf-8", include_str!("console.css"))),
         ("/console.svg", None, asset("image/svg+xml", include_str!("console.svg"))),
         ("/console.js", None, asset("text/javascript; charset=utf-8", include_str!("console.js"))),
@@ -126,8 +126,11 @@ pub fn router(console: Console) -> Router {
         let guard = axum::middleware::from_fn_with_state((console.clone(), needs), guard::admit);
         router = router.route(path, answers.route_layer(axum::middleware::map_response(explained)).route_layer(guard));
     }
-    let outside = axum::middleware::from_fn_with_state(console.clone(), guard::outside);
-    router.fallback(async || failed(StatusCode::NOT_FOUND, "There is no such page.")).with_state(console).layer(outside)
+    let check_host = axum::middleware::from_fn_with_state(console.clone(), guard::check_host);
+    router
+        .fallback(async || failed(StatusCode::NOT_FOUND, "There is no such page."))
+        .with_state(console)
+        .layer(check_host)
 }
 
 /// A page in place of the bare text with which axum rejects a parameter.
@@ -142,7 +145,7 @@ async fn explained(response: Response) -> Response {
 }
 
 /// Text from outside: without passwords, and without characters that nobody sees.
-fn shown(text: &str) -> String {
+fn sanitize(text: &str) -> String {
     plain(&redacted(text))
 }
 

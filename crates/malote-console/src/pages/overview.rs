@@ -5,8 +5,8 @@ use super::{
     chart::{self, Traffic},
     failures,
     layout::{self, ago, flow_link},
-    live::{self, Live},
-    shown,
+    live::{self, Snapshot},
+    sanitize,
     visit::Visit,
 };
 use crate::{
@@ -48,7 +48,7 @@ pub(super) async fn page(visit: Visit) -> Response {
         div.columns {
             section.panel {
                 h2 { "Events per minute" }
-                @match &traffic { Ok(traffic) => (traffic.bars()), Err(why) => p.empty { (shown(why)) } }
+                @match &traffic { Ok(traffic) => (traffic.bars()), Err(why) => p.empty { (sanitize(why)) } }
             }
             section.panel { h2 { "Sagas by state" } (sagas(&live)) }
         }
@@ -58,15 +58,15 @@ pub(super) async fn page(visit: Visit) -> Response {
 }
 
 /// Services without a running process: nothing of theirs fails, it only waits.
-fn down(live: &[Live]) -> Markup {
+fn down(live: &[Snapshot]) -> Markup {
     html! {
         @for service in live.iter().filter(|service| service.is_down()) {
             article.card.bad {
                 (layout::running(Some(false)))
-                h3 { (shown(&service.name)) " is not running" }
+                h3 { (sanitize(&service.name)) " is not running" }
                 p.why { "Its process has stopped or is frozen. Messages wait until you restart it." }
                 @if let Some(process) = service.processes.leader().filter(|process| !process.only_relay) {
-                    p.facts { "Last process: " (shown(&process.to_string())) }
+                    p.facts { "Last process: " (sanitize(&process.to_string())) }
                 }
             }
         }
@@ -74,13 +74,13 @@ fn down(live: &[Live]) -> Markup {
 }
 
 /// Consumers that run and do not keep up.
-fn behind(live: &[Live]) -> Markup {
+fn behind(live: &[Snapshot]) -> Markup {
     let running = live.iter().filter(|service| !service.is_down());
     html! {
         @for backlog in running.flat_map(|service| &service.backlogs).filter(|of| of.oldest_seconds > BEHIND) {
             article.card.warn {
                 (layout::signed("badge warn", "…", "backlog"))
-                h3 { (shown(&backlog.consumer)) " is " (age(backlog.oldest_seconds)) " behind" }
+                h3 { (sanitize(&backlog.consumer)) " is " (age(backlog.oldest_seconds)) " behind" }
                 p.why { "If this grows, look for slow calls or start more processes. After a crash, Kafka holds messages back until the session times out." }
                 p.facts { strong { (count(backlog.messages, "message")) } " waiting" }
             }
@@ -89,7 +89,7 @@ fn behind(live: &[Live]) -> Markup {
 }
 
 /// Flows that have not ended in their time, by what they began with: nothing need have failed of them.
-fn late(live: &[Live]) -> Markup {
+fn late(live: &[Snapshot]) -> Markup {
     let mut kinds = BTreeMap::<(&str, &str), Vec<&FlowRow>>::new();
     for service in live {
         service.late.iter().for_each(|flow| kinds.entry((&service.name, &flow.kind)).or_default().push(flow));
@@ -98,10 +98,10 @@ fn late(live: &[Live]) -> Markup {
         @for ((service, kind), flows) in &kinds {
             article.card.warn {
                 (layout::signed("badge warn", "!", "overdue"))
-                h3 { (shown(service)) ": " (shown(kind)) }
+                h3 { (sanitize(service)) ": " (sanitize(kind)) }
                 p.why { "No outcome within the deadline." }
                 p.facts {
-                    strong { (count(flows.len() as u64, "flow")) @if flows.len() >= live::MOST as usize { " or more" } }
+                    strong { (count(flows.len() as u64, "flow")) @if flows.len() >= live::MAX_ROWS as usize { " or more" } }
                     ", the oldest began " (ago(flows[0].begun_at)) " ago"
                 }
                 ul.samples { @for flow in flows.iter().take(SAMPLES) { li { (flow_link(&flow.key)) } } }
@@ -111,9 +111,9 @@ fn late(live: &[Live]) -> Markup {
 }
 
 /// The few numbers that say whether all is well.
-fn figures(live: &[Live], groups: &[Group]) -> Markup {
+fn figures(live: &[Snapshot], groups: &[Group]) -> Markup {
     let retried = groups.iter().filter(|one| !one.needs_person()).map(|one| one.count).sum::<u64>();
-    let undecided = live.iter().map(Live::undecided).sum::<u64>();
+    let undecided = live.iter().map(Snapshot::undecided).sum::<u64>();
     let backlogs = || live.iter().flat_map(|service| &service.backlogs);
     let unhandled = backlogs().map(|backlog| backlog.messages).sum::<u64>();
     let unsent = live.iter().map(|service| service.status.outbox.pending).sum::<u64>();
@@ -124,7 +124,7 @@ fn figures(live: &[Live], groups: &[Group]) -> Markup {
     };
     let oldest = |seconds: f64| if seconds > 0.0 { format!("oldest {}", age(seconds)) } else { "up to date".into() };
     // a service counts its backlog itself
-    let late = if live.iter().any(Live::is_down) { "or more: a service is down".into() } else { oldest(late) };
+    let late = if live.iter().any(Snapshot::is_down) { "or more: a service is down".into() } else { oldest(late) };
     html! {
         ul.figures {
             (figure("bad", "/failures", "Need a person", undecided, "dead letters, stuck sagas"))
@@ -142,7 +142,7 @@ async fn traffic(console: &Console) -> Result<Traffic, String> {
     Ok(Traffic::new(now.timestamp() / 60, rates))
 }
 
-fn sagas(live: &[Live]) -> Markup {
+fn sagas(live: &[Snapshot]) -> Markup {
     let of = |status: Status| {
         let counts = live.iter().flat_map(|service| &service.status.sagas);
         counts.filter(|count| count.status == status).map(|count| count.count).sum::<u64>()
@@ -150,7 +150,7 @@ fn sagas(live: &[Live]) -> Markup {
     chart::ring(&Status::ALL.map(|status| (status, of(status))))
 }
 
-fn services(live: &[Live], traffic: Option<&Traffic>) -> Markup {
+fn services(live: &[Snapshot], traffic: Option<&Traffic>) -> Markup {
     html! {
         div.wide tabindex="0" role="region" aria-label="Services" {
             table {
@@ -165,13 +165,13 @@ fn services(live: &[Live], traffic: Option<&Traffic>) -> Markup {
     }
 }
 
-fn row(service: &Live, traffic: Option<&Traffic>) -> Markup {
+fn row(service: &Snapshot, traffic: Option<&Traffic>) -> Markup {
     let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| service.status.consumers.iter().map(of).sum::<u64>();
     let backlog: u64 = service.backlogs.iter().map(|backlog| backlog.messages).sum();
     let oldest = service.backlogs.iter().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     html! {
         tr {
-            th scope="row" { (shown(&service.name)) }
+            th scope="row" { (sanitize(&service.name)) }
             td { (layout::running(service.processes.runs)) }
             td { @if let Some(line) = traffic.and_then(|of| of.sparkline(&service.name)) { (line) } @else { "–" } }
             (number(service.dead_letters(), true))

@@ -3,7 +3,7 @@
 use super::{
     flow,
     layout::{back, link, time},
-    shown,
+    sanitize,
     visit::Visit,
 };
 use crate::facts::{Asked, Facts, read_payloads};
@@ -19,13 +19,13 @@ pub struct Masks(Vec<Vec<String>>);
 const HIDDEN: &str = "•••";
 
 /// Secrets, and what identifies a card, an account or a person.
-const USUAL: &str = "password,passwd,secret,client_secret,token,access_token,refresh_token,api_key,private_key,\
+const DEFAULT_MASKS: &str = "password,passwd,secret,client_secret,token,access_token,refresh_token,api_key,private_key,\
                      authorization,cookie,pin,cvv,cvc,card,credit_card,card_number,pan,iban,account_number,ssn,tax_id,cpf,\
                      email,phone,birthday,date_of_birth";
 
 impl Default for Masks {
     fn default() -> Self {
-        Self::read(USUAL)
+        Self::read(DEFAULT_MASKS)
     }
 }
 
@@ -34,7 +34,7 @@ impl Masks {
     /// in a `customer`. Lists count for nothing, and `card_number` stands for `cardNumber`, too.
     pub fn read(paths: &str) -> Self {
         let paths = paths.split(',').map(str::trim).filter(|path| !path.is_empty());
-        Self(paths.map(|path| path.split('.').map(bare).collect()).collect())
+        Self(paths.map(|path| path.split('.').map(normalized).collect()).collect())
     }
 
     /// Puts something else in place of what is hidden.
@@ -47,7 +47,7 @@ impl Masks {
             Value::Array(values) => values.iter_mut().for_each(|value| self.hide_in(value, path)),
             Value::Object(fields) => {
                 for (name, value) in fields {
-                    path.push(bare(name));
+                    path.push(normalized(name));
                     match self.0.iter().any(|mask| path.ends_with(mask)) {
                         true => *value = HIDDEN.into(),
                         false => self.hide_in(value, path),
@@ -67,7 +67,7 @@ impl Masks {
     }
 
     /// A payload for people. What has no fields has no paths, so that it stays hidden.
-    fn shown(&self, payload: &str) -> String {
+    fn masked(&self, payload: &str) -> String {
         let Some(mut value) = with_fields(payload) else {
             return format!(
                 "{} bytes that are no JSON with fields; `malote show ID --payload` prints them",
@@ -80,7 +80,7 @@ impl Masks {
 }
 
 /// A name as it is compared: languages write the same one in their own ways.
-fn bare(name: &str) -> String {
+fn normalized(name: &str) -> String {
     name.replace(['_', '-'], "").to_lowercase()
 }
 
@@ -88,7 +88,7 @@ fn with_fields(text: &str) -> Option<Value> {
     serde_json::from_str(text).ok().filter(|value: &Value| value.is_object() || value.is_array())
 }
 
-pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Wanted>) -> Response {
+pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Response {
     let mut facts = match flow::ask(&visit.console, &wanted.id).await {
         Ok(Asked::One(facts)) => facts,
         Ok(_) => return visit.failed(StatusCode::NOT_FOUND, "No flow has this id."),
@@ -96,16 +96,16 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Wanted>) -> Re
     };
     read_payloads(&mut facts, &visit.console.services).await;
     read_letters(&visit, &mut facts).await;
-    let title = format!("Payloads of {}", shown(&facts.name));
+    let title = format!("Payloads of {}", sanitize(&facts.name));
     let body = html! {
         h1 { (title) }
         p { (back(&link(&facts.name), "Back to the flow")) }
         @for event in &facts.events {
             section.panel {
-                h2 { (shown(&event.source)) ": " (shown(&event.kind)) }
+                h2 { (sanitize(&event.source)) ": " (sanitize(&event.kind)) }
                 p.facts { (time(event.at)) " · " span.id { (event.id) } }
                 @match &event.payload {
-                    Some(payload) => { (printed(&visit.console.masks.shown(payload))) }
+                    Some(payload) => { (printed(&visit.console.masks.masked(payload))) }
                     None => { p.empty { "The service no longer has this payload." } }
                 }
             }
@@ -114,9 +114,9 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Wanted>) -> Re
     visit.page("/flows", &title, "", &body)
 }
 
-/// Line by line: `shown` would write line ends out.
+/// Line by line: `sanitize` would write line ends out.
 fn printed(text: &str) -> Markup {
-    html! { pre tabindex="0" { code { @for line in text.lines() { (shown(line)) "\n" } } } }
+    html! { pre tabindex="0" { code { @for line in text.lines() { (sanitize(line)) "\n" } } } }
 }
 
 /// Dead letters keep what the outbox has forgotten.
@@ -148,7 +148,7 @@ mod tests {
             "amount": 12, "Card": {"number": "canary"}, "name": "shop",
             "customer": {"name": "canary", "city": "Porto"}, "items": [{"token": ["canary"]}, {"sku": "book"}],
         });
-        let shown = Masks::read("card, customer.name,token,").shown(&payload.to_string());
+        let shown = Masks::read("card, customer.name,token,").masked(&payload.to_string());
         assert!(!shown.contains("canary"), "{shown}");
         for stays in ["12", "\"shop\"", "Porto", "book", "\"Card\""] {
             assert!(shown.contains(stays), "{stays}: {shown}");
@@ -164,7 +164,7 @@ mod tests {
             json!({"event": json!({"payer": {"iban": "canary"}}).to_string()}),
             json!([json!([{"pin": "canary"}]).to_string()]),
         ] {
-            let shown = Masks::default().shown(&payload.to_string());
+            let shown = Masks::default().masked(&payload.to_string());
             assert!(!shown.contains("canary") && shown.contains(HIDDEN), "{shown}");
         }
     }
@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn what_has_no_paths_is_hidden() {
         for payload in ["card=canary", "\"canary\"", ""] {
-            assert!(!Masks::default().shown(payload).contains("canary"), "{payload}");
+            assert!(!Masks::default().masked(payload).contains("canary"), "{payload}");
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{
     layout,
-    live::{self, Live},
+    live::{self, Snapshot},
     overview::number,
-    shown,
+    sanitize,
     visit::Visit,
 };
 use crate::{facts::Publisher, text::age};
@@ -39,7 +39,7 @@ pub(super) async fn page(visit: Visit) -> Response {
     visit.page("/relays", "Processes", "", &body)
 }
 
-fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
+fn relay_row(service: &Snapshot, publisher: &Publisher) -> Markup {
     let outbox = &service.status.outbox;
     // none of a table that malote did not make
     let relay = service.status.relays.iter().find(|relay| relay.name == publisher.relay);
@@ -47,11 +47,11 @@ fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
     let process = process.or_else(|| relay?.incarnation.map(|who| who.to_string()));
     html! {
         tr {
-            th scope="row" { (shown(&service.name)) @if publisher.relay != service.name { " " small { (shown(&publisher.relay)) } } }
+            th scope="row" { (sanitize(&service.name)) @if publisher.relay != service.name { " " small { (sanitize(&publisher.relay)) } } }
             td { (layout::running(service.processes.runs)) }
             td {
                 @if !publisher.leads { (layout::signed("badge bad", "✕", "nobody")) @if process.is_some() { " last: " } }
-                @if let Some(process) = &process { (shown(process)) } @else if publisher.leads { (layout::signed("badge good", "✓", "yes")) }
+                @if let Some(process) = &process { (sanitize(process)) } @else if publisher.leads { (layout::signed("badge good", "✓", "yes")) }
             }
             @if let Some(relay) = relay {
                 (number(outbox.pending, false))
@@ -63,7 +63,7 @@ fn relay_row(service: &Live, publisher: &Publisher) -> Markup {
 }
 
 /// Those of which something waits, and the service's own in any case.
-fn consumers(service: &Live) -> BTreeSet<&str> {
+fn consumers(service: &Snapshot) -> BTreeSet<&str> {
     let waits = service.status.consumers.iter().map(|consumer| consumer.name.as_str());
     waits
         .chain(service.backlogs.iter().map(|backlog| backlog.consumer.as_str()))
@@ -71,7 +71,7 @@ fn consumers(service: &Live) -> BTreeSet<&str> {
         .collect()
 }
 
-fn consumer_row(service: &Live, name: &str) -> Markup {
+fn consumer_row(service: &Snapshot, name: &str) -> Markup {
     let status = service.status.consumers.iter().find(|consumer| consumer.name == name);
     let backlog = service.backlogs.iter().find(|backlog| backlog.consumer == name);
     let processes = if name == service.name { &service.consumers[..] } else { &[] };
@@ -79,12 +79,12 @@ fn consumer_row(service: &Live, name: &str) -> Markup {
     let of = |of: fn(&ConsumerStatus) -> u64| status.map_or(0, of);
     html! {
         tr {
-            th scope="row" { (shown(name)) @if name != service.name { " " small { "of " (shown(&service.name)) } } }
+            th scope="row" { (sanitize(name)) @if name != service.name { " " small { "of " (sanitize(&service.name)) } } }
             td { (layout::running(service.processes.runs)) }
             td {
                 @if processes.is_empty() { "–" }
                 @for process in processes {
-                    div { (shown(&process.host)) " pid " (process.pid) " " small { "seen " (age(silent(process))) " ago" } }
+                    div { (sanitize(&process.host)) " pid " (process.pid) " " small { "seen " (age(silent(process))) " ago" } }
                 }
             }
             (number(of(|status| status.dead), true))

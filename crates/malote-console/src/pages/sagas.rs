@@ -2,9 +2,8 @@
 
 use super::{
     layout::{self, ago, flow_link},
-    live,
-    most::Most,
-    shown,
+    limit::Limit,
+    live, sanitize,
     visit::Visit,
 };
 use crate::{acts::Task, story::steps_to_come};
@@ -19,11 +18,11 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
-pub(super) struct Wanted {
+pub(super) struct Params {
     /// One state; those that have not ended where none is given.
     state: Option<Status>,
-    #[serde(default = "Most::few")]
-    most: Most,
+    #[serde(default = "Limit::few")]
+    most: Limit,
 }
 
 struct Saga {
@@ -34,7 +33,7 @@ struct Saga {
     tasks: Vec<Task>,
 }
 
-pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Wanted>) -> Response {
+pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Params>) -> Response {
     let have_ended = state.is_some_and(Status::is_final);
     let asked = live::each(&visit.console, |name, store| Box::pin(sagas(name, store, state, most))).await;
     let (mut sagas, silent): (Vec<Saga>, _) = (asked.0.into_iter().flatten().collect(), asked.1);
@@ -65,7 +64,12 @@ pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Want
 }
 
 /// One more than are shown, so that it is known whether there are more.
-async fn sagas(service: &str, store: &dyn Inspect, state: Option<Status>, most: Most) -> Result<Vec<Saga>, StoreError> {
+async fn sagas(
+    service: &str,
+    store: &dyn Inspect,
+    state: Option<Status>,
+    most: Limit,
+) -> Result<Vec<Saga>, StoreError> {
     let most = most.rows() as u32 + 1;
     let of = |statuses: &[Status]| SagaFilter { statuses: statuses.to_vec(), ..SagaFilter::default() };
     let rows = match state {
@@ -105,9 +109,9 @@ fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
     html! {
         li.panel {
             p { (flow_link(&row.id.to_string())) " " (status(row.status)) }
-            p.facts { (shown(service)) ": " (shown(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
+            p.facts { (sanitize(service)) ": " (sanitize(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
             (steps)
-            @if let Some(why) = &row.reason { p.why { (shown(why)) } }
+            @if let Some(why) = &row.reason { p.why { (sanitize(why)) } }
             p.choice { @for task in tasks { (layout::button(task, visit)) } }
         }
     }
@@ -137,5 +141,5 @@ fn step(name: &str, state: Option<&StepState>) -> Markup {
     };
     let says = state.map_or("to come", StepState::as_str);
     // the sign says as much of what is as it should be
-    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (shown(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
+    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
 }

@@ -1,4 +1,4 @@
-//! Where the pages are served: to this machine only, as long as nobody has to say who they are.
+//! Where the pages are served: to this machine only, unless a login is required.
 
 use super::{Console, router};
 use crate::access::Access;
@@ -15,7 +15,7 @@ pub const HTTP: &str = "127.0.0.1:8070";
 /// Listens at an address; at [`HTTP`] where none is given, or at a free port where that is taken.
 ///
 /// # Errors
-/// When nobody can listen there, or others could reach it although nobody has to say who they are.
+/// When binding fails, or the address is not a loopback address and no login is required.
 pub async fn listen(address: Option<&str>, access: &Access) -> Result<TcpListener> {
     let Some(address) = address else {
         return match TcpListener::bind(HTTP).await {

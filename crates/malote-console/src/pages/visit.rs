@@ -28,12 +28,12 @@ impl FromRequestParts<Arc<Console>> for Visit {
 impl Visit {
     /// A page; see [`layout::page`].
     pub fn page(&self, path: &str, title: &str, searched: &str, body: &Markup) -> Response {
-        layout::page(path, title, searched, &self.standing(), body)
+        layout::page(path, title, searched, &self.account(), body)
     }
 
     /// That something could not be shown or done.
     pub fn failed(&self, status: StatusCode, why: &str) -> Response {
-        layout::error(status, why, &self.standing())
+        layout::error(status, why, &self.account())
     }
 
     /// That somebody may not do what needs this right.
@@ -53,13 +53,13 @@ impl Visit {
     }
 
     /// Who somebody is here, and what they may do.
-    fn standing(&self) -> Markup {
+    fn account(&self) -> Markup {
         let name = self.visitor.name.as_deref();
         html! {
             @if let Some(name) = name {
                 form.line method="post" action="/logout" {
                     (self.form_token())
-                    "Logged in as " strong { (super::shown(name)) }
+                    "Logged in as " strong { (super::sanitize(name)) }
                     @if !self.may(Right::Act) { " (read-only)" } "."
                     // whom a proxy knows has no session
                     @if self.console.access.has_tokens() { " " button.plain { "Log out" } }

@@ -34,9 +34,9 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
         }
     };
     // a saga that only waits for something else is helped by that
-    let led = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
+    let sagas = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
     let is_cause = pending.first().is_none_or(|first| first.saga.is_some());
-    led.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, &mut add));
+    sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, &mut add));
     for one in pending {
         match one.why {
             Why::GivenUp => {
@@ -48,7 +48,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                 add(&one.service, &format!("dead show {id}"), None, "see how each attempt went");
             }
             Why::Failing => {
-                let arguments = format!("retry {}", chosen(one));
+                let arguments = format!("retry {}", selector(one));
                 let key = one.key.clone().filter(|_| one.event.is_none());
                 let task = Task { event: one.event, key, ..Task::new(&one.service, Verb::Retry) };
                 add(&one.service, &arguments, Some(task), "try it now instead of later, once the cause is fixed");
@@ -75,13 +75,13 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
             Why::Held | Why::Stuck | Why::Unanswered => {}
         }
     }
-    for (service, saga) in led.filter(|_| !is_cause) {
+    for (service, saga) in sagas.filter(|_| !is_cause) {
         add(&service.name, &format!("saga show {}", saga.saga.id), None, "see the saga that waits for it");
     }
     // a saga's history says why a step was refused; elsewhere only the events do
-    let is_told = facts.events.iter().any(|event| event.reason.is_some());
+    let has_reason = facts.events.iter().any(|event| event.reason.is_some());
     if acts.is_empty()
-        && !is_told
+        && !has_reason
         && facts.events.iter().any(|event| event.sequence.is_some() && event.payload.is_none())
     {
         let command = command(&format!("show {} --payload", quoted(&facts.name)), None);
@@ -99,7 +99,7 @@ fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str,
 }
 
 /// How a parked message is chosen. A key that cannot be typed is no help.
-fn chosen(one: &Pending) -> String {
+fn selector(one: &Pending) -> String {
     match (&one.key, one.event) {
         (Some(key), Some(event)) if key.chars().any(unseen) => format!("--event {event}"),
         (Some(key), _) => format!("--key {}", quoted(key)),

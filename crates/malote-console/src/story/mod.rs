@@ -7,7 +7,7 @@
 //!         ─▶ acts.rs     which commands help
 //! ```
 //!
-//! Nothing here asks anybody anything: the same facts always give the same story.
+//! There is no I/O here: the same facts always give the same story.
 
 mod acts;
 mod expected;
@@ -20,7 +20,7 @@ pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
 pub(crate) use expected::steps_to_come;
 pub use moments::{Grade, Moment};
-pub(crate) use pending::REMEMBERED;
+pub(crate) use pending::INBOX_RETENTION;
 pub use pending::{Pending, Why, saga_reason};
 
 use crate::{
@@ -35,7 +35,7 @@ use std::collections::HashSet;
 /// Writes a command for a shell: its arguments, and the service that it is for; none where it is for all.
 pub type Command<'a> = dyn Fn(&str, Option<&str>) -> String + 'a;
 
-/// A command where nothing has to be said about the place.
+/// A command without options for the database.
 pub fn plain_command(arguments: &str, service: Option<&str>) -> String {
     let service = service.map(|service| format!(" --service {}", quoted(service))).unwrap_or_default();
     format!("malote {arguments}{service}")
@@ -84,7 +84,7 @@ pub enum Standing {
     UnderWay,
     /// Nothing is pending.
     Ended,
-    /// Whoever would know could not be asked.
+    /// A service that would know did not answer.
     Unknown,
 }
 

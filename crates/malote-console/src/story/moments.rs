@@ -1,6 +1,6 @@
 //! What happened, in the order of time.
 
-use super::pending::{consumes, has_left, id_of};
+use super::pending::{consumes, id_of, was_published};
 use crate::{
     facts::{Event, Facts, SagaFacts, ServiceFacts},
     text::{count, millis},
@@ -137,8 +137,8 @@ fn depth(causes: &HashMap<Uuid, Option<Uuid>>, event: Uuid) -> usize {
     iter::successors(Some(event), |id| *causes.get(id)?).take(causes.len()).count()
 }
 
-/// When a service met an event: after it was published, and before what followed from it. Each clock says it otherwise.
-fn met(facts: &Facts, service: &ServiceFacts, event: &Event, at: DateTime<Utc>) -> DateTime<Utc> {
+/// When a service received an event, clamped between its publication and what followed from it, because clocks differ.
+fn received_at(facts: &Facts, service: &ServiceFacts, event: &Event, at: DateTime<Utc>) -> DateTime<Utc> {
     answered(facts, service, event).map_or(at, |next| at.min(next)).max(event.at)
 }
 
@@ -149,7 +149,7 @@ fn answered(facts: &Facts, service: &ServiceFacts, event: &Event) -> Option<Date
 }
 
 fn published(facts: &Facts, event: &Event) -> Moment {
-    let what = if has_left(facts, event) { "published" } else { "wrote" };
+    let what = if was_published(facts, event) { "published" } else { "wrote" };
     let mut moment = Moment::new(event.at, &event.source, what, event.kind.clone()).of(event.id);
     moment.payload = event.payload.clone();
     moment.trace = event.trace.as_deref().and_then(trace_id);
@@ -183,7 +183,7 @@ fn handled(facts: &Facts, service: &ServiceFacts) -> Vec<Moment> {
     let moment = |row: &malote::inspect::HandledRow| {
         let event = facts.events.iter().find(|event| event.id == row.event)?;
         let what = if row.state == "done" { "handled" } else { "discarded" };
-        let at = met(facts, service, event, row.at);
+        let at = received_at(facts, service, event, row.at);
         let mut moment = Moment::new(at, &service.name, what, event.kind.clone()).of(event.id);
         if row.state == "done" {
             moment.after_ms = (at - event.at).num_milliseconds().try_into().ok();
@@ -226,24 +226,25 @@ fn attempts(service: &ServiceFacts, what: &str, kind: Option<&str>, history: &[F
 
 /// A saga's history, without what the events tell already.
 fn transitions(facts: &Facts, service: &ServiceFacts, saga: &SagaFacts) -> Vec<Moment> {
-    let is_told = |row: &&LogRow| {
+    let is_shown_as_event = |row: &&LogRow| {
         let event = row.entry.envelope.is_some_and(|id| facts.events.iter().any(|event| event.id == id));
         row.entry.what == EntryKind::Asked && event
     };
     let event_of = |row: &LogRow| facts.events.iter().find(|event| Some(event.id) == row.entry.envelope);
-    let mut led = None;
+    let mut cause = None;
     let mut moments = Vec::new();
-    for (n, row) in saga.log.iter().enumerate().filter(|(_, row)| !is_told(row) && row.entry.what != EntryKind::Ignored)
+    for (n, row) in
+        saga.log.iter().enumerate().filter(|(_, row)| !is_shown_as_event(row) && row.entry.what != EntryKind::Ignored)
     {
         let answer = event_of(row);
         // what a saga does by itself follows from the last answer, and comes before what it asks for next
-        led = answer.map(|event| event.id).or(led);
-        let mut next = saga.log[n..].iter().filter(is_told).filter_map(event_of).map(|event| event.at);
+        cause = answer.map(|event| event.id).or(cause);
+        let mut next = saga.log[n..].iter().filter(is_shown_as_event).filter_map(event_of).map(|event| event.at);
         let at = match answer {
-            Some(event) => met(facts, service, event, row.at),
+            Some(event) => received_at(facts, service, event, row.at),
             None => next.next().map_or(row.at, |next| row.at.min(next)),
         };
-        moments.push(Moment { cause: led, ..transition(service, saga, row, at) });
+        moments.push(Moment { cause, ..transition(service, saga, row, at) });
     }
     moments
 }

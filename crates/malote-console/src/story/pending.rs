@@ -15,7 +15,7 @@ use serde::Serialize;
 use uuid::Uuid;
 
 /// Inboxes forget; of an older event nobody can say that it was not handled.
-pub(crate) const REMEMBERED: TimeDelta = TimeDelta::days(7);
+pub(crate) const INBOX_RETENTION: TimeDelta = TimeDelta::days(7);
 
 /// Something that stands still.
 #[derive(Clone, Debug, Serialize)]
@@ -159,7 +159,7 @@ pub(super) fn of(facts: &Facts) -> Vec<Pending> {
         pending.extend(dead(service));
         pending.extend(service.sagas.iter().flat_map(|saga| steps(service, saga)));
     }
-    let (left, kept): (Vec<_>, Vec<_>) = facts.events.iter().partition(|event| has_left(facts, event));
+    let (left, kept): (Vec<_>, Vec<_>) = facts.events.iter().partition(|event| was_published(facts, event));
     pending.extend(kept.into_iter().map(|event| unpublished(facts, event)));
     pending.extend(left.into_iter().flat_map(|event| unhandled(facts, event)));
     pending.sort_by_key(|one| (one.why, one.since));
@@ -213,12 +213,11 @@ fn unpublished(facts: &Facts, event: &Event) -> Pending {
     let service = facts.services.iter().find(|service| service.name == event.source && service.silent.is_none());
     let reason = service
         .filter(|service| !service.is_published)
-        .map(|service| format!("no process publishes its events{}", last_one(service)));
+        .map(|service| format!("no process publishes its events{}", last_process(service)));
     Pending::of_event(&event.source, event, Why::Unpublished, reason)
 }
 
-/// Why a service has not come to an event.
-fn unreached(service: &ServiceFacts) -> Option<String> {
+fn why_unhandled(service: &ServiceFacts) -> Option<String> {
     let behind = || {
         let backlog = service.backlogs.iter().find(|backlog| backlog.consumer == service.name)?;
         let oldest = age(backlog.oldest_seconds);
@@ -231,12 +230,12 @@ fn unreached(service: &ServiceFacts) -> Option<String> {
 fn stopped(service: &ServiceFacts) -> Option<String> {
     let says = || match &service.process {
         Some(relay) if service.is_published => format!("none of its processes is running, only its relay ({relay})"),
-        _ => format!("its process has stopped or is frozen{}", last_one(service)),
+        _ => format!("its process has stopped or is frozen{}", last_process(service)),
     };
     (service.is_running == Some(false)).then(says)
 }
 
-fn last_one(service: &ServiceFacts) -> String {
+fn last_process(service: &ServiceFacts) -> String {
     service.process.as_ref().map(|process| format!("; the last one was {process}")).unwrap_or_default()
 }
 
@@ -252,7 +251,7 @@ pub(super) fn unknown(facts: &Facts) -> Option<(&str, &str)> {
 }
 
 fn is_old(facts: &Facts, event: &Event) -> bool {
-    facts.now - event.at > REMEMBERED
+    facts.now - event.at > INBOX_RETENTION
 }
 
 /// The services that should have handled an event, by the map, and of which nothing shows that they did.
@@ -262,8 +261,8 @@ fn unhandled(facts: &Facts, event: &Event) -> Vec<Pending> {
     }
     let asked = facts.services.iter().filter(|service| service.has_inbox);
     let waits = asked.filter(|service| consumes(facts, &service.name, &event.kind).is_some());
-    let waits = waits.filter(|service| !has_met(facts, service, event));
-    waits.map(|service| Pending::of_event(&service.name, event, Why::Unhandled, unreached(service))).collect()
+    let waits = waits.filter(|service| !has_received(facts, service, event));
+    waits.map(|service| Pending::of_event(&service.name, event, Why::Unhandled, why_unhandled(service))).collect()
 }
 
 /// How a service reacts to an event, by the map.
@@ -272,13 +271,13 @@ pub(super) fn consumes<'f>(facts: &'f Facts, service: &str, kind: &str) -> Optio
     service.routes.iter().find(|route| route.consumes.name == kind)
 }
 
-/// Whether an event has left its service: what somebody has met has, though its relay may not have stored that yet.
-pub(super) fn has_left(facts: &Facts, event: &Event) -> bool {
-    event.published || facts.services.iter().any(|of| has_met(facts, of, event))
+/// An event that a service has received was published, even if its relay has not stored that yet.
+pub(super) fn was_published(facts: &Facts, event: &Event) -> bool {
+    event.published || facts.services.iter().any(|of| has_received(facts, of, event))
 }
 
 /// Whether it was handled, waits or was given up there; or whether something followed from it.
-fn has_met(facts: &Facts, service: &ServiceFacts, event: &Event) -> bool {
+fn has_received(facts: &Facts, service: &ServiceFacts, event: &Event) -> bool {
     let id = event.id;
     service.handled.iter().any(|row| row.event == id)
         || service.parked.iter().any(|row| id_of(&row.what) == Some(id))

@@ -45,10 +45,8 @@ async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
         ("of its event", format!("parked messages, event {}", envelope.id)),
         ("of another", "dead letter 1 (consumer shop, 12340000-0000-7000-8000-000000000000)".to_owned()),
     ] {
-        shop.store
-            .note(&Act { actor: "ana".into(), reason: reason.into() }, "retry", &target, "due now")
-            .await
-            .unwrap();
+        let act = Act { actor: "ana".into(), reason: reason.into() };
+        shop.store.note(&act, "retry", &target, "due now").await.unwrap();
     }
     shop.publish([envelope]).await;
     let page = shop.browser(Flow::default()).get("/flow?id=1234").await.text;

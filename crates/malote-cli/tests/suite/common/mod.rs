@@ -1,4 +1,5 @@
 //! What the command's tests share: the command itself, and a service on each store for it to look at.
+#![allow(dead_code)]
 
 mod cli;
 pub mod saga;

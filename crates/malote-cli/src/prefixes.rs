@@ -17,17 +17,17 @@ use malote::{
 use std::collections::BTreeSet;
 
 /// How many ids with the same beginning are named at most.
-const NAMED: u32 = 5;
+const MAX_LISTED: u32 = 5;
 /// Ends a text that was cut where it was printed.
-const CUT: char = '…';
+const ELLIPSIS: char = '…';
 
 /// Expands them in one store, for a listing.
-pub async fn of_one(store: &Store, rows: Rows, filter: &Filter) -> Result<Filter, StoreError> {
-    whole(&[store], &[rows], filter.clone()).await
+pub async fn expand(store: &Store, rows: Rows, filter: &Filter) -> Result<Filter, StoreError> {
+    complete_filter(&[store], &[rows], filter.clone()).await
 }
 
 /// Expands them over all services, for an act.
-pub async fn of_all(
+pub async fn expand_for_act(
     services: &[Service],
     rows: &[Rows],
     filter: Filter,
@@ -35,7 +35,7 @@ pub async fn of_all(
 ) -> Result<Filter, Unusable> {
     let stores: Vec<_> = services.iter().map(|service| &service.store).collect();
     let is_unreviewed = action.is_unreviewed();
-    let found = match whole(&stores, rows, filter.clone()).await {
+    let found = match complete_filter(&stores, rows, filter.clone()).await {
         Err(_) if is_unreviewed => return Ok(filter),
         found => found.map_err(|error| Unusable(chain(&error)))?,
     };
@@ -49,13 +49,13 @@ pub async fn of_all(
     Ok(if is_unreviewed { filter } else { found })
 }
 
-async fn whole(stores: &[&Store], rows: &[Rows], mut filter: Filter) -> Result<Filter, StoreError> {
+async fn complete_filter(stores: &[&Store], rows: &[Rows], mut filter: Filter) -> Result<Filter, StoreError> {
     for (named, text) in [(Named::Key, &mut filter.key), (Named::Event, &mut filter.event)] {
         let Some(typed) = text.as_deref().filter(|typed| !typed.is_empty()) else { continue };
         let mut found = BTreeSet::new();
         for (store, rows) in stores.iter().flat_map(|store| rows.iter().map(move |rows| (store, *rows))) {
-            let begin = typed.strip_suffix(CUT).unwrap_or(typed);
-            found.extend(store.inspect().complete(rows, named, begin, NAMED).await?);
+            let begin = typed.strip_suffix(ELLIPSIS).unwrap_or(typed);
+            found.extend(store.inspect().complete(rows, named, begin, MAX_LISTED).await?);
         }
         if found.contains(typed) {
             continue;
@@ -64,7 +64,8 @@ async fn whole(stores: &[&Store], rows: &[Rows], mut filter: Filter) -> Result<F
             0 => {}
             1 => *text = found.pop_first(),
             _ => {
-                let names = found.iter().take(NAMED as usize).map(|name| plain(name)).collect::<Vec<_>>().join(", ");
+                let names =
+                    found.iter().take(MAX_LISTED as usize).map(|name| plain(name)).collect::<Vec<_>>().join(", ");
                 let source = format!("several begin so: {names}; give more of it").into();
                 return Err(StoreError { doing: plain(typed), class: Class::Final, source });
             }
