@@ -8,8 +8,8 @@ use clap_complete::{
 };
 use std::path::PathBuf;
 
-/// By which a shell says that it asks for completions.
-const ASKED: &str = "MALOTE_COMPLETE";
+/// The variable by which a shell asks for completions.
+const COMPLETE_VARIABLE: &str = "MALOTE_COMPLETE";
 
 /// Print what makes a shell complete commands, options and names of services
 ///
@@ -31,7 +31,6 @@ enum Shell {
 }
 
 impl Completions {
-    /// Runs the command.
     pub fn run(&self) -> Result<End, Unusable> {
         let shell: &dyn EnvCompleter = match self.shell {
             Shell::Bash => &Bash,
@@ -41,7 +40,7 @@ impl Completions {
             Shell::Zsh => &Zsh,
         };
         let mut script = Vec::new();
-        let written = shell.write_registration(ASKED, "malote", "malote", "malote", &mut script);
+        let written = shell.write_registration(COMPLETE_VARIABLE, "malote", "malote", "malote", &mut script);
         written.map_err(|error| Unusable::new("the script", error))?;
         out::print(&String::from_utf8_lossy(&script))?;
         Ok(End::Fine)
@@ -50,13 +49,13 @@ impl Completions {
 
 /// Answers a shell that asks for completions, and ends then.
 pub fn answer() {
-    CompleteEnv::with_factory(Cli::command).var(ASKED).complete();
+    CompleteEnv::with_factory(Cli::command).var(COMPLETE_VARIABLE).complete();
 }
 
 /// The services of the nearest `malote.toml`. A database is not looked for while somebody types.
 pub fn services() -> Vec<CompletionCandidate> {
     let services = settings::services(None).unwrap_or_default();
-    services.into_iter().map(|(name, ..)| CompletionCandidate::new(name)).collect()
+    services.into_iter().map(|(name, _)| CompletionCandidate::new(name)).collect()
 }
 
 /// Write the manual pages of all commands into a folder, such as ~/.local/share/man/man1
@@ -67,7 +66,6 @@ pub struct Man {
 }
 
 impl Man {
-    /// Runs the command.
     pub fn run(&self) -> Result<End, Unusable> {
         let failed = |error| Unusable::new(self.folder.display(), error);
         std::fs::create_dir_all(&self.folder).map_err(failed)?;

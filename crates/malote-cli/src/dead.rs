@@ -8,7 +8,7 @@ use crate::{
     listing::{Listing, OUTPUT},
     out::{self, Cell, count, plain, time},
     outcome::Wait,
-    shortened,
+    prefixes,
     store::Store,
 };
 use clap::Subcommand;
@@ -39,9 +39,9 @@ enum Command {
     /// List dead letters, the latest first
     List {
         #[command(flatten)]
-        chosen: Filters,
+        selection: Filters,
         #[command(flatten)]
-        failing: FailureFilters,
+        failures: FailureFilters,
         #[command(flatten)]
         cause: Cause,
         /// Show them by cause, with the command for all of one cause
@@ -92,12 +92,9 @@ enum Command {
     },
 }
 
-/// The number of a dead letter.
 fn number(text: &str) -> Result<i64, String> {
-    text.trim()
-        .trim_start_matches('#')
-        .parse()
-        .map_err(|_| "a number is expected; `malote dead list` shows them".to_owned())
+    let digits = text.trim().trim_start_matches('#');
+    digits.parse().map_err(|_| "a number is expected; `malote dead list` shows them".to_owned())
 }
 
 /// Why they were given up.
@@ -118,7 +115,7 @@ fn cause_name(text: &str) -> Result<String, String> {
 }
 
 impl Cause {
-    /// The filter with the numbers of those letters that failed for it.
+    /// Narrows a filter to the dead letters of this cause.
     async fn within(&self, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
         let Some(cause) = &self.cause else { return Ok(filter) };
         let rows = store.inspect().dead(&filter, u32::MAX).await?;
@@ -136,36 +133,35 @@ pub struct DeadSelection {
     #[arg(long)]
     all: bool,
     #[command(flatten)]
-    chosen: Filters,
+    selection: Filters,
     #[command(flatten)]
-    failing: FailureFilters,
+    failures: FailureFilters,
     #[command(flatten)]
     cause: Cause,
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     match &args.command {
-        Command::List { chosen, failing, cause, group, listing } => {
-            let filter = failing.of_dead(chosen.filter()?);
+        Command::List { selection, failures, cause, group, listing } => {
+            let filter = failures.of_dead(selection.filter()?);
             let full_filter = async |store: &Store| {
-                let filter = shortened::of_one(store, Rows::Dead, &filter).await?;
+                let filter = prefixes::expand(store, Rows::Dead, &filter).await?;
                 cause.within(store, filter).await
             };
             if *group {
                 let all = Status::COUNTED as u32;
-                let ask = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
-                return listing.by_cause(async |store| ask(store).await.map(causes::Failures::Dead)).await;
+                let fetch = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
+                return listing.by_cause(async |store| fetch(store).await.map(causes::Failures::Dead)).await;
             }
-            let ask = async |store: &Store, most| {
+            let fetch = async |store: &Store, limit| {
                 let filter = full_filter(store).await?;
                 // programs were promised the order of their numbers
                 match listing.is_json() {
-                    true => store.inspect().dead(&filter, most).await,
-                    false => store.inspect().latest_dead(&filter, most).await,
+                    true => store.inspect().dead(&filter, limit).await,
+                    false => store.inspect().latest_dead(&filter, limit).await,
                 }
             };
-            listing.run(ask).await
+            listing.run(fetch).await
         }
         Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
         Command::Redrive { which, rate, although_newer, wait, action, database } => {
@@ -179,18 +175,16 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
             };
             let act = async |target: &Target, act: &Act, dry| {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
-                target.service.store.inspect().redrive(act, &target.filter, how).await
+                target.inspect().redrive(act, &target.filter, how).await
             };
-            action.carry_out(words, &scope, act).await
+            action.execute(words, &scope, act).await
         }
         Command::Discard { which, action, database } => {
             let scope = which.scope(database, action).await?;
             let words =
                 ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
-            let act = async |target: &Target, act: &Act, dry| {
-                target.service.store.inspect().discard(act, &target.filter, dry).await
-            };
-            action.carry_out(words, &scope, act).await
+            let act = async |target: &Target, act: &Act, dry| target.inspect().discard(act, &target.filter, dry).await;
+            action.execute(words, &scope, act).await
         }
     }
 }
@@ -198,26 +192,25 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 impl DeadSelection {
     /// The services with what is meant of each, and the numbers that none has.
     async fn scope<'a>(&self, database: &'a DatabaseArgs, action: &ActionArgs) -> Result<ActionScope<'a>, Unusable> {
-        let some =
-            !(self.ids.is_empty() && self.chosen.is_empty() && self.failing.is_empty()) || self.cause.cause.is_some();
-        all_or_some(self.all, some)?;
+        let has_filter = !(self.selection.is_empty() && self.failures.is_empty()) || self.cause.cause.is_some();
+        all_or_some(self.all, has_filter || !self.ids.is_empty())?;
         let services = database.open().await?;
-        let filter = self.failing.of_dead(self.chosen.filter()?);
-        let filter = shortened::of_all(&services, &[Rows::Dead], filter, action).await?;
+        let filter = self.failures.of_dead(self.selection.filter()?);
+        let filter = prefixes::expand_for_act(&services, &[Rows::Dead], filter, action).await?;
         if self.ids.is_empty() {
             let mut targets = Vec::new();
             for service in services {
                 let filter = self.cause.within(&service.store, filter.clone()).await;
-                let filter = filter.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
+                let filter = filter.map_err(|error| service.failure(&error))?;
                 targets.push(Target { service, filter });
             }
             return Ok(ActionScope { database, targets, missing: Vec::new(), is_named: !self.all });
         }
         let ids: Vec<_> = self.ids.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
         let found = by_number(services, &ids).await?;
-        let missing = ids.iter().filter(|id| !found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == **id)));
-        let missing = missing.map(|id| Refused { id: *id, why: "there is no such dead letter".into(), stale: false });
-        let missing = missing.collect();
+        let is_found = |id: i64| found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == id));
+        let refused = |id| Refused { id, why: "there is no such dead letter".into(), stale: false };
+        let missing = ids.into_iter().filter(|id| !is_found(*id)).map(refused).collect();
         let targets = found.into_iter().map(|(service, rows)| {
             let ids = Some(rows.iter().map(|row| row.id).collect());
             Target { service, filter: Filter { ids, ..filter.clone() } }
@@ -226,21 +219,18 @@ impl DeadSelection {
     }
 }
 
-/// Which service has dead letters of which number. Numbers are each service's own: one that several have says
-/// nothing.
+/// Finds dead letters by number. Each service counts for itself, so a number that several have is an error.
 async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, Unusable> {
     let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
-    let most = ids.len().try_into().unwrap_or(u32::MAX);
+    let limit = ids.len().try_into().unwrap_or(u32::MAX);
     let mut found: Vec<(Service, Vec<DeadRow>)> = Vec::new();
     for service in services {
-        let rows = service.store.inspect().dead(&filter, most).await;
-        let rows = rows.map_err(|error| Unusable::new(&service.name, chain(&error)))?;
+        let rows = service.store.inspect().dead(&filter, limit).await;
+        let rows = rows.map_err(|error| service.failure(&error))?;
         for row in &rows {
             if let Some((other, _)) = found.iter().find(|(_, rows)| rows.iter().any(|other| other.id == row.id)) {
-                let why = format!(
-                    "{} and {} both have a dead letter of this number: say --service",
-                    other.name, service.name
-                );
+                let both = format!("{} and {}", other.name, service.name);
+                let why = format!("{both} both have a dead letter of this number: say --service");
                 return Err(Unusable::new(row.id, why));
             }
         }
@@ -277,8 +267,8 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
     Ok(End::Fine)
 }
 
-/// The saga whose command, answer or timer it is. As it says itself, so that one which cannot be understood tells as much
-/// as it can.
+/// The saga whose command, answer or timer it is. Read from the headers, so that it is known even if the payload
+/// is unreadable.
 #[derive(Serialize)]
 struct SagaRef {
     definition: String,
@@ -366,12 +356,8 @@ fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Opt
 
 fn history(row: &DeadRow) -> String {
     let entries = row.history.entries().iter().map(|entry| {
-        vec![
-            Cell::new(time(entry.at)),
-            out::maybe(entry.attempt.map(|attempt| attempt.to_string())),
-            out::text(&entry.what),
-            Cell::new(plain(&entry.why)),
-        ]
+        let attempt = out::optional(entry.attempt.map(|attempt| attempt.to_string()));
+        vec![Cell::new(time(entry.at)), attempt, out::text(&entry.what), Cell::new(plain(&entry.why))]
     });
     out::table(&["at", "attempt", "what", "why"], entries)
 }

@@ -1,4 +1,4 @@
-//! `malote.toml`: what a repository tells the command, so that nobody has to type it.
+//! `malote.toml`: a repository's defaults for the command.
 //!
 //! ```toml
 //! flows = ["flow.json"]
@@ -24,51 +24,43 @@ use std::{
 /// The file's name.
 pub const FILE: &str = "malote.toml";
 
-/// What stands in the file.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
 struct SettingsFile {
-    /// Flow documents, by paths from the file's own folder.
-    #[serde(default)]
+    /// Flow documents, relative to the file's folder.
     flows: Vec<PathBuf>,
     /// Whether `malote map` checks them as with `--strict`.
-    #[serde(default)]
     strict: bool,
-    /// Services by name.
-    #[serde(default)]
     services: BTreeMap<String, Service>,
-    /// What `malote relay run` is told.
-    #[serde(default)]
     relay: relay::Process,
 }
 
-/// Where a service has its database.
-#[derive(Clone, Debug, Deserialize)]
+/// A section `[services.NAME]`.
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Service {
+struct Service {
     /// As for `--store`; `${NAME}` stands for an environment variable.
-    pub store: String,
+    store: String,
     /// The schema of malote's tables on PostgreSQL.
-    pub schema: Option<String>,
-    /// What its relay is told.
-    pub relay: Option<relay::Settings>,
+    schema: Option<String>,
+    relay: Option<relay::Settings>,
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
-fn nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
+fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
     let here = env::current_dir().map_err(|error| Unusable::new("the current folder", error))?;
     let Some(file) = here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()) else {
         return Ok(None);
     };
     let text = files::text(&file).map_err(|error| Unusable::new(file.display(), error))?;
-    let written = Figment::from(Toml::string(&text)).extract();
-    let written = written.map_err(|error| Unusable::new(file.display(), without_values(error)))?;
-    Ok(Some((file, written)))
+    let settings = Figment::from(Toml::string(&text)).extract();
+    let settings = settings.map_err(|error| Unusable::new(file.display(), without_values(error)))?;
+    Ok(Some((file, settings)))
 }
 
 /// What is wrong, without the values: they may hold passwords.
 fn without_values(errors: figment::Error) -> String {
-    let said = errors.into_iter().map(|error| {
+    let messages = errors.into_iter().map(|error| {
         let what = match &error.kind {
             Kind::InvalidType(_, expected) | Kind::InvalidValue(_, expected) => format!("{expected} is expected"),
             Kind::MissingField(name) => format!("`{name}` is missing"),
@@ -79,7 +71,7 @@ fn without_values(errors: figment::Error) -> String {
         };
         if error.path.is_empty() { what } else { format!("{}: {what}", error.path.join(".")) }
     });
-    said.collect::<Vec<_>>().join("; ")
+    messages.collect::<Vec<_>>().join("; ")
 }
 
 /// A setting that does not exist, and the one that is most like it.
@@ -101,25 +93,25 @@ fn unquoted(message: &str) -> String {
 
 /// The flow documents that the nearest `malote.toml` names; none when there is no such file, or it names none.
 pub fn flows() -> Result<Vec<PathBuf>, Unusable> {
-    let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
+    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
-    Ok(written.flows.iter().map(|flow| folder.join(flow)).collect())
+    Ok(settings.flows.iter().map(|flow| folder.join(flow)).collect())
 }
 
 /// Whether the nearest `malote.toml` asks for a strict check of its flow documents.
 pub fn is_strict() -> Result<bool, Unusable> {
-    Ok(nearest()?.is_some_and(|(_, written)| written.strict))
+    Ok(load_nearest()?.is_some_and(|(_, settings)| settings.strict))
 }
 
 /// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names
 /// none. A `schema` that is given here counts for all.
-pub fn services(schema: Option<&str>) -> Result<Vec<(String, Service, Url)>, Unusable> {
-    let Some((file, written)) = nearest()? else { return Ok(Vec::new()) };
+pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, Unusable> {
+    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
-    let services = written.services.into_iter().map(|(name, service)| {
+    let services = settings.services.into_iter().map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
         let url = url(folder, &service, schema).map_err(|why| Unusable::new(what, why))?;
-        Ok((name, service, url))
+        Ok((name, url))
     });
     services.collect()
 }
@@ -132,19 +124,19 @@ fn url(folder: &Path, service: &Service, schema: Option<&str>) -> Result<Url, St
     Ok(read(&text)?.within(folder).or(coded.as_deref().map(read).transpose()?))
 }
 
-/// What the nearest `malote.toml` tells the process of a relay, as it stands there.
+/// The section `[relay]` of the nearest `malote.toml`, with its variables not filled in.
 pub fn relay() -> Result<relay::Process, Unusable> {
-    Ok(nearest()?.map(|(_, written)| written.relay).unwrap_or_default())
+    Ok(load_nearest()?.map(|(_, settings)| settings.relay).unwrap_or_default())
 }
 
-/// What it tells the relay of each service.
+/// Its sections `[services.NAME.relay]`.
 pub fn relays() -> Result<BTreeMap<String, relay::Settings>, Unusable> {
-    let services = nearest()?.map(|(_, written)| written.services).unwrap_or_default();
+    let services = load_nearest()?.map(|(_, settings)| settings.services).unwrap_or_default();
     Ok(services.into_iter().filter_map(|(name, service)| Some((name, service.relay?))).collect())
 }
 
-/// The transport that it names, with its variables.
-pub fn transport(written: &str) -> Result<String, Unusable> {
-    let filled = filled(written, &|name| env::var(name).ok());
+/// Fills in the variables of its transport.
+pub fn transport(url: &str) -> Result<String, Unusable> {
+    let filled = filled(url, &|name| env::var(name).ok());
     Ok(filled.map_err(|why| Unusable::new(format!("{FILE}: relay.transport"), why))?.text)
 }

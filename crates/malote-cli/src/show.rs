@@ -3,14 +3,14 @@
 use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, Cell, Color, count, json, maybe, plain, print, say, tell, text, time},
+    out::{self, Cell, Color, count, json, optional, plain, print, say, tell, text, time},
     sources::{self, IndexArgs, Services},
     watch::Watch,
 };
 use malote::{Clock as _, SystemClock, store_url::bare};
 use malote_console::{
     facts::{Asked, gather, read_payloads, read_reasons},
-    story::{self, Grade, Moment, Pending, Standing, Story},
+    story::{self, Deadline, Grade, Moment, Pending, Standing, Story},
 };
 
 /// Show what happened to an order or a payment over all services, what it waits for, and what you may do
@@ -36,7 +36,6 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
         let (index, flow) = (self.index.find()?, sources::flow()?);
         let services = Services::of(&self.database).await?;
@@ -65,8 +64,8 @@ impl Args {
                 match (self.json, self.payload) {
                     (true, _) => json(&story),
                     // what an event says is copied as it is
-                    (_, true) => print(&told(&story)),
-                    _ => tell(&told(&story)),
+                    (_, true) => print(&render(&story)),
+                    _ => tell(&render(&story)),
                 }?;
                 let silent = facts.services.iter().any(|service| service.silent.is_some());
                 Ok(if silent { End::Unusable } else { End::Fine })
@@ -76,31 +75,22 @@ impl Args {
 }
 
 /// For people. What to do stands last, where a terminal shows it.
-fn told(story: &Story) -> String {
-    let mut told = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
-    told += &section("Traces", story.traces().into_iter().map(str::to_owned));
+fn render(story: &Story) -> String {
+    let mut rendered = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
+    rendered += &section("Traces", story.traces().into_iter().map(str::to_owned));
     match story.stands {
-        Standing::Ended => told += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
-        Standing::Unknown => told += &format!("\n{}.\n", plain(&story.headline)),
-        _ => told += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
+        Standing::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
+        Standing::Unknown => rendered += &format!("\n{}.\n", plain(&story.headline)),
+        _ => rendered += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
     }
     let expected = story.expected.iter().map(|expected| expected.says());
-    told += &section(
-        "Still to come",
-        expected.chain(story.deadlines.iter().map(|deadline| {
-            format!(
-                "{} is sent to {} at {}, unless it is cancelled",
-                deadline.event,
-                deadline.service,
-                time(deadline.at)
-            )
-        })),
-    );
-    told += &section(
-        "What you may do",
-        story.acts.iter().flat_map(|act| [format!("# {}", act.meaning), act.command.clone()]),
-    );
-    told + &section("Not known", story.notes.iter().cloned())
+    let deadlines = story.deadlines.iter().map(|Deadline { at, service, event }| {
+        format!("{event} is sent to {service} at {}, unless it is cancelled", time(*at))
+    });
+    rendered += &section("Still to come", expected.chain(deadlines));
+    let acts = story.acts.iter().flat_map(|act| [format!("# {}", act.meaning), act.command.clone()]);
+    rendered += &section("What you may do", acts);
+    rendered + &section("Not known", story.notes.iter().cloned())
 }
 
 fn pending(one: &Pending) -> Vec<String> {
@@ -133,9 +123,8 @@ fn moments(moments: &[Moment]) -> String {
         };
         let about =
             moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));
-        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, maybe(Some(&about))];
-        let beneath: Vec<_> = moment.detail.iter().chain(&moment.payload).map(String::as_str).collect();
-        (cells, (!beneath.is_empty()).then(|| beneath.join(": ")))
+        let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, optional(Some(&about))];
+        (cells, out::joined(moment.detail.iter().chain(&moment.payload).cloned(), ": "))
     });
-    out::explained(&["at", "service", "what", "about"], rows)
+    out::table_with_details(&["at", "service", "what", "about"], rows)
 }

@@ -10,7 +10,7 @@
 mod advice;
 
 use crate::{
-    Unusable, completions, demo, map,
+    End, Unusable, completions, demo, map,
     out::{ServiceRow, say},
     settings,
     store::{Store, Url},
@@ -49,29 +49,46 @@ pub struct DatabaseArgs {
 
 /// A service whose database is open.
 pub struct Service {
-    /// Its name.
     pub name: String,
-    /// Its database.
     pub store: Store,
 }
 
-/// What several services answered.
+impl Service {
+    pub fn failure(&self, error: &StoreError) -> Unusable {
+        Unusable::new(&self.name, chain(error))
+    }
+}
+
+/// The results of one query on all selected services.
 pub struct ServiceResults<T> {
-    /// Each answer with its service.
     pub answers: Vec<ServiceRow<T>>,
     /// Whether more than one service was asked.
     pub several: bool,
-    /// The services that gave none, and why.
+    /// The services that gave no answer, and why.
     pub failed: Vec<ServiceRow<String>>,
+}
+
+impl<T> ServiceResults<T> {
+    /// The exit code of a command that only prints them.
+    pub fn end(&self) -> End {
+        if self.failed.is_empty() { End::Fine } else { End::Unusable }
+    }
+}
+
+impl<T> ServiceResults<Vec<T>> {
+    /// Takes the rows of all services.
+    pub fn take_rows(&mut self) -> Vec<ServiceRow<T>> {
+        self.answers.drain(..).flat_map(|ServiceRow { service, row }| ServiceRow::all(service, row)).collect()
+    }
 }
 
 impl DatabaseArgs {
     /// Queries all selected services concurrently, and reports those that fail.
     pub async fn query<T>(
         &self,
-        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+        fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, Unusable> {
-        let results = self.query_each(async |url: &Url| open_and_query(url, &ask).await).await?;
+        let results = self.query_each(async |url: &Url| open_and_query(url, &fetch).await).await?;
         for ServiceRow { service, row } in &results.failed {
             say(&format!("malote: {service}: {row}"));
         }
@@ -81,16 +98,16 @@ impl DatabaseArgs {
     /// As [`DatabaseArgs::query`], but accepts any schema version and leaves reporting failures to the caller.
     pub async fn query_any_version<T>(
         &self,
-        ask: impl AsyncFn(&Store) -> Result<T, StoreError>,
+        fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, Unusable> {
-        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &ask).await).await
+        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &fetch).await).await
     }
 
-    async fn query_each<T>(&self, ask: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
+    async fn query_each<T>(&self, run: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let answers = join_all(services.into_iter().map(async |(name, url)| {
-            let answer = tokio::time::timeout(QUERY_TIMEOUT, ask(&url)).await;
+            let answer = tokio::time::timeout(QUERY_TIMEOUT, run(&url)).await;
             let answer = answer.unwrap_or_else(|_| Err(format!("no answer within {} s", QUERY_TIMEOUT.as_secs())));
             (name, answer)
         }));
@@ -99,7 +116,7 @@ impl DatabaseArgs {
             match answer {
                 Ok(row) => results.answers.push(ServiceRow { service, row }),
                 Err(why) => {
-                    let row = self.advised(&why, several.then_some(service.as_str()));
+                    let row = self.complete_commands(&why, several.then_some(service.as_str()));
                     results.failed.push(ServiceRow { service, row });
                 }
             }
@@ -118,7 +135,7 @@ impl DatabaseArgs {
                 }
                 Ok(Service { name, store })
             }
-            Err(why) => Err(Unusable::new(&name, self.advised(&why, several.then_some(name.as_str())))),
+            Err(why) => Err(Unusable::new(&name, self.complete_commands(&why, several.then_some(name.as_str())))),
         });
         join_all(services).await.into_iter().collect()
     }
@@ -127,22 +144,19 @@ impl DatabaseArgs {
     pub async fn services(&self) -> Result<Vec<(String, Url)>, Unusable> {
         let mut found = self.all_services().await?;
         let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
-        let names: Vec<_> = found.iter().map(|(name, _)| name.clone()).collect();
+        let names = found.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
         found.retain(|(found, _)| found == name);
-        match found.is_empty() {
-            true if self.store.is_some() => Err(Unusable::new(
-                "--service",
-                format!(
-                    "--store (or MALOTE_STORE) names one database, that of {:?}, not of {name:?}: leave --service out, or \
-                     write {NAME} where the name stands in the URL",
-                    names.join(", ")
-                ),
-            )),
-            true => {
-                Err(Unusable::new("--service", format!("there is no service {name:?} here, only {}", names.join(", "))))
-            }
-            false => Ok(found),
+        if !found.is_empty() {
+            return Ok(found);
         }
+        let why = match self.store {
+            Some(_) => format!(
+                "--store (or MALOTE_STORE) names one database, that of {names:?}, not of {name:?}: leave --service out, or \
+                 write {NAME} where the name stands in the URL"
+            ),
+            None => format!("there is no service {name:?} here, only {names}"),
+        };
+        Err(Unusable::new("--service", why))
     }
 
     async fn all_services(&self) -> Result<Vec<(String, Url)>, Unusable> {
@@ -153,10 +167,7 @@ impl DatabaseArgs {
             return demo::services(&folder).await;
         }
         let services = settings::services(self.schema.as_deref())?;
-        match services.is_empty() {
-            true => demo::services(&demo::usual()).await,
-            false => Ok(services.into_iter().map(|(name, _, url)| (name, url)).collect()),
-        }
+        if services.is_empty() { demo::services(&demo::usual()).await } else { Ok(services) }
     }
 
     /// The services of `--store`.
@@ -180,14 +191,14 @@ impl DatabaseArgs {
     }
 }
 
-async fn open_and_query<T>(url: &Url, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+async fn open_and_query<T>(url: &Url, fetch: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
     let (store, newer) = url.open().await?;
-    let answer = query_and_close(store, ask).await;
+    let answer = query_and_close(store, fetch).await;
     answer.map_err(|why| newer.map_or(why.clone(), |newer| format!("{why}; {newer}")))
 }
 
-async fn query_and_close<T>(store: Store, ask: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
-    let answer = ask(&store).await;
+async fn query_and_close<T>(store: Store, fetch: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {
+    let answer = fetch(&store).await;
     store.close().await;
     answer.map_err(|error| chain(&error))
 }

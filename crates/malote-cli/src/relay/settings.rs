@@ -1,4 +1,4 @@
-//! What a relay is told: by options, by the environment, by `malote.toml`.
+//! A relay's settings, from options, the environment and `malote.toml`.
 //!
 //! ```toml
 //! [relay]
@@ -15,9 +15,9 @@
 use crate::when;
 use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de::Error};
-use std::{collections::BTreeMap, fmt, time::Duration};
+use std::{collections::BTreeMap, time::Duration};
 
-/// What a relay's process is told, in `[relay]`.
+/// The settings of a relay's process, in `[relay]`. Not `Debug`: the transport may hold a password.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Process {
@@ -112,28 +112,21 @@ fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D
 }
 
 impl Settings {
-    /// Options count before what is written down.
-    pub fn over(self, written: Self) -> Self {
+    /// Merges options with the settings file; options win.
+    pub fn over(self, file: Self) -> Self {
         // the last one of a kind counts
-        let columns = written.columns.into_iter().chain(self.columns).collect();
+        let columns = file.columns.into_iter().chain(self.columns).collect();
         Self {
-            table: self.table.or(written.table),
-            layout: self.layout.or(written.layout),
+            table: self.table.or(file.table),
+            layout: self.layout.or(file.layout),
             columns,
-            topic_prefix: self.topic_prefix.or(written.topic_prefix),
-            source: self.source.or(written.source),
-            media_type: self.media_type.or(written.media_type),
-            parallel: self.parallel || written.parallel,
-            batch: self.batch.or(written.batch),
-            keep: self.keep.or(written.keep),
+            topic_prefix: self.topic_prefix.or(file.topic_prefix),
+            source: self.source.or(file.source),
+            media_type: self.media_type.or(file.media_type),
+            parallel: self.parallel || file.parallel,
+            batch: self.batch.or(file.batch),
+            keep: self.keep.or(file.keep),
         }
-    }
-}
-
-/// Names no transport: it may hold a password.
-impl fmt::Debug for Process {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Process").field("http", &self.http).finish_non_exhaustive()
     }
 }
 

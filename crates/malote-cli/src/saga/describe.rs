@@ -1,9 +1,9 @@
 //! `malote saga describe`: a definition, as the service's processes told it.
 
-use super::super::{
+use crate::{
     End, Unusable,
     database::DatabaseArgs,
-    out::{self, ServiceRow, plain},
+    out::{self, ServiceRow, plain_lines},
     store::Store,
 };
 use malote::saga::Outline;
@@ -28,34 +28,26 @@ pub struct Args {
 }
 
 impl Args {
-    /// Runs the command.
     pub async fn run(&self) -> Result<End, Unusable> {
-        let results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
-        let all: Vec<ServiceRow<Outline>> = results
-            .answers
-            .into_iter()
-            .flat_map(|ServiceRow { service, row }| {
-                row.into_iter().map(move |row| ServiceRow { service: service.clone(), row })
-            })
-            .collect();
-        // of what could not be asked nobody can say that it is not there
+        let mut results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
+        let all = results.take_rows();
+        // a service that did not answer may have it
         if all.is_empty() && !results.failed.is_empty() {
             return Ok(End::Unusable);
         }
-        let chosen = self.chosen(&all)?;
+        let selected = self.selected(&all)?;
         if self.json {
-            out::json(&chosen)?;
+            out::json(&selected)?;
         } else {
-            let shown = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
-            let texts =
-                chosen.iter().map(|of| shown(&of.row).lines().map(|line| plain(line) + "\n").collect::<String>());
+            let drawn = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
+            let texts = selected.iter().map(|of| plain_lines(&drawn(&of.row)));
             out::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }
-        Ok(if results.failed.is_empty() { End::Fine } else { End::Unusable })
+        Ok(results.end())
     }
 
     /// The newest version of each service, or the one that is asked for.
-    fn chosen<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
+    fn selected<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
         let named: Vec<_> = all.iter().filter(|of| of.row.saga == self.definition).collect();
         if named.is_empty() {
             let names: BTreeSet<_> = all.iter().map(|of| of.row.saga.as_str()).collect();
@@ -70,12 +62,12 @@ impl Args {
         };
         let wanted =
             |of: &ServiceRow<Outline>| self.version.map_or_else(|| newest(of), |version| of.row.version == version);
-        let chosen: Vec<_> = named.iter().copied().filter(|of| wanted(of)).collect();
-        if chosen.is_empty() {
+        let selected: Vec<_> = named.iter().copied().filter(|of| wanted(of)).collect();
+        if selected.is_empty() {
             let versions: BTreeSet<_> = named.iter().map(|of| of.row.version.to_string()).collect();
             let why = format!("there is no such version, only {}", versions.into_iter().collect::<Vec<_>>().join(", "));
             return Err(Unusable::new(format!("{} --version", self.definition), why));
         }
-        Ok(chosen)
+        Ok(selected)
     }
 }

@@ -14,7 +14,7 @@ use crate::{
 };
 use malote::{
     StoreError,
-    inspect::{Backlog, FlowRow, FlowStatus, Inspect, Status, UnhandledType},
+    inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, Inspect, Status, UnhandledType},
     saga,
 };
 use malote_console::{facts::Processes, text::sagas as sagas_in};
@@ -25,7 +25,7 @@ use std::{ops::Deref, time::Duration};
 pub use notes::SILENT_SECONDS;
 
 /// How many flows that stand still are listed at most.
-const LISTED: u32 = 100;
+const MAX_STUCK_FLOWS: u32 = 100;
 
 /// Show how everything stands, what needs attention, and which command comes next
 #[derive(clap::Args)]
@@ -83,7 +83,7 @@ impl ServiceStatus {
             backlogs: store.backlogs().await?,
             unhandled: store.unhandled().await?,
             flows: store.flows().await?,
-            stuck_flows: store.stuck_flows(LISTED).await?,
+            stuck_flows: store.stuck_flows(MAX_STUCK_FLOWS).await?,
         })
     }
 }
@@ -95,20 +95,19 @@ impl Deref for ServiceStatus {
     }
 }
 
-/// Runs the command.
 pub async fn run(args: &Args) -> Result<End, Unusable> {
     let mut results = args.database.query(async |store: &Store| ServiceStatus::of(store.inspect()).await).await?;
-    backlogs::ask(args.transport.as_deref(), &mut results.answers).await;
+    backlogs::refresh(args.transport.as_deref(), &mut results.answers).await;
     if args.json {
         out::json(&results.answers.iter().map(document).collect::<Result<Vec<_>, _>>()?)?;
     } else if !results.answers.is_empty() {
         let notes = notes::text(&args.database, &results.answers, results.several);
-        // of what could not be asked nobody can say so
+        // a service that did not answer may need attention
         let fine = notes.is_empty() && results.failed.is_empty();
         let fine = if fine { "\nNothing needs attention.\n" } else { "" };
         out::tell(&(tables(&results.answers) + &notes::publishers(&results.answers) + &notes + fine))?;
     }
-    let late: Vec<_> = results.answers.iter().flat_map(|of| args.too_much(of)).collect();
+    let late: Vec<_> = results.answers.iter().flat_map(|of| args.violations(of)).collect();
     late.iter().for_each(|late| say(&format!("malote: {late}")));
     Ok(match (results.failed.is_empty(), late.is_empty()) {
         (false, _) => End::Unusable,
@@ -118,8 +117,8 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 }
 
 impl Args {
-    /// What is more than it may be, in words; nothing without `--check`.
-    fn too_much(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
+    /// The limits of `--check` that a service exceeds, in words.
+    fn violations(&self, ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<String> {
         if !self.check {
             return Vec::new();
         }
@@ -131,29 +130,32 @@ impl Args {
         let many = |n: u64, most: u64, what: &str| {
             (n > most).then(|| format!("{service}: {}, more than {most}", count(n, what)))
         };
-        [
+        let violations = [
             late(status.outbox.oldest_seconds, "the oldest unpublished row has waited"),
             late(status.scheduled_late_seconds, "a scheduled envelope has been due"),
             many(dead(status), self.max_dead, "dead letter"),
             many(stuck(status), self.max_stuck, "stuck saga"),
             many(stuck_flows(status), self.max_stuck.saturating_sub(stuck(status)), "stuck flow"),
-        ]
-        .into_iter()
-        .flatten()
-        .collect()
+        ];
+        violations.into_iter().flatten().collect()
     }
 }
 
+/// The sum of one count over all consumers.
+fn sum(status: &Status, count: fn(&ConsumerStatus) -> u64) -> u64 {
+    status.consumers.iter().map(count).sum()
+}
+
 fn dead(status: &Status) -> u64 {
-    status.relay_dead + status.consumers.iter().map(|consumer| consumer.dead).sum::<u64>()
+    status.relay_dead + sum(status, |consumer| consumer.dead)
 }
 
 fn stuck(status: &Status) -> u64 {
     status.sagas.iter().filter(|of| of.status == saga::Status::Stuck).map(|of| of.count).sum()
 }
 
-fn stuck_flows(standing: &ServiceStatus) -> u64 {
-    standing.flows.iter().map(|of| of.stuck).sum()
+fn stuck_flows(status: &ServiceStatus) -> u64 {
+    status.flows.iter().map(|of| of.stuck).sum()
 }
 
 fn tables(answers: &[ServiceRow<ServiceStatus>]) -> String {
@@ -167,7 +169,6 @@ fn tables(answers: &[ServiceRow<ServiceStatus>]) -> String {
 }
 
 fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec<Cell> {
-    let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| status.consumers.iter().map(of).sum::<u64>();
     let with = |count: Cell, says: &str, seconds: Option<f64>| match seconds {
         Some(seconds) => Cell::new(format!("{}{says} {}", count.content(), age(seconds))),
         None => count,
@@ -181,16 +182,16 @@ fn cells(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> Vec
             Relay::Unneeded => Cell::new("-"),
         },
         backlog(status),
-        counted(sum(|consumer| consumer.parked_messages)),
-        bad(sum(|consumer| consumer.held_keys)),
+        counted(sum(status, |consumer| consumer.parked_messages)),
+        bad(sum(status, |consumer| consumer.held_keys)),
         bad(dead(status)),
         with(counted(status.scheduled), ", late by", status.scheduled_late_seconds),
     ]
 }
 
 /// How much has waited for more than a moment, and since when.
-fn backlog(standing: &ServiceStatus) -> Cell {
-    let waits = notes::waiting(standing);
+fn backlog(status: &ServiceStatus) -> Cell {
+    let waits = notes::waiting(status);
     let oldest = waits.clone().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     match waits.map(|backlog| backlog.messages).sum::<u64>() {
         0 => Cell::new(0),
@@ -217,15 +218,15 @@ fn sagas(ServiceRow { service, row: status }: &ServiceRow<ServiceStatus>) -> imp
 enum Relay {
     Leads,
     Nobody,
-    /// A service that has never said anything needs nobody.
+    /// A service that has never published needs no relay.
     Unneeded,
 }
 
 impl Relay {
-    fn of(standing: &ServiceStatus) -> Self {
-        match standing.processes.publish() {
+    fn of(status: &ServiceStatus) -> Self {
+        match status.processes.publish() {
             true => Self::Leads,
-            false if standing.processes.publishers.is_empty() && standing.outbox.last == 0 => Self::Unneeded,
+            false if status.processes.publishers.is_empty() && status.outbox.last == 0 => Self::Unneeded,
             false => Self::Nobody,
         }
     }

@@ -1,6 +1,6 @@
 //! What needs somebody, each with the command that says more about it.
 
-use super::{Relay, ServiceStatus, dead, stuck, stuck_flows};
+use super::{Relay, ServiceStatus, dead, stuck, stuck_flows, sum};
 use crate::{
     database::DatabaseArgs,
     out::{ServiceRow, age, count, plain, quoted, short},
@@ -20,7 +20,7 @@ const LONG_SECONDS: f64 = 60.0;
 const LARGE_WAL: u64 = 256 << 20;
 
 /// How many flows that stand still are named at most.
-const NAMED: usize = 3;
+const MAX_NAMED_FLOWS: usize = 3;
 
 /// What is out of the ordinary, and the commands that come next where there are any.
 struct Note(String, Vec<String>);
@@ -41,8 +41,8 @@ pub fn text(database: &DatabaseArgs, answers: &[ServiceRow<ServiceStatus>], seve
 }
 
 /// What has waited to be handled for more than a moment.
-pub fn waiting(standing: &ServiceStatus) -> impl Iterator<Item = &Backlog> + Clone {
-    standing.backlogs.iter().filter(|backlog| backlog.oldest_seconds > BACKLOG_SECONDS)
+pub fn waiting(status: &ServiceStatus) -> impl Iterator<Item = &Backlog> + Clone {
+    status.backlogs.iter().filter(|backlog| backlog.oldest_seconds > BACKLOG_SECONDS)
 }
 
 /// Which processes publish, each with its services.
@@ -90,19 +90,13 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
     for backlog in waiting(status) {
         let (waits, since) = (count(backlog.messages, "message"), age(backlog.oldest_seconds));
         let (whose, wait) = (plain(&backlog.consumer), if backlog.messages == 1 { "waits" } else { "wait" });
-        note(
-            format!(
-                "{waits} {wait} to be handled by {whose}, the first for {since} or more; is a process running, and quick \
-                 enough?"
-            ),
-            None,
-        );
+        let says = format!("{waits} {wait} to be handled by {whose}, the first for {since} or more");
+        note(says + "; is a process running, and quick enough?", None);
     }
     if let Some(seconds) = status.scheduled_late_seconds.filter(|seconds| *seconds > LATE_SECONDS) {
         note(format!("what was scheduled is {} late; is a process running?", age(seconds)), Some("scheduled"));
     }
-    let sum = |of: fn(&malote::inspect::ConsumerStatus) -> u64| status.consumers.iter().map(of).sum::<u64>();
-    let (dead, held, parked) = (dead(status), sum(|of| of.held_keys), sum(|of| of.parked_messages));
+    let (dead, held, parked) = (dead(status), sum(status, |of| of.held_keys), sum(status, |of| of.parked_messages));
     if dead > 0 {
         let held = if held > 0 { format!("; {} held until then", count(held, "key")) } else { String::new() };
         note(undecided(dead, "dead letter") + &held, Some("dead list"));
@@ -117,9 +111,8 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
         let says = format!("{keys} wait for a process that handles {kind}, the first for {}", age(of.oldest_seconds));
         note(says + "; start one of the release that has the handler", Some("parked --class unhandled"));
     }
-    match stuck(status) {
-        0 => {}
-        stuck => note(undecided(stuck, "stuck saga"), Some("saga list --stuck")),
+    if let stuck @ 1.. = stuck(status) {
+        note(undecided(stuck, "stuck saga"), Some("saga list --stuck"));
     }
     if status.open_acts > 0 {
         let acts = count(status.open_acts, "act");
@@ -141,11 +134,11 @@ fn of(status: &ServiceStatus) -> Vec<Note> {
 }
 
 /// Flows that stand still, with a command for each of the first.
-fn flows(standing: &ServiceStatus) -> Option<Note> {
-    let stuck = stuck_flows(standing);
-    let oldest = standing.flows.iter().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
-    let first = standing.stuck_flows.iter().take(NAMED);
-    let began: Vec<_> = standing.flows.iter().filter(|of| of.stuck > 0).map(|of| short(&of.kind)).collect();
+fn flows(status: &ServiceStatus) -> Option<Note> {
+    let stuck = stuck_flows(status);
+    let oldest = status.flows.iter().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
+    let first = status.stuck_flows.iter().take(MAX_NAMED_FLOWS);
+    let began: Vec<_> = status.flows.iter().filter(|of| of.stuck > 0).map(|of| short(&of.kind)).collect();
     let (flows, has) = (count(stuck, "flow"), if stuck == 1 { "has" } else { "have" });
     let says = format!(
         "{flows} that began with {} {has} not ended in time; the first began {} ago",

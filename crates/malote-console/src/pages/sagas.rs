@@ -2,12 +2,11 @@
 
 use super::{
     layout::{self, ago, flow_link},
-    live,
-    most::Most,
-    shown,
+    limit::Limit,
+    live, sanitize,
     visit::Visit,
 };
-use crate::acts::Task;
+use crate::{acts::Task, story::steps_to_come};
 use axum::{extract::Query, response::Response};
 use futures::future::try_join_all;
 use malote::{
@@ -19,11 +18,11 @@ use maud::{Markup, html};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
-pub(super) struct Wanted {
+pub(super) struct Params {
     /// One state; those that have not ended where none is given.
     state: Option<Status>,
-    #[serde(default = "Most::few")]
-    most: Most,
+    #[serde(default = "Limit::few")]
+    most: Limit,
 }
 
 struct Saga {
@@ -34,13 +33,7 @@ struct Saga {
     tasks: Vec<Task>,
 }
 
-struct Step {
-    name: String,
-    /// None where it is still to come.
-    state: Option<StepState>,
-}
-
-pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Wanted>) -> Response {
+pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Params>) -> Response {
     let have_ended = state.is_some_and(Status::is_final);
     let asked = live::each(&visit.console, |name, store| Box::pin(sagas(name, store, state, most))).await;
     let (mut sagas, silent): (Vec<Saga>, _) = (asked.0.into_iter().flatten().collect(), asked.1);
@@ -71,7 +64,12 @@ pub(super) async fn page(visit: Visit, Query(Wanted { state, most }): Query<Want
 }
 
 /// One more than are shown, so that it is known whether there are more.
-async fn sagas(service: &str, store: &dyn Inspect, state: Option<Status>, most: Most) -> Result<Vec<Saga>, StoreError> {
+async fn sagas(
+    service: &str,
+    store: &dyn Inspect,
+    state: Option<Status>,
+    most: Limit,
+) -> Result<Vec<Saga>, StoreError> {
     let most = most.rows() as u32 + 1;
     let of = |statuses: &[Status]| SagaFilter { statuses: statuses.to_vec(), ..SagaFilter::default() };
     let rows = match state {
@@ -99,21 +97,21 @@ async fn sagas(service: &str, store: &dyn Inspect, state: Option<Status>, most: 
 
 /// Those that were reached, and those still to come while it goes forward.
 pub(super) fn steps(saga: &Stored, outline: Option<&Outline>) -> Markup {
-    let reached = saga.legs.iter().map(|leg| Step { name: leg.id.to_string(), state: Some(leg.state.clone()) });
-    let is_reached = |name: &str| saga.legs.iter().any(|leg| leg.id.step == name);
-    let to_come = outline.into_iter().flat_map(|outline| &outline.steps).filter(|step| !is_reached(&step.name));
-    let goes_on = matches!(saga.status, Status::Running | Status::Stuck) && saga.heading == malote::saga::Direction::Do;
-    let to_come = to_come.filter(|_| goes_on).map(|step| Step { name: step.name.clone(), state: None });
-    html! { ol.steps { @for one in reached.chain(to_come) { (step(&one)) } } }
+    html! {
+        ol.steps {
+            @for leg in &saga.legs { (step(&leg.id.to_string(), Some(&leg.state))) }
+            @for to_come in steps_to_come(saga, outline) { (step(&to_come.name, None)) }
+        }
+    }
 }
 
 fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
     html! {
         li.panel {
             p { (flow_link(&row.id.to_string())) " " (status(row.status)) }
-            p.facts { (shown(service)) ": " (shown(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
+            p.facts { (sanitize(service)) ": " (sanitize(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
             (steps)
-            @if let Some(why) = &row.reason { p.why { (shown(why)) } }
+            @if let Some(why) = &row.reason { p.why { (sanitize(why)) } }
             p.choice { @for task in tasks { (layout::button(task, visit)) } }
         }
     }
@@ -130,7 +128,8 @@ fn status(status: Status) -> Markup {
     layout::signed(class, sign, status.as_str())
 }
 
-fn step(Step { name, state }: &Step) -> Markup {
+/// One that is still to come has no state.
+fn step(name: &str, state: Option<&StepState>) -> Markup {
     let (sign, class) = match state {
         None => ("○", "to-come"),
         Some(StepState::Done | StepState::Skipped) => ("✓", "good"),
@@ -140,7 +139,7 @@ fn step(Step { name, state }: &Step) -> Markup {
         Some(state) if state.is_undo() => ("↩", "warn"),
         Some(_) => ("…", "busy"),
     };
-    let says = state.as_ref().map_or("to come", StepState::as_str);
+    let says = state.map_or("to come", StepState::as_str);
     // the sign says as much of what is as it should be
-    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (shown(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
+    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
 }
