@@ -57,7 +57,7 @@ pub async fn measure() -> Fallible<Vec<Row>> {
 }
 
 fn today() -> Fallible<PathBuf> {
-    build(&root(), &["--no-default-features", "--config", "dev/sqlite.toml"])
+    build(&root(), &["--no-default-features", "--config", "dev/demo.toml"])
 }
 
 fn first() -> Fallible<PathBuf> {
