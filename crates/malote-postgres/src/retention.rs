@@ -66,11 +66,12 @@ impl Inner {
         Ok(batch(rows, most))
     }
 
-    /// Counts what is due, up to `most`.
+    /// Counts what is due, up to `most`. One further row shows whether there is more.
     async fn count_old(&self, what: Prune, most: u32) -> Result<Pruned, sqlx::Error> {
-        let query = self.sql.prune_count.query().bind(what.name()).bind(micros(what.keep())).bind(i64::from(most));
+        let most = i64::from(most);
+        let query = self.sql.prune_count.query().bind(what.name()).bind(micros(what.keep())).bind(most + 1);
         let rows: i64 = self.fetch_one(query).await?.try_get("rows")?;
-        Ok(batch(rows.max(0).cast_unsigned(), most))
+        Ok(Pruned { rows: rows.min(most).cast_unsigned(), more: rows > most })
     }
 
     async fn prune_inbox(&self, keep: Duration, most: u32) -> Result<Pruned, sqlx::Error> {

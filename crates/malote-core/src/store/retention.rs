@@ -64,7 +64,7 @@ impl Prune {
 pub struct Pruned {
     /// Rows removed (rows that would be, in a dry run).
     pub rows: u64,
-    /// Whether more of the kind is due.
+    /// Whether more of the kind is due. A step that removes rows may report this even if it removed the last one.
     pub more: bool,
 }
 

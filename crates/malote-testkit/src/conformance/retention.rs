@@ -121,7 +121,7 @@ pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
     assert_eq!(prune(&store, Prune::Answers(Duration::ZERO), 2).await, 5);
 }
 
-/// Audit rows are pruned once they are old enough.
+/// Audit rows are pruned once they are old enough. A dry run reports more only if rows are due beyond its limit.
 pub async fn old_acts_go<S: ServiceStore>(store: S) {
     for n in 0..5 {
         let act = Act { actor: "conformance".into(), reason: format!("act {n}") };
@@ -129,6 +129,10 @@ pub async fn old_acts_go<S: ServiceStore>(store: S) {
     }
     assert_eq!(prune(&store, Prune::Audit(LONG), 2).await, 0);
     assert_eq!(store.audit(10).await.unwrap().len(), 5);
+    for (most, rows, more) in [(4, 4, true), (5, 5, false), (6, 5, false)] {
+        let dry = store.prune(Prune::Audit(Duration::ZERO), most, true).await.unwrap();
+        assert_eq!((dry.rows, dry.more), (rows, more), "a dry run of at most {most}");
+    }
     assert_eq!(prune(&store, Prune::Audit(Duration::ZERO), 2).await, 5);
     assert!(store.audit(10).await.unwrap().is_empty());
 }
