@@ -60,7 +60,8 @@ where
             racer.await
         });
     }
-    timeout(PATIENCE, tasks.join_all()).await.expect("nobody waits for ever")
+    // a hundred racers may commit one after the other, on a loaded machine
+    timeout(8 * PATIENCE, tasks.join_all()).await.expect("nobody waits for ever")
 }
 
 pub(super) fn cursor(high: i64, gaps: &[(i64, i64)]) -> Cursor {

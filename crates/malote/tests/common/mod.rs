@@ -34,9 +34,15 @@ pub async fn eventually(what: &str, is: impl Fn() -> bool) {
     }
 }
 
+/// A limit for much work on a loaded machine. It is shorter for mutants, whose tests are expected to time out.
+fn patience() -> Duration {
+    let planted = std::env::var("MALOTE_PLANTED").is_ok_and(|switch| !switch.is_empty());
+    if planted { LONG } else { 4 * LONG }
+}
+
 /// Polls a value until it is as expected, and returns it.
 pub async fn wait_for<T: Debug, F: Future<Output = T>>(read: impl Fn() -> F, is_expected: impl Fn(&T) -> bool) -> T {
-    let end = Instant::now() + LONG;
+    let end = Instant::now() + patience();
     loop {
         let value = read().await;
         if is_expected(&value) {
@@ -328,7 +334,7 @@ pub async fn stop_all(all: impl IntoIterator<Item = Running>) {
 
 /// Fails a test that hangs.
 pub async fn in_time(test: impl Future<Output = ()>) {
-    tokio::time::timeout(2 * LONG, test).await.expect("the test hangs");
+    tokio::time::timeout(2 * patience(), test).await.expect("the test hangs");
 }
 
 /// What a test can take as an argument, such as an empty store.

@@ -14,7 +14,10 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 on_each_store!(
     ac_012_a_record_that_kills_its_process_is_set_aside,
     a_record_that_kills_its_process_holds_its_key,
+    a_record_that_kills_its_process_holds_its_key_in_a_call,
     ac_012_a_parked_message_that_kills_takes_no_other_along,
+    ac_012_a_parked_message_that_kills_takes_no_other_along_in_a_single_lane,
+    ac_012_a_parked_message_that_kills_takes_no_other_along_in_a_call,
     ac_043_what_a_handler_says_is_written_once_whenever_it_dies,
 );
 
@@ -179,6 +182,9 @@ async fn a_record_that_kills_holds_its_key<S: TestStore>(plan: &str) {
 
 async fn a_record_that_kills_its_process_holds_its_key<S: TestStore>() {
     a_record_that_kills_holds_its_key::<S>("abort, hold").await;
+}
+
+async fn a_record_that_kills_its_process_holds_its_key_in_a_call<S: TestStore>() {
     a_record_that_kills_holds_its_key::<S>("call, hold").await;
 }
 
@@ -214,9 +220,15 @@ async fn a_parked_message_that_kills_goes_alone<S: TestStore>(plan: &str, lanes:
 }
 
 async fn ac_012_a_parked_message_that_kills_takes_no_other_along<S: TestStore>() {
-    for (plan, lanes) in [("abort", 6), ("abort", 1), ("call", 6)] {
-        a_parked_message_that_kills_goes_alone::<S>(plan, lanes).await;
-    }
+    a_parked_message_that_kills_goes_alone::<S>("abort", 6).await;
+}
+
+async fn ac_012_a_parked_message_that_kills_takes_no_other_along_in_a_single_lane<S: TestStore>() {
+    a_parked_message_that_kills_goes_alone::<S>("abort", 1).await;
+}
+
+async fn ac_012_a_parked_message_that_kills_takes_no_other_along_in_a_call<S: TestStore>() {
+    a_parked_message_that_kills_goes_alone::<S>("call", 6).await;
 }
 
 async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies<S: TestStore>() {

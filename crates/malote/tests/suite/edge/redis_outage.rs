@@ -1,12 +1,21 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
 use super::fixture::{Bank, Bench, Front, HELD, LONG, PAY, Setup};
-use crate::common::{Fixture, wait_for};
-use malote::edge::Redis;
+use crate::common::{Fixture, Test, in_time, wait_for};
+use malote::{edge::Redis, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::servers;
 use redis::AsyncCommands;
 
-on_each_store!(
+macro_rules! on_each_store_behind_redis {
+    ($($test:ident),+ $(,)?) => {
+        mod sqlite { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn $test() { super::in_time(super::Test::run(super::$test::<super::Sqlite>)).await })+ }
+        mod postgres { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            async fn $test() { super::in_time(super::Test::run(super::$test::<super::Postgres>)).await })+ }
+    };
+}
+
+on_each_store_behind_redis!(
     redis_may_die_and_come_back_at_any_moment,
     redis_may_forget_everything,
     redis_may_freeze,

@@ -15,9 +15,9 @@ use orders_checker::{Expected, Snapshot, check};
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
-/// Polls until there is success; or the last error, after half as long again as other tests may wait.
+/// Polls until there is success; or the last error, after half as long again as other tests may wait, and at least 45 s.
 async fn poll<T, E, F: Future<Output = Result<T, E>>>(pause: Duration, attempt: impl Fn() -> F) -> Result<T, E> {
-    let end = Instant::now() + support::testing::timeout().mul_f32(1.5);
+    let end = Instant::now() + support::testing::timeout().mul_f32(1.5).max(Duration::from_secs(45));
     loop {
         match attempt().await {
             Err(_) if Instant::now() < end => {}

@@ -42,7 +42,8 @@ impl Services {
 /// Waits until all payments have ended and been notified, and returns what the checker finds; it also finds those that
 /// have not. The events are on `kafka`, or else in the embedded log.
 pub async fn violations(storage: &Storage, kafka: Option<&str>, accepted: &[String]) -> Vec<String> {
-    let (databases, end) = (storage.pattern(), Instant::now() + timeout());
+    // once for the payments, and once more for their notifications
+    let (databases, end) = (storage.pattern(), Instant::now() + 2 * timeout());
     while unfinished(&databases).await.expect("the databases are there") > 0 && Instant::now() < end {
         tokio::time::sleep(Duration::from_millis(50)).await; // between two looks
     }
