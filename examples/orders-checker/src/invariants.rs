@@ -48,7 +48,10 @@ fn stock(expected: &Expected, db: &Snapshot, out: &mut Violations) {
     let (reserved, kept) = (of("RESERVED"), of("KEPT"));
     let sent = sum(db.shipments.values().filter(|(found, _)| found != "CANCELLED").map(|(_, lines)| lines));
     for (sku, opening) in &expected.stock {
-        let [total, available, set_aside, sold] = db.items.get(sku).unwrap_or(&[0; 4]);
+        let Some([total, available, set_aside, sold]) = db.items.get(sku) else {
+            out.check(false, || format!("item {sku} is gone"));
+            continue;
+        };
         let now = available + set_aside + sold;
         out.check(*total == *opening && now == *opening, || {
             format!("of {sku} there were {opening}; now {available} + {set_aside} + {sold} = {now} of {total}")

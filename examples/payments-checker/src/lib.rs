@@ -17,6 +17,9 @@ const OVERDUE: &str = "payment.overdue.v1";
 /// The invariants that do not hold, in words. `accepted` has the payment's id for each key that a client saw accepted.
 pub fn check(accepted: &[String], db: &Snapshot, topics: &Topics) -> Vec<String> {
     let mut violations = Violations::default();
+    for id in accepted {
+        violations.check(db.payments.contains_key(id), || format!("payment {id} was accepted and does not exist"));
+    }
     let mut accepted = Vec::from_iter(accepted);
     accepted.sort();
     violations.check(db.payments.keys().eq(accepted.iter().copied()), || {

@@ -236,6 +236,7 @@ fn a_demonstration_is_broken_and_mended() {
 fn on_a_terminal_an_act_is_asked_for_first() {
     let cli = Cli::on_file();
     cli.add_dead_letter("a.db", "k");
+    cli.sql("a.db", "UPDATE malote_dead SET key = NULL"); // a record need not have one
     let answered = |answer: &str| {
         let mut script = cli.program("script");
         script.args(["--quiet", "--return", "--command", "malote dead discard --all --reason x", "/dev/null"]);

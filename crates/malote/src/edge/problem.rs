@@ -168,12 +168,18 @@ impl fmt::Debug for Problem {
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_member_cannot_replace_those_of_the_standard() {
+    #[tokio::test]
+    async fn a_member_cannot_replace_those_of_the_standard() {
+        let problem = Problem::new(StatusCode::CONFLICT, "no").with("account", "a");
         let response =
-            Problem::new(StatusCode::CONFLICT, "no").with("status", 200).with("account", "a").into_response();
+            problem.with("type", "x").with("title", "x").with("status", 200).with("detail", "x").into_response();
         assert_eq!(response.status(), 409);
         assert_eq!(response.headers()[header::CONTENT_TYPE], "application/problem+json");
+        let body = axum::body::to_bytes(response.into_body(), usize::MAX).await.unwrap();
+        assert_eq!(
+            serde_json::from_slice::<Value>(&body).unwrap(),
+            serde_json::json!({"type": "about:blank", "title": "Conflict", "status": 409, "detail": "no", "account": "a"})
+        );
     }
 
     #[test]

@@ -107,9 +107,10 @@ impl Client {
         self.get_until("/ready", |ready| ready["status"] == "ready").await;
     }
 
-    /// A payment's status, once it has left the first one.
+    /// A payment's status, once it is final.
     pub async fn outcome(&self, id: &str) -> Value {
-        self.get_until(&format!("/payment/{id}"), |payment| payment["status"] != "CREATED").await["status"].take()
+        let is_final = |payment: &Value| matches!(payment["status"].as_str(), Some("SETTLED" | "REJECTED" | "FAILED"));
+        self.get_until(&format!("/payment/{id}"), is_final).await["status"].take()
     }
 
     async fn post(&self, path: &str, body: Value) -> String {

@@ -44,7 +44,7 @@ async fn without_stock_the_order_is_cancelled_and_nobody_pays() {
         let order = services.settled(&id).await;
         assert_eq!((&order["outcome"], &order["reason"]), (&json!("CANCELLED"), &json!("OUT_OF_STOCK")), "{order}");
         assert!(order["steps"].as_array().unwrap().iter().all(|step| step["state"] != "waiting"), "{order}");
-        assert_eq!(services.effects_for(&id).await, [""; 0]);
+        assert_eq!(services.effects().await, Vec::<Value>::new());
         let inventory = services.db("inventory").await;
         assert_eq!(services.globes().await, "3 0 0");
         assert_eq!(inventory.number("SELECT count(*) FROM items WHERE available <> total").await, 0);

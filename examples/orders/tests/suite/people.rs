@@ -159,10 +159,9 @@ async fn of_many_orders_for_the_last_items_as_many_are_confirmed_as_there_are() 
     for storage in Storage::both(SERVICES) {
         let services = Services::run(storage, &[]).await;
         let orders = futures::future::join_all((0..8).map(|_| services.placed(one("globe", "tok_ok")))).await;
-        let (mut confirmed, mut captures) = (0, 0);
+        let mut confirmed = 0;
         for id in &orders {
             let order = services.settled(id).await;
-            captures += services.effects_for(id).await.iter().filter(|kind| *kind == "capture").count();
             match order["outcome"].as_str().unwrap() {
                 "CONFIRMED" => confirmed += 1,
                 outcome => assert_eq!((outcome, &order["reason"]), ("CANCELLED", &json!("OUT_OF_STOCK")), "{order}"),
@@ -170,7 +169,7 @@ async fn of_many_orders_for_the_last_items_as_many_are_confirmed_as_there_are() 
         }
         assert_eq!(confirmed, 3);
         assert_eq!(services.globes().await, "0 0 3");
-        assert_eq!(captures, 3);
+        assert_eq!(services.effects().await.iter().filter(|effect| effect["kind"] == "capture").count(), 3);
         services.stop().await;
     }
 }

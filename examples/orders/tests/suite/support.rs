@@ -94,10 +94,15 @@ impl Services {
         until(&format!("order {id} as expected"), || async { Some(self.order(id).await).filter(&holds) }).await
     }
 
+    /// All of the provider's effects, in their order.
+    pub async fn effects(&self) -> Vec<Value> {
+        let book: Value = self.http.get(format!("{}/book", self.provider)).send().await.unwrap().json().await.unwrap();
+        book["effects"].as_array().expect("effects").clone()
+    }
+
     /// The kinds of the provider's effects for an order, in their order.
     pub async fn effects_for(&self, order: &str) -> Vec<String> {
-        let book: Value = self.http.get(format!("{}/book", self.provider)).send().await.unwrap().json().await.unwrap();
-        let effects = book["effects"].as_array().expect("effects").iter().filter(|effect| effect["reference"] == order);
+        let effects = self.effects().await.into_iter().filter(|effect| effect["reference"] == order);
         effects.map(|effect| effect["kind"].as_str().expect("text").to_owned()).collect()
     }
 

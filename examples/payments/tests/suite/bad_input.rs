@@ -15,6 +15,12 @@ async fn problem(client: &Client, request: String) -> Answer {
     answer
 }
 
+async fn assert_nothing_written(services: &Services) {
+    let db = services.storage.db("payment").await;
+    assert_eq!(db.number("SELECT count(*) FROM payments").await, 0);
+    assert_eq!(db.number("SELECT count(*) FROM malote.outbox").await, 0);
+}
+
 /// On both stores, each of `bad` gets its status and text and writes nothing; then each of `good` is accepted.
 async fn assert_validates(request: impl Fn(&str) -> String, bad: &[(&str, u16, &str)], good: &[&str]) {
     for storage in Storage::both(&["payment"]) {
@@ -23,9 +29,7 @@ async fn assert_validates(request: impl Fn(&str) -> String, bad: &[(&str, u16, &
             let answer = problem(&services.client, request(input)).await;
             assert!(answer.status == status && answer.text.contains(text), "{}: {answer:?}", request(input));
         }
-        let db = services.storage.db("payment").await;
-        assert_eq!(db.number("SELECT count(*) FROM payments").await, 0);
-        assert_eq!(db.number("SELECT count(*) FROM malote.outbox").await, 0);
+        assert_nothing_written(&services).await;
         for (key, &input) in good.iter().enumerate() {
             let answer = services.client.pay(&format!("good-{key}"), request(input)).await.expect("an answer");
             assert_eq!(answer.status, 202, "{answer:?}");
@@ -78,11 +82,15 @@ async fn names_are_taken_as_they_come_or_refused() {
 
 #[tokio::test]
 async fn all_invalid_fields_are_listed_at_once() {
-    let services = Services::run(Storage::sqlite(), &["payment"], &[]).await;
-    let problem = problem(&services.client, body(0, "", " bob")).await.json();
-    let fields: Vec<_> = problem["errors"].as_array().expect("a list").iter().map(|e| e["field"].clone()).collect();
-    assert_eq!(fields, ["amount", "from", "to"]);
-    assert_eq!(problem["detail"].as_str().expect("text").split("; ").count(), 3, "{problem}");
+    for storage in Storage::both(&["payment"]) {
+        let services = Services::run(storage, &["payment"], &[]).await;
+        let problem = problem(&services.client, body(0, "", " bob")).await.json();
+        let fields: Vec<_> = problem["errors"].as_array().expect("a list").iter().map(|e| e["field"].clone()).collect();
+        assert_eq!(fields, ["amount", "from", "to"]);
+        assert_eq!(problem["detail"].as_str().expect("text").split("; ").count(), 3, "{problem}");
+        assert_nothing_written(&services).await;
+        services.stop().await;
+    }
 }
 
 #[tokio::test]
