@@ -1,6 +1,6 @@
 //! `malote audit`: lists what operators have done.
 
-use crate::{End, Unusable, filters::AuditFilters, listing::Listing, store::Store};
+use crate::{CommandError, Exit, filters::AuditFilters, listing::Listing, store::Store};
 
 /// List who did what, and why, the latest first
 #[derive(clap::Args)]
@@ -12,7 +12,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.selection.filter()?;
         self.listing.run(async |store: &Store, limit| store.inspect().audit_of(&filter, limit).await).await
     }

@@ -1,7 +1,7 @@
 //! Failures by their cause, each with the command for all of it.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::DatabaseArgs,
     out::{self, Cell, ServiceRow, ago, plain, say, text},
     store::Store,
@@ -24,7 +24,7 @@ pub async fn print(
     limit: u32,
     as_json: bool,
     fetch: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
-) -> Result<End, Unusable> {
+) -> Result<Exit, CommandError> {
     let results = database.query(fetch).await?;
     let mut groups = failures::groups(results.answers.iter().flat_map(|ServiceRow { service, row }| {
         let (parked, dead): (&[_], &[_]) = match row {

@@ -1,6 +1,6 @@
 //! What shells and `man` know of the command.
 
-use crate::{Cli, End, Unusable, out, settings};
+use crate::{Cli, CommandError, Exit, out, settings};
 use clap::{CommandFactory as _, ValueEnum};
 use clap_complete::{
     CompletionCandidate,
@@ -31,7 +31,7 @@ enum Shell {
 }
 
 impl Completions {
-    pub fn run(&self) -> Result<End, Unusable> {
+    pub fn run(&self) -> Result<Exit, CommandError> {
         let shell: &dyn EnvCompleter = match self.shell {
             Shell::Bash => &Bash,
             Shell::Elvish => &Elvish,
@@ -41,9 +41,9 @@ impl Completions {
         };
         let mut script = Vec::new();
         let written = shell.write_registration(COMPLETE_VARIABLE, "malote", "malote", "malote", &mut script);
-        written.map_err(|error| Unusable::new("the script", error))?;
+        written.map_err(|error| CommandError::new("the script", error))?;
         out::print(&String::from_utf8_lossy(&script))?;
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 }
 
@@ -66,10 +66,10 @@ pub struct Man {
 }
 
 impl Man {
-    pub fn run(&self) -> Result<End, Unusable> {
-        let failed = |error| Unusable::new(self.folder.display(), error);
+    pub fn run(&self) -> Result<Exit, CommandError> {
+        let failed = |error| CommandError::new(self.folder.display(), error);
         std::fs::create_dir_all(&self.folder).map_err(failed)?;
         clap_mangen::generate_to(Cli::command(), &self.folder).map_err(failed)?;
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 }

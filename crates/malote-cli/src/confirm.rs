@@ -7,7 +7,7 @@
 //! The act and its row in `audit` are one transaction, in the service's own database.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::{DatabaseArgs, Service},
     out::{self, ServiceRow, count, plain, say},
     outcome::{self, Wait},
@@ -15,7 +15,7 @@ use crate::{
 };
 use malote::{
     StoreError, chain,
-    inspect::{Act, Acted, Filter, Inspect, Refused, Rows},
+    inspect::{Acted, AuditInfo, Filter, Inspect, Refused, Rows},
 };
 use malote_console::acts;
 use serde::Serialize;
@@ -98,7 +98,7 @@ impl<'a> ActionScope<'a> {
         rows: &[Rows],
         filter: Filter,
         is_named: bool,
-    ) -> Result<Self, Unusable> {
+    ) -> Result<Self, CommandError> {
         let services = database.open().await?;
         let filter = prefixes::expand_for_act(&services, rows, filter, action).await?;
         let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
@@ -126,8 +126,8 @@ impl ActionArgs {
         &self,
         words: ActWords,
         scope: &ActionScope<'_>,
-        act: impl AsyncFn(&Target, &Act, bool) -> Result<Acted, StoreError>,
-    ) -> Result<End, Unusable> {
+        act: impl AsyncFn(&Target, &AuditInfo, bool) -> Result<Acted, StoreError>,
+    ) -> Result<Exit, CommandError> {
         let who = self.act()?;
         let apply = async |dry: bool| {
             let refused =
@@ -168,7 +168,7 @@ impl ActionArgs {
             }
         };
         let is_done = outcome.refused.is_empty() && !outcome.found_nothing(scope);
-        let end = if is_done { End::Fine } else { End::Refused };
+        let end = if is_done { Exit::Fine } else { Exit::Refused };
         let Some(awaited) = awaited else {
             outcome.print(words, scope, self.json)?;
             return Ok(end);
@@ -198,7 +198,7 @@ impl ActionArgs {
     }
 
     /// Confirms a single action, by --yes or at the terminal. Returns the exit code if it is not confirmed.
-    pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<End>, Unusable> {
+    pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<Exit>, CommandError> {
         if !self.needs_confirmation() {
             return Ok(None);
         }
@@ -209,9 +209,9 @@ impl ActionArgs {
         Ok((!ask(&plain(what))?).then(not_confirmed))
     }
 
-    pub fn act(&self) -> Result<Act, Unusable> {
+    pub fn act(&self) -> Result<AuditInfo, CommandError> {
         let reason = self.reason.clone().unwrap_or_else(|| "dry run".into());
-        Ok(Act { actor: actor(self.actor.as_deref())?, reason })
+        Ok(AuditInfo { actor: actor(self.actor.as_deref())?, reason })
     }
 
     /// Whether the action runs without anyone seeing its rows first.
@@ -229,17 +229,19 @@ impl ActionArgs {
 }
 
 /// An act that failed, and what to do about it where that is known.
-pub fn action_failed(database: &DatabaseArgs, service: &str, error: &StoreError) -> Unusable {
+pub fn action_failed(database: &DatabaseArgs, service: &str, error: &StoreError) -> CommandError {
     let why = chain(error);
     let hint = if why.contains("database is locked") { "; `malote doctor` says which process holds it" } else { "" };
-    Unusable::new(service, database.complete_commands(&(why + hint), None))
+    CommandError::new(service, database.complete_commands(&(why + hint), None))
 }
 
 /// The login name of the operating system's user, unless another name is given.
-pub fn actor(given: Option<&str>) -> Result<String, Unusable> {
+pub fn actor(given: Option<&str>) -> Result<String, CommandError> {
     match given {
         Some(actor) => Ok(actor.to_owned()),
-        None => whoami::username().map_err(|_| Unusable::new("--actor", "the login name is not known: say who acts")),
+        None => {
+            whoami::username().map_err(|_| CommandError::new("--actor", "the login name is not known: say who acts"))
+        }
     }
 }
 
@@ -256,7 +258,7 @@ impl Outcome {
     }
 
     /// Asks on the terminal, after saying how many. Nothing to do needs no asking.
-    fn confirmed(&self, words: ActWords, scope: &ActionScope<'_>) -> Result<bool, Unusable> {
+    fn confirmed(&self, words: ActWords, scope: &ActionScope<'_>) -> Result<bool, CommandError> {
         if self.done == 0 {
             return Ok(true);
         }
@@ -264,7 +266,7 @@ impl Outcome {
         ask(&format!("{} {}", words.verb, count(self.done, words.what)))
     }
 
-    fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), Unusable> {
+    fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), CommandError> {
         if as_json { out::json(self) } else { out::tell(&self.text(words, scope)) }
     }
 
@@ -296,23 +298,23 @@ impl Outcome {
 }
 
 /// Asks a question at the terminal.
-fn ask(question: &str) -> Result<bool, Unusable> {
+fn ask(question: &str) -> Result<bool, CommandError> {
     prompt(&format!("{question}? [y/N] "), &mut io::stdin().lock(), &mut io::stderr())
-        .map_err(|error| Unusable::new("the terminal", error))
+        .map_err(|error| CommandError::new("the terminal", error))
 }
 
 fn can_ask() -> bool {
     io::stdin().is_terminal() && io::stderr().is_terminal()
 }
 
-fn no_terminal() -> End {
+fn no_terminal() -> Exit {
     say("malote: there is no terminal to ask for confirmation at: add --yes, or try --dry-run");
     not_confirmed()
 }
 
-fn not_confirmed() -> End {
+fn not_confirmed() -> Exit {
     say("malote: nothing was done");
-    End::Refused
+    Exit::Refused
 }
 
 /// Whether the answer is yes.

@@ -1,7 +1,7 @@
 //! `malote console`: flows, failures, relays and acts in the browser.
 
 use crate::{
-    End, Unusable, confirm,
+    CommandError, Exit, confirm,
     database::DatabaseArgs,
     files,
     out::{print, say},
@@ -98,18 +98,21 @@ fn host(text: &str) -> Result<String, String> {
 
 impl AccessArgs {
     /// Who may do what; and the token of whoever has started the console, where they want to act.
-    fn access(&self) -> Result<(Access, Option<String>), Unusable> {
+    fn access(&self) -> Result<(Access, Option<String>), CommandError> {
         let list = env::var_os(USERS).map(|list| list.to_string_lossy().into_owned());
         if self.act {
             if list.is_some() {
-                return Err(Unusable::new("--act", format!("it is for one person alone, and {USERS} lists several")));
+                return Err(CommandError::new(
+                    "--act",
+                    format!("it is for one person alone, and {USERS} lists several"),
+                ));
             }
             let (access, token) = Access::inviting(&confirm::actor(None)?);
             return Ok((access, Some(token)));
         }
         let users = match (&self.users, list) {
             (Some(file), _) => {
-                let list = files::text(file).map_err(|error| Unusable::new(file.display(), error))?;
+                let list = files::text(file).map_err(|error| CommandError::new(file.display(), error))?;
                 listed(file.display(), &list)?
             }
             (None, Some(list)) => listed(USERS, &list)?,
@@ -118,34 +121,34 @@ impl AccessArgs {
         let proxies = Proxies { header: self.proxy_header.clone(), from: self.proxy.clone() };
         match (users.is_empty(), self.proxy.is_empty()) {
             (true, true) => Ok((Access::open(), None)),
-            (true, false) => Err(Unusable::new("--proxy", "--users says what those may do whom the proxy knows")),
+            (true, false) => Err(CommandError::new("--proxy", "--users says what those may do whom the proxy knows")),
             (false, _) => Ok((Access::listed(users, Some(proxies)), None)),
         }
     }
 }
 
 /// Those on a list. An empty one may be a secret that did not arrive, and must not open the pages.
-fn listed(database: impl Display, list: &str) -> Result<Vec<User>, Unusable> {
+fn listed(database: impl Display, list: &str) -> Result<Vec<User>, CommandError> {
     match User::read(list) {
-        Ok(users) if users.is_empty() => Err(Unusable::new(database, "nobody is listed")),
-        read => read.map_err(|error| Unusable::new(database, error)),
+        Ok(users) if users.is_empty() => Err(CommandError::new(database, "nobody is listed")),
+        read => read.map_err(|error| CommandError::new(database, error)),
     }
 }
 
 impl Args {
-    pub async fn run(self) -> Result<End, Unusable> {
+    pub async fn run(self) -> Result<Exit, CommandError> {
         let (access, token) = self.access_options.access()?;
         let access = access.at_hosts(self.access_options.allowed_host.clone());
         let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
-        let trace_url = trace_url.transpose().map_err(|why| Unusable::new("--trace-url", why))?;
+        let trace_url = trace_url.transpose().map_err(|why| CommandError::new("--trace-url", why))?;
         let _telemetry = telemetry::init("malote-console");
         let (flow, transport) = (sources::flow()?, relay::transport(self.transport.as_deref()).await?);
         let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
         let Services { list, opened } = Services::of(&self.database).await?;
         let address = self.http.as_deref();
         let listener = pages::listen(address, &access).await;
-        let listener = listener.map_err(|error| Unusable::new(address.unwrap_or(pages::HTTP), error))?;
-        let at = listener.local_addr().map_err(|error| Unusable::new("--http", error))?;
+        let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;
+        let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
         let stop = CancellationToken::new();
         let topics: BTreeSet<String> =
             flow.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
@@ -174,6 +177,6 @@ impl Args {
             let _ = indexing.await;
         }
         opened.close().await;
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 }

@@ -1,7 +1,7 @@
 //! `malote dead`: what was given up, and what a person does about it.
 
 use crate::{
-    End, Unusable, causes,
+    CommandError, Exit, causes,
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::{DatabaseArgs, Service},
     filters::{FILTERS, FailureFilters, Filters, all_or_some},
@@ -14,7 +14,7 @@ use crate::{
 use clap::Subcommand;
 use malote::{
     StoreError, chain,
-    inspect::{Act, DeadRow, Filter, Redrive, Refused, Rows, Shown, Status},
+    inspect::{AuditInfo, DeadRow, Filter, RecordText, Redrive, Refused, Rows, Status},
     store_url::bare,
 };
 use malote_console::failures::CAUSE_DIGITS;
@@ -140,7 +140,7 @@ pub struct DeadSelection {
     cause: Cause,
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     match &args.command {
         Command::List { selection, failures, cause, group, listing } => {
             let filter = failures.of_dead(selection.filter()?);
@@ -173,7 +173,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
                 list: "dead list",
                 wait: Some((*wait, Rows::Dead)),
             };
-            let act = async |target: &Target, act: &Act, dry| {
+            let act = async |target: &Target, act: &AuditInfo, dry| {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
                 target.inspect().redrive(act, &target.filter, how).await
             };
@@ -183,7 +183,8 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
             let scope = which.scope(database, action).await?;
             let words =
                 ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
-            let act = async |target: &Target, act: &Act, dry| target.inspect().discard(act, &target.filter, dry).await;
+            let act =
+                async |target: &Target, act: &AuditInfo, dry| target.inspect().discard(act, &target.filter, dry).await;
             action.execute(words, &scope, act).await
         }
     }
@@ -191,7 +192,11 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
 
 impl DeadSelection {
     /// The services with what is meant of each, and the numbers that none has.
-    async fn scope<'a>(&self, database: &'a DatabaseArgs, action: &ActionArgs) -> Result<ActionScope<'a>, Unusable> {
+    async fn scope<'a>(
+        &self,
+        database: &'a DatabaseArgs,
+        action: &ActionArgs,
+    ) -> Result<ActionScope<'a>, CommandError> {
         let has_filter = !(self.selection.is_empty() && self.failures.is_empty()) || self.cause.cause.is_some();
         all_or_some(self.all, has_filter || !self.ids.is_empty())?;
         let services = database.open().await?;
@@ -220,7 +225,7 @@ impl DeadSelection {
 }
 
 /// Finds dead letters by number. Each service counts for itself, so a number that several have is an error.
-async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, Unusable> {
+async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, CommandError> {
     let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
     let limit = ids.len().try_into().unwrap_or(u32::MAX);
     let mut found: Vec<(Service, Vec<DeadRow>)> = Vec::new();
@@ -231,7 +236,7 @@ async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, 
             if let Some((other, _)) = found.iter().find(|(_, rows)| rows.iter().any(|other| other.id == row.id)) {
                 let both = format!("{} and {}", other.name, service.name);
                 let why = format!("{both} both have a dead letter of this number: say --service");
-                return Err(Unusable::new(row.id, why));
+                return Err(CommandError::new(row.id, why));
             }
         }
         if !rows.is_empty() {
@@ -241,22 +246,22 @@ async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, 
     Ok(found)
 }
 
-async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) -> Result<End, Unusable> {
+async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) -> Result<Exit, CommandError> {
     let list = database.command("dead list", None);
-    let missing = || Unusable::new(id, format!("there is no such dead letter; `{list}` shows those there are"));
+    let missing = || CommandError::new(id, format!("there is no such dead letter; `{list}` shows those there are"));
     let found = by_number(database.open().await?, &[id]).await?.into_iter().next();
     let (Service { name, store }, _) = found.ok_or_else(missing)?;
     let letter = store.inspect().dead_letter(id).await;
     store.close().await;
-    let (row, dead) = letter.map_err(|error| Unusable::new(&name, chain(&error)))?.ok_or_else(missing)?;
-    let record = payload.then(|| Shown::of(&dead.record));
+    let (row, dead) = letter.map_err(|error| CommandError::new(&name, chain(&error)))?.ok_or_else(missing)?;
+    let record = payload.then(|| RecordText::of(&dead.record));
     let saga = SagaRef::of(&dead);
     if !as_json {
         let text =
             text(&name, &row, saga.as_ref(), record.as_ref()) + &suggested_commands(database, &name, id, saga.as_ref());
         // a record is copied as it is
         if payload { out::print(&text) } else { out::tell(&text) }?;
-        return Ok(End::Fine);
+        return Ok(Exit::Fine);
     }
     let mut value = json!(out::ServiceRow { service: name, row });
     value["saga"] = json!(saga);
@@ -264,7 +269,7 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
         value["record"] = json!({"headers": record.headers, "payload": record.payload});
     }
     out::json(&value)?;
-    Ok(End::Fine)
+    Ok(Exit::Fine)
 }
 
 /// The saga whose command, answer or timer it is. Read from the headers, so that it is known even if the payload
@@ -299,7 +304,7 @@ impl SagaRef {
 }
 
 /// A dead letter for people: what it is, what happened, what may be done.
-fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&Shown>) -> String {
+fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&RecordText>) -> String {
     let offset = if row.by.starts_with("relay ") { "row" } else { "offset" };
     let position = [row.partition.map(|n| format!(", partition {n}")), row.offset.map(|n| format!(", {offset} {n}"))];
     let position: String = position.into_iter().flatten().collect();
@@ -362,7 +367,7 @@ fn history(row: &DeadRow) -> String {
     out::table(&["at", "attempt", "what", "why"], entries)
 }
 
-fn shown(record: &Shown) -> String {
+fn shown(record: &RecordText) -> String {
     let headers = record.headers.iter().map(|(name, value)| format!("{}: {}\n", plain(name), plain(value)));
     let payload: Vec<_> = record.payload.as_deref().unwrap_or("").lines().map(plain).collect();
     format!("{}\n{}\n", headers.collect::<String>(), payload.join("\n"))

@@ -5,7 +5,7 @@
 //! and removes it.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     out::{count, json, plain, print, quoted},
     store::Url,
 };
@@ -63,17 +63,17 @@ enum Class {
     Final,
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let folder = told().unwrap_or_else(usual);
     let services: Vec<_> = services(&folder).await?.into_iter().map(|(name, _)| name).collect();
     let (Command::Break { service, json: as_json, .. } | Command::Mend { service, json: as_json }) = &args.command;
     if !services.contains(service) {
         let why =
             format!("the demonstration in {} has no such service, only {}", folder.display(), services.join(", "));
-        return Err(Unusable::new(service, why));
+        return Err(CommandError::new(service, why));
     }
     let file = folder.join("faults").join(service);
-    let failed = |error: io::Error| Unusable::new(file.display(), error);
+    let failed = |error: io::Error| CommandError::new(file.display(), error);
     let name = plain(service);
     let (fault, text) = match args.command {
         Command::Break { class, .. } => {
@@ -92,7 +92,7 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         },
     };
     if *as_json { json(&json!({"service": service, "fault": fault})) } else { print(&text) }?;
-    Ok(End::Fine)
+    Ok(Exit::Fine)
 }
 
 /// Writes the file atomically: a service may read it at any moment.
@@ -120,11 +120,11 @@ pub fn usual() -> PathBuf {
 }
 
 /// The services of a demonstration, by name: each SQLite file in the folder that has malote's tables.
-pub async fn services(folder: &Path) -> Result<Vec<(String, Url)>, Unusable> {
+pub async fn services(folder: &Path) -> Result<Vec<(String, Url)>, CommandError> {
     let none = |why: String| {
         let say = "name a database by --store (or MALOTE_STORE), services in malote.toml, or a demonstration's folder by \
                    MALOTE_DATA";
-        Unusable::new(folder.display(), format!("no demonstration: {why}; {say}"))
+        CommandError::new(folder.display(), format!("no demonstration: {why}; {say}"))
     };
     if folder.is_file() {
         return Err(none("it is a file, and --store takes files".into()));

@@ -1,11 +1,11 @@
 //! `malote erase`: removes the data of one key from dead letters and parked messages.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::DatabaseArgs,
 };
-use malote::inspect::{Act, Filter, Rows};
+use malote::inspect::{AuditInfo, Filter, Rows};
 
 /// Erase a person's data, by ordering key, from dead letters and parked messages
 ///
@@ -22,12 +22,12 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
         let scope =
             ActionScope::all_services(&self.database, &self.action, &[Rows::Dead, Rows::Parked], filter, true).await?;
         let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
-        let act = async |target: &Target, act: &Act, dry| {
+        let act = async |target: &Target, act: &AuditInfo, dry| {
             let key = target.filter.key.as_deref().unwrap_or(&self.key);
             target.inspect().erase(act, key, dry).await
         };

@@ -1,7 +1,7 @@
 //! Which rows are meant.
 
 use crate::{
-    Unusable,
+    CommandError,
     out::say,
     when::{self, Moment},
 };
@@ -60,7 +60,7 @@ fn class(text: &str) -> Result<Class, String> {
 }
 
 impl Filters {
-    pub fn filter(&self) -> Result<Filter, Unusable> {
+    pub fn filter(&self) -> Result<Filter, CommandError> {
         let (since, until) = span(self.since, self.until)?;
         let Self { kind, topic, key, event, .. } = self.clone();
         Ok(Filter { kind, topic, key, event, since, until, ..Filter::default() })
@@ -79,9 +79,11 @@ impl FailureFilters {
     }
 
     /// A filter of parked messages, which only consumers have.
-    pub fn of_parked(&self, filter: Filter) -> Result<Filter, Unusable> {
+    pub fn of_parked(&self, filter: Filter) -> Result<Filter, CommandError> {
         let by = match &self.by {
-            Some(GivenUpBy::Relay(_)) => return Err(Unusable::new("--by", "a relay parks nothing; name a consumer")),
+            Some(GivenUpBy::Relay(_)) => {
+                return Err(CommandError::new("--by", "a relay parks nothing; name a consumer"));
+            }
             Some(GivenUpBy::Consumer(name)) => Some(name.clone()),
             None => None,
         };
@@ -119,7 +121,7 @@ pub struct AuditFilters {
 }
 
 impl AuditFilters {
-    pub fn filter(&self) -> Result<AuditFilter, Unusable> {
+    pub fn filter(&self) -> Result<AuditFilter, CommandError> {
         let (since, until) = span(self.since, self.until)?;
         let texts = [&self.key, &self.actor, &self.act];
         let [key, actor, act] = texts.map(|text| text.as_deref().map(|text| bare(text).to_owned()));
@@ -131,12 +133,12 @@ impl AuditFilters {
 type Span = (Option<DateTime<Utc>>, Option<DateTime<Utc>>);
 
 /// Checks `--since` and `--until`, and prints them if UTC was assumed.
-fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Unusable> {
+fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, CommandError> {
     let times = [("from", since), ("before", until)];
     let times = times.map(|(word, time)| time.map(|time| format!("{word} {}", when::exact(time.at))));
     let times = times.into_iter().flatten().collect::<Vec<_>>().join(", ");
     if since.zip(until).is_some_and(|(since, until)| since.at > until.at) {
-        return Err(Unusable::new("--since", format!("there is no time between the two: {times}")));
+        return Err(CommandError::new("--since", format!("there is no time between the two: {times}")));
     }
     if [since, until].into_iter().flatten().any(|time| time.is_assumed) {
         say(&format!("malote: {times} (UTC)"));
@@ -145,10 +147,10 @@ fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Unusable> 
 }
 
 /// An act needs either `--all` or filters.
-pub fn all_or_some(all: bool, some: bool) -> Result<(), Unusable> {
+pub fn all_or_some(all: bool, some: bool) -> Result<(), CommandError> {
     match (all, some) {
-        (false, false) => Err(Unusable("say which ones: --all, or a filter such as --key (see --help)".into())),
-        (true, true) => Err(Unusable::new("--all", "it cannot be combined with filters or numbers")),
+        (false, false) => Err(CommandError("say which ones: --all, or a filter such as --key (see --help)".into())),
+        (true, true) => Err(CommandError::new("--all", "it cannot be combined with filters or numbers")),
         _ => Ok(()),
     }
 }

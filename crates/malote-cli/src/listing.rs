@@ -1,7 +1,7 @@
 //! What all subcommands that list rows share: their output options, and querying each service.
 
 use crate::{
-    End, Unusable, causes,
+    CommandError, Exit, causes,
     database::DatabaseArgs,
     out::{TableRow, list, say},
     store::Store,
@@ -33,14 +33,14 @@ impl Listing {
     pub async fn run<T: TableRow>(
         &self,
         fetch: impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
-    ) -> Result<End, Unusable> {
+    ) -> Result<Exit, CommandError> {
         self.watch.run(Keep::Top, async || self.print_once(&fetch).await).await
     }
 
     async fn print_once<T: TableRow>(
         &self,
         fetch: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
-    ) -> Result<End, Unusable> {
+    ) -> Result<Exit, CommandError> {
         // one more shows whether there are more
         let mut results = self.database.query(async |store: &Store| fetch(store, self.most + 1).await).await?;
         let has_answers = !results.answers.is_empty();
@@ -73,7 +73,7 @@ impl Listing {
     pub async fn by_cause(
         &self,
         fetch: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,
-    ) -> Result<End, Unusable> {
+    ) -> Result<Exit, CommandError> {
         self.watch.run(Keep::Top, async || causes::print(&self.database, self.most, self.json, &fetch).await).await
     }
 }

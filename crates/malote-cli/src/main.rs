@@ -104,15 +104,15 @@ enum Command {
     Man(completions::Man),
 }
 
-/// How a command ended.
+/// The exit code of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum End {
+enum Exit {
     /// As it should.
     Fine = 0,
     /// Something is wrong with what was looked at.
     Wrong = 1,
     /// Something could not be looked at.
-    Unusable = 2,
+    Error = 2,
     /// Not done, or not all of it.
     Refused = 3,
     /// Written down, and nothing has come of it yet.
@@ -127,9 +127,9 @@ fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return usage::tell(error),
     };
-    let end = run(cli.command).unwrap_or_else(|unusable| {
-        out::say(&format!("malote: {unusable}"));
-        End::Unusable
+    let end = run(cli.command).unwrap_or_else(|error| {
+        out::say(&format!("malote: {error}"));
+        Exit::Error
     });
     ExitCode::from(end as u8)
 }
@@ -142,7 +142,7 @@ fn parsed() -> Result<Cli, clap::Error> {
     Cli::from_arg_matches(&command.try_get_matches()?)
 }
 
-fn run(command: Command) -> Result<End, Unusable> {
+fn run(command: Command) -> Result<Exit, CommandError> {
     match &command {
         Command::Map(args) => return map::run(args),
         Command::Completions(args) => return args.run(),
@@ -158,7 +158,7 @@ fn run(command: Command) -> Result<End, Unusable> {
         true => tokio::runtime::Builder::new_multi_thread(),
         false => tokio::runtime::Builder::new_current_thread(),
     };
-    let runtime = runtime.enable_all().build().map_err(|error| Unusable::new("starting", error))?;
+    let runtime = runtime.enable_all().build().map_err(|error| CommandError::new("starting", error))?;
     let end = runtime.block_on(async {
         match command {
             Command::Status(args) => args.watch.run(Keep::Top, async || status::run(&args).await).await,
@@ -190,15 +190,15 @@ fn run(command: Command) -> Result<End, Unusable> {
 
 /// A usage error, or something that could not be read; ends the command with exit code 2.
 #[derive(Debug)]
-struct Unusable(String);
+struct CommandError(String);
 
-impl Unusable {
+impl CommandError {
     fn new(what: impl Display, why: impl Display) -> Self {
         Self(format!("{what}: {why}"))
     }
 }
 
-impl Display for Unusable {
+impl Display for CommandError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&self.0)
     }

@@ -5,12 +5,12 @@
 //! `audit`, which the first migration makes: so it is written right after them.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{actor, not_blank},
     database::DatabaseArgs,
     out::{count, json, plain, print},
 };
-use malote::{StoreError, chain, inspect::Act};
+use malote::{StoreError, chain, inspect::AuditInfo};
 use serde_json::json;
 
 /// Create malote's tables in a service's database, or update them
@@ -29,13 +29,13 @@ pub struct Args {
     database: DatabaseArgs,
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
-    let act = Act { actor: actor(args.actor.as_deref())?, reason: args.reason.clone() };
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
+    let act = AuditInfo { actor: actor(args.actor.as_deref())?, reason: args.reason.clone() };
     let services = args.database.services().await?;
     let mut done = Vec::new();
     for (name, url) in services {
-        let failed = |error: StoreError| Unusable::new(&name, chain(&error));
-        let store = url.open_or_make().await.map_err(|error| Unusable::new(&name, url.explained(&error)))?;
+        let failed = |error: StoreError| CommandError::new(&name, chain(&error));
+        let store = url.open_or_make().await.map_err(|error| CommandError::new(&name, url.explained(&error)))?;
         let migrated = async {
             let steps = store.migrate().await?;
             if steps > 0 {
@@ -56,5 +56,5 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
     if args.json {
         json(&done)?;
     }
-    Ok(End::Fine)
+    Ok(Exit::Fine)
 }

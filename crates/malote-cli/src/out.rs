@@ -3,7 +3,7 @@
 //! Keys and errors come from outside. On a terminal a control character could move the cursor, hide a
 //! line or paint a false one, so none is printed as it is, in tables and in JSON alike.
 
-use crate::{Unusable, database::DatabaseArgs, secrets::redacted};
+use crate::{CommandError, database::DatabaseArgs, secrets::redacted};
 use chrono::{DateTime, SecondsFormat, Utc};
 use comfy_table::presets;
 use malote::{Clock as _, SystemClock, inspect::Status};
@@ -88,7 +88,7 @@ pub fn list<T: TableRow>(
     several: bool,
     all: bool,
     as_json: bool,
-) -> Result<(), Unusable> {
+) -> Result<(), CommandError> {
     if as_json {
         return json(&rows);
     }
@@ -213,8 +213,8 @@ pub fn until(at: DateTime<Utc>) -> String {
 }
 
 /// Prints a document. What a terminal might take for a command is escaped, which changes no value.
-pub fn json(document: &impl Serialize) -> Result<(), Unusable> {
-    let text = serde_json::to_string_pretty(document).map_err(|error| Unusable::new("the output", error))?;
+pub fn json(document: &impl Serialize) -> Result<(), CommandError> {
+    let text = serde_json::to_string_pretty(document).map_err(|error| CommandError::new("the output", error))?;
     print(&(escaped(&text) + "\n"))
 }
 
@@ -254,19 +254,19 @@ pub fn is_closed() -> bool {
 }
 
 /// Prints to standard output. A broken pipe is no error.
-pub fn print(text: &str) -> Result<(), Unusable> {
+pub fn print(text: &str) -> Result<(), CommandError> {
     if let Some(screen) = &mut *screen() {
         screen.push_str(text);
         return Ok(());
     }
     match put(text) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Unusable::new("standard output", error)),
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(CommandError::new("standard output", error)),
         _ => Ok(()),
     }
 }
 
 /// Prints sentences, tables and commands for people.
-pub fn tell(text: &str) -> Result<(), Unusable> {
+pub fn tell(text: &str) -> Result<(), CommandError> {
     print(&wrapped_for(text, &io::stdout()))
 }
 

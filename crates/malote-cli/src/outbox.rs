@@ -1,6 +1,8 @@
 //! `malote outbox`: lists the events in the outbox.
 
-use crate::{End, Unusable, filters::Filters, listing::Listing, out::Rank, prefixes, rows::OutboxEntry, store::Store};
+use crate::{
+    CommandError, Exit, filters::Filters, listing::Listing, out::Rank, prefixes, rows::OutboxEntry, store::Store,
+};
 use malote::inspect::{Filter, Rows};
 use std::collections::HashSet;
 
@@ -17,7 +19,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.selection.filter()?;
         let fetch = async |store: &Store, limit| {
             let filter = prefixes::expand(store, Rows::Outbox, &filter).await?;

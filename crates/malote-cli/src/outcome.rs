@@ -1,7 +1,7 @@
 //! `--wait`: whether messages that are tried again are handled, or fail again.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::Target,
     out::{Cell, Color, ServiceRow, TableRow, count, optional, say, table_of},
     when,
@@ -34,7 +34,7 @@ pub struct Wait {
 
 impl Wait {
     /// Records the state of the messages before the act; none without `--wait`.
-    pub async fn begin(self, rows: Rows, targets: &[Target]) -> Result<Option<Awaited<'_>>, Unusable> {
+    pub async fn begin(self, rows: Rows, targets: &[Target]) -> Result<Option<Awaited<'_>>, CommandError> {
         let Some(seconds) = self.wait else { return Ok(None) };
         let mut per_target = Vec::new();
         for target in targets {
@@ -60,7 +60,7 @@ pub struct Awaited<'t> {
 
 impl Awaited<'_> {
     /// Waits until all but the `refused` have an outcome, or the time is up. The worst comes first.
-    pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, Unusable> {
+    pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, CommandError> {
         let mut all = 0;
         for (Target { service, .. }, watched) in &mut self.per_target {
             watched.leave_out(refused.iter().filter(|of| of.service == service.name).map(|of| of.row.id));
@@ -120,11 +120,11 @@ pub fn text(outcomes: &[ServiceRow<Outcome>], several: bool) -> String {
 }
 
 /// The exit code for the worst outcome; none if all were handled.
-pub fn end(worst: State) -> Option<End> {
+pub fn end(worst: State) -> Option<Exit> {
     match worst {
-        State::GivenUp | State::Failed => Some(End::Again),
-        State::Denied => Some(End::Refused),
-        State::Waiting => Some(End::Open),
+        State::GivenUp | State::Failed => Some(Exit::Again),
+        State::Denied => Some(Exit::Refused),
+        State::Waiting => Some(Exit::Open),
         State::Done => None,
     }
 }

@@ -1,7 +1,7 @@
 //! `malote parked`: lists the messages that wait for a retry.
 
 use crate::{
-    End, Unusable, causes,
+    CommandError, Exit, causes,
     filters::{FailureFilters, Filters},
     listing::{Listing, OUTPUT},
     prefixes,
@@ -31,7 +31,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.failures.of_parked(self.selection.filter()?)?;
         // the store orders them by key, so finding the oldest takes all of them
         let all = Status::COUNTED as u32;

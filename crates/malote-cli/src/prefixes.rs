@@ -4,7 +4,7 @@
 //! `customer-1` may well be whole, and gone, while `customer-17` is there.
 
 use crate::{
-    Unusable,
+    CommandError,
     confirm::ActionArgs,
     database::Service,
     out::{plain, say},
@@ -32,12 +32,12 @@ pub async fn expand_for_act(
     rows: &[Rows],
     filter: Filter,
     action: &ActionArgs,
-) -> Result<Filter, Unusable> {
+) -> Result<Filter, CommandError> {
     let stores: Vec<_> = services.iter().map(|service| &service.store).collect();
     let is_unreviewed = action.is_unreviewed();
     let found = match complete_filter(&stores, rows, filter.clone()).await {
         Err(_) if is_unreviewed => return Ok(filter),
-        found => found.map_err(|error| Unusable(chain(&error)))?,
+        found => found.map_err(|error| CommandError(chain(&error)))?,
     };
     for (typed, meant) in [(&filter.key, &found.key), (&filter.event, &found.event)] {
         let (Some(typed), Some(meant)) = (typed, meant) else { continue };

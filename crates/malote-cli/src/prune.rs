@@ -1,14 +1,14 @@
 //! `malote prune`: what the janitor does every minute, done by hand.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::DatabaseArgs,
     out::{age, count},
     when,
 };
 use clap::ValueEnum;
-use malote::inspect::{Act, Acted, Filter};
+use malote::inspect::{Acted, AuditInfo, Filter};
 use malote_core::Prune;
 use std::time::Duration;
 
@@ -58,7 +58,7 @@ enum RowKind {
     Flows,
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let what = match args.what {
         RowKind::Inbox => Prune::Inbox(args.older_than),
         RowKind::Answers => Prune::Answers(args.older_than),
@@ -74,12 +74,12 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
         let why = "these rows are how duplicates are recognised, and a message that comes back after its row is gone takes \
                    effect twice. Kafka keeps messages for up to two weeks by default: use 15d or more, or add --although-short if no \
                    message of this service can come back after so long";
-        return Err(Unusable::new("--older-than", why));
+        return Err(CommandError::new("--older-than", why));
     }
     let scope = ActionScope::all_services(&args.database, &args.action, &[], Filter::default(), false).await?;
     let words = ActWords { verb: "prune", done: "removed", what: "row", list: "status", wait: None };
     let rows = format!("{} older than {}", what.name(), age(args.older_than.as_secs_f64()));
-    let act = async |target: &Target, act: &Act, dry: bool| {
+    let act = async |target: &Target, act: &AuditInfo, dry: bool| {
         let store = &target.service.store;
         if dry {
             let done = store.prune(what, u32::MAX, true).await?.rows;

@@ -1,12 +1,12 @@
 //! `malote replay`: publishes events again that the outbox still keeps.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::DatabaseArgs,
     filters::{Filters, all_or_some},
 };
-use malote::inspect::{Act, Rows};
+use malote::inspect::{AuditInfo, Rows};
 
 /// Publish events again that are still in the outbox; consumers that have handled them ignore them
 ///
@@ -38,7 +38,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         all_or_some(self.all, !self.selection.is_empty())?;
         let how = |dry| malote::inspect::Replay {
             dry,
@@ -47,11 +47,12 @@ impl Args {
             most: self.most,
             although_forgotten: self.although_forgotten,
         };
-        how(true).check("replay").map_err(|error| Unusable(error.to_string()))?;
+        how(true).check("replay").map_err(|error| CommandError(error.to_string()))?;
         let filter = self.selection.filter()?;
         let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Outbox], filter, !self.all).await?;
         let words = ActWords { verb: "replay", done: "sent again", what: "row", list: "outbox", wait: None };
-        let act = async |target: &Target, act: &Act, dry| target.inspect().replay(act, &target.filter, how(dry)).await;
+        let act =
+            async |target: &Target, act: &AuditInfo, dry| target.inspect().replay(act, &target.filter, how(dry)).await;
         self.action.execute(words, &scope, act).await
     }
 }

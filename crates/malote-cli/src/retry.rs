@@ -1,13 +1,13 @@
 //! `malote retry`: makes parked messages due now.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::DatabaseArgs,
     filters::{FailureFilters, Filters, all_or_some},
     outcome::Wait,
 };
-use malote::inspect::{Act, Rows};
+use malote::inspect::{AuditInfo, Rows};
 
 /// Try parked messages now, instead of at their next attempt
 #[derive(clap::Args)]
@@ -28,7 +28,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         all_or_some(self.all, !(self.selection.is_empty() && self.failures.is_empty()))?;
         let filter = self.failures.of_parked(self.selection.filter()?)?;
         let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Parked], filter, !self.all).await?;
@@ -39,7 +39,8 @@ impl Args {
             list: "parked",
             wait: Some((self.wait, Rows::Parked)),
         };
-        let act = async |target: &Target, act: &Act, dry| target.inspect().retry_now(act, &target.filter, dry).await;
+        let act =
+            async |target: &Target, act: &AuditInfo, dry| target.inspect().retry_now(act, &target.filter, dry).await;
         self.action.execute(words, &scope, act).await
     }
 }

@@ -3,7 +3,7 @@
 use crate::out::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
 use chrono::{DateTime, Utc};
 use malote::inspect::{
-    AuditRow, DeadRow, Finding, Grade, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, TableRelay,
+    AuditRow, DeadRow, Finding, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, Severity, TableRelay,
 };
 use malote::saga::{SagaRow, Status};
 use malote_core::{
@@ -264,9 +264,9 @@ impl TableRow for Finding {
     const NONE: &'static str = "nothing was found";
     fn cells(&self) -> Vec<Cell> {
         let grade = match self.grade {
-            Grade::Fine => Cell::new("fine").fg(Color::Green),
-            Grade::Warning => Cell::new("warning").fg(Color::Yellow),
-            Grade::Fault => Cell::new("fault").fg(Color::Red),
+            Severity::Fine => Cell::new("fine").fg(Color::Green),
+            Severity::Warning => Cell::new("warning").fg(Color::Yellow),
+            Severity::Fault => Cell::new("fault").fg(Color::Red),
         };
         // cut, it would be of no help
         vec![grade, text(&self.what), Cell::new(plain(&self.says))]

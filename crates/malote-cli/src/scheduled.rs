@@ -1,6 +1,6 @@
 //! `malote scheduled`: lists the messages and deadlines that are not due yet.
 
-use crate::{End, Unusable, listing::Listing, store::Store};
+use crate::{CommandError, Exit, listing::Listing, store::Store};
 
 /// List messages and deadlines that are not due yet, the next one first
 #[derive(clap::Args)]
@@ -10,7 +10,7 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         self.listing.run(async |store: &Store, limit| store.inspect().scheduled(limit).await).await
     }
 }

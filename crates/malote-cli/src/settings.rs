@@ -7,13 +7,13 @@
 //! store = "postgres://ledger:${LEDGER_PASSWORD}@db/ledger"
 //! ```
 
-use crate::{Unusable, files, relay, store::Url};
+use crate::{CommandError, files, relay, store::Url};
 use figment::{
     Figment,
     error::Kind,
     providers::{Format, Toml},
 };
-use malote::store_url::{Filled, filled};
+use malote::store_url::{ExpandedUrl, filled};
 use serde::Deserialize;
 use std::{
     collections::BTreeMap,
@@ -47,14 +47,14 @@ struct Service {
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
-fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, Unusable> {
-    let here = env::current_dir().map_err(|error| Unusable::new("the current folder", error))?;
+fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, CommandError> {
+    let here = env::current_dir().map_err(|error| CommandError::new("the current folder", error))?;
     let Some(file) = here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()) else {
         return Ok(None);
     };
-    let text = files::text(&file).map_err(|error| Unusable::new(file.display(), error))?;
+    let text = files::text(&file).map_err(|error| CommandError::new(file.display(), error))?;
     let settings = Figment::from(Toml::string(&text)).extract();
-    let settings = settings.map_err(|error| Unusable::new(file.display(), without_values(error)))?;
+    let settings = settings.map_err(|error| CommandError::new(file.display(), without_values(error)))?;
     Ok(Some((file, settings)))
 }
 
@@ -92,25 +92,25 @@ fn unquoted(message: &str) -> String {
 }
 
 /// The flow documents that the nearest `malote.toml` names; none when there is no such file, or it names none.
-pub fn flows() -> Result<Vec<PathBuf>, Unusable> {
+pub fn flows() -> Result<Vec<PathBuf>, CommandError> {
     let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
     Ok(settings.flows.iter().map(|flow| folder.join(flow)).collect())
 }
 
 /// Whether the nearest `malote.toml` asks for a strict check of its flow documents.
-pub fn is_strict() -> Result<bool, Unusable> {
+pub fn is_strict() -> Result<bool, CommandError> {
     Ok(load_nearest()?.is_some_and(|(_, settings)| settings.strict))
 }
 
 /// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names
 /// none. A `schema` that is given here counts for all.
-pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, Unusable> {
+pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, CommandError> {
     let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
     let services = settings.services.into_iter().map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
-        let url = url(folder, &service, schema).map_err(|why| Unusable::new(what, why))?;
+        let url = url(folder, &service, schema).map_err(|why| CommandError::new(what, why))?;
         Ok((name, url))
     });
     services.collect()
@@ -118,25 +118,25 @@ pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, Unusable> {
 
 /// A path starts from the settings' own folder.
 fn url(folder: &Path, service: &Service, schema: Option<&str>) -> Result<Url, String> {
-    let Filled { text, coded } = filled(&service.store, &|name| env::var(name).ok())?;
+    let ExpandedUrl { text, coded } = filled(&service.store, &|name| env::var(name).ok())?;
     let schema = schema.or(service.schema.as_deref());
     let read = |store: &str| Url::new(store, schema).map_err(|why| why.to_string());
     Ok(read(&text)?.within(folder).or(coded.as_deref().map(read).transpose()?))
 }
 
 /// The section `[relay]` of the nearest `malote.toml`, with its variables not filled in.
-pub fn relay() -> Result<relay::Process, Unusable> {
+pub fn relay() -> Result<relay::Process, CommandError> {
     Ok(load_nearest()?.map(|(_, settings)| settings.relay).unwrap_or_default())
 }
 
 /// Its sections `[services.NAME.relay]`.
-pub fn relays() -> Result<BTreeMap<String, relay::Settings>, Unusable> {
+pub fn relays() -> Result<BTreeMap<String, relay::Settings>, CommandError> {
     let services = load_nearest()?.map(|(_, settings)| settings.services).unwrap_or_default();
     Ok(services.into_iter().filter_map(|(name, service)| Some((name, service.relay?))).collect())
 }
 
 /// Fills in the variables of its transport.
-pub fn transport(url: &str) -> Result<String, Unusable> {
+pub fn transport(url: &str) -> Result<String, CommandError> {
     let filled = filled(url, &|name| env::var(name).ok());
-    Ok(filled.map_err(|why| Unusable::new(format!("{FILE}: relay.transport"), why))?.text)
+    Ok(filled.map_err(|why| CommandError::new(format!("{FILE}: relay.transport"), why))?.text)
 }

@@ -1,7 +1,7 @@
 //! `malote show`: the story of one id over all services.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::DatabaseArgs,
     out::{self, Cell, Color, count, json, optional, plain, print, say, tell, text, time},
     sources::{self, IndexArgs, Services},
@@ -9,8 +9,8 @@ use crate::{
 };
 use malote::{Clock as _, SystemClock, store_url::bare};
 use malote_console::{
-    facts::{Asked, gather, read_payloads, read_reasons},
-    story::{self, Deadline, Grade, Moment, Pending, Standing, Story},
+    facts::{FlowLookup, gather, read_payloads, read_reasons},
+    story::{self, Deadline, FlowState, Moment, MomentOutcome, Pending, Story},
 };
 
 /// Show what happened to an order or a payment over all services, what it waits for, and what you may do
@@ -36,11 +36,11 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let (index, flow) = (self.index.find()?, sources::flow()?);
         let services = Services::of(&self.database).await?;
         let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &flow, SystemClock.now()).await;
-        if let Ok(Asked::One(facts)) = &mut asked {
+        if let Ok(FlowLookup::One(facts)) = &mut asked {
             match self.payload {
                 true => read_payloads(facts, &services.list).await,
                 false => read_reasons(facts, &services.list, |_| ()).await,
@@ -48,18 +48,18 @@ impl Args {
         }
         services.opened.close().await;
         let id = plain(&self.id);
-        match asked.map_err(|error| Unusable::new(&id, error))? {
-            Asked::Unknown { silent } => {
+        match asked.map_err(|error| CommandError::new(&id, error))? {
+            FlowLookup::Unknown { silent } => {
                 silent.iter().for_each(|(service, why)| say(&format!("malote: {service}: {why}")));
                 let hint =
                     if index.is_none() { "; without an index, what has left the outboxes is not known" } else { "" };
-                Err(Unusable::new(id, format!("nothing here has an id or key that starts with this{hint}")))
+                Err(CommandError::new(id, format!("nothing here has an id or key that starts with this{hint}")))
             }
-            Asked::Several(names) => {
+            FlowLookup::Several(names) => {
                 let names: Vec<_> = names.iter().map(|name| plain(name)).collect();
-                Err(Unusable::new(id, format!("several flows match: {}; type more of the id", names.join(", "))))
+                Err(CommandError::new(id, format!("several flows match: {}; type more of the id", names.join(", "))))
             }
-            Asked::One(facts) => {
+            FlowLookup::One(facts) => {
                 let story = story::tell(&facts, &|arguments, service| self.database.command(arguments, service));
                 match (self.json, self.payload) {
                     (true, _) => json(&story),
@@ -68,7 +68,7 @@ impl Args {
                     _ => tell(&render(&story)),
                 }?;
                 let silent = facts.services.iter().any(|service| service.silent.is_some());
-                Ok(if silent { End::Unusable } else { End::Fine })
+                Ok(if silent { Exit::Error } else { Exit::Fine })
             }
         }
     }
@@ -79,8 +79,8 @@ fn render(story: &Story) -> String {
     let mut rendered = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
     rendered += &section("Traces", story.traces().into_iter().map(str::to_owned));
     match story.stands {
-        Standing::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
-        Standing::Unknown => rendered += &format!("\n{}.\n", plain(&story.headline)),
+        FlowState::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
+        FlowState::Unknown => rendered += &format!("\n{}.\n", plain(&story.headline)),
         _ => rendered += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
     }
     let expected = story.expected.iter().map(|expected| expected.says());
@@ -116,10 +116,10 @@ fn moments(moments: &[Moment]) -> String {
     let rows = moments.iter().map(|moment| {
         let what = Cell::new(moment.what);
         let what = match moment.grade {
-            Grade::Fine => what,
-            Grade::Failed => what.fg(Color::Yellow),
-            Grade::Lost => what.fg(Color::Red),
-            Grade::Act => what.fg(Color::Cyan),
+            MomentOutcome::Fine => what,
+            MomentOutcome::Failed => what.fg(Color::Yellow),
+            MomentOutcome::Lost => what.fg(Color::Red),
+            MomentOutcome::Act => what.fg(Color::Cyan),
         };
         let about =
             moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));

@@ -1,7 +1,7 @@
 //! Where the story of a flow comes from: the services' databases, the index of events, and the flow's map.
 
 use crate::{
-    Unusable,
+    CommandError,
     database::DatabaseArgs,
     demo, map,
     store::{Store, Url},
@@ -36,7 +36,7 @@ impl IndexArgs {
     }
 
     /// The index, where there is one. One that was named has to be there.
-    pub fn find(&self) -> Result<Option<Index>, Unusable> {
+    pub fn find(&self) -> Result<Option<Index>, CommandError> {
         let path = self.path();
         if self.index.is_none() && !path.is_file() {
             return Ok(None);
@@ -45,7 +45,7 @@ impl IndexArgs {
     }
 
     /// The index; its file is made where it is not there.
-    pub fn make(&self) -> Result<Index, Unusable> {
+    pub fn make(&self) -> Result<Index, CommandError> {
         open(&self.path(), Index::open)
     }
 }
@@ -53,8 +53,8 @@ impl IndexArgs {
 fn open(
     path: &Path,
     open: impl Fn(&Path) -> Result<Index, malote_console::index::IndexError>,
-) -> Result<Index, Unusable> {
-    open(path).map_err(|error| Unusable::new(path.display(), error))
+) -> Result<Index, CommandError> {
+    open(path).map_err(|error| CommandError::new(path.display(), error))
 }
 
 /// The services that are meant.
@@ -71,7 +71,7 @@ pub struct Opened(Arc<Mutex<Vec<Store>>>);
 
 impl Services {
     /// The services that the options select.
-    pub async fn of(database: &DatabaseArgs) -> Result<Self, Unusable> {
+    pub async fn of(database: &DatabaseArgs) -> Result<Self, CommandError> {
         let opened = Opened::default();
         let services = database.services().await?.into_iter().map(|(name, url)| service(name, url, opened.clone()));
         Ok(Self { list: services.collect(), opened })
@@ -107,6 +107,6 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
 }
 
 /// The flow's map; an empty one where nobody has left a document.
-pub fn flow() -> Result<Flow, Unusable> {
+pub fn flow() -> Result<Flow, CommandError> {
     map::found().map_or_else(|_| Ok(Flow::default()), |files| Ok(map::together(&files)?.flow))
 }

@@ -12,8 +12,8 @@ use malote::{
 use malote_core::{Prune, Pruned, RetentionStore};
 use std::{fs, path::Path, time::Duration};
 
-/// How long to wait for a connection, or for somebody else's write to a file.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// How long to wait for a connection, or for the write lock of a SQLite file.
+const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Where a database is. It may hold a password, so it cannot be printed.
 #[derive(Clone)]
@@ -29,25 +29,25 @@ pub enum Url {
 pub struct Server {
     /// A URL that begins with `postgres://`.
     url: String,
-    /// The same with a password that was written for a URL already; nobody can tell by looking at it.
-    coded: Option<String>,
-    /// The schema of malote's tables where it is not the usual one.
+    /// The URL if its password is percent-encoded already, which the text does not show. Tried if the login fails.
+    encoded_url: Option<String>,
+    /// The schema of malote's tables, unless it is the default.
     schema: Option<String>,
 }
 
 impl Url {
-    /// Reads it as people write it.
+    /// Parses a path, a URL or a connection string.
     pub fn new(store: &str, schema: Option<&str>) -> Result<Self, UnreadableUrl> {
         Ok(match store.parse::<StoreUrl>()? {
             StoreUrl::Postgres(url) => {
                 let schema = schema.map(|schema| bare(schema).to_owned());
-                Self::Postgres(Server { url, coded: None, schema })
+                Self::Postgres(Server { url, encoded_url: None, schema })
             }
             StoreUrl::Sqlite(path) => Self::Sqlite(path),
         })
     }
 
-    /// With a path that starts from a folder, unless it starts from the root or from home.
+    /// Resolves a relative SQLite path against `folder`.
     pub fn within(self, folder: &Path) -> Self {
         let Self::Sqlite(path) = &self else { return self };
         let (scheme, path) = match path.trim_start_matches("sqlite://").trim_start_matches("sqlite:") {
@@ -60,17 +60,17 @@ impl Url {
         }
     }
 
-    /// Also tries another reading of the same text.
+    /// Adds a fallback URL, for a password that may be percent-encoded already.
     pub fn or(self, other: Option<Self>) -> Self {
         match (self, other) {
             (Self::Postgres(server), Some(Self::Postgres(other))) => {
-                Self::Postgres(Server { coded: Some(other.url), ..server })
+                Self::Postgres(Server { encoded_url: Some(other.url), ..server })
             }
             (only, _) => only,
         }
     }
 
-    /// A name for a service of which nothing else is known: the database's, or the file's.
+    /// The default service name: that of the database or the file.
     pub fn name(&self) -> String {
         let name = match self {
             Self::Sqlite(path) => Sqlite::path_of(path).file_stem().map(|name| name.to_string_lossy().into_owned()),
@@ -83,7 +83,7 @@ impl Url {
         name.filter(|name| !name.is_empty() && !name.contains('@')).unwrap_or_else(|| "service".into())
     }
 
-    /// Opens a database whose tables this program can ask; says so where they are newer than what it knows.
+    /// Opens a database whose tables are up to date. Also returns a warning if they are newer than this program.
     pub async fn open(&self) -> Result<(Store, Option<String>), String> {
         let store = self.open_any().await?;
         let (has, knows) = store.inspect().tables().await.map_err(|error| chain(&error))?;
@@ -109,7 +109,7 @@ impl Url {
         self.open_or_make().await.map_err(|error| self.explained(&error))
     }
 
-    /// Why it could not be opened, and what to do about it where that is known.
+    /// Describes a failure to open the database, with advice if there is any.
     pub fn explained(&self, error: &StoreError) -> String {
         let why = chain(error);
         let Self::Sqlite(path) = self else {
@@ -127,22 +127,22 @@ impl Url {
         }
     }
 
-    /// Opens a database whose tables are still to come; makes a file that is not there.
+    /// Opens a database that may have no tables yet; creates a missing SQLite file.
     pub async fn open_or_make(&self) -> Result<Store, StoreError> {
         match self {
-            Self::Sqlite(path) => Ok(Store::Sqlite(Sqlite::builder().lock_wait(PATIENCE).open(path).await?)),
+            Self::Sqlite(path) => Ok(Store::Sqlite(Sqlite::builder().lock_wait(WAIT_TIMEOUT).open(path).await?)),
             #[cfg(files_only)]
             Self::Postgres(_) => Err(without_postgres()),
             #[cfg(not(files_only))]
             Self::Postgres(server) => server
-                .connect(|builder| builder.connections(2).patience(PATIENCE).at_once(true))
+                .connect(|builder| builder.connections(2).acquire_timeout(WAIT_TIMEOUT).at_once(true))
                 .await
                 .map(Store::Postgres),
         }
     }
 }
 
-/// What the demonstration's command says to a database on a server.
+/// The error for a PostgreSQL URL in the demonstration's SQLite-only build.
 #[cfg(files_only)]
 pub fn without_postgres() -> StoreError {
     let why = "this malote is the demonstration's, for files only; `cargo install --path crates/malote-cli` builds the whole one";
@@ -153,13 +153,15 @@ pub fn without_postgres() -> StoreError {
 impl Server {
     /// Connects with these settings.
     pub async fn connect(&self, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
-        match (self.connect_to(&self.url, &settings).await, &self.coded) {
-            (Err(error), Some(coded)) if is(&error, Problem::refuses_login) => self.connect_to(coded, &settings).await,
+        match (self.connect_to(&self.url, &settings).await, &self.encoded_url) {
+            (Err(error), Some(encoded_url)) if is(&error, Problem::refuses_login) => {
+                self.connect_to(encoded_url, &settings).await
+            }
             (done, _) => done,
         }
     }
 
-    /// Through a pooler where there is one: nobody should have to know that.
+    /// Reconnects in pooler mode if it detects a pooler, so that users need no option for it.
     async fn connect_to(&self, url: &str, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
         let builder = settings(Postgres::builder(url));
         let builder = self.schema.iter().fold(builder, |builder, schema| builder.schema(schema));
@@ -187,7 +189,7 @@ pub enum Store {
 }
 
 impl Store {
-    /// What may be asked of it and done with it.
+    /// The operator's queries and actions.
     pub fn inspect(&self) -> &dyn Inspect {
         match self {
             Self::Sqlite(store) => store,
@@ -214,7 +216,7 @@ impl Store {
         }
     }
 
-    /// Ends what was opened, so that a file is left as it was found.
+    /// Closes the connections, so that a SQLite file is left as it was found.
     pub async fn close(&self) {
         match self {
             Self::Sqlite(store) => store.close().await,

@@ -3,7 +3,7 @@
 //! clap suggests similar words. A typo must not lead to a destructive command, or to an option that turns a safeguard off,
 //! so these are never suggested.
 
-use crate::{End, out, secrets::redacted};
+use crate::{Exit, out, secrets::redacted};
 use clap::error::{ContextKind, ContextValue};
 use std::{env, process::ExitCode};
 
@@ -39,7 +39,7 @@ pub fn tell(mut error: clap::Error) -> ExitCode {
         text = secrets.fold(text, |text, secret| text.replace(secret, "…"));
     }
     out::say(text.trim_end());
-    ExitCode::from(End::Unusable as u8)
+    ExitCode::from(Exit::Error as u8)
 }
 
 /// The values that an argument takes are listed in any case.

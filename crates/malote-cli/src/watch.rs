@@ -1,7 +1,7 @@
 //! `--watch`: runs a command repeatedly, and redraws the screen.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     out::{self, captured},
     when,
 };
@@ -45,7 +45,11 @@ pub enum Keep {
 
 impl Watch {
     /// Runs it once, or with `--watch` until Ctrl-C, which is a success. An error before the first screen ends it, too.
-    pub async fn run(self, keep: Keep, refresh: impl AsyncFn() -> Result<End, Unusable>) -> Result<End, Unusable> {
+    pub async fn run(
+        self,
+        keep: Keep,
+        refresh: impl AsyncFn() -> Result<Exit, CommandError>,
+    ) -> Result<Exit, CommandError> {
         let Some(every) = self.watch else { return refresh().await };
         let mut screen: Option<Screen> = None;
         let mut stop = pin!(shutdown_signal());
@@ -73,12 +77,14 @@ impl Watch {
                 () = &mut stop => break,
             }
         }
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 }
 
 /// Without a terminal the output is printed directly.
-async fn captured_on_a_terminal(refresh: &impl AsyncFn() -> Result<End, Unusable>) -> (Result<End, Unusable>, String) {
+async fn captured_on_a_terminal(
+    refresh: &impl AsyncFn() -> Result<Exit, CommandError>,
+) -> (Result<Exit, CommandError>, String) {
     if io::stdout().is_terminal() { captured(refresh()).await } else { (refresh().await, String::new()) }
 }
 

@@ -20,7 +20,7 @@ const SAMPLES: usize = 5;
 
 /// A message or a saga that stands still.
 pub struct Failure<'l> {
-    stands: Stands,
+    stands: FailureKind,
     service: &'l str,
     by: Option<&'l str>,
     /// A type, a saga's definition, or else a topic.
@@ -36,7 +36,7 @@ pub struct Failure<'l> {
 #[derive(Clone, Debug, Serialize)]
 pub struct Group {
     /// How they stand.
-    pub stands: Stands,
+    pub stands: FailureKind,
     /// The service.
     pub service: String,
     /// Who gave them up (`consumer NAME`, `relay NAME`), or the consumer that parked them; none for sagas.
@@ -65,7 +65,7 @@ pub struct Group {
 /// The kind of a failure; those that need a person sort first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Stands {
+pub enum FailureKind {
     /// Dead letters.
     GivenUp,
     /// Sagas that wait for a person.
@@ -73,6 +73,10 @@ pub enum Stands {
     /// Parked messages.
     Retried,
 }
+
+// its former name; see malote-core's `former_names.rs`
+#[doc(no_inline)]
+pub use self::FailureKind as Stands;
 
 impl Group {
     fn new(failure: &Failure<'_>, cause: String) -> Self {
@@ -102,7 +106,7 @@ impl Group {
 
     /// Whether nothing happens before somebody decides.
     pub fn needs_person(&self) -> bool {
-        self.stands != Stands::Retried
+        self.stands != FailureKind::Retried
     }
 
     /// What may be done to all of it.
@@ -114,10 +118,10 @@ impl Group {
             ..Task::new(&self.service, act)
         };
         match self.stands {
-            Stands::GivenUp => vec![of_cause(Verb::Redrive), of_cause(Verb::Discard)],
-            Stands::Stuck => vec![of_cause(Verb::SagaRetry)],
+            FailureKind::GivenUp => vec![of_cause(Verb::Redrive), of_cause(Verb::Discard)],
+            FailureKind::Stuck => vec![of_cause(Verb::SagaRetry)],
             // for whatever cause: it does no harm
-            Stands::Retried => {
+            FailureKind::Retried => {
                 let (of, topic) =
                     if self.has_type { (Some(self.what.clone()), None) } else { (None, Some(self.what.clone())) };
                 vec![Task { of, topic, by: self.by.clone(), ..Task::new(&self.service, Verb::Retry) }]
@@ -137,11 +141,11 @@ impl Group {
         let by = self.by.as_deref().map(|by| format!(" --by {}", quoted(&who(by)))).unwrap_or_default();
         let these = format!("{option} {}{class}{by}", quoted(&self.what));
         let (arguments, meaning) = match self.stands {
-            Stands::GivenUp => {
+            FailureKind::GivenUp => {
                 (format!("dead redrive {these} --cause {}", self.cause_name), "try them again, once the cause is fixed")
             }
-            Stands::Retried => (format!("retry {these}"), "try them now, once the cause is fixed"),
-            Stands::Stuck => {
+            FailureKind::Retried => (format!("retry {these}"), "try them now, once the cause is fixed"),
+            FailureKind::Stuck => {
                 return vec![act("saga list --stuck", "", "see all of them; each page says what may be done")];
             }
         };
@@ -177,7 +181,7 @@ pub fn groups<'l>(failures: impl IntoIterator<Item = Failure<'l>>) -> Vec<Group>
 /// Dead letters of a service.
 pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = Failure<'l>> {
     rows.iter().map(move |row| Failure {
-        stands: Stands::GivenUp,
+        stands: FailureKind::GivenUp,
         service,
         by: Some(&row.by),
         what: row.kind.as_ref().unwrap_or(&row.topic),
@@ -192,7 +196,7 @@ pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = F
 /// Parked messages of a service. What waits behind another has no error of its own, and does not count.
 pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item = Failure<'l>> {
     rows.iter().filter(|row| row.attempts > 0).map(move |row| Failure {
-        stands: Stands::Retried,
+        stands: FailureKind::Retried,
         service,
         by: Some(&row.consumer),
         what: row.kind.as_ref().unwrap_or(&row.lane.topic),
@@ -207,7 +211,7 @@ pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item
 /// Sagas of a service that wait for a person.
 pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = Failure<'l>> {
     rows.iter().map(move |row| Failure {
-        stands: Stands::Stuck,
+        stands: FailureKind::Stuck,
         service,
         by: None,
         what: &row.definition,
@@ -263,14 +267,14 @@ mod tests {
             name: format!("payment-{n}"),
         };
         let groups = groups([
-            failure(Stands::Retried, "transient", "bank 7 is away", 1),
-            failure(Stands::Retried, "transient", "bank 8 is away", 3),
-            failure(Stands::Retried, "transient", "bank 9 is away", 2),
-            failure(Stands::Retried, "unknown", "bank 9 is away", 4),
-            failure(Stands::GivenUp, "final", "no such account", 5),
+            failure(FailureKind::Retried, "transient", "bank 7 is away", 1),
+            failure(FailureKind::Retried, "transient", "bank 8 is away", 3),
+            failure(FailureKind::Retried, "transient", "bank 9 is away", 2),
+            failure(FailureKind::Retried, "unknown", "bank 9 is away", 4),
+            failure(FailureKind::GivenUp, "final", "no such account", 5),
         ]);
         let found: Vec<_> = groups.iter().map(|group| (group.stands, group.count, group.since.timestamp())).collect();
-        assert_eq!(found, [(Stands::GivenUp, 1, 5), (Stands::Retried, 3, 1), (Stands::Retried, 1, 4)]);
+        assert_eq!(found, [(FailureKind::GivenUp, 1, 5), (FailureKind::Retried, 3, 1), (FailureKind::Retried, 1, 4)]);
         let commands = groups.iter().map(|group| group.acts(|arguments, _| arguments.to_owned()).remove(1).command);
         assert_eq!(
             commands.collect::<Vec<_>>(),

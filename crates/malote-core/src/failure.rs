@@ -20,6 +20,7 @@ pub enum Failure {
         why: String,
     },
     /// Like `Defer`, but without a time limit: this process lacks code that another process has or will have.
+    #[doc(alias = "Unsupported")]
     Lacking {
         /// How long to wait.
         after: Duration,
@@ -40,8 +41,13 @@ impl Failure {
         Self::Defer { after, why: why.into() }
     }
     /// Retries the message after a delay, indefinitely, until a process has the code for it.
-    pub fn lacking(after: Duration, why: impl Into<String>) -> Self {
+    pub fn unsupported(after: Duration, why: impl Into<String>) -> Self {
         Self::Lacking { after, why: why.into() }
+    }
+    /// The former name of [`unsupported`](Self::unsupported).
+    #[deprecated(note = "is called `unsupported`")]
+    pub fn lacking(after: Duration, why: impl Into<String>) -> Self {
+        Self::unsupported(after, why)
     }
     /// Makes the message a dead letter without further attempts.
     pub fn reject(why: impl Into<String>) -> Self {

@@ -58,7 +58,9 @@ mod tests {
         Saved::Fenced,
         Taken::Mine,
         Unfit::Large,
+        inspect::{Grade::Fault, Right::View},
         isolation::Next::Done,
-        saga::{Deed::Compensate, Idle::Ended, Row::Absent, What::Asked},
+        retry::Then::Hold,
+        saga::{Deed::Compensate, Idle::Ended, Machine, Row::Absent, What::Asked},
     };
 }

@@ -14,7 +14,7 @@
 //! A store admits events in these steps. The last two are only for those whose rows exist already:
 //!
 //! ```text
-//!   write Arrivals::rows ──▶ look whose the others are (Arrivals::met) ──▶ Arrivals::judge
+//!   write Arrivals::rows ──▶ look whose the others are (Arrivals::existing_rows) ──▶ Arrivals::classify
 //!                                     Arrivals::others: write their own rows, renew the first ones ◀──┘
 //! ```
 
@@ -164,15 +164,21 @@ impl Arrivals {
     }
 
     /// Returns the rows that already existed, for which `new` is false.
-    pub fn met(&self, new: &[bool]) -> Vec<Admission> {
+    pub fn existing_rows(&self, new: &[bool]) -> Vec<Admission> {
         self.0.iter().flat_map(Arrival::rows).zip(new).filter(|(_, new)| !**new).map(|(row, _)| row).collect()
+    }
+
+    /// The former name of [`existing_rows`](Self::existing_rows).
+    #[deprecated(note = "is called `existing_rows`")]
+    pub fn met(&self, new: &[bool]) -> Vec<Admission> {
+        self.existing_rows(new)
     }
 
     /// Decides whether each event is new, from the inserted rows and the sources of existing ones. Events in
     /// [`Self::others`] count as known until their own rows are written.
-    pub fn judge(&self, new: &[bool], sources: &Sources) -> Vec<Admitted> {
+    pub fn classify(&self, new: &[bool], sources: &Sources) -> Vec<Admitted> {
         let mut new = new.iter();
-        let judge = |event: &Arrival| {
+        let classify = |event: &Arrival| {
             let mut is_new = || new.next() == Some(&true);
             let (first, dated) = (is_new(), event.dated.map(|row| (row, is_new())));
             // a row that was just deleted still counts as a duplicate
@@ -181,7 +187,13 @@ impl Arrivals {
             let known = !first && is_same(event.first) || dated.is_some_and(|(row, new)| !new && is_same(row));
             Admitted { row: if known || first { event.first } else { event.own }, new: first && !known }
         };
-        self.0.iter().map(judge).collect()
+        self.0.iter().map(classify).collect()
+    }
+
+    /// The former name of [`classify`](Self::classify).
+    #[deprecated(note = "is called `classify`")]
+    pub fn judge(&self, new: &[bool], sources: &Sources) -> Vec<Admitted> {
+        self.classify(new, sources)
     }
 
     /// Returns the events whose id belongs to another source.

@@ -49,18 +49,22 @@ pub struct Policy {
     /// crashed.
     pub deadline: Duration,
     /// What happens to the key after the last attempt.
-    pub then: Then,
+    pub then: OnDeadLetter,
 }
 
 /// What happens to a key when one of its messages becomes a dead letter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Then {
+pub enum OnDeadLetter {
     /// Later messages with the key are handled.
     #[default]
     GoOn,
     /// Later messages wait until an operator redrives or discards the dead letter.
     Hold,
 }
+
+// its former name; see `former_names.rs`
+#[doc(no_inline)]
+pub use self::OnDeadLetter as Then;
 
 impl Default for Policy {
     fn default() -> Self {
@@ -69,7 +73,7 @@ impl Default for Policy {
             within: Duration::from_secs(24 * 3600),
             backoff: Backoff { first: Duration::from_millis(200), most: Duration::from_secs(600) },
             deadline: Duration::from_secs(30),
-            then: Then::GoOn,
+            then: OnDeadLetter::GoOn,
         }
     }
 }
@@ -106,7 +110,7 @@ impl Policy {
     }
     /// Blocks the key after the last attempt, until an operator redrives or discards the dead letter.
     pub fn hold(mut self) -> Self {
-        self.then = Then::Hold;
+        self.then = OnDeadLetter::Hold;
         self
     }
 

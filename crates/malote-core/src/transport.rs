@@ -200,7 +200,12 @@ impl TransportError {
         Self { doing: doing.into(), transient: true, source: source.into() }
     }
     /// Creates an error that needs an operator.
-    pub fn lasting(doing: impl Into<String>, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+    pub fn permanent(doing: impl Into<String>, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self { doing: doing.into(), transient: false, source: source.into() }
+    }
+    /// The former name of [`permanent`](Self::permanent).
+    #[deprecated(note = "is called `permanent`")]
+    pub fn lasting(doing: impl Into<String>, source: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self::permanent(doing, source)
     }
 }

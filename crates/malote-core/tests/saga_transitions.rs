@@ -1,9 +1,9 @@
 //! The table of all transitions is made from the code, so that it cannot be wrong.
 //!
-//! `MALOTE_WRITE=1 cargo test -p malote-core --test saga_transitions` writes it anew.
+//! `MALOTE_WRITE_DOCS=1 cargo test -p malote-core --test saga_transitions` writes it anew.
 #![allow(missing_docs)]
 
-use malote_core::inspect::Act;
+use malote_core::inspect::AuditInfo;
 use malote_core::retry::Policy;
 use malote_core::saga::{
     Decision, Direction, Input, Instance, LegId, OperationId, Reply, Saga, SagaAction, Status, Timer, Verdict,
@@ -139,7 +139,7 @@ fn input(instance: &Instance<()>, what: &str) -> Input {
     };
     let forward =
         |step: &str| OperationId { leg: LegId::of(step), direction: Direction::Do, attempt: 1, ..operation.clone() };
-    let person = |action| Input::Act(Act { actor: "ana".into(), reason: "asked by phone".into() }, action);
+    let person = |action| Input::Act(AuditInfo { actor: "ana".into(), reason: "asked by phone".into() }, action);
     let timer = || instance.leg(&leg)?.asking(direction)?.timer.clone();
     match what {
         "start" => Input::Started,
@@ -222,7 +222,7 @@ fn table() -> String {
 fn ac_062_every_status_and_input_has_a_stated_outcome() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/saga-transitions.md");
     let made = table();
-    if std::env::var_os("MALOTE_WRITE").is_some() {
+    if std::env::var("MALOTE_WRITE_DOCS").is_ok_and(|write| write == "1") {
         std::fs::write(path, &made).unwrap();
     }
     let kept = std::fs::read_to_string(path).unwrap_or_default();

@@ -94,7 +94,7 @@ impl Topics {
                         "it has {count} partitions and {} are configured: raise the topic's count, or configure {count}",
                         self.partitions
                     );
-                    return Err(TransportError::lasting(format!("checking the topic {topic:?}"), why));
+                    return Err(TransportError::permanent(format!("checking the topic {topic:?}"), why));
                 }
                 Some((count, led)) if led < count => missing.push(topic.clone()),
                 Some((count, _)) => self.note(topic, *count),
@@ -183,7 +183,7 @@ impl Topics {
                 | RDKafkaErrorCode::PolicyViolation
                 | RDKafkaErrorCode::InvalidReplicationFactor
                 | RDKafkaErrorCode::InvalidPartitions => {
-                    return Err(TransportError::lasting(doing, KafkaError::AdminOp(code)));
+                    return Err(TransportError::permanent(doing, KafkaError::AdminOp(code)));
                 }
                 _ => return Err(TransportError::transient(doing, KafkaError::AdminOp(code))),
             }

@@ -56,7 +56,7 @@ pub struct Builder {
     url: String,
     schema: String,
     connections: u32,
-    patience: Duration,
+    acquire_timeout: Duration,
     at_once: bool,
     behind_pooler: bool,
     partition_rows: i64,
@@ -71,7 +71,7 @@ impl Builder {
             url: url.into(),
             schema: "malote".into(),
             connections: 10,
-            patience: Duration::from_secs(10),
+            acquire_timeout: Duration::from_secs(10),
             at_once: false,
             behind_pooler: false,
             partition_rows: 250_000,
@@ -96,13 +96,20 @@ impl Builder {
 
     /// Sets how long to wait for a free connection. Defaults to 10 s.
     #[must_use]
-    pub fn patience(mut self, longest: Duration) -> Self {
-        self.patience = longest;
+    pub fn acquire_timeout(mut self, longest: Duration) -> Self {
+        self.acquire_timeout = longest;
         self
     }
 
+    /// The former name of [`acquire_timeout`](Self::acquire_timeout).
+    #[deprecated(note = "is called `acquire_timeout`")]
+    #[must_use]
+    pub fn patience(self, longest: Duration) -> Self {
+        self.acquire_timeout(longest)
+    }
+
     /// Fails immediately if the server refuses connections, as suits an interactive tool. By default, connecting is
-    /// retried for the time set by [`patience`](Self::patience), since the server may be starting.
+    /// retried for the time set by [`acquire_timeout`](Self::acquire_timeout), since the server may be starting.
     #[must_use]
     pub fn at_once(mut self, yes: bool) -> Self {
         self.at_once = yes;
@@ -146,7 +153,7 @@ impl Builder {
         let schema = Identifier::new("the schema", &self.schema).map_err(|e| e.while_doing(doing))?;
         let hosts = Hosts::of(&self.url, |url| self.options(url)).map_err(|e| e.while_doing(doing))?;
         let failed = |problem: Problem| problem.while_doing(format!("{doing}{}", describe_hosts(hosts.all())));
-        let patience = if self.at_once { Duration::ZERO } else { self.patience };
+        let patience = if self.at_once { Duration::ZERO } else { self.acquire_timeout };
         let options = hosts.first(patience).await.map_err(failed)?;
         let cutoff = Arc::new(ConnectionCutoff::default());
         let session_timeouts = Arc::new(SessionTimeouts::default());
@@ -225,7 +232,7 @@ impl Builder {
     fn pool_options(&self, cutoff: &Arc<ConnectionCutoff>) -> PgPoolOptions {
         let cutoff = cutoff.clone();
         PgPoolOptions::new()
-            .acquire_timeout(self.patience)
+            .acquire_timeout(self.acquire_timeout)
             .max_lifetime(MAX_LIFETIME)
             .test_before_acquire(false)
             .before_acquire(move |_, is| Box::pin(std::future::ready(Ok(cutoff.covers(is.age)))))
@@ -233,8 +240,9 @@ impl Builder {
 
     async fn check(&self, pool: &PgPool, options: &PgConnectOptions) -> Result<(), Problem> {
         if self.at_once {
-            let answer = tokio::time::timeout(self.patience, options.connect()).await;
-            let none = || io::Error::new(io::ErrorKind::TimedOut, format!("no answer within {:?}", self.patience));
+            let answer = tokio::time::timeout(self.acquire_timeout, options.connect()).await;
+            let none =
+                || io::Error::new(io::ErrorKind::TimedOut, format!("no answer within {:?}", self.acquire_timeout));
             answer.map_err(|_| sqlx::Error::Io(none()))??.close().await?;
         }
         let mut connection = match pool.acquire().await {

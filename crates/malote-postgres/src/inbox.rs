@@ -28,8 +28,8 @@ impl Inner {
         arrivals: &Arrivals,
     ) -> Result<Vec<Admitted>, sqlx::Error> {
         let new = self.write(tx, consumer, &arrivals.rows()).await?;
-        let sources = self.sources(tx, consumer, &arrivals.met(&new)).await?;
-        let mut admitted = arrivals.judge(&new, &sources);
+        let sources = self.sources(tx, consumer, &arrivals.existing_rows(&new)).await?;
+        let mut admitted = arrivals.classify(&new, &sources);
         let others = arrivals.others(&admitted);
         if !others.is_empty() {
             let own: Vec<inbox::InboxRow<'_>> = others.iter().map(|other| other.own).collect();

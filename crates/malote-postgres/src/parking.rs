@@ -48,7 +48,8 @@ impl ParkingStore for Postgres {
         if lanes.is_empty() {
             return Ok(());
         }
-        let query = self.inner.sql.count_passed.query().bind(consumer).bind(column(lanes, |lane| text(&lane.topic)));
+        let query =
+            self.inner.sql.record_overtaking.query().bind(consumer).bind(column(lanes, |lane| text(&lane.topic)));
         let passed = query.bind(column(lanes, |lane| record::key(&lane.key))).execute(&mut **tx).await;
         let doing = || format!("counting what {consumer} handled after a dead letter");
         passed.map(drop).map_err(|error| self.inner.failed(doing(), error))

@@ -158,14 +158,15 @@ impl Inner {
         Ok(Session::Plain(boxed(self.pool.acquire()).await?))
     }
 
-    /// Runs one statement outside of a transaction, and returns the number of rows that it changed.
+    /// Runs one statement outside the caller's transaction (behind a pooler, in one of its own), and returns the number
+    /// of rows that it changed.
     pub(crate) async fn execute(&self, query: Query) -> Result<u64, sqlx::Error> {
         let mut session = self.session().await?;
         let changed = query.execute(&mut *session).await?.rows_affected();
         session.done().await.map(|()| changed)
     }
 
-    /// Runs one query outside of a transaction.
+    /// Runs one query outside the caller's transaction (behind a pooler, in one of its own).
     pub(crate) async fn fetch_all(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
         self.session().await?.finish_with(query).await
     }

@@ -8,7 +8,7 @@
 
 use crate::{identifier::Identifier, store::Inner};
 use malote_core::{
-    inspect::{Finding, Grade},
+    inspect::{Finding, Severity},
     retry::Backoff,
 };
 use sqlx::{
@@ -56,14 +56,14 @@ impl Wake {
     pub(crate) fn finding(&self) -> Finding {
         let (grade, says) = match (self.listen.is_some(), self.state.load(Ordering::Relaxed)) {
             (false, _) => {
-                (Grade::Fine, "not possible behind a pooler: commits of other processes are found by polling")
+                (Severity::Fine, "not possible behind a pooler: commits of other processes are found by polling")
             }
-            (_, LISTENING) => (Grade::Fine, "listening: commits of other processes are heard at once"),
+            (_, LISTENING) => (Severity::Fine, "listening: commits of other processes are heard at once"),
             (_, LOST) => (
-                Grade::Warning,
+                Severity::Warning,
                 "the connection that listens is lost, and is being made anew; until then commits of other processes are found by polling",
             ),
-            _ => (Grade::Fine, "no relay waits in this process"),
+            _ => (Severity::Fine, "no relay waits in this process"),
         };
         Finding { grade, what: "wake-up".into(), says: says.into() }
     }

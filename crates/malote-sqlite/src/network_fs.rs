@@ -1,6 +1,6 @@
 //! Detects network file systems. SQLite's WAL relies on shared memory, which does not work across machines.
 
-use malote_core::inspect::Grade::{self, Fault, Warning};
+use malote_core::inspect::Severity::{self, Fault, Warning};
 use std::path::Path;
 
 /// Warns about a file on a network file system. It is still opened, since use from a single host may work.
@@ -11,7 +11,7 @@ pub(crate) fn warn(file: &Path) {
 }
 
 /// By Linux `statfs(2)` type. A warning means that the backing storage is unknown.
-const NETWORKS: [(u32, Grade, &str); 14] = [
+const NETWORKS: [(u32, Severity, &str); 14] = [
     (0x0000_6969, Fault, "NFS"),
     (0x0000_517b, Fault, "SMB"),
     (0xff53_4d42, Fault, "CIFS"),
@@ -29,7 +29,7 @@ const NETWORKS: [(u32, Grade, &str); 14] = [
 ];
 
 /// What is wrong with the place of a file, if anything, and how sure that is.
-pub(crate) fn fault(file: &Path) -> Option<(Grade, String)> {
+pub(crate) fn fault(file: &Path) -> Option<(Severity, String)> {
     let kind = kind(file)?;
     let (_, grade, name) = NETWORKS.iter().find(|(number, ..)| *number == kind)?;
     let why = match grade {
@@ -77,17 +77,17 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let (path, log_file) = (folder.path().join("a.db"), folder.path().join("log"));
         for (kind, grade, name) in [
-            (None, Grade::Fine, ""),
-            (Some(0xef53), Grade::Fine, ""),
-            (Some(0x6969), Grade::Fault, "lies on NFS"),
-            (Some(0x6573_5546), Grade::Warning, "lies on FUSE"),
+            (None, Severity::Fine, ""),
+            (Some(0xef53), Severity::Fine, ""),
+            (Some(0x6969), Severity::Fault, "lies on NFS"),
+            (Some(0x6573_5546), Severity::Warning, "lies on FUSE"),
         ] {
             PRETENDED.set(kind);
             let log = tracing_subscriber::fmt().with_writer(fs::File::create(&log_file).unwrap()).finish();
             let _log = tracing::subscriber::set_default(log);
             let store = Sqlite::open(path.to_str().unwrap()).await.unwrap();
             let logged = fs::read_to_string(&log_file).unwrap();
-            assert_eq!(logged.contains("the file lies on"), grade != Grade::Fine, "{logged}");
+            assert_eq!(logged.contains("the file lies on"), grade != Severity::Fine, "{logged}");
             assert!(logged.contains(name), "{logged}");
             let findings = store.doctor().await.unwrap();
             let file = findings.iter().find(|finding| finding.what == "file").unwrap();

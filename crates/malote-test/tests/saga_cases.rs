@@ -5,8 +5,8 @@ mod purchase;
 
 use malote_core::retry::Policy;
 use malote_core::saga::{
-    Address, Direction, IgnoredReason, Input, Instance, LegId, Machine, OperationId, Presence, Reception, Reply, Saga,
-    SagaAction, Status, Stored, Timer, Verdict, step,
+    Address, Direction, ErasedSaga, IgnoredReason, Input, Instance, LegId, OperationId, Presence, Reception, Reply,
+    Saga, SagaAction, Status, Stored, Timer, Verdict, step,
 };
 use malote_core::{Event, Message};
 use malote_test::saga::{Scenario, given};
@@ -56,7 +56,7 @@ fn ac_053_a_saga_is_not_finished_from_a_state_that_it_has_left() {
     let start = created(&saga, purchase()).instance().clone();
     let stock = StockReserved { order: order(), reservation: "r".into() };
     let answer = reply(operation(&start, "reserve stock#porto", Direction::Do), &stock);
-    let act = malote_core::inspect::Act { actor: "ana".into(), reason: "enough".into() };
+    let act = malote_core::inspect::AuditInfo { actor: "ana".into(), reason: "enough".into() };
     let abandon = Input::Act(act, SagaAction::Abandon);
     for (inputs, sent) in [([answer.clone(), abandon.clone()], 1), ([abandon, answer], 0)] {
         let mut instance = start.clone();
@@ -265,7 +265,7 @@ fn wrap(_: &Purchase) -> WrapGift {
 
 /// Answers pending commands with success, at most `max_answers` of them.
 fn answer_all(
-    machines: &[Box<dyn Machine>],
+    machines: &[Box<dyn ErasedSaga>],
     instance: &mut Stored,
     sends: &mut Vec<malote_core::saga::Send>,
     max_answers: usize,
@@ -290,8 +290,8 @@ fn answer_all(
 
 #[test]
 fn ac_063_an_instance_ends_under_the_version_under_which_it_began() {
-    let old: Vec<Box<dyn Machine>> = vec![Box::new(buy())];
-    let both: Vec<Box<dyn Machine>> = vec![Box::new(buy_newer()), Box::new(buy())];
+    let old: Vec<Box<dyn ErasedSaga>> = vec![Box::new(buy())];
+    let both: Vec<Box<dyn ErasedSaga>> = vec![Box::new(buy_newer()), Box::new(buy())];
     both.iter().for_each(|machine| machine.check().unwrap());
     for n in 0..1_000 {
         let state = serde_json::to_string(&if n % 2 == 0 { purchase() } else { gift() }).unwrap();

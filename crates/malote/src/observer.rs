@@ -6,7 +6,7 @@ use crate::{Health, State, service::Service, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{Inspect, Status, UnhandledType},
-    saga::Status as Stage,
+    saga::Status as SagaStatus,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -108,7 +108,8 @@ impl<S: ServiceStore> Observer<S> {
         let name = self.service.name.to_string();
         metrics::gauge!("malote_saga_open_acts", "service" => name.clone()).set(status.open_acts as f64);
         for definition in known {
-            let mut counts: BTreeMap<Stage, u64> = Stage::ALL.into_iter().map(|stage| (stage, 0)).collect();
+            let mut counts: BTreeMap<SagaStatus, u64> =
+                SagaStatus::ALL.into_iter().map(|saga_status| (saga_status, 0)).collect();
             let mut oldest = 0.0_f64;
             for row in status.sagas.iter().filter(|row| row.definition == *definition) {
                 *counts.entry(row.status).or_default() += row.count;
@@ -116,9 +117,12 @@ impl<S: ServiceStore> Observer<S> {
                     oldest = oldest.max(row.oldest_seconds);
                 }
             }
-            for (stage, count) in counts {
-                let labels =
-                    [("service", name.clone()), ("definition", definition.clone()), ("status", stage.as_str().into())];
+            for (saga_status, count) in counts {
+                let labels = [
+                    ("service", name.clone()),
+                    ("definition", definition.clone()),
+                    ("status", saga_status.as_str().into()),
+                ];
                 metrics::gauge!("malote_sagas", &labels).set(count as f64);
             }
             let labels = [("service", name.clone()), ("definition", definition.clone())];

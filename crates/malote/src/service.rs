@@ -11,7 +11,7 @@ use malote_core::{
     BatchHandler, Budget, Effect, Envelope, Event, EventType, Events, Expectation, FlowKey, Handler, Outcome, Record,
     ServiceStore, Store, Transport,
     inspect::RetryLimits,
-    retry::{Backoff, Policy, Then},
+    retry::{Backoff, OnDeadLetter, Policy},
     saga::{Answer, Command, CommandType},
     topology::{Contract, Contracts, Reaction, Route, ServiceFlow},
 };
@@ -318,9 +318,9 @@ impl<S: Store> Service<S> {
         self.routes.keys().flat_map(limits).collect()
     }
 
-    /// The key of the lane in which a failed message waits. With [`Then::Hold`] it is always the message's whole key.
+    /// The key of the lane in which a failed message waits. With [`OnDeadLetter::Hold`] it is always the message's whole key.
     pub(crate) fn lane_key(&self, envelope: &Envelope) -> String {
-        let goes_on = self.policy(Some(&envelope.kind)).then == Then::GoOn;
+        let goes_on = self.policy(Some(&envelope.kind)).then == OnDeadLetter::GoOn;
         saga::lane_key(envelope).filter(|_| goes_on).unwrap_or_else(|| envelope.key.clone())
     }
 

@@ -39,27 +39,27 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     // so may a step of the janitor, which works through many rows
     let patient = attempt.max(stall * 20);
     let part = |task, limit| Part { service: service.name.clone(), task, limit, backoff: service.settings.backoff };
-    let of = || service.clone();
+    let shared_service = || service.clone();
     if service.settings.relay {
-        let (service, limit) = (of(), stall.max(service.settings.lease * 2));
+        let (service, limit) = (shared_service(), stall.max(service.settings.lease * 2));
         tasks.keep(part("relay", limit), move |heartbeat| relay(service.clone(), process_id, heartbeat));
     }
-    let seen = of();
-    tasks.keep(part("observer", stall), move |heartbeat| observe(seen.clone(), heartbeat));
+    let observed = shared_service();
+    tasks.keep(part("observer", stall), move |heartbeat| observe(observed.clone(), heartbeat));
     if service.settings.only_relay {
         return;
     }
     if !service.routes.is_empty() {
         let parked = Arc::new(Notify::new());
-        let (service, told) = (of(), parked.clone());
+        let (service, on_parked) = (shared_service(), parked.clone());
         tasks.keep(part("consumer", attempt), move |heartbeat| {
-            consume(service.clone(), process_id, heartbeat, told.clone())
+            consume(service.clone(), process_id, heartbeat, on_parked.clone())
         });
-        let service = of();
+        let service = shared_service();
         tasks.keep(part("retries", attempt), move |heartbeat| {
             retry(service.clone(), process_id, heartbeat, parked.clone())
         });
-        let service = of();
+        let service = shared_service();
         tasks.keep(part("backlog", stall), move |heartbeat| monitor_backlog(service.clone(), heartbeat));
     }
     if let Some(sagas) = &service.sagas {
@@ -69,9 +69,9 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
             async move { Ok(worker.run().await?) }
         });
     }
-    let service = of();
+    let service = shared_service();
     tasks.keep(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
-    let service = of();
+    let service = shared_service();
     tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
 }
 
@@ -82,10 +82,10 @@ pub(crate) fn start_claims<C: ClaimSource>(
     stall: Duration,
 ) {
     let part = |task, limit| Part { service: name.clone(), task, limit, backoff: Backoff::default() };
-    let (service, moving) = (name.clone(), relay.clone());
+    let (service, publishing) = (name.clone(), relay.clone());
     // a batch may use the transport's whole timeout
     tasks.keep(part("relay", stall + relay.longest()), move |heartbeat| {
-        let (service, relay) = (service.clone(), moving.clone());
+        let (service, relay) = (service.clone(), publishing.clone());
         async move {
             relay.run(&service, heartbeat.stop(), Some(&heartbeat)).await;
             Ok(())
@@ -137,13 +137,13 @@ async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, process_id: Proc
 }
 
 async fn monitor_backlog<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
-    let stands = |why: Option<&str>| match why {
+    let report_stall = |why: Option<&str>| match why {
         None => heartbeat.working(),
         Some(why) => heartbeat.failing(why),
     };
     // nothing is stalled yet, and the transport may be slow to answer
     heartbeat.working();
-    BacklogMonitor::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), stands).await;
+    BacklogMonitor::new(service, heartbeat.stop().clone()).run(|| heartbeat.advanced(), report_stall).await;
     Ok(())
 }
 

@@ -21,32 +21,32 @@ use tokio_util::sync::CancellationToken;
 /// How long the index keeps what was published.
 const KEEP: Duration = Duration::from_secs(30 * 24 * 3600);
 
-/// What runs beside the services. It is given what all others share, and begins when the flow is known.
+/// The console in the services' process. It shares their transport, and starts once the flow is known.
 #[derive(Clone, Default)]
-pub struct Beside(Arc<Mutex<Given>>);
+pub struct EmbeddedConsole(Arc<Mutex<Resources>>);
 
 #[derive(Default)]
-struct Given {
+struct Resources {
     transport: Option<Arc<dyn Transport>>,
     listener: Option<TcpListener>,
     opened: Vec<Sqlite>,
 }
 
-impl Beside {
+impl EmbeddedConsole {
     /// Takes the address of its pages, if it can be had: the demonstration works without them, too.
     pub async fn listening() -> Self {
         let listener =
             pages::listen(None, &Access::open()).await.inspect_err(|why| tracing::warn!("there is no console: {why}"));
-        Self(Arc::new(Mutex::new(Given { listener: listener.ok(), ..Given::default() })))
+        Self(Arc::new(Mutex::new(Resources { listener: listener.ok(), ..Resources::default() })))
     }
 
     /// What the program opens with its services.
     pub fn part(&self) -> Part {
         let all = self.clone();
         Part::beside("console", move |kit| {
-            all.with(|given| given.transport = Some(kit.transport.clone()));
+            all.with(|resources| resources.transport = Some(kit.transport.clone()));
             Box::pin(async move {
-                for file in all.with(|given| std::mem::take(&mut given.opened)) {
+                for file in all.with(|resources| std::mem::take(&mut resources.opened)) {
                     file.close().await;
                 }
             })
@@ -56,17 +56,19 @@ impl Beside {
 
     /// `/console` leads to the pages. They have a port of their own, which stays on loopback wherever the services listen.
     fn redirect(&self) -> Router {
-        let Some(address) = self.with(|given| given.listener.as_ref()?.local_addr().ok()) else { return Router::new() };
+        let Some(address) = self.with(|resources| resources.listener.as_ref()?.local_addr().ok()) else {
+            return Router::new();
+        };
         Router::new().route("/console", get(async move || Redirect::temporary(&format!("http://{address}/"))))
     }
 
-    fn with<T>(&self, work: impl FnOnce(&mut Given) -> T) -> T {
+    fn with<T>(&self, work: impl FnOnce(&mut Resources) -> T) -> T {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Begins to read and to serve, until `stop`; says where the pages are, with the token that lets whoever reads it act.
     pub fn start(&self, flow: &Flow, settings: &Common, stop: &CancellationToken) -> Option<String> {
-        let (transport, listener) = self.with(|given| (given.transport.take(), given.listener.take()));
+        let (transport, listener) = self.with(|resources| (resources.transport.take(), resources.listener.take()));
         let index = Index::open(&settings.data.join("console.db"))
             .inspect_err(|why| tracing::warn!("events are not kept: {why}"));
         let index = index.ok();
@@ -90,7 +92,7 @@ impl Beside {
             let (all, place) = (all.clone(), place.clone());
             let open = async move {
                 let store = Sqlite::open(&place).await.map_err(|error| chain(&error))?;
-                all.with(|given| given.opened.push(store.clone()));
+                all.with(|resources| resources.opened.push(store.clone()));
                 Ok(Arc::new(store) as Arc<dyn Inspect>)
             };
             Box::pin(open) as BoxFuture<'static, _>

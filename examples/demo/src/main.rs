@@ -36,12 +36,12 @@ async fn demo() -> Result<()> {
     let mut parts = payments::parts(&payments)?;
     let (others, provider) = orders::app::parts(&orders::app::Name::ALL, &orders, &stop).await?;
     parts.extend(others);
-    let console = console::Beside::listening().await;
+    let console = console::EmbeddedConsole::listening().await;
     parts.push(console.part());
     let data = &payments.common.data;
     let stops = stop.clone();
     let banner = |address: &str, map: &Map| {
-        leave(map, data);
+        write_flow_file(map, data);
         let pages = console.start(&map.flow, &payments.common, &stops);
         first_screen(address, &provider, pages.as_deref(), data)
     };
@@ -63,8 +63,8 @@ fn first_screen(address: &str, provider: &str, console: Option<&str>, data: &Pat
     )
 }
 
-/// Leaves the map in the folder of the data, where `malote map` finds it.
-fn leave(map: &Map, data: &Path) {
+/// Writes the map to the data folder, where `malote map` finds it.
+fn write_flow_file(map: &Map, data: &Path) {
     if let Err(error) = std::fs::write(data.join("flow.json"), map.json()) {
         tracing::warn!("`malote map` will not find the flow: {error}");
     }

@@ -6,9 +6,9 @@ mod common;
 use common::{Demo, break_service, console_services, until};
 use malote::{Clock as _, SystemClock, topology::Flow};
 use malote_console::{
-    facts::{Asked, gather},
+    facts::{FlowLookup, gather},
     index::Index,
-    story::{Standing, Story, Why, tell},
+    story::{FlowState, PendingReason, Story, tell},
 };
 use std::{
     fs,
@@ -81,7 +81,7 @@ async fn story(data: &Path, id: &str) -> Option<Story> {
     let index = Index::existing(&data.join("console.db")).ok()?;
     let flow: Flow = serde_json::from_str(&fs::read_to_string(data.join("flow.json")).ok()?).ok()?;
     match gather(id, Some(&index), &console_services(data, &flow), &flow, SystemClock.now()).await.ok()? {
-        Asked::One(facts) => Some(tell(&facts, &malote_console::story::plain_command)),
+        FlowLookup::One(facts) => Some(tell(&facts, &malote_console::story::plain_command)),
         _ => None,
     }
 }
@@ -94,7 +94,7 @@ fn assert_suggests(story: &Story, command: &str) {
 async fn what_a_payment_waits_for_is_found() {
     let demo = Session::start().await;
     let poor = demo.program.client.pay(999_999_999).await;
-    let failed = demo.story(&poor, |story| story.stands == Standing::Ended && story.moments.len() >= 7).await;
+    let failed = demo.story(&poor, |story| story.stands == FlowState::Ended && story.moments.len() >= 7).await;
     assert!(failed.headline.starts_with("ended with payment.failed.v1 from ledger"), "{}", failed.headline);
     assert_suggests(&failed, &format!("malote show {poor} --payload"));
 
@@ -104,7 +104,7 @@ async fn what_a_payment_waits_for_is_found() {
     let first = &story.pending[0];
     assert_eq!(
         (first.service.as_str(), first.what.as_str(), first.why),
-        ("ledger", "payment.approved.v1", Why::Failing)
+        ("ledger", "payment.approved.v1", PendingReason::Failing)
     );
     assert!(first.reason.as_ref().is_some_and(|why| why.contains("for a while")), "{first:?}");
     assert!(story.expected.iter().any(|one| one.service == "notification"), "{:?}", story.expected);
@@ -113,7 +113,7 @@ async fn what_a_payment_waits_for_is_found() {
 
     demo.fault("ledger", "final");
     let lost = demo.program.client.pay(1).await;
-    let story = demo.story(&lost, |story| story.stands == Standing::NeedsPerson).await;
+    let story = demo.story(&lost, |story| story.stands == FlowState::NeedsPerson).await;
     assert_eq!((story.pending[0].service.as_str(), story.pending[0].attempts), ("ledger", 1));
     assert_suggests(&story, "malote dead redrive ");
     let page = demo.page(&format!("/flow?id={lost}")).await;
@@ -125,24 +125,24 @@ async fn what_a_payment_waits_for_is_found() {
 async fn what_an_order_waits_for_is_found() {
     let demo = Session::start().await;
     let declined = demo.program.client.order("tok_declined", "Rua das Flores 1").await;
-    let story = demo.story(&declined, |story| story.stands == Standing::Ended && story.moments.len() > 10).await;
+    let story = demo.story(&declined, |story| story.stands == FlowState::Ended && story.moments.len() > 10).await;
     assert!(story.headline.contains("the card was declined"), "{}", story.headline);
 
     let stuck = demo.program.client.order("tok_ok", "Nowhere 1").await;
-    let story = demo.story(&stuck, |story| story.stands == Standing::NeedsPerson).await;
-    assert_eq!((story.pending[0].what.as_str(), story.pending[0].why), ("request delivery", Why::Stuck));
+    let story = demo.story(&stuck, |story| story.stands == FlowState::NeedsPerson).await;
+    assert_eq!((story.pending[0].what.as_str(), story.pending[0].why), ("request delivery", PendingReason::Stuck));
     assert!(story.headline.contains("nobody delivers there"), "{}", story.headline);
     assert_suggests(&story, &format!("malote saga retry {stuck} --step 'request delivery' --service order"));
 
     let ended = demo.press(&stuck, "act=saga_abandon").await;
     assert!(ended.contains("it is abandoned now"), "{ended}");
-    demo.story(&stuck, |story| story.stands == Standing::Ended).await;
+    demo.story(&stuck, |story| story.stands == FlowState::Ended).await;
     assert!(demo.page(&format!("/audit?key={stuck}")).await.contains("seen to"));
 
     // the step that waits is not the culprit
     demo.fault("billing", "transient");
     let waits = demo.program.client.order("tok_ok", "Rua das Flores 1").await;
-    let story = demo.story(&waits, |story| story.stands == Standing::Retrying).await;
+    let story = demo.story(&waits, |story| story.stands == FlowState::Retrying).await;
     let pending: Vec<_> = story.pending.iter().map(|one| (one.service.as_str(), one.what.as_str())).collect();
     assert_eq!(pending, [("billing", "payment.authorise.v1"), ("order", "authorise payment")]);
     assert_suggests(&story, &format!("malote retry --key {waits} --service billing"));

@@ -18,12 +18,12 @@
 //! a key that never came calls it off: when it comes after all, it gets 410 `CALLED_OFF`. Amounts are
 //! whole minor units (cents).
 
-mod book;
+mod database;
 mod faults;
 mod http;
 mod perform;
 mod serve;
 
-pub use book::Book;
+pub use database::Book;
 pub use faults::Faults;
 pub use serve::serve;

@@ -206,7 +206,7 @@ impl App {
         let (health, started) = (Health::default(), stop.child_token());
         let _stop_in_any_case = started.clone().drop_guard();
         let startup_server = edge::Server { grace: Duration::from_millis(500), ..edge::Server::default() };
-        let routes = edge::operations(health.clone()).fallback(not_ready);
+        let routes = edge::health_routes(health.clone()).fallback(not_ready);
         let serving = startup_server.serve(TcpListener::from_std(listener.try_clone()?)?, routes, started.clone());
         let serving = tokio::spawn(serving);
         let opened = stop.run_until_cancelled(Opened::all(parts, settings, &health)).await.transpose()?;
@@ -233,7 +233,7 @@ impl App {
     /// When the services contradict each other, or can serve nothing.
     pub async fn run(self) -> Result<()> {
         let Opened { runtime, routes, closing } = self.opened;
-        let routes = edge::with_fallbacks(routes.merge(edge::operations(runtime.health())));
+        let routes = edge::with_fallbacks(routes.merge(edge::health_routes(runtime.health())));
         let serving = edge::serve(self.listener, routes, self.stop.clone());
         let (ran, served) = tokio::join!(runtime.run_until(self.stop.cancelled()), serving);
         // a file that somebody still holds is no reason to hang: the next start finds it as a crash leaves it

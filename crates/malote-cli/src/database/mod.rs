@@ -10,7 +10,7 @@
 mod advice;
 
 use crate::{
-    End, Unusable, completions, demo, map,
+    CommandError, Exit, completions, demo, map,
     out::{ServiceRow, say},
     settings,
     store::{Store, Url},
@@ -54,8 +54,8 @@ pub struct Service {
 }
 
 impl Service {
-    pub fn failure(&self, error: &StoreError) -> Unusable {
-        Unusable::new(&self.name, chain(error))
+    pub fn failure(&self, error: &StoreError) -> CommandError {
+        CommandError::new(&self.name, chain(error))
     }
 }
 
@@ -70,8 +70,8 @@ pub struct ServiceResults<T> {
 
 impl<T> ServiceResults<T> {
     /// The exit code of a command that only prints them.
-    pub fn end(&self) -> End {
-        if self.failed.is_empty() { End::Fine } else { End::Unusable }
+    pub fn end(&self) -> Exit {
+        if self.failed.is_empty() { Exit::Fine } else { Exit::Error }
     }
 }
 
@@ -87,7 +87,7 @@ impl DatabaseArgs {
     pub async fn query<T>(
         &self,
         fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
-    ) -> Result<ServiceResults<T>, Unusable> {
+    ) -> Result<ServiceResults<T>, CommandError> {
         let results = self.query_each(async |url: &Url| open_and_query(url, &fetch).await).await?;
         for ServiceRow { service, row } in &results.failed {
             say(&format!("malote: {service}: {row}"));
@@ -99,11 +99,14 @@ impl DatabaseArgs {
     pub async fn query_any_version<T>(
         &self,
         fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
-    ) -> Result<ServiceResults<T>, Unusable> {
+    ) -> Result<ServiceResults<T>, CommandError> {
         self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &fetch).await).await
     }
 
-    async fn query_each<T>(&self, run: impl AsyncFn(&Url) -> Result<T, String>) -> Result<ServiceResults<T>, Unusable> {
+    async fn query_each<T>(
+        &self,
+        run: impl AsyncFn(&Url) -> Result<T, String>,
+    ) -> Result<ServiceResults<T>, CommandError> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let answers = join_all(services.into_iter().map(async |(name, url)| {
@@ -125,7 +128,7 @@ impl DatabaseArgs {
     }
 
     /// Opens all selected services, or fails if one cannot be opened, so that no action is applied to only some.
-    pub async fn open(&self) -> Result<Vec<Service>, Unusable> {
+    pub async fn open(&self) -> Result<Vec<Service>, CommandError> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let services = services.into_iter().map(async |(name, url)| match url.open().await {
@@ -135,13 +138,13 @@ impl DatabaseArgs {
                 }
                 Ok(Service { name, store })
             }
-            Err(why) => Err(Unusable::new(&name, self.complete_commands(&why, several.then_some(name.as_str())))),
+            Err(why) => Err(CommandError::new(&name, self.complete_commands(&why, several.then_some(name.as_str())))),
         });
         join_all(services).await.into_iter().collect()
     }
 
     /// The selected services, by name.
-    pub async fn services(&self) -> Result<Vec<(String, Url)>, Unusable> {
+    pub async fn services(&self) -> Result<Vec<(String, Url)>, CommandError> {
         let mut found = self.all_services().await?;
         let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
         let names = found.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
@@ -156,10 +159,10 @@ impl DatabaseArgs {
             ),
             None => format!("there is no service {name:?} here, only {names}"),
         };
-        Err(Unusable::new("--service", why))
+        Err(CommandError::new("--service", why))
     }
 
-    async fn all_services(&self) -> Result<Vec<(String, Url)>, Unusable> {
+    async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
         if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
             return self.named(store);
         }
@@ -171,9 +174,9 @@ impl DatabaseArgs {
     }
 
     /// The services of `--store`.
-    fn named(&self, store: &str) -> Result<Vec<(String, Url)>, Unusable> {
+    fn named(&self, store: &str) -> Result<Vec<(String, Url)>, CommandError> {
         let told = if env::var("MALOTE_STORE").is_ok_and(|told| told == store) { "MALOTE_STORE" } else { "--store" };
-        let url = |store: &str| Url::new(store, self.schema.as_deref()).map_err(|why| Unusable::new(told, why));
+        let url = |store: &str| Url::new(store, self.schema.as_deref()).map_err(|why| CommandError::new(told, why));
         if !store.contains(NAME) {
             let url = url(store)?;
             // `--service` picks one of those there are, here as everywhere
@@ -185,7 +188,7 @@ impl DatabaseArgs {
         };
         if names.is_empty() {
             let why = format!("{NAME} stands for a name, and neither --service nor a flow document gives one");
-            return Err(Unusable::new(told, why));
+            return Err(CommandError::new(told, why));
         }
         names.into_iter().map(|name| Ok((name.clone(), url(&store.replace(NAME, &name))?))).collect()
     }

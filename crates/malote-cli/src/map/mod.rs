@@ -6,7 +6,7 @@
 mod asyncapi;
 
 use crate::{
-    End, Unusable, demo, files,
+    CommandError, Exit, demo, files,
     out::{plain_lines, print, say},
     settings,
 };
@@ -58,7 +58,7 @@ enum Format {
     Asyncapi,
 }
 
-pub fn run(args: &Args) -> Result<End, Unusable> {
+pub fn run(args: &Args) -> Result<Exit, CommandError> {
     let files = if args.files.is_empty() { found()? } else { args.files.clone() };
     let map = together(&files)?;
     print(&match (&args.saga, &args.service) {
@@ -71,12 +71,12 @@ pub fn run(args: &Args) -> Result<End, Unusable> {
     advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
     let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::is_strict()?));
     let is_fine = faults.is_empty() && !is_refused;
-    Ok(if is_fine { End::Fine } else { End::Wrong })
+    Ok(if is_fine { Exit::Fine } else { Exit::Wrong })
 }
 
 /// The documents that are meant where none is named: as for databases, those of the demonstration that the environment
 /// names come first, and those of one that is just there last.
-pub fn found() -> Result<Vec<PathBuf>, Unusable> {
+pub fn found() -> Result<Vec<PathBuf>, CommandError> {
     let in_demonstration = |folder: PathBuf| Some(folder.join("flow.json")).filter(|file| file.is_file());
     if let Some(file) = demo::told().and_then(in_demonstration) {
         return Ok(vec![file]);
@@ -85,7 +85,7 @@ pub fn found() -> Result<Vec<PathBuf>, Unusable> {
     if !files.is_empty() {
         return Ok(files);
     }
-    let here = env::current_dir().map_err(|error| Unusable::new("the current folder", error))?;
+    let here = env::current_dir().map_err(|error| CommandError::new("the current folder", error))?;
     in_demonstration(demo::usual()).map(|file| vec![file]).ok_or_else(|| {
         let why = format!(
             "it is not in {} or a folder above, or names no document; nor is there a demonstration. Name flow documents \
@@ -93,12 +93,12 @@ pub fn found() -> Result<Vec<PathBuf>, Unusable> {
              Runtime::map().json() gives",
             here.display()
         );
-        Unusable::new(settings::FILE, why)
+        CommandError::new(settings::FILE, why)
     })
 }
 
 /// The map of several documents.
-pub fn together(files: &[PathBuf]) -> Result<Map, Unusable> {
+pub fn together(files: &[PathBuf]) -> Result<Map, CommandError> {
     let mut map = Map::default();
     for file in files {
         map.extend(read(file)?);
@@ -107,7 +107,7 @@ pub fn together(files: &[PathBuf]) -> Result<Map, Unusable> {
 }
 
 /// The names of the services in flow documents.
-pub fn names(files: &[PathBuf]) -> Result<Vec<String>, Unusable> {
+pub fn names(files: &[PathBuf]) -> Result<Vec<String>, CommandError> {
     let mut names = Vec::new();
     for file in files {
         names.extend(read(file)?.flow.services.into_iter().map(|service| service.name));
@@ -115,17 +115,17 @@ pub fn names(files: &[PathBuf]) -> Result<Vec<String>, Unusable> {
     Ok(names)
 }
 
-fn read(file: &Path) -> Result<Map, Unusable> {
-    let text = files::text(file).map_err(|error| Unusable::new(file.display(), error))?;
+fn read(file: &Path) -> Result<Map, CommandError> {
+    let text = files::text(file).map_err(|error| CommandError::new(file.display(), error))?;
     let map: Map = serde_json::from_str(&text)
-        .map_err(|error| Unusable::new(file.display(), format!("not a flow document: {error}")))?;
+        .map_err(|error| CommandError::new(file.display(), format!("not a flow document: {error}")))?;
     match map.flow.services.is_empty() {
-        true => Err(Unusable::new(file.display(), "a flow document without services")),
+        true => Err(CommandError::new(file.display(), "a flow document without services")),
         false => Ok(map),
     }
 }
 
-fn render(map: &Map, format: Format) -> Result<String, Unusable> {
+fn render(map: &Map, format: Format) -> Result<String, CommandError> {
     let flow = &map.flow;
     Ok(match format {
         Format::Text => flow.sagas().fold(plain_lines(&flow.text()), |text, (service, saga)| {
@@ -140,24 +140,26 @@ fn render(map: &Map, format: Format) -> Result<String, Unusable> {
 }
 
 /// One service.
-fn render_service(map: &Map, wanted: &str, format: Format) -> Result<String, Unusable> {
+fn render_service(map: &Map, wanted: &str, format: Format) -> Result<String, CommandError> {
     let services = &map.flow.services;
     let Some(service) = services.iter().find(|service| service.name == wanted) else {
         let names: Vec<_> = services.iter().map(|service| service.name.as_str()).collect();
-        return Err(Unusable::new("--service", format!("there is no {wanted:?}; there are {}", names.join(", "))));
+        return Err(CommandError::new("--service", format!("there is no {wanted:?}; there are {}", names.join(", "))));
     };
     match format {
         Format::Asyncapi => Ok(asyncapi::document(map, &[service])),
-        _ => Err(Unusable::new("--service", "it is for --format asyncapi; a picture shows all services")),
+        _ => Err(CommandError::new("--service", "it is for --format asyncapi; a picture shows all services")),
     }
 }
 
 /// One saga, or one for each version that is asked for.
-fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, Unusable> {
+fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, CommandError> {
     let (name, version) = match wanted.rsplit_once('@') {
         Some((name, version)) => match version.parse::<u32>() {
             Ok(version) => (name, Some(version)),
-            Err(_) => return Err(Unusable::new("--saga", format!("NAME or NAME@VERSION is expected, not {wanted:?}"))),
+            Err(_) => {
+                return Err(CommandError::new("--saga", format!("NAME or NAME@VERSION is expected, not {wanted:?}")));
+            }
         },
         None => (wanted, None),
     };
@@ -167,13 +169,15 @@ fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, Unus
         let names: Vec<_> = flow.sagas().map(|(_, saga)| format!("{}@{}", saga.saga, saga.version)).collect();
         let there =
             if names.is_empty() { "no service has any".into() } else { format!("there are {}", names.join(", ")) };
-        return Err(Unusable::new("--saga", format!("there is no saga {wanted:?}; {there}")));
+        return Err(CommandError::new("--saga", format!("there is no saga {wanted:?}; {there}")));
     };
     Ok(match format {
         Format::Text => plain_lines(&saga.table()),
         Format::Mermaid => plain_lines(&saga.mermaid()),
-        Format::Json => serde_json::to_string_pretty(saga).map_err(|error| Unusable::new("the saga", error))? + "\n",
-        Format::Dot => return Err(Unusable::new("--format", "a saga is drawn as mermaid, not as dot")),
-        Format::Asyncapi => return Err(Unusable::new("--format", "AsyncAPI describes services, not sagas")),
+        Format::Json => {
+            serde_json::to_string_pretty(saga).map_err(|error| CommandError::new("the saga", error))? + "\n"
+        }
+        Format::Dot => return Err(CommandError::new("--format", "a saga is drawn as mermaid, not as dot")),
+        Format::Asyncapi => return Err(CommandError::new("--format", "AsyncAPI describes services, not sagas")),
     })
 }

@@ -1,6 +1,6 @@
 //! `malote relay` without a subcommand: lists the relays and their leaders.
 
-use crate::{End, Unusable, listing::Listing, rows::RelayWithLeader, store::Store};
+use crate::{CommandError, Exit, listing::Listing, rows::RelayWithLeader, store::Store};
 use malote_core::inspect::LeaderProcess;
 
 /// List which process publishes the events of a service, and how far it is
@@ -11,7 +11,7 @@ pub struct ListArgs {
 }
 
 impl ListArgs {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let fetch = async |store: &Store, _| {
             let relays = store.inspect().relays().await?;
             let leaders = store.inspect().settings(LeaderProcess::PREFIX).await?;

@@ -8,7 +8,7 @@ mod settings;
 #[cfg(not(files_only))]
 mod table;
 
-use crate::{End, Unusable};
+use crate::{CommandError, Exit};
 use clap::Subcommand;
 use malote::Transport;
 pub use settings::{Process, Settings};
@@ -31,7 +31,7 @@ enum Command {
 }
 
 /// Where events go: as it was said, or as `malote.toml` tells relays; none where neither says it.
-pub async fn transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
+pub async fn transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
     let process = crate::settings::relay()?.under(named, None)?;
     match process.transport {
         Some(_) => open::transport(&process).await.map(Some),
@@ -40,10 +40,10 @@ pub async fn transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>
 }
 
 /// The same for somebody who only looks: a log in a file is not made for that.
-pub async fn existing_transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, Unusable> {
+pub async fn existing_transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
     let url = crate::settings::relay()?.under(named, None)?.transport;
     match url.as_deref().and_then(|url| url.strip_prefix("embedded:")).filter(|path| !Path::new(path).is_file()) {
-        Some(path) => Err(Unusable(format!("there is no log {path}"))),
+        Some(path) => Err(CommandError(format!("there is no log {path}"))),
         None => transport(url.as_deref()).await,
     }
 }
@@ -54,7 +54,7 @@ impl Args {
         matches!(self.command, Some(Command::Run(_)))
     }
 
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         match &self.command {
             None => self.list.run().await,
             Some(Command::Run(args)) => args.run().await,

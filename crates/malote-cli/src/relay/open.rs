@@ -1,7 +1,7 @@
-//! Opens what a relay needs: waits for what may still come, and gives up on what waiting does not mend.
+//! Opens a relay's transport and databases. Retries transient errors, and fails on permanent ones.
 
 use super::settings::{Process, Settings};
-use crate::{Unusable, store::Url};
+use crate::{CommandError, store::Url};
 use malote::{
     Class, Health, Runtime, Service, ServiceStore, State, StoreError, Transport, chain,
     retry::Backoff,
@@ -10,9 +10,9 @@ use malote::{
 use malote_core::relay::{Ranges, Window};
 use std::{future::Future, sync::Arc, time::Duration};
 
-const AGAIN: Backoff = Backoff { first: Duration::from_millis(200), most: Duration::from_secs(5) };
+const RETRY_BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), most: Duration::from_secs(5) };
 const KEEP: Duration = Duration::from_secs(24 * 3600);
-/// Between two looks at an outbox that nobody has used yet.
+/// The poll interval for an outbox that has never been used.
 const UNUSED: Duration = Duration::from_millis(500);
 
 /// Adds an opened relay to a runtime.
@@ -32,9 +32,9 @@ impl From<StoreError> for OpenError {
     }
 }
 
-/// Reads where events go. No broker is asked yet.
-pub async fn transport(process: &Process) -> Result<Arc<dyn Transport>, Unusable> {
-    let wrong = |why: String| Unusable::new("--transport (or MALOTE_TRANSPORT)", why);
+/// Creates the configured transport, without contacting a broker.
+pub async fn transport(process: &Process) -> Result<Arc<dyn Transport>, CommandError> {
+    let wrong = |why: String| CommandError::new("--transport (or MALOTE_TRANSPORT)", why);
     let expected = "kafka://host:port[,host:port…] or embedded:PATH is expected";
     let url = process.transport.as_deref().ok_or_else(|| wrong(format!("where do events go? {expected}")))?;
     if let Some(path) = url.strip_prefix("embedded:") {
@@ -58,22 +58,22 @@ fn kafka(_: &str) -> Result<Arc<dyn Transport>, String> {
 }
 
 /// Waits until the transport answers.
-pub async fn reach(transport: &Arc<dyn Transport>, health: &Health) -> Result<(), Unusable> {
-    patiently(transport.system(), health, || async {
+pub async fn reach(transport: &Arc<dyn Transport>, health: &Health) -> Result<(), CommandError> {
+    open_with_retry(transport.system(), health, || async {
         transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error)))
     })
     .await
 }
 
-/// Opens the database of a service, and what is to be relayed in it.
+/// Opens the database of a service, and its outbox or adopted table.
 pub async fn service(
     name: &str,
     url: &Url,
     settings: &Settings,
     transport: &Arc<dyn Transport>,
     health: &Health,
-) -> Result<Mount, Unusable> {
-    patiently(&database(name), health, || async {
+) -> Result<Mount, CommandError> {
+    open_with_retry(&database(name), health, || async {
         let keep = settings.keep.unwrap_or(KEEP);
         match (url, &settings.table) {
             (Url::Sqlite(_), Some(_)) => {
@@ -91,10 +91,10 @@ pub async fn service(
             (Url::Postgres(_), _) => Err(crate::store::without_postgres().into()),
             #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
-                let patience = Duration::from_secs(5);
-                let store = server.connect(|builder| builder.keep_outbox(keep).patience(patience)).await?;
+                let timeout = Duration::from_secs(5);
+                let store = server.connect(|builder| builder.keep_outbox(keep).acquire_timeout(timeout)).await?;
                 let Some(table) = table else { return outbox(name, store, transport, health).await };
-                // of a service a runtime asks this itself
+                // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let relay = super::table::relay(&store, table, settings, transport.clone()).await?;
                 tracing::info!(service = name, "publishes the rows of {table} to {}", transport.system());
@@ -135,9 +135,9 @@ async fn outbox<S: ServiceStore>(
     Ok(Box::new(move |runtime: Runtime| runtime.with(service)))
 }
 
-/// The service whose outbox it is, by whose name metrics and alarms know its relay, whichever process that is: who has
-/// published it before, or else the source of what waits there; none before there is either. `name` is for a row that
-/// cannot be read.
+/// The service that owns the outbox, whose name labels the relay's metrics and alarms in any process. It is the name of
+/// the last relay, or else the source of the first pending event (`name` if that row cannot be read). `None` if there
+/// is neither.
 async fn owner<S: ServiceStore>(store: &S, name: &str) -> Result<Option<String>, StoreError> {
     let relays = store.status().await?.relays;
     let latest = relays.into_iter().max_by_key(|relay| (relay.lease_seconds.is_some(), relay.high));
@@ -148,13 +148,13 @@ async fn owner<S: ServiceStore>(store: &S, name: &str) -> Result<Option<String>,
     Ok(first.map(|row| row.envelope.map_or_else(|_| name.to_owned(), |event| event.source)))
 }
 
-/// What readiness calls the database of a service.
+/// The name of a service's database in the readiness report.
 fn database(service: &str) -> String {
     format!("{service} database")
 }
 
-/// Tries until it is open; says what it waits for, in the log and as readiness.
-async fn patiently<T, F>(what: &str, health: &Health, open: impl Fn() -> F) -> Result<T, Unusable>
+/// Retries `open` while it fails transiently, and reports each failure in the log and as readiness.
+async fn open_with_retry<T, F>(what: &str, health: &Health, open: impl Fn() -> F) -> Result<T, CommandError>
 where
     F: Future<Output = Result<T, OpenError>>,
 {
@@ -167,9 +167,9 @@ where
                 health.set(what, State::Working);
                 return Ok(opened);
             }
-            Err(OpenError::Permanent(why)) => return Err(Unusable::new(what, why)),
+            Err(OpenError::Permanent(why)) => return Err(CommandError::new(what, why)),
             Err(OpenError::Transient(why)) => {
-                let wait = AGAIN.wait(attempt, 1.0);
+                let wait = RETRY_BACKOFF.wait(attempt, 1.0);
                 tracing::warn!("waiting for {what}, next try in {wait:.1?}: {why}");
                 health.set(what, State::Failing(why));
                 tokio::time::sleep(wait).await;

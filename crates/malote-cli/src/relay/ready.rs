@@ -1,7 +1,7 @@
 //! `malote relay ready`: for health checks of containers, which hold no other program that could ask.
 
 use super::run::HTTP;
-use crate::{End, Unusable, out::say, settings};
+use crate::{CommandError, Exit, out::say, settings};
 use std::{io, time::Duration};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
@@ -20,18 +20,18 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let configured = settings::relay()?.http;
         let address = self.http.clone().filter(|http| !http.is_empty()).or(configured).unwrap_or_else(|| HTTP.into());
         let asked = tokio::time::timeout(Duration::from_secs(5), get_ready(&address)).await;
         let answer = asked.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         let why = match answer {
-            Ok(answer) if answer.starts_with("HTTP/1.1 200 ") => return Ok(End::Fine),
+            Ok(answer) if answer.starts_with("HTTP/1.1 200 ") => return Ok(Exit::Fine),
             Ok(answer) => answer.split_once("\r\n\r\n").map_or(answer.clone(), |(_, body)| body.to_owned()),
             Err(error) => error.to_string(),
         };
         say(&format!("malote: {address}: {why}"));
-        Ok(End::Wrong)
+        Ok(Exit::Wrong)
     }
 }
 

@@ -9,14 +9,14 @@ use super::{
     open,
     settings::{Process, Settings},
 };
-use crate::{End, Unusable, database::DatabaseArgs, settings, store::Url};
+use crate::{CommandError, Exit, database::DatabaseArgs, settings, store::Url};
 use futures::future::join_all;
 use malote::{Health, Runtime, Transport, edge, shutdown_signal, telemetry};
 use std::{io::ErrorKind, sync::Arc};
 use tokio::{net::TcpListener, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
 
-/// Where HTTP is served unless told otherwise: the port that Prometheus' exporters of OpenTelemetry have.
+/// The default HTTP address, with the port of OpenTelemetry's Prometheus exporters.
 pub const HTTP: &str = "127.0.0.1:9464";
 
 /// Publish the events of a service, as a process of its own, until SIGTERM or Ctrl-C
@@ -47,7 +47,7 @@ struct ServiceRelay {
 
 impl Args {
     /// Runs the command.
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let process = settings::relay()?.under(self.transport.as_deref(), self.http.as_deref())?;
         let services = self.services().await?;
         let _telemetry = telemetry::init("malote-relay");
@@ -66,19 +66,19 @@ impl Args {
         });
         join_all(relays).await.into_iter().collect::<Result<(), _>>()?;
         if let Some(serving) = serving {
-            // whoever is being answered; that nobody was any more is no matter now
+            // lets requests in flight finish; a server error does not matter at shutdown
             let _ = serving.await;
         }
         tracing::info!("stopped");
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 
-    /// Whose events, and what is said of each.
-    async fn services(&self) -> Result<Vec<ServiceRelay>, Unusable> {
+    /// The services to relay, each with its settings.
+    async fn services(&self) -> Result<Vec<ServiceRelay>, CommandError> {
         let written = settings::relays()?;
         let services = self.database.services().await?;
         if services.len() > 1 && self.settings.table.is_some() {
-            return Err(Unusable::new("--table", "several services are meant: say which one with --service"));
+            return Err(CommandError::new("--table", "several services are meant: say which one with --service"));
         }
         let services = services.into_iter().map(|(name, url)| {
             let written = written.get(&name).cloned().unwrap_or_default();
@@ -89,29 +89,29 @@ impl Args {
 }
 
 impl ServiceRelay {
-    /// Publishes until `stop`, from when the database is there: no other service waits for that.
+    /// Waits for the database, without delaying other services, then publishes until `stop`.
     async fn relay(
         &self,
         transport: &Arc<dyn Transport>,
         health: &Health,
         stop: &CancellationToken,
-    ) -> Result<(), Unusable> {
+    ) -> Result<(), CommandError> {
         let opening = open::service(&self.name, &self.url, &self.settings, transport, health);
         let Some(mount) = stop.run_until_cancelled(opening).await.transpose()? else { return Ok(()) };
         let runtime = mount(Runtime::new().with_health(health.clone()));
-        runtime.run_until(stop.cancelled()).await.map_err(|error| Unusable::new("relay", error))
+        runtime.run_until(stop.cancelled()).await.map_err(|error| CommandError::new("relay", error))
     }
 }
 
 impl Process {
-    /// What was said by option or environment counts before this.
-    pub(super) fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, Unusable> {
-        let said = |said: Option<&str>| said.filter(|said| !said.is_empty()).map(str::to_owned);
-        let transport = match said(transport) {
+    /// Applies options and environment variables, which override the settings file.
+    pub(super) fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, CommandError> {
+        let non_empty = |value: Option<&str>| value.filter(|value| !value.is_empty()).map(str::to_owned);
+        let transport = match non_empty(transport) {
             None => self.transport.as_deref().map(settings::transport).transpose()?,
-            said => said,
+            overridden => overridden,
         };
-        Ok(Self { transport, http: said(http).or(self.http) })
+        Ok(Self { transport, http: non_empty(http).or(self.http) })
     }
 }
 
@@ -119,7 +119,7 @@ async fn serve(
     address: &str,
     health: Health,
     stop: &CancellationToken,
-) -> Result<Option<JoinHandle<std::io::Result<()>>>, Unusable> {
+) -> Result<Option<JoinHandle<std::io::Result<()>>>, CommandError> {
     if address == "none" {
         return Ok(None);
     }
@@ -128,15 +128,15 @@ async fn serve(
             ErrorKind::AddrInUse => "; does another relay run here? Give this one another address, or `none`",
             _ => "; an address such as 127.0.0.1:9464 is expected, or `none`",
         };
-        Unusable::new("--http", format!("cannot listen on {address}: {error}{hint}"))
+        CommandError::new("--http", format!("cannot listen on {address}: {error}{hint}"))
     })?;
-    let routes = edge::with_fallbacks(edge::operations(health));
+    let routes = edge::with_fallbacks(edge::health_routes(health));
     let at = listener.local_addr().map_or_else(|_| address.to_owned(), |at| at.to_string());
     tracing::info!("/health, /ready and /metrics are served at http://{at}");
     Ok(Some(tokio::spawn(edge::serve(listener, routes, stop.clone()))))
 }
 
-/// The first signal stops in good order, a second one at once.
+/// The first signal stops gracefully, a second one at once.
 async fn stop_on_signals(stop: CancellationToken) {
     shutdown_signal().await;
     tracing::info!("stopping: what is under way is finished first");

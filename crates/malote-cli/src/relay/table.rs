@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// Rows that are published together.
 const BATCH: u32 = 500;
 
-/// Looks at the table, and gets its relay ready.
+/// Checks the table, and builds its relay.
 pub async fn relay(
     store: &Postgres,
     table: &str,
@@ -42,13 +42,13 @@ fn layout(table: &str, settings: &Settings) -> Layout {
         Topic::Prefixed(prefix, column) => (prefix, column),
     };
     let mut columns = settings.columns.clone();
-    // whatever is said of the type, a topic of its own counts
+    // the topic column comes last, so that it overrides the type column
     columns.sort_by_key(|(what, _)| matches!(what, ColumnRole::Topic));
     for (what, column) in columns {
         match what {
             ColumnRole::Id => layout.id = column,
             ColumnRole::Type => {
-                // the topic is the type, unless something else is said of it
+                // the topic follows the type, unless the layout has a topic column
                 topic = if topic == layout.kind { column.clone() } else { topic };
                 layout.kind = column;
             }
@@ -72,7 +72,7 @@ mod tests {
     fn columns_may_be_called_otherwise() {
         let columns = [(ColumnRole::Type, "kind"), (ColumnRole::Key, "order_id"), (ColumnRole::Published, "sent")];
         let columns = columns.map(|(what, column)| (what, column.to_owned())).to_vec();
-        let told = layout("shop.events", &Settings { columns: columns.clone(), ..Settings::default() });
+        let actual = layout("shop.events", &Settings { columns: columns.clone(), ..Settings::default() });
         let expected = Layout {
             schema: "shop".into(),
             kind: "kind".into(),
@@ -81,7 +81,7 @@ mod tests {
             mark: Mark::Time("sent".into()),
             ..Layout::published_at("events")
         };
-        assert_eq!(told, expected);
+        assert_eq!(actual, expected);
         let settings = Settings { layout: Some(Known::Debezium), columns, ..Settings::default() };
         let topic = Topic::Prefixed("outbox.event.".into(), "aggregatetype".into());
         assert_eq!(layout("events", &settings).topic, topic);

@@ -2,7 +2,7 @@
 
 use super::find::{FoundSaga, IdPrefix};
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     confirm::{ActionArgs, action_failed},
     database::DatabaseArgs,
     files,
@@ -65,14 +65,14 @@ struct FollowedStatus {
 }
 
 impl FollowedStatus {
-    fn end(&self) -> End {
-        outcome::end(self.status.into()).unwrap_or(End::Fine)
+    fn end(&self) -> Exit {
+        outcome::end(self.status.into()).unwrap_or(Exit::Fine)
     }
 
     fn text(&self) -> String {
         let word = match self.end() {
-            End::Again => " again",
-            End::Open => " still",
+            Exit::Again => " again",
+            Exit::Open => " still",
             _ => "",
         };
         let why = self.reason.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
@@ -81,30 +81,32 @@ impl FollowedStatus {
 }
 
 /// What a skipped step would have answered: JSON, or a file with it.
-pub fn answer(text: &str) -> Result<String, Unusable> {
+pub fn answer(text: &str) -> Result<String, CommandError> {
     let text = match text.strip_prefix('@') {
-        Some(path) => files::text(Path::new(path)).map_err(|error| Unusable::new(format!("--answer {path}"), error))?,
+        Some(path) => {
+            files::text(Path::new(path)).map_err(|error| CommandError::new(format!("--answer {path}"), error))?
+        }
         None => text.to_owned(),
     };
     // the error of the parser quotes nothing of what may be private
     match serde_json::from_str::<serde_json::Value>(&text) {
         Ok(_) => Ok(text.trim().to_owned()),
-        Err(error) => Err(Unusable::new("--answer", format!("JSON is expected, or @FILE with it: {error}"))),
+        Err(error) => Err(CommandError::new("--answer", format!("JSON is expected, or @FILE with it: {error}"))),
     }
 }
 
 impl SagaActionArgs {
-    pub async fn run(&self, id: &IdPrefix, request: SagaAction) -> Result<End, Unusable> {
+    pub async fn run(&self, id: &IdPrefix, request: SagaAction) -> Result<Exit, CommandError> {
         let Some(found) = id.find(&self.database).await? else {
             out::say(&format!("malote: {}", id.missing(&self.database)));
-            return Ok(End::Refused);
+            return Ok(Exit::Refused);
         };
         let end = self.execute(&found, &request).await;
         found.service.store.close().await;
         end
     }
 
-    async fn execute(&self, found: &FoundSaga, request: &SagaAction) -> Result<End, Unusable> {
+    async fn execute(&self, found: &FoundSaga, request: &SagaAction) -> Result<Exit, CommandError> {
         let FoundSaga { service, saga, .. } = found;
         let step = request.step().map(|step| format!(", step {step}")).unwrap_or_default();
         let what = format!("{} saga {}{step}", request.as_str(), saga.id);
@@ -119,7 +121,7 @@ impl SagaActionArgs {
             let (is_allowed, says) = predict(found, request);
             let says = self.database.complete_commands(&says, None);
             let (would_be, outcome, end) =
-                if is_allowed { ("asked", "open", End::Fine) } else { ("denied", "denied", End::Refused) };
+                if is_allowed { ("asked", "open", Exit::Fine) } else { ("denied", "denied", Exit::Refused) };
             report(format!("would be {would_be}: {says}"), None, outcome, says, None)?;
             return Ok(end);
         }
@@ -134,13 +136,13 @@ impl SagaActionArgs {
             Some(ActionOutcome { denied: false, says }) => {
                 let followed = self.followed(found).await.map_err(failed)?;
                 let then = followed.as_ref().map(|followed| format!(", then {}", followed.text())).unwrap_or_default();
-                let end = followed.as_ref().map_or(End::Fine, FollowedStatus::end);
+                let end = followed.as_ref().map_or(Exit::Fine, FollowedStatus::end);
                 report(format!("done: it is {says}{then}"), Some(number), "done", says, followed)?;
                 Ok(end)
             }
             Some(ActionOutcome { denied: true, says }) => {
                 report(format!("denied: {says}"), Some(number), "denied", says, None)?;
-                Ok(End::Refused)
+                Ok(Exit::Refused)
             }
             None => {
                 let says = format!(
@@ -150,7 +152,7 @@ impl SagaActionArgs {
                 );
                 let says = self.database.complete_commands(&says, None);
                 report(says.clone(), Some(number), "open", says, None)?;
-                Ok(End::Open)
+                Ok(Exit::Open)
             }
         }
     }

@@ -1,7 +1,7 @@
 //! `malote saga describe`: a definition, as the service's processes told it.
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::DatabaseArgs,
     out::{self, ServiceRow, plain_lines},
     store::Store,
@@ -28,12 +28,12 @@ pub struct Args {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         let mut results = self.database.query(async |store: &Store| store.inspect().saga_definitions().await).await?;
         let all = results.take_rows();
         // a service that did not answer may have it
         if all.is_empty() && !results.failed.is_empty() {
-            return Ok(End::Unusable);
+            return Ok(Exit::Error);
         }
         let selected = self.selected(&all)?;
         if self.json {
@@ -47,7 +47,7 @@ impl Args {
     }
 
     /// The newest version of each service, or the one that is asked for.
-    fn selected<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, Unusable> {
+    fn selected<'o>(&self, all: &'o [ServiceRow<Outline>]) -> Result<Vec<&'o ServiceRow<Outline>>, CommandError> {
         let named: Vec<_> = all.iter().filter(|of| of.row.saga == self.definition).collect();
         if named.is_empty() {
             let names: BTreeSet<_> = all.iter().map(|of| of.row.saga.as_str()).collect();
@@ -55,7 +55,7 @@ impl Args {
                 true => "no process has told of any here; each does when it starts".to_owned(),
                 false => format!("there are {}", names.into_iter().collect::<Vec<_>>().join(", ")),
             };
-            return Err(Unusable::new(&self.definition, format!("there is no saga of this name; {there}")));
+            return Err(CommandError::new(&self.definition, format!("there is no saga of this name; {there}")));
         }
         let newest = |of: &ServiceRow<Outline>| {
             !named.iter().any(|other| other.service == of.service && other.row.version > of.row.version)
@@ -66,7 +66,7 @@ impl Args {
         if selected.is_empty() {
             let versions: BTreeSet<_> = named.iter().map(|of| of.row.version.to_string()).collect();
             let why = format!("there is no such version, only {}", versions.into_iter().collect::<Vec<_>>().join(", "));
-            return Err(Unusable::new(format!("{} --version", self.definition), why));
+            return Err(CommandError::new(format!("{} --version", self.definition), why));
         }
         Ok(selected)
     }

@@ -1,7 +1,7 @@
 //! Which saga is meant, by the beginning of its id.
 
 use crate::{
-    Unusable,
+    CommandError,
     database::{DatabaseArgs, Service},
     out::plain,
 };
@@ -41,7 +41,7 @@ pub struct FoundSaga {
 
 impl IdPrefix {
     /// The one saga that is meant, in all services together; none where there is none.
-    pub async fn find(&self, database: &DatabaseArgs) -> Result<Option<FoundSaga>, Unusable> {
+    pub async fn find(&self, database: &DatabaseArgs) -> Result<Option<FoundSaga>, CommandError> {
         let mut found: Vec<(Service, Uuid)> = Vec::new();
         let mut names: Vec<String> = Vec::new();
         for service in database.open().await? {
@@ -56,7 +56,7 @@ impl IdPrefix {
         if names.len() > 1 {
             let or = if found.len() > 1 { ", or --service" } else { "" };
             let why = format!("several begin so: {}; give more of it{or}", names.join(", "));
-            return Err(Unusable::new(&self.text, why));
+            return Err(CommandError::new(&self.text, why));
         }
         let Some((service, id)) = found.into_iter().next() else { return Ok(None) };
         let failed = |error| service.failure(&error);
@@ -68,11 +68,11 @@ impl IdPrefix {
     }
 
     /// The error for an id that no saga has.
-    pub fn missing(&self, database: &DatabaseArgs) -> Unusable {
+    pub fn missing(&self, database: &DatabaseArgs) -> CommandError {
         let list = database.command("saga list", None);
         let why =
             format!("there is no such saga; one that ended long ago is removed, and `{list}` shows what is there");
-        Unusable::new(&self.text, why)
+        CommandError::new(&self.text, why)
     }
 }
 

@@ -10,7 +10,7 @@ mod find;
 mod show;
 mod steps;
 
-use crate::{End, Unusable, listing::Listing, out::TableRow, store::Store, when};
+use crate::{CommandError, Exit, listing::Listing, out::TableRow, store::Store, when};
 use act::SagaActionArgs;
 use clap::Subcommand;
 use find::IdPrefix;
@@ -114,7 +114,7 @@ fn status(text: &str) -> Result<Status, String> {
 }
 
 impl List {
-    async fn run(&self) -> Result<End, Unusable> {
+    async fn run(&self) -> Result<Exit, CommandError> {
         let filter = SagaFilter {
             definition: self.definition.clone(),
             version: self.version,
@@ -146,7 +146,7 @@ impl List {
     }
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     match &args.command {
         Command::List(list) => list.run().await,
         Command::Show(args) => args.run().await,

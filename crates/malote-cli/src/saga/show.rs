@@ -6,7 +6,7 @@ use super::{
     steps::{self, StepView},
 };
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::DatabaseArgs,
     out::{self, Cell, age, joined, optional, plain, plain_lines, text, time},
     status::SILENT_SECONDS,
@@ -90,25 +90,25 @@ struct Story {
 }
 
 impl Args {
-    pub async fn run(&self) -> Result<End, Unusable> {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
         self.watch.run(Keep::End, async || self.print_once().await).await
     }
 
-    async fn print_once(&self) -> Result<End, Unusable> {
+    async fn print_once(&self) -> Result<Exit, CommandError> {
         let found = self.id.id.find(&self.database).await?.ok_or_else(|| self.id.id.missing(&self.database))?;
         if self.mermaid {
             found.service.store.close().await;
             let outline = found.outline.as_ref().ok_or_else(|| {
-                Unusable::new("--mermaid", "no process has told how this version is defined; one that starts does")
+                CommandError::new("--mermaid", "no process has told how this version is defined; one that starts does")
             })?;
             out::print(&plain_lines(&outline.mermaid_of(&found.saga)))?;
-            return Ok(End::Fine);
+            return Ok(Exit::Fine);
         }
         let story = story(&self.database, &found, self.payload).await;
         found.service.store.close().await;
         let story = story.map_err(|error| found.service.failure(&error))?;
         if self.json { out::json(&story) } else { out::tell(&story.text()) }?;
-        Ok(End::Fine)
+        Ok(Exit::Fine)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::ServiceStatus;
 use crate::{
-    Unusable,
+    CommandError,
     out::{ServiceRow, say},
     relay, sources,
 };
@@ -25,7 +25,7 @@ pub async fn refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatu
 
 /// The flow documents say which topics each service reads.
 async fn try_refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) -> Result<(), String> {
-    let unusable = |error: Unusable| error.to_string();
+    let unusable = |error: CommandError| error.to_string();
     let Some(transport) = relay::existing_transport(named).await.map_err(unusable)? else { return Ok(()) };
     let flow = sources::flow().map_err(unusable)?;
     let queries = answers.iter_mut().map(async |of| {

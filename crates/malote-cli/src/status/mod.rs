@@ -5,7 +5,7 @@ mod backlogs;
 mod notes;
 
 use crate::{
-    End, Unusable,
+    CommandError, Exit,
     database::DatabaseArgs,
     out::{self, Cell, Color, ServiceRow, age, bad, count, counted, say},
     store::Store,
@@ -95,7 +95,7 @@ impl Deref for ServiceStatus {
     }
 }
 
-pub async fn run(args: &Args) -> Result<End, Unusable> {
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let mut results = args.database.query(async |store: &Store| ServiceStatus::of(store.inspect()).await).await?;
     backlogs::refresh(args.transport.as_deref(), &mut results.answers).await;
     if args.json {
@@ -110,9 +110,9 @@ pub async fn run(args: &Args) -> Result<End, Unusable> {
     let late: Vec<_> = results.answers.iter().flat_map(|of| args.violations(of)).collect();
     late.iter().for_each(|late| say(&format!("malote: {late}")));
     Ok(match (results.failed.is_empty(), late.is_empty()) {
-        (false, _) => End::Unusable,
-        (true, false) => End::Wrong,
-        (true, true) => End::Fine,
+        (false, _) => Exit::Error,
+        (true, false) => Exit::Wrong,
+        (true, true) => Exit::Fine,
     })
 }
 
@@ -233,8 +233,8 @@ impl Relay {
 }
 
 /// The status with named parts where the port has pairs.
-fn document(of: &ServiceRow<ServiceStatus>) -> Result<Value, Unusable> {
-    let mut value = serde_json::to_value(of).map_err(|error| Unusable::new("the output", error))?;
+fn document(of: &ServiceRow<ServiceStatus>) -> Result<Value, CommandError> {
+    let mut value = serde_json::to_value(of).map_err(|error| CommandError::new("the output", error))?;
     let (has, knows) = of.row.tables;
     value["tables"] = json!({"version": has, "known": knows});
     value["outbox"]["oldest"] = match &of.row.outbox.oldest {

@@ -1,7 +1,7 @@
 //! Who may use the pages, and for what.
 //!
 //! ```text
-//!   a session's cookie, or a proxy's header ─▶ name ─▶ its line in the list ─▶ Visitor: may(Right)
+//!   a session's cookie, or a proxy's header ─▶ name ─▶ its line in the list ─▶ Visitor: may(Permission)
 //! ```
 //!
 //! As long as nobody is listed, everybody on this machine may look and nobody may act.
@@ -17,7 +17,7 @@ use chrono::TimeDelta;
 use ipnet::IpNet;
 use malote::{
     Clock as _, SystemClock,
-    inspect::{Act, Right},
+    inspect::{AuditInfo, Permission},
 };
 use seal::Signer;
 use serde::{Deserialize, Serialize};
@@ -56,7 +56,7 @@ struct Session {
 pub struct Visitor {
     /// None for an anonymous visitor.
     pub name: Option<String>,
-    rights: Vec<Right>,
+    rights: Vec<Permission>,
 }
 
 impl Access {
@@ -73,7 +73,7 @@ impl Access {
     /// Everybody may look, and whoever has the token that is returned may also act, under this name.
     pub fn inviting(name: &str) -> (Self, String) {
         let token = seal::secret();
-        let rights = vec![Right::View, Right::ViewPayload, Right::Act];
+        let rights = vec![Permission::View, Permission::ViewPayload, Permission::Act];
         (Self { users: vec![User::new(name, rights, &token)], ..Self::open() }, token)
     }
 
@@ -107,8 +107,8 @@ impl Access {
         let name = proxied.or_else(|| session.and_then(|session| self.name_in(session)));
         let user = name.as_deref().and_then(|name| self.user(name));
         let mut rights = user.map(|user| user.rights.clone()).unwrap_or_default();
-        if self.open && !rights.contains(&Right::View) {
-            rights.push(Right::View);
+        if self.open && !rights.contains(&Permission::View) {
+            rights.push(Permission::View);
         }
         Visitor { name: name.filter(|_| user.is_some()), rights }
     }
@@ -159,14 +159,14 @@ impl Access {
 
 impl Visitor {
     /// Whether they may do what needs this right.
-    pub fn may(&self, right: Right) -> bool {
+    pub fn may(&self, right: Permission) -> bool {
         self.rights.contains(&right)
     }
 
     /// An act under their name; none where they may not do it. Nothing in the pages makes one otherwise.
-    pub(crate) fn act(&self, needs: Right, reason: &str) -> Option<Act> {
+    pub(crate) fn act(&self, needs: Permission, reason: &str) -> Option<AuditInfo> {
         let actor = self.name.clone().filter(|_| self.may(needs))?;
-        Some(Act { actor, reason: reason.trim().to_owned() })
+        Some(AuditInfo { actor, reason: reason.trim().to_owned() })
     }
 }
 
@@ -193,10 +193,10 @@ mod tests {
         let session = access.session(TOKEN).unwrap();
         let visitor = |session: &str| access.visitor(&HeaderMap::new(), None, Some(session));
         assert_eq!(visitor(&session).name.as_deref(), Some("ana"));
-        assert!(visitor(&session).may(Right::Act) && !visitor(&session).may(Right::ViewPayload));
+        assert!(visitor(&session).may(Permission::Act) && !visitor(&session).may(Permission::ViewPayload));
         let (later, other) = (session.replace("until=", "until=9"), session.replace("ana", "ben"));
         for forged in [later.as_str(), &other, &session[..session.len() - 1], "", "until=99999999999&seal=&name=ana"] {
-            assert!(visitor(forged).name.is_none() && !visitor(forged).may(Right::View), "{forged}");
+            assert!(visitor(forged).name.is_none() && !visitor(forged).may(Permission::View), "{forged}");
         }
         // another process has another key
         assert!(super::tests::access().visitor(&HeaderMap::new(), None, Some(&session)).name.is_none());
@@ -237,17 +237,24 @@ mod tests {
         access.users.extend(User::read("* view").unwrap());
         let visitor = access.visitor(&named(&["carl"]), "10.1.2.3".parse().ok(), None);
         assert_eq!(visitor.name.as_deref(), Some("carl"));
-        assert!(visitor.may(Right::View) && !visitor.may(Right::Act) && visitor.act(Right::Act, "why").is_none());
+        assert!(
+            visitor.may(Permission::View)
+                && !visitor.may(Permission::Act)
+                && visitor.act(Permission::Act, "why").is_none()
+        );
     }
 
     #[test]
     fn without_a_list_everybody_looks_and_who_is_invited_acts() {
         let (access, token) = Access::inviting("José; a=b");
         let anybody = access.visitor(&HeaderMap::new(), None, None);
-        assert!(anybody.may(Right::View) && [Right::Act, Right::ViewPayload].iter().all(|right| !anybody.may(*right)));
+        assert!(
+            anybody.may(Permission::View)
+                && [Permission::Act, Permission::ViewPayload].iter().all(|right| !anybody.may(*right))
+        );
         let session = access.session(&token).unwrap();
         assert!(session.bytes().all(|byte| byte.is_ascii_graphic() && byte != b';'), "a cookie can hold it: {session}");
-        let act = access.visitor(&HeaderMap::new(), None, Some(&session)).act(Right::Act, " why ").unwrap();
+        let act = access.visitor(&HeaderMap::new(), None, Some(&session)).act(Permission::Act, " why ").unwrap();
         assert_eq!((&*act.actor, &*act.reason), ("José; a=b", "why"));
     }
 

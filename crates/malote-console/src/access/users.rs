@@ -7,7 +7,7 @@
 //! ```
 
 use super::seal::{hash, is_same};
-use malote::inspect::Right;
+use malote::inspect::Permission;
 
 /// The name of a line for everybody whom a proxy knows and who has no line.
 pub(super) const ANYBODY: &str = "*";
@@ -19,7 +19,7 @@ const HASHED: &str = "sha256:";
 #[derive(Clone, PartialEq, Eq)]
 pub struct User {
     pub(super) name: String,
-    pub(super) rights: Vec<Right>,
+    pub(super) rights: Vec<Permission>,
     /// The hash of a token.
     token: Option<String>,
 }
@@ -62,12 +62,12 @@ impl User {
         };
         let mut rights = rights.split(',').map(right).collect::<Result<Vec<_>, _>>()?;
         // nobody can do anything without it
-        rights.push(Right::View);
+        rights.push(Permission::View);
         let token = token.map(hashed).transpose()?;
         Ok(Some(Self { name: name.to_owned(), rights, token }))
     }
 
-    pub(super) fn new(name: &str, rights: Vec<Right>, token: &str) -> Self {
+    pub(super) fn new(name: &str, rights: Vec<Permission>, token: &str) -> Self {
         Self { name: name.to_owned(), rights, token: Some(hash(token)) }
     }
 
@@ -88,9 +88,9 @@ fn without_comment(line: &str) -> &str {
     &line[..comment.unwrap_or(line.len())]
 }
 
-fn right(name: &str) -> Result<Right, String> {
-    let known = Right::ALL.into_iter().find(|right| right.as_str() == name);
-    known.ok_or_else(|| format!("{name:?} is none of {}", Right::ALL.map(Right::as_str).join(", ")))
+fn right(name: &str) -> Result<Permission, String> {
+    let known = Permission::ALL.into_iter().find(|right| right.as_str() == name);
+    known.ok_or_else(|| format!("{name:?} is none of {}", Permission::ALL.map(Permission::as_str).join(", ")))
 }
 
 fn hashed(token: &str) -> Result<String, String> {
@@ -123,7 +123,7 @@ mod tests {
         let users =
             User::read("# who; eve act\n\nana act,payload; ben view  # or; eve act\r\n* view;# eve act").unwrap();
         assert_eq!(users.iter().map(|user| &*user.name).collect::<Vec<_>>(), ["ana", "ben", "*"]);
-        assert_eq!(users[0].rights, [Right::Act, Right::ViewPayload, Right::View]);
+        assert_eq!(users[0].rights, [Permission::Act, Permission::ViewPayload, Permission::View]);
         assert!(users.iter().all(|user| !user.has_token()));
     }
 

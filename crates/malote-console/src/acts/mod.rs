@@ -12,7 +12,7 @@ mod run;
 pub use outcome::{Outcome, State, Watched};
 pub use run::{Done, Refusal, is_possible, run};
 
-use malote::{inspect::Right, saga::SagaAction};
+use malote::{inspect::Permission, saga::SagaAction};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -110,8 +110,8 @@ impl Task {
 
 impl Verb {
     /// The right that it needs.
-    pub fn needs(self) -> Right {
-        if self == Self::Erase { Right::Administer } else { Right::Act }
+    pub fn needs(self) -> Permission {
+        if self == Self::Erase { Permission::Administer } else { Permission::Act }
     }
 
     /// The label of its button.

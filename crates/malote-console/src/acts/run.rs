@@ -4,7 +4,7 @@ use super::{Task, Verb, Watched};
 use crate::failures::{cause, cause_id};
 use malote::{
     StoreError,
-    inspect::{Act, Acted, DeadRow, Filter, Inspect, Redrive},
+    inspect::{Acted, AuditInfo, DeadRow, Filter, Inspect, Redrive},
     saga::{Outline, SagaAction, SagaFilter, Status, Stored},
 };
 use uuid::Uuid;
@@ -49,7 +49,7 @@ pub struct Refusal {
 pub async fn run(
     store: &dyn Inspect,
     task: &Task,
-    act: &Act,
+    act: &AuditInfo,
     answer: Option<&str>,
     dry: bool,
 ) -> Result<Done, StoreError> {
@@ -76,7 +76,7 @@ fn done(Acted { done, refused }: Acted, watched: Watched) -> Done {
 }
 
 /// All at once: the store does it in steps, and keeps those of a key together.
-async fn letters(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Result<Done, StoreError> {
+async fn letters(store: &dyn Inspect, task: &Task, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
     let (mut ids, first) = select_letters(store, task).await?;
     let seen = ids.last().copied();
     let untried = if dry { leave_untried(&mut ids) } else { 0 };
@@ -121,7 +121,7 @@ fn has_cause(task: &Task, reason: &str) -> bool {
     task.cause == Some(cause_id(&cause(reason)))
 }
 
-async fn retry(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Result<Done, StoreError> {
+async fn retry(store: &dyn Inspect, task: &Task, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
     if task.event.is_none() && task.key.is_none() && task.of.is_none() && task.topic.is_none() {
         return Ok(Done::default());
     }
@@ -135,7 +135,7 @@ async fn retry(store: &dyn Inspect, task: &Task, act: &Act, dry: bool) -> Result
 async fn sagas(
     store: &dyn Inspect,
     task: &Task,
-    act: &Act,
+    act: &AuditInfo,
     answer: Option<&str>,
     dry: bool,
 ) -> Result<Done, StoreError> {

@@ -34,7 +34,7 @@ pub const MIN_ID_DIGITS: usize = 4;
 const DIGITS: usize = 32;
 
 /// The result of looking up an id.
-pub enum Asked {
+pub enum FlowLookup {
     /// Neither the index nor a service knows it.
     Unknown {
         /// The services that could not be asked, and why.
@@ -56,7 +56,7 @@ pub async fn gather(
     services: &[Service],
     flow: &Flow,
     now: DateTime<Utc>,
-) -> Result<Asked, IndexError> {
+) -> Result<FlowLookup, IndexError> {
     let mut names = names(text, index, services).await?;
     let requests = if names.is_empty() { requests(text, index, services).await? } else { Vec::new() };
     names.extend(requests.iter().flat_map(|(_, request)| request.names.clone()));
@@ -64,7 +64,7 @@ pub async fn gather(
         let silent = join_all(
             services.iter().map(async |service| service.store().await.err().map(|why| (service.name.clone(), why))),
         );
-        return Ok(Asked::Unknown { silent: silent.await.into_iter().flatten().collect() });
+        return Ok(FlowLookup::Unknown { silent: silent.await.into_iter().flatten().collect() });
     };
     let mut events = match index {
         Some(index) => index.flow(&name).await?,
@@ -81,7 +81,7 @@ pub async fn gather(
     let about = FlowIds::of(&name, &events);
     // what begins alike and belongs to one flow is one answer
     if names.iter().any(|other| !about.knows(other)) {
-        return Ok(Asked::Several(names.into_iter().collect()));
+        return Ok(FlowLookup::Several(names.into_iter().collect()));
     }
     let mut services = join_all(services.iter().map(|service| service_facts(service, &about))).await;
     for (service, request) in requests {
@@ -90,7 +90,7 @@ pub async fn gather(
         }
     }
     let indexed = index.is_some();
-    Ok(Asked::One(Box::new(Facts { name, now, events, services, flow: flow.clone(), indexed })))
+    Ok(FlowLookup::One(Box::new(Facts { name, now, events, services, flow: flow.clone(), indexed })))
 }
 
 /// The id or key that equals or begins with a text; none unless exactly one matches.

@@ -3,8 +3,12 @@
 mod gather;
 mod processes;
 
-pub use gather::{Asked, MIN_ID_DIGITS, find, gather, id_range, read_payloads, read_reasons};
+pub use gather::{FlowLookup, MIN_ID_DIGITS, find, gather, id_range, read_payloads, read_reasons};
 pub use processes::{Processes, Publisher};
+
+// its former name; see malote-core's `former_names.rs`
+#[doc(no_inline)]
+pub use self::FlowLookup as Asked;
 
 use chrono::{DateTime, Utc};
 use malote::{

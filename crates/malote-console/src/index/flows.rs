@@ -97,7 +97,7 @@ struct FlowList {
 impl FlowList {
     /// Returns whether there are more.
     fn add_latest(&mut self, connection: &Connection) -> rusqlite::Result<bool> {
-        let mut statement = connection.prepare_cached(include_str!("../../sql/latest.sql"))?;
+        let mut statement = connection.prepare_cached(include_str!("../../sql/list_latest_events.sql"))?;
         let max_events = self.most * MAX_EVENTS_PER_FLOW;
         for (n, event) in statement.query_map([max_events as i64], event)?.enumerate() {
             if !self.add(event?) || n + 1 == max_events {
@@ -139,7 +139,7 @@ impl FlowList {
         unindexed: &mut Vec<String>,
     ) -> rusqlite::Result<bool> {
         let mut by_id = connection.prepare_cached(include_str!("../../sql/event.sql"))?;
-        let mut has = connection.prepare_cached(include_str!("../../sql/has.sql"))?;
+        let mut has = connection.prepare_cached(include_str!("../../sql/check_event_exists.sql"))?;
         let mut last_change = connection.prepare_cached(include_str!("../../sql/last_change.sql"))?;
         let mut flows = Vec::new();
         for id in ids {
@@ -188,7 +188,7 @@ impl FlowList {
 }
 
 fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/newest.sql"))?;
+    let mut statement = connection.prepare_cached(include_str!("../../sql/list_events_by_name.sql"))?;
     let (mut rows, mut events, mut last) = (statement.query([name])?, Vec::new(), None);
     while events.len() < MAX_EVENTS_PER_FLOW
         && let Some(row) = rows.next()?

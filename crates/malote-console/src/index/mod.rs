@@ -212,7 +212,7 @@ impl Index {
     /// When the index cannot be read.
     pub async fn latest(&self, most: usize) -> Result<Vec<Event>, IndexError> {
         self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../sql/latest.sql"))?;
+            let mut statement = connection.prepare_cached(include_str!("../../sql/list_latest_events.sql"))?;
             statement.query_map([most as i64], event)?.collect()
         })
         .await

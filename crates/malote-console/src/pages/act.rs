@@ -22,7 +22,7 @@ use axum::{
     response::{IntoResponse as _, Redirect, Response},
 };
 use chrono::{DateTime, Utc};
-use malote::{Clock as _, SystemClock, chain, inspect::Act};
+use malote::{Clock as _, SystemClock, chain, inspect::AuditInfo};
 use maud::{Markup, html};
 use serde::Deserialize;
 use std::{
@@ -51,7 +51,7 @@ struct ActRecord {
     n: u64,
     at: DateTime<Utc>,
     task: Task,
-    act: Act,
+    act: AuditInfo,
     /// What it did, once it has ended; or why it could not go on.
     ended: watch::Sender<Option<Result<Done, String>>>,
 }
@@ -61,7 +61,7 @@ impl RecentActs {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn begin(&self, task: Task, act: Act) -> Arc<ActRecord> {
+    fn begin(&self, task: Task, act: AuditInfo) -> Arc<ActRecord> {
         let mut all = self.all();
         let n = all.back().map_or(1, |last| last.n + 1);
         let record = Arc::new(ActRecord { n, at: SystemClock.now(), task, act, ended: watch::Sender::new(None) });
@@ -212,7 +212,13 @@ fn broken_off(why: &str) -> String {
     format!("{why}. Part of it may have been done: see the audit log.")
 }
 
-async fn run_task(console: &Console, task: &Task, act: &Act, answer: Option<&str>, dry: bool) -> Result<Done, String> {
+async fn run_task(
+    console: &Console,
+    task: &Task,
+    act: &AuditInfo,
+    answer: Option<&str>,
+    dry: bool,
+) -> Result<Done, String> {
     let store = service(console, task)?.store().await?;
     run(store, task, act, answer, dry).await.map_err(|error| chain(&error))
 }
@@ -311,7 +317,7 @@ mod tests {
     fn whoever_presses_twice_is_told_what_the_first_time_did() {
         let latest = RecentActs::default();
         let press = |ended| {
-            let act = Act { actor: "ana".into(), reason: "the bank has opened".into() };
+            let act = AuditInfo { actor: "ana".into(), reason: "the bank has opened".into() };
             let record = latest.begin(Task::new("ledger", Verb::Redrive), act);
             record.ended.send_replace(ended);
             record

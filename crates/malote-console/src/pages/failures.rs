@@ -7,7 +7,7 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    failures::{self, Group, Stands},
+    failures::{self, FailureKind, Group},
     text::count,
 };
 use axum::response::Response;
@@ -34,12 +34,12 @@ pub(super) fn cut(live: &[Snapshot]) -> Markup {
 /// A group with what helps all of it.
 pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
     let (sign, class, says, thing) = match group.stands {
-        Stands::GivenUp => ("✕", "bad", "given up", "dead letter"),
-        Stands::Stuck => ("✕", "bad", "stuck", "saga"),
-        Stands::Retried => ("↻", "warn", "retrying", "message"),
+        FailureKind::GivenUp => ("✕", "bad", "given up", "dead letter"),
+        FailureKind::Stuck => ("✕", "bad", "stuck", "saga"),
+        FailureKind::Retried => ("↻", "warn", "retrying", "message"),
     };
     let since = match group.stands {
-        Stands::GivenUp => ago(group.since) + " ago",
+        FailureKind::GivenUp => ago(group.since) + " ago",
         _ => format!("for {}", ago(group.since)),
     };
     html! {

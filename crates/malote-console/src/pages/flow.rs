@@ -1,19 +1,19 @@
 //! One flow.
 
 use super::{
-    Console, flows, lanes,
+    Console, flows,
     layout::{self, acts, badge, button, time},
-    sagas, sanitize,
+    sagas, sanitize, timeline,
     visit::Visit,
 };
 use crate::{
     acts::{Task, Verb},
-    facts::{Asked, Facts, gather, read_reasons},
-    story::{self, Pending, Story, Why},
+    facts::{Facts, FlowLookup, gather, read_reasons},
+    story::{self, Pending, PendingReason, Story},
     text::count,
 };
 use axum::{extract::Query, http::StatusCode, response::Response};
-use malote::{Clock as _, SystemClock, inspect::Right};
+use malote::{Clock as _, SystemClock, inspect::Permission};
 use maud::{Markup, html};
 use serde::Deserialize;
 use serde_json::Value;
@@ -30,28 +30,28 @@ pub(super) struct Params {
 
 pub(super) async fn page(visit: Visit, Query(Params { id }): Query<Params>) -> Response {
     match ask(&visit.console, &id).await {
-        Ok(Asked::One(mut facts)) => {
+        Ok(FlowLookup::One(mut facts)) => {
             // why something was refused stands in what an event says
-            if visit.may(Right::ViewPayload) {
+            if visit.may(Permission::ViewPayload) {
                 let hide = |payload: &mut Value| visit.console.masks.hide(payload);
                 read_reasons(&mut facts, &visit.console.services, hide).await;
             }
             let story = story::tell(&facts, &visit.console.command);
             visit.page("/flows", &sanitize(&story.id), "", &render(&story, &facts, &visit))
         }
-        Ok(Asked::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
-        Ok(Asked::Unknown { silent }) => visit.page("/flows", "Nothing found", &id, &flows::nothing(&id, &silent)),
+        Ok(FlowLookup::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
+        Ok(FlowLookup::Unknown { silent }) => visit.page("/flows", "Nothing found", &id, &flows::nothing(&id, &silent)),
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }
 
 /// What is known of an id.
-pub(super) async fn ask(console: &Console, id: &str) -> Result<Asked, String> {
+pub(super) async fn ask(console: &Console, id: &str) -> Result<FlowLookup, String> {
     let now = SystemClock.now();
     let about = |id| gather(id, console.index.as_ref(), &console.services, &console.flow, now);
     // a space around it may be part of a key, or come from pasting
     let asked = match about(id).await {
-        Ok(Asked::Unknown { .. }) if id != id.trim() => about(id.trim()).await,
+        Ok(FlowLookup::Unknown { .. }) if id != id.trim() => about(id.trim()).await,
         asked => asked,
     };
     asked.map_err(|error| error.to_string())
@@ -71,9 +71,9 @@ fn render(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
             @if !story.acts.is_empty() { section { h2 { "What you can do" } div.panel { (acts(&story.acts, visit)) } } }
         }
         (to_come(story))
-        section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (lanes::timeline(story)) }
+        section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(story)) }
         @for note in &story.notes { p.notice { (sanitize(note)) } }
-        @if visit.may(Right::Administer) { (erase(story, visit)) }
+        @if visit.may(Permission::Administer) { (erase(story, visit)) }
     }
 }
 
@@ -102,7 +102,7 @@ fn links(story: &Story, visit: &Visit) -> Markup {
                 None => small { "Trace " span.id { (trace) } },
             }
         }
-        @if visit.may(Right::ViewPayload) {
+        @if visit.may(Permission::ViewPayload) {
             a.button href=(format!("/payload{}", layout::link(&story.id).trim_start_matches("/flow"))) { "Payloads" }
         }
     }
@@ -121,9 +121,9 @@ fn erase(story: &Story, visit: &Visit) -> Markup {
 
 fn pending(one: &Pending) -> Markup {
     let (class, sign) = match one.why {
-        Why::GivenUp | Why::Held | Why::Stuck => ("bad", "✕"),
-        Why::Failing => ("warn", "↻"),
-        Why::Unpublished | Why::Unhandled | Why::Unanswered => ("busy", "…"),
+        PendingReason::GivenUp | PendingReason::Held | PendingReason::Stuck => ("bad", "✕"),
+        PendingReason::Failing => ("warn", "↻"),
+        PendingReason::Unpublished | PendingReason::Unhandled | PendingReason::Unanswered => ("busy", "…"),
     };
     html! {
         article.card.(class) {
@@ -133,7 +133,7 @@ fn pending(one: &Pending) -> Markup {
             dl {
                 div { dt { "Since" } dd { (time(one.since)) } }
                 @if one.attempts > 0 { div { dt { "Attempts" } dd { (one.attempts) } } }
-                @if let Some(at) = one.next_at { div { dt { (if one.why == Why::Unanswered { "Deadline" } else { "Next attempt" }) } dd { (time(at)) } } }
+                @if let Some(at) = one.next_at { div { dt { (if one.why == PendingReason::Unanswered { "Deadline" } else { "Next attempt" }) } dd { (time(at)) } } }
                 @if let Some(first) = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first)) {
                     div { dt { "First error" } dd { (sanitize(first)) } }
                 }

@@ -9,9 +9,9 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    facts::{Asked, Event, Processes, find, flow_of_lane},
+    facts::{Event, FlowLookup, Processes, find, flow_of_lane},
     index::{FlowFilter, Found, IndexError, Line},
-    story::{INBOX_RETENTION, Standing},
+    story::{FlowState, INBOX_RETENTION},
 };
 use axum::{
     extract::Query,
@@ -71,9 +71,9 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
         return Redirect::to(&link(&name)).into_response();
     }
     match flow::ask(&visit.console, q).await {
-        Ok(Asked::One(facts)) => Redirect::to(&link(&facts.name)).into_response(),
-        Ok(Asked::Several(names)) => visit.page("/flows", "Flows", q, &choice(&names)),
-        Ok(Asked::Unknown { silent }) => visit.page("/flows", "Flows", q, &nothing(q, &silent)),
+        Ok(FlowLookup::One(facts)) => Redirect::to(&link(&facts.name)).into_response(),
+        Ok(FlowLookup::Several(names)) => visit.page("/flows", "Flows", q, &choice(&names)),
+        Ok(FlowLookup::Unknown { silent }) => visit.page("/flows", "Flows", q, &nothing(q, &silent)),
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }
@@ -230,8 +230,8 @@ impl Troubles {
         };
         let waits_for = || line.events.iter().find_map(|event| self.waiting.get(&event.id));
         match () {
-            () if has(&self.dead) => Some(badge(Standing::NeedsPerson)),
-            () if has(&self.parked) => Some(badge(Standing::Retrying)),
+            () if has(&self.dead) => Some(badge(FlowState::NeedsPerson)),
+            () if has(&self.parked) => Some(badge(FlowState::Retrying)),
             () if has(&self.late) && waits_for().is_none() => Some(layout::signed("badge warn", "!", "overdue")),
             () => waits_for()
                 .map(|service| layout::signed("badge warn", "…", &format!("waits for {}", sanitize(service)))),

@@ -9,7 +9,7 @@ use axum::{
     middleware::Next,
     response::Response,
 };
-use malote::inspect::Right;
+use malote::inspect::Permission;
 use serde::Deserialize;
 use std::{
     net::{IpAddr, SocketAddr},
@@ -49,7 +49,7 @@ pub(super) async fn check_host(State(console): State<Arc<Console>>, request: Req
 
 /// Lets those through to a page who have the right that it needs, and forms that come from these pages.
 pub(super) async fn admit(
-    State((console, needs)): State<(Arc<Console>, Option<Right>)>,
+    State((console, needs)): State<(Arc<Console>, Option<Permission>)>,
     request: Request,
     next: Next,
 ) -> Response {

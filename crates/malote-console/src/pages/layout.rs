@@ -3,7 +3,7 @@
 use super::{sanitize, visit::Visit};
 use crate::{
     acts::{State, Task},
-    story::{Act, Standing},
+    story::{Act, FlowState},
     text::age,
 };
 use axum::{
@@ -88,13 +88,13 @@ pub(super) fn ago(at: DateTime<Utc>) -> String {
 }
 
 /// How a flow stands: a sign and a word, so that nobody needs the colour.
-pub(super) fn badge(stands: Standing) -> Markup {
+pub(super) fn badge(stands: FlowState) -> Markup {
     let (sign, class) = match stands {
-        Standing::NeedsPerson => ("✕", "badge bad"),
-        Standing::Retrying => ("↻", "badge warn"),
-        Standing::UnderWay => ("…", "badge busy"),
-        Standing::Ended => ("✓", "badge good"),
-        Standing::Unknown => ("?", "badge"),
+        FlowState::NeedsPerson => ("✕", "badge bad"),
+        FlowState::Retrying => ("↻", "badge warn"),
+        FlowState::UnderWay => ("…", "badge busy"),
+        FlowState::Ended => ("✓", "badge good"),
+        FlowState::Unknown => ("?", "badge"),
     };
     signed(class, sign, stands.as_str())
 }

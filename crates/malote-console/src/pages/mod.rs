@@ -16,7 +16,6 @@ mod flow;
 mod flows;
 mod graph;
 mod guard;
-mod lanes;
 mod layout;
 mod limit;
 mod live;
@@ -27,6 +26,7 @@ mod payload;
 mod relays;
 mod sagas;
 mod serve;
+mod timeline;
 mod trace;
 mod visit;
 
@@ -41,7 +41,7 @@ use axum::{
     response::Response,
     routing::{MethodRouter, get, post},
 };
-use malote::{inspect::Right, topology::Flow};
+use malote::{inspect::Permission, topology::Flow};
 use maud::Markup;
 use std::sync::Arc;
 
@@ -87,24 +87,24 @@ impl Console {
 }
 
 /// A path, the right that it needs, and who answers.
-type Route = (&'static str, Option<Right>, MethodRouter<Arc<Console>>);
+type Route = (&'static str, Option<Permission>, MethodRouter<Arc<Console>>);
 
 fn routes() -> Vec<Route> {
     let asset =
         |kind: &'static str, text: &'static str| get(move || async move { ([(header::CONTENT_TYPE, kind)], text) });
     vec![
-        ("/", Some(Right::View), get(overview::page)),
-        ("/flows", Some(Right::View), get(flows::page)),
-        ("/flow", Some(Right::View), get(flow::page)),
-        ("/payload", Some(Right::ViewPayload), get(payload::page)),
-        ("/failures", Some(Right::View), get(failures::page)),
-        ("/sagas", Some(Right::View), get(sagas::page)),
-        ("/map", Some(Right::View), get(map::page)),
-        ("/relays", Some(Right::View), get(relays::page)),
-        ("/audit", Some(Right::View), get(audit::page)),
+        ("/", Some(Permission::View), get(overview::page)),
+        ("/flows", Some(Permission::View), get(flows::page)),
+        ("/flow", Some(Permission::View), get(flow::page)),
+        ("/payload", Some(Permission::ViewPayload), get(payload::page)),
+        ("/failures", Some(Permission::View), get(failures::page)),
+        ("/sagas", Some(Permission::View), get(sagas::page)),
+        ("/map", Some(Permission::View), get(map::page)),
+        ("/relays", Some(Permission::View), get(relays::page)),
+        ("/audit", Some(Permission::View), get(audit::page)),
         // some acts need more, see `Verb::needs`
-        ("/act", Some(Right::Act), get(act::plan).post(act::submit)),
-        ("/done", Some(Right::View), get(act::done)),
+        ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),
+        ("/done", Some(Permission::View), get(act::done)),
         ("/login", None, get(login::page).post(login::log_in)),
         ("/logout", None, post(login::log_out)),
         ("/console.css", None, asset("text/css; charset=utf-8", include_str!("console.css"))),

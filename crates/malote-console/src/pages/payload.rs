@@ -6,9 +6,9 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::facts::{Asked, Facts, read_payloads};
+use crate::facts::{Facts, FlowLookup, read_payloads};
 use axum::{extract::Query, http::StatusCode, response::Response};
-use malote::inspect::{Inspect, Shown};
+use malote::inspect::{Inspect, RecordText};
 use maud::{Markup, html};
 use serde_json::Value;
 
@@ -90,7 +90,7 @@ fn with_fields(text: &str) -> Option<Value> {
 
 pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Response {
     let mut facts = match flow::ask(&visit.console, &wanted.id).await {
-        Ok(Asked::One(facts)) => facts,
+        Ok(FlowLookup::One(facts)) => facts,
         Ok(_) => return visit.failed(StatusCode::NOT_FOUND, "No flow has this id."),
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     };
@@ -134,7 +134,7 @@ async fn read_letters(visit: &Visit, facts: &mut Facts) {
 }
 
 async fn letter(store: &dyn Inspect, id: i64) -> Option<String> {
-    Shown::of(&store.dead_letter(id).await.ok()??.1.record).payload
+    RecordText::of(&store.dead_letter(id).await.ok()??.1.record).payload
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use axum::{
     http::{StatusCode, request::Parts},
     response::Response,
 };
-use malote::inspect::Right;
+use malote::inspect::Permission;
 use maud::{Markup, html};
 use std::{convert::Infallible, sync::Arc};
 
@@ -37,13 +37,13 @@ impl Visit {
     }
 
     /// That somebody may not do what needs this right.
-    pub fn denied(&self, needs: Right) -> Response {
+    pub fn denied(&self, needs: Permission) -> Response {
         let name = self.visitor.name.as_deref().unwrap_or("nobody");
         let why = format!("{name} lacks the right `{}`. Ask the administrator of this console.", needs.as_str());
         self.failed(StatusCode::FORBIDDEN, &why)
     }
 
-    pub fn may(&self, right: Right) -> bool {
+    pub fn may(&self, right: Permission) -> bool {
         self.visitor.may(right)
     }
 
@@ -60,7 +60,7 @@ impl Visit {
                 form.line method="post" action="/logout" {
                     (self.form_token())
                     "Logged in as " strong { (super::sanitize(name)) }
-                    @if !self.may(Right::Act) { " (read-only)" } "."
+                    @if !self.may(Permission::Act) { " (read-only)" } "."
                     // whom a proxy knows has no session
                     @if self.console.access.has_tokens() { " " button.plain { "Log out" } }
                 }

@@ -1,6 +1,6 @@
 //! What may be done: as a command to paste, and as an act of the pages.
 
-use super::{Command, Pending, Why};
+use super::{Command, Pending, PendingReason};
 use crate::{
     acts::{Task, Verb},
     facts::{Facts, SagaFacts, ServiceFacts},
@@ -39,7 +39,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
     sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, &mut add));
     for one in pending {
         match one.why {
-            Why::GivenUp => {
+            PendingReason::GivenUp => {
                 let Some(id) = one.dead_letter else { continue };
                 let task = |act| Some(Task { letter: Some(id), ..Task::new(&one.service, act) });
                 let redrive = task(Verb::Redrive);
@@ -47,13 +47,13 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                 add(&one.service, &format!("dead discard {id}"), task(Verb::Discard), "give it up for good");
                 add(&one.service, &format!("dead show {id}"), None, "see how each attempt went");
             }
-            Why::Failing => {
+            PendingReason::Failing => {
                 let arguments = format!("retry {}", selector(one));
                 let key = one.key.clone().filter(|_| one.event.is_none());
                 let task = Task { event: one.event, key, ..Task::new(&one.service, Verb::Retry) };
                 add(&one.service, &arguments, Some(task), "try it now instead of later, once the cause is fixed");
             }
-            Why::Unpublished => {
+            PendingReason::Unpublished => {
                 let is_idle = facts.services.iter().any(|of| of.name == one.service && !of.is_published);
                 let meaning = match is_idle {
                     true => "start a process of the service, and see whether it publishes its events",
@@ -61,7 +61,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                 };
                 add(&one.service, "relay", None, meaning);
             }
-            Why::Unhandled => {
+            PendingReason::Unhandled => {
                 let service = facts.services.iter().find(|of| of.name == one.service);
                 let meaning = match service.map(|of| (of.is_running, of.backlogs.is_empty())) {
                     Some((Some(false), _)) => {
@@ -72,7 +72,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                 };
                 add(&one.service, "status", None, meaning);
             }
-            Why::Held | Why::Stuck | Why::Unanswered => {}
+            PendingReason::Held | PendingReason::Stuck | PendingReason::Unanswered => {}
         }
     }
     for (service, saga) in sagas.filter(|_| !is_cause) {

@@ -1,6 +1,6 @@
 //! What is still to come, by the flow's map and by the sagas' definitions.
 
-use super::{Pending, Why, pending::consumes};
+use super::{Pending, PendingReason, pending::consumes};
 use crate::{
     facts::{Facts, SagaFacts, ServiceFacts},
     text::one_of,
@@ -53,7 +53,7 @@ fn choreographed(facts: &Facts, pending: &[Pending]) -> Vec<Expected> {
     for one in pending {
         match one.why {
             // a relay gave it up, or has not come to it: everybody who listens has still to handle it
-            Why::Unpublished => next.extend(listeners(facts, &one.what)),
+            PendingReason::Unpublished => next.extend(listeners(facts, &one.what)),
             _ => next.push_back((one.service.clone(), one.what.clone())),
         }
     }

@@ -19,9 +19,13 @@ mod tests;
 pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
 pub(crate) use expected::steps_to_come;
-pub use moments::{Grade, Moment};
+pub use moments::{Moment, MomentOutcome};
 pub(crate) use pending::INBOX_RETENTION;
-pub use pending::{Pending, Why, saga_reason};
+pub use pending::{Pending, PendingReason, saga_reason};
+
+// their former names; see malote-core's `former_names.rs`
+#[doc(no_inline)]
+pub use self::{FlowState as Standing, MomentOutcome as Grade, PendingReason as Why};
 
 use crate::{
     facts::Facts,
@@ -47,7 +51,7 @@ pub struct Story {
     /// The id, key or saga that it is about.
     pub id: String,
     /// How the flow stands.
-    pub stands: Standing,
+    pub stands: FlowState,
     /// The same in a sentence.
     pub headline: String,
     /// What stands still, the cause first.
@@ -72,10 +76,10 @@ impl Story {
     }
 }
 
-/// How a flow stands.
+/// The state of a flow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Standing {
+pub enum FlowState {
     /// Nothing goes on before a person decides.
     NeedsPerson,
     /// Something failed and is tried again.
@@ -88,7 +92,7 @@ pub enum Standing {
     Unknown,
 }
 
-impl Standing {
+impl FlowState {
     /// For people.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -129,14 +133,14 @@ pub fn tell(facts: &Facts, command: &Command<'_>) -> Story {
     }
 }
 
-fn stands(facts: &Facts, pending: &[Pending]) -> Standing {
-    let is = |wanted: fn(Why) -> bool| pending.iter().any(|one| wanted(one.why));
+fn stands(facts: &Facts, pending: &[Pending]) -> FlowState {
+    let is = |wanted: fn(PendingReason) -> bool| pending.iter().any(|one| wanted(one.why));
     match () {
-        () if is(Why::needs_person) => Standing::NeedsPerson,
-        () if is(|why| why == Why::Failing) => Standing::Retrying,
-        () if !pending.is_empty() => Standing::UnderWay,
-        () if pending::unknown(facts).is_some() => Standing::Unknown,
-        () => Standing::Ended,
+        () if is(PendingReason::needs_person) => FlowState::NeedsPerson,
+        () if is(|why| why == PendingReason::Failing) => FlowState::Retrying,
+        () if !pending.is_empty() => FlowState::UnderWay,
+        () if pending::unknown(facts).is_some() => FlowState::Unknown,
+        () => FlowState::Ended,
     }
 }
 

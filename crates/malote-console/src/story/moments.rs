@@ -23,7 +23,7 @@ pub struct Moment {
     /// Where.
     pub service: String,
     /// How it went.
-    pub grade: Grade,
+    pub grade: MomentOutcome,
     /// What happened, such as `published`.
     pub what: &'static str,
     /// To what: the event's type, the saga's step, or what a person acted on.
@@ -49,10 +49,10 @@ pub struct Moment {
     cause: Option<Uuid>,
 }
 
-/// How something went.
+/// The outcome of a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Grade {
+pub enum MomentOutcome {
     /// As it should.
     Fine,
     /// It failed, and may still come right.
@@ -69,7 +69,7 @@ impl Moment {
         Self {
             at,
             service,
-            grade: Grade::Fine,
+            grade: MomentOutcome::Fine,
             what,
             about,
             detail: None,
@@ -108,7 +108,7 @@ pub(super) fn of(facts: &Facts) -> Vec<Moment> {
             let kind = row.kind.as_deref().unwrap_or(&row.topic);
             moments.extend(attempts(service, &row.what, Some(kind), row.history.entries()));
             let mut given_up = Moment::new(row.last_at, &service.name, "gave up", kind).of(id_of(&row.what));
-            given_up.grade = Grade::Lost;
+            given_up.grade = MomentOutcome::Lost;
             given_up.detail = Some(format!("after {}: {}", count(row.attempts.into(), "attempt"), row.reason));
             moments.push(given_up);
         }
@@ -121,7 +121,7 @@ pub(super) fn of(facts: &Facts) -> Vec<Moment> {
         }));
         moments.extend(service.audit.iter().map(|row| {
             let mut act = Moment::new(row.at, &service.name, "acted", format!("{}: {}", row.actor, row.act));
-            act.grade = Grade::Act;
+            act.grade = MomentOutcome::Act;
             act.detail = Some(format!("{} ({}: {})", row.reason, row.target, row.outcome));
             act
         }));
@@ -217,7 +217,7 @@ fn attempts(service: &ServiceFacts, what: &str, kind: Option<&str>, history: &[F
             2.. => format!(", {} between", count(n as u64 - 1, "attempt")),
             _ => String::new(),
         };
-        moment.grade = Grade::Failed;
+        moment.grade = MomentOutcome::Failed;
         moment.detail = Some(format!("attempt {}{between}: {}", entry.attempt.unwrap_or_default(), entry.why));
         moment
     });
@@ -253,10 +253,10 @@ fn transition(service: &ServiceFacts, saga: &SagaFacts, row: &LogRow, at: DateTi
     let about = if row.entry.leg.is_some() { step(row) } else { saga.saga.definition.clone() };
     let mut moment = Moment::new(at, &service.name, row.entry.what.as_str(), about);
     moment.grade = match row.entry.what {
-        EntryKind::Refused | EntryKind::Silent | EntryKind::Unknown | EntryKind::TurnedBack => Grade::Failed,
-        EntryKind::Failed | EntryKind::Stuck | EntryKind::Unreadable | EntryKind::Unfit => Grade::Lost,
-        EntryKind::Retried | EntryKind::Skipped | EntryKind::Abandoned => Grade::Act,
-        _ => Grade::Fine,
+        EntryKind::Refused | EntryKind::Silent | EntryKind::Unknown | EntryKind::TurnedBack => MomentOutcome::Failed,
+        EntryKind::Failed | EntryKind::Stuck | EntryKind::Unreadable | EntryKind::Unfit => MomentOutcome::Lost,
+        EntryKind::Retried | EntryKind::Skipped | EntryKind::Abandoned => MomentOutcome::Act,
+        _ => MomentOutcome::Fine,
     };
     let by = row.entry.actor.as_ref().map(|actor| format!("by {actor}"));
     let details: Vec<String> = by.into_iter().chain(row.entry.reason.clone()).collect();

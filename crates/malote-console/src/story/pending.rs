@@ -25,7 +25,7 @@ pub struct Pending {
     /// The event's type, or the saga's step.
     pub what: String,
     /// Why it stands still.
-    pub why: Why,
+    pub why: PendingReason,
     /// Since when.
     pub since: DateTime<Utc>,
     /// How often it was tried.
@@ -48,10 +48,10 @@ pub struct Pending {
     pub saga: Option<Uuid>,
 }
 
-/// Why something stands still: causes before what waits for them.
+/// Why something is pending. Causes sort before what waits for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Why {
+pub enum PendingReason {
     /// It was given up.
     GivenUp,
     /// It fails, and is tried again.
@@ -68,7 +68,7 @@ pub enum Why {
     Unanswered,
 }
 
-impl Why {
+impl PendingReason {
     /// In a few words.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -89,7 +89,7 @@ impl Why {
 }
 
 impl Pending {
-    fn new(service: &str, what: String, why: Why, since: DateTime<Utc>) -> Self {
+    fn new(service: &str, what: String, why: PendingReason, since: DateTime<Utc>) -> Self {
         Self {
             service: service.to_owned(),
             what,
@@ -107,7 +107,7 @@ impl Pending {
         }
     }
 
-    fn of_event(service: &str, event: &Event, why: Why, reason: Option<String>) -> Self {
+    fn of_event(service: &str, event: &Event, why: PendingReason, reason: Option<String>) -> Self {
         let key = Some(event.key.clone());
         Self { reason, event: Some(event.id), key, ..Self::new(service, event.kind.clone(), why, event.at) }
     }
@@ -124,23 +124,27 @@ impl Pending {
             None => String::new(),
         };
         match self.why {
-            Why::GivenUp => format!("{service} gave up on {what} {since} ago, after {tried}{why}"),
+            PendingReason::GivenUp => format!("{service} gave up on {what} {since} ago, after {tried}{why}"),
             // a redrive starts the count anew
-            Why::Failing if self.attempts == 0 => {
+            PendingReason::Failing if self.attempts == 0 => {
                 format!("{service} has {what} waiting for another attempt{next}{why}")
             }
-            Why::Failing => format!("{service} has been failing on {what} for {since}, {tried} so far{next}{why}"),
-            Why::Held => {
+            PendingReason::Failing => {
+                format!("{service} has been failing on {what} for {since}, {tried} so far{next}{why}")
+            }
+            PendingReason::Held => {
                 format!(
                     "{service} has held {what} for {since}, until the dead letter before it is redriven or discarded"
                 )
             }
-            Why::Stuck => {
+            PendingReason::Stuck => {
                 format!("the {service} service's saga has been stuck at \"{what}\" for {since}, after {tried}{why}")
             }
-            Why::Unpublished => format!("{service} wrote {what} {since} ago and has not published it{why}"),
-            Why::Unhandled => format!("{service} has not handled {what} yet, {since} after it was written{why}"),
-            Why::Unanswered => {
+            PendingReason::Unpublished => format!("{service} wrote {what} {since} ago and has not published it{why}"),
+            PendingReason::Unhandled => {
+                format!("{service} has not handled {what} yet, {since} after it was written{why}")
+            }
+            PendingReason::Unanswered => {
                 let asked =
                     if self.attempts == 1 { "asked once".into() } else { format!("asked {} times", self.attempts) };
                 let left = self.next_at.map(|at| age((at - now).as_seconds_f64()));
@@ -178,7 +182,7 @@ fn head_of(service: &ServiceFacts, head: &ParkedRow, behind: &[ParkedRow]) -> Pe
     let failed_attempts =
         service.failed_attempts.iter().find(|row| row.consumer == head.consumer && row.what == head.what);
     let failed = failed_attempts.and_then(|row| row.history.entries().iter().find(|entry| entry.attempt.is_some()));
-    let why = if head.held { Why::Held } else { Why::Failing };
+    let why = if head.held { PendingReason::Held } else { PendingReason::Failing };
     let since = failed.map_or(head.parked_at, |entry| entry.at.min(head.parked_at));
     Pending {
         attempts: head.attempts,
@@ -205,7 +209,12 @@ fn dead(service: &ServiceFacts) -> impl Iterator<Item = Pending> {
         event: id_of(&row.what),
         key: row.key.clone(),
         dead_letter: Some(row.id),
-        ..Pending::new(&service.name, row.kind.as_ref().unwrap_or(&row.topic).clone(), Why::GivenUp, row.last_at)
+        ..Pending::new(
+            &service.name,
+            row.kind.as_ref().unwrap_or(&row.topic).clone(),
+            PendingReason::GivenUp,
+            row.last_at,
+        )
     })
 }
 
@@ -214,7 +223,7 @@ fn unpublished(facts: &Facts, event: &Event) -> Pending {
     let reason = service
         .filter(|service| !service.is_published)
         .map(|service| format!("no process publishes its events{}", last_process(service)));
-    Pending::of_event(&event.source, event, Why::Unpublished, reason)
+    Pending::of_event(&event.source, event, PendingReason::Unpublished, reason)
 }
 
 fn why_unhandled(service: &ServiceFacts) -> Option<String> {
@@ -262,7 +271,9 @@ fn unhandled(facts: &Facts, event: &Event) -> Vec<Pending> {
     let asked = facts.services.iter().filter(|service| service.has_inbox);
     let waits = asked.filter(|service| consumes(facts, &service.name, &event.kind).is_some());
     let waits = waits.filter(|service| !has_received(facts, service, event));
-    waits.map(|service| Pending::of_event(&service.name, event, Why::Unhandled, why_unhandled(service))).collect()
+    waits
+        .map(|service| Pending::of_event(&service.name, event, PendingReason::Unhandled, why_unhandled(service)))
+        .collect()
 }
 
 /// How a service reacts to an event, by the map.
@@ -314,7 +325,7 @@ fn steps(service: &ServiceFacts, facts: &SagaFacts) -> Vec<Pending> {
     let mut steps: Vec<Pending> = legs.map(|leg| step(service, facts, leg)).collect();
     if steps.is_empty() && saga.status == Status::Stuck {
         let since = facts.log.last().map(|row| row.at).unwrap_or_default();
-        let stuck = Pending::new(&service.name, saga.definition.clone(), Why::Stuck, since);
+        let stuck = Pending::new(&service.name, saga.definition.clone(), PendingReason::Stuck, since);
         steps.push(Pending { reason: saga.reason.clone(), saga: Some(saga.id), ..stuck });
     }
     steps
@@ -334,7 +345,7 @@ fn step(service: &ServiceFacts, facts: &SagaFacts, leg: &Leg) -> Pending {
     let timer = timer(facts.saga.id, leg);
     let due = service.scheduled.iter().find(|row| Some(&row.id) == timer.as_ref());
     let undo = if direction == Direction::Undo { "the undoing of " } else { "" };
-    let why = if leg.state.is_pending() { Why::Unanswered } else { Why::Stuck };
+    let why = if leg.state.is_pending() { PendingReason::Unanswered } else { PendingReason::Stuck };
     let since = since.or(facts.log.last()).map(|row| row.at).unwrap_or_default();
     Pending {
         attempts: asking.map_or(0, |asking| asking.asks),

@@ -154,7 +154,7 @@ fn what_was_handled_has_ended() {
     facts.events.push(event(3, "ledger", "settled"));
     facts.services[0].handled.push(handled("shop", 3));
     let story = told(&facts);
-    assert_eq!((story.stands, story.pending.len(), story.acts.len()), (Standing::Ended, 0, 0), "{story:?}");
+    assert_eq!((story.stands, story.pending.len(), story.acts.len()), (FlowState::Ended, 0, 0), "{story:?}");
     assert_eq!(story.headline, "ended with settled from ledger, after 2.0s");
     let moments: Vec<_> =
         story.moments.iter().map(|one| format!("{} {} {}", one.service, one.what, one.about)).collect();
@@ -167,7 +167,7 @@ fn what_was_handled_has_ended() {
 #[test]
 fn what_nobody_has_handled_is_pending_and_the_rest_is_expected() {
     let story = told(&approved());
-    assert_eq!(story.stands, Standing::UnderWay);
+    assert_eq!(story.stands, FlowState::UnderWay);
     assert_eq!(story.headline, "ledger has not handled approved yet, 1m after it was written");
     let expected: Vec<_> = story.expected.iter().map(Expected::says).collect();
     assert_eq!(
@@ -202,7 +202,7 @@ fn a_failing_message_is_told_with_its_attempts_and_the_command_that_helps() {
     let failed_attempts = FailedAttemptsRow { consumer: "ledger".into(), what: id(2).to_string(), history: history(5) };
     facts.services[2].failed_attempts = vec![failed_attempts];
     let story = told(&facts);
-    assert_eq!((story.stands, story.pending.len()), (Standing::Retrying, 1));
+    assert_eq!((story.stands, story.pending.len()), (FlowState::Retrying, 1));
     let pending = &story.pending[0];
     assert_eq!((pending.attempts, pending.next_at, pending.behind.len()), (5, Some(at(72)), 1));
     assert_eq!(pending.first_reason.as_deref(), Some("a timeout"));
@@ -245,7 +245,7 @@ fn what_was_handled_in_the_end_tells_how_it_failed_before() {
     let failed_attempts = FailedAttemptsRow { consumer: "ledger".into(), what: id(2).to_string(), history: history(1) };
     facts.services[2].failed_attempts = vec![failed_attempts];
     let story = told(&facts);
-    assert_eq!(story.stands, Standing::Ended);
+    assert_eq!(story.stands, FlowState::Ended);
     let last: Vec<_> = story.moments.iter().rev().take(2).map(|one| (one.what, one.about.as_str())).collect();
     assert_eq!(last, [("handled", "approved"), ("failed", "approved")]);
 }
@@ -349,7 +349,7 @@ fn a_dead_letter_needs_a_person_and_comes_first() {
     facts.events.push(event(3, "fraud", "received"));
     facts.services[2].dead = vec![letter("consumer ledger", 2)];
     let story = told(&facts);
-    assert_eq!((story.stands, story.pending[0].why), (Standing::NeedsPerson, Why::GivenUp));
+    assert_eq!((story.stands, story.pending[0].why), (FlowState::NeedsPerson, PendingReason::GivenUp));
     assert_eq!(story.headline, "ledger gave up on approved 58s ago, after 2 attempts: no such account");
     assert_eq!(commands(&story)[0], "malote dead redrive 4 --service ledger --reason TEXT");
 }
@@ -378,11 +378,11 @@ fn nothing_is_said_of_what_cannot_be_known() {
     // the inboxes have forgotten
     let mut facts = approved();
     facts.now = at(30 * 86_400);
-    assert_eq!(told(&facts).stands, Standing::Ended);
+    assert_eq!(told(&facts).stands, FlowState::Ended);
     // what followed shows that it was handled
     let mut facts = approved();
     facts.events.push(event(3, "ledger", "other"));
-    assert_eq!(told(&facts).stands, Standing::Ended);
+    assert_eq!(told(&facts).stands, FlowState::Ended);
     // there is no index
     facts.indexed = false;
     assert!(told(&facts).notes[0].contains("malote console"));

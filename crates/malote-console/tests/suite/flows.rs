@@ -3,7 +3,7 @@
 use crate::{browser::Browser, shop::*};
 use malote::{
     EventType,
-    inspect::{Act, Inspect as _, hidden_key},
+    inspect::{AuditInfo, Inspect as _, hidden_key},
     saga::Status,
     topology::{Flow, Reaction, Route, ServiceFlow},
 };
@@ -45,7 +45,7 @@ async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
         ("of its event", format!("parked messages, event {}", envelope.id)),
         ("of another", "dead letter 1 (consumer shop, 12340000-0000-7000-8000-000000000000)".to_owned()),
     ] {
-        let act = Act { actor: "ana".into(), reason: reason.into() };
+        let act = AuditInfo { actor: "ana".into(), reason: reason.into() };
         shop.store.note(&act, "retry", &target, "due now").await.unwrap();
     }
     shop.publish([envelope]).await;

@@ -4,7 +4,7 @@ use crate::browser::{Browser, service};
 use axum::Router;
 use malote::{
     Clock as _, EventType, SystemClock,
-    inspect::{Act, Filter, Inspect as _},
+    inspect::{AuditInfo, Filter, Inspect as _},
     saga::{Direction, Status, Stored},
     topology::{Flow, Reaction, Route, ServiceFlow},
 };
@@ -123,7 +123,7 @@ pub async fn troubled_shop(texts: &[String], access: Access) -> (Shop, Router) {
         shop.give_up(envelopes.iter().map(letter)).await;
         shop.publish(envelopes).await;
         for text in texts.iter().filter(|_| !last) {
-            let act = Act { actor: text.clone(), reason: text.clone() };
+            let act = AuditInfo { actor: text.clone(), reason: text.clone() };
             let filter = Filter { key: Some(text.clone()), ..Filter::default() };
             shop.store.discard(&act, &filter, false).await.unwrap();
         }

@@ -1,6 +1,6 @@
 //! Rows for tracing a flow through a service, and for listing stuck flows.
 
-use crate::{History, RawRecord, inspect::Shown};
+use crate::{History, RawRecord, inspect::RecordText};
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
 use serde::Serialize;
@@ -106,7 +106,7 @@ impl PayloadRow {
     /// Formats a stored payload.
     pub fn of(id: String, payload: Vec<u8>) -> Self {
         let record = RawRecord { payload: Some(Bytes::from(payload)), ..RawRecord::default() };
-        Self { id, payload: Shown::of(&record).payload.unwrap_or_default() }
+        Self { id, payload: RecordText::of(&record).payload.unwrap_or_default() }
     }
 }
 

@@ -1,7 +1,7 @@
 //! The operators' port to a service's database: everything that the command, the console and the metrics read or do.
 //!
 //! It is object-safe, and works on the database alone: the service may be down. Whatever is done takes
-//! an [`Act`], and its row in `audit` is written in the transaction that does it.
+//! an [`AuditInfo`], and its row in `audit` is written in the transaction that does it.
 
 mod acts;
 mod audit;
@@ -36,6 +36,16 @@ pub type InspectFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 /// The former name of [`InspectFuture`].
 #[deprecated(note = "is called `InspectFuture`")]
 pub type Asked<'a, T> = InspectFuture<'a, T>;
+/// The former name of [`AuditInfo`].
+#[deprecated(note = "is called `AuditInfo`")]
+pub type Act = AuditInfo;
+/// The former name of [`RecordText`].
+#[deprecated(note = "is called `RecordText`")]
+pub type Shown = RecordText;
+
+// their former names; see `former_names.rs`
+#[doc(no_inline)]
+pub use self::{Permission as Right, Severity as Grade};
 
 /// Queries a store, and applies operator actions to it.
 pub trait Inspect: Send + Sync + 'static {
@@ -160,7 +170,7 @@ pub trait Inspect: Send + Sync + 'static {
     /// Requests a [`SagaAction`] and returns the request's id. A coordinator of the service applies it, at once if one
     /// is running. Fails for an empty actor or reason, or an unknown instance.
     #[doc(alias = "request_action")]
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64>;
+    fn ask_deed<'a>(&'a self, act: &'a AuditInfo, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64>;
     /// Returns the pending actions of a saga, oldest first.
     #[doc(alias = "pending_actions")]
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>>;
@@ -181,34 +191,40 @@ pub trait Inspect: Send + Sync + 'static {
 
     /// Returns dead letters, oldest first, to their consumer's lanes or, for a relay's, to the outbox. A held key is
     /// released with its dead letter in front.
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted>;
+    fn redrive<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted>;
     /// Discards dead letters permanently, and releases the keys they held.
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
+    fn discard<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
     /// Makes the next attempt at parked messages due now.
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
+    fn retry_now<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted>;
     /// Resends rows that are still in the outbox, with their original ids.
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted>;
+    fn replay<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted>;
     /// Erases a key's data from dead letters and parked messages: payload, headers, key and errors.
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted>;
+    fn erase<'a>(&'a self, act: &'a AuditInfo, key: &'a str, dry: bool) -> InspectFuture<'a, Acted>;
     /// Writes an audit entry in its own transaction, for an action outside this trait, such as a manual `prune` that
     /// spans many transactions. `target` and `outcome` are free text.
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()>;
+    fn note<'a>(
+        &'a self,
+        act: &'a AuditInfo,
+        name: &'a str,
+        target: &'a str,
+        outcome: &'a str,
+    ) -> InspectFuture<'a, ()>;
 }
 
 fn latest<T>(rows: Vec<T>, most: u32) -> Vec<T> {
     rows.into_iter().rev().take(most as usize).collect()
 }
 
-/// The operator behind an action and their reason, for the audit log. This is not authorization; see [`Right`].
+/// The operator behind an action and their reason, for the audit log. This is not authorization; see [`Permission`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Act {
+pub struct AuditInfo {
     /// Such as a login name.
     pub actor: String,
     /// In their own words; not empty.
     pub reason: String,
 }
 
-impl Act {
+impl AuditInfo {
     /// Rejects an empty actor or reason, since the audit log needs both.
     ///
     /// # Errors
@@ -224,9 +240,9 @@ impl Act {
     }
 }
 
-/// A permission of an operator or their program. No right implies another.
+/// A permission of an operator or their program. No permission implies another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Right {
+pub enum Permission {
     /// See states, counts, ids, keys and errors.
     View,
     /// See payloads and headers, too.
@@ -237,7 +253,7 @@ pub enum Right {
     Administer,
 }
 
-impl Right {
+impl Permission {
     /// All of them.
     pub const ALL: [Self; 4] = [Self::View, Self::ViewPayload, Self::Act, Self::Administer];
 

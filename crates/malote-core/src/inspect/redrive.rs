@@ -1,6 +1,6 @@
 //! Which dead letters may be redriven, and why one is refused.
 
-use super::{Act, Acted, Redrive, Refused, of_key};
+use super::{Acted, AuditInfo, Redrive, Refused, of_key};
 use crate::{Admission, DeadLetter, Envelope, FailureRecord, History, wire};
 use chrono::{DateTime, Utc};
 use std::time::Duration;
@@ -126,7 +126,7 @@ impl Letter {
     }
 
     /// Returns its history, with this redrive appended.
-    pub fn history(&self, act: &Act) -> History {
+    pub fn history(&self, act: &AuditInfo) -> History {
         let mut history = self.dead.history.clone();
         history.push(FailureRecord::act(self.now, "redriven", &format!("{}: {}", act.actor, act.reason)));
         history

@@ -149,14 +149,14 @@ pub struct AuditRow {
 
 /// A record formatted for display.
 #[derive(Clone, Debug, Serialize)]
-pub struct Shown {
+pub struct RecordText {
     /// Headers, as text where they are text.
     pub headers: Vec<(String, String)>,
     /// The payload as text, or in base 16 where it is not text.
     pub payload: Option<String>,
 }
 
-impl Shown {
+impl RecordText {
     /// Formats a record.
     pub fn of(record: &RawRecord) -> Self {
         let text = |bytes: &[u8]| match std::str::from_utf8(bytes) {

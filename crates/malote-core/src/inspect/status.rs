@@ -154,7 +154,7 @@ pub struct Holder {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
     /// Its severity.
-    pub grade: Grade,
+    pub grade: Severity,
     /// What was checked, such as `clock`.
     pub what: String,
     /// What was found, and what to do about it where there is something to do.
@@ -164,7 +164,7 @@ pub struct Finding {
 /// The severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Grade {
+pub enum Severity {
     /// As it should be.
     Fine,
     /// It works, and may cost something some day.

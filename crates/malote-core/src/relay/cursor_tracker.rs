@@ -128,10 +128,16 @@ impl CursorTracker {
     }
 
     /// Records that no bound was obtained; the gaps wait for another.
-    pub fn unasked(&mut self, _ticket: Ticket) {
+    pub fn cancel_bound(&mut self, _ticket: Ticket) {
         if let Some(gaps) = self.asked.take() {
             self.unbound.extend(&gaps);
         }
+    }
+
+    /// The former name of [`cancel_bound`](Self::cancel_bound).
+    #[deprecated(note = "is called `cancel_bound`")]
+    pub fn unasked(&mut self, ticket: Ticket) {
+        self.cancel_bound(ticket);
     }
 
     /// Settles rows that were published or dead-lettered.

@@ -25,7 +25,7 @@ mod send_scheduler;
 pub use cursor_tracker::{CursorTracker, Observation, Ticket, Window};
 pub use pace::ResendBudget;
 pub use ranges::Ranges;
-pub use send_scheduler::{SendScheduler, Sorted};
+pub use send_scheduler::{SendDecision, SendScheduler};
 
 /// The former name of [`CursorTracker`].
 #[deprecated(note = "is called `CursorTracker`")]
@@ -36,6 +36,9 @@ pub type Traffic = SendScheduler;
 /// The former name of [`ResendBudget`].
 #[deprecated(note = "is called `ResendBudget`")]
 pub type Budget = ResendBudget;
+/// The former name of [`SendDecision`].
+#[deprecated(note = "is called `SendDecision`")]
+pub type Sorted = SendDecision;
 
 /// A relay's progress: everything up to `high` is published, except the gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

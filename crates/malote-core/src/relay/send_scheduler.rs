@@ -50,7 +50,7 @@ struct SenderState {
 
 /// What to do with the rows of a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sorted {
+pub struct SendDecision {
     /// For each row, whether to send it now. The others are dropped from memory.
     pub go: Vec<bool>,
     /// How many of the rows to send may have been sent before.
@@ -150,7 +150,7 @@ impl SendScheduler {
 
     /// Records a read, given each row's position and sender. An unreadable row has no sender and is to be
     /// dead-lettered.
-    pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> Sorted {
+    pub fn observe(&mut self, ended_below: u64, rows: &[(i64, Option<usize>)], window: &Window) -> SendDecision {
         let wanted = self.wanted(rows);
         let in_flight: Vec<bool> = rows.iter().map(|row| self.tracker.is_in_flight(row.0)).collect();
         let positions: Vec<i64> = rows.iter().map(|row| row.0).collect();
@@ -162,13 +162,13 @@ impl SendScheduler {
             sender.held.subtract(&looked_at);
         }
         self.tracker.observe(&Observation { ended_below, positions: &positions, window });
-        let mut sorted = Sorted { go: Vec::with_capacity(rows.len()), again: 0 };
+        let mut decision = SendDecision { go: Vec::with_capacity(rows.len()), again: 0 };
         let mut dropped = Vec::new();
         for (((at, sender), wanted), in_flight) in rows.iter().zip(wanted).zip(in_flight) {
             let go = wanted && self.admit(*at, *sender);
-            sorted.again +=
+            decision.again +=
                 usize::from(go && sender.is_some_and(|sender| *at <= self.senders[sender].maybe_sent_up_to));
-            sorted.go.push(go);
+            decision.go.push(go);
             // one that was in flight before still has no report, however often it is read
             if !go && !in_flight {
                 dropped.push(*at);
@@ -176,7 +176,7 @@ impl SendScheduler {
         }
         self.tracker.settle(&dropped);
         self.senders.iter_mut().for_each(|sender| sender.held.coarsen(MAX_HELD_RANGES));
-        sorted
+        decision
     }
 
     /// Which rows are neither settled nor in flight. Merged ranges of held rows may include those of other senders.
@@ -202,12 +202,18 @@ impl SendScheduler {
     }
 
     /// Records that these rows were dead-lettered.
-    pub fn set_aside(&mut self, positions: &[i64]) {
+    pub fn dead_lettered(&mut self, positions: &[i64]) {
         self.tracker.settle(positions);
     }
 
+    /// The former name of [`dead_lettered`](Self::dead_lettered).
+    #[deprecated(note = "is called `dead_lettered`")]
+    pub fn set_aside(&mut self, positions: &[i64]) {
+        self.dead_lettered(positions);
+    }
+
     /// Closes a sender whose rows in flight will get no report. They are resent, slowly at first, once it is reopened.
-    pub fn doubt(&mut self, sender: usize) {
+    pub fn close_in_doubt(&mut self, sender: usize) {
         let sender = &mut self.senders[sender];
         let back = std::mem::take(&mut sender.in_flight);
         self.tracker.take_back(&back);
@@ -218,7 +224,13 @@ impl SendScheduler {
         sender.limit.shrink();
     }
 
-    /// Reopens a sender that [`doubt`](Self::doubt) closed.
+    /// The former name of [`close_in_doubt`](Self::close_in_doubt).
+    #[deprecated(note = "is called `close_in_doubt`")]
+    pub fn doubt(&mut self, sender: usize) {
+        self.close_in_doubt(sender);
+    }
+
+    /// Reopens a sender that [`close_in_doubt`](Self::close_in_doubt) closed.
     pub fn open(&mut self, sender: usize) {
         self.senders[sender].closed = false;
         self.senders[sender].catch_up();
@@ -256,9 +268,15 @@ impl SendScheduler {
         self.tracker.bound(ticket, bound);
     }
 
-    /// See [`CursorTracker::unasked`].
+    /// See [`CursorTracker::cancel_bound`].
+    pub fn cancel_bound(&mut self, ticket: Ticket) {
+        self.tracker.cancel_bound(ticket);
+    }
+
+    /// The former name of [`cancel_bound`](Self::cancel_bound).
+    #[deprecated(note = "is called `cancel_bound`")]
     pub fn unasked(&mut self, ticket: Ticket) {
-        self.tracker.unasked(ticket);
+        self.cancel_bound(ticket);
     }
 }
 

@@ -3,7 +3,7 @@
 use super::{Column, Columns, FromRow, Unreadable, Value, text};
 use crate::{
     Message, cut_reason,
-    inspect::Act,
+    inspect::AuditInfo,
     saga::{
         ActionOutcome, Direction, Entry, EntryKind, Loaded, LogRow, OpenAction, Outline, Recalled, RequestedAction,
         SagaCount, SagaRow, SagaVersion, Status, Stored,
@@ -96,7 +96,7 @@ impl FromRow for Outline {
     }
 }
 
-impl FromRow for Act {
+impl FromRow for AuditInfo {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         Ok(Self { actor: row.get("actor")?, reason: row.get("reason")? })
     }
@@ -104,14 +104,14 @@ impl FromRow for Act {
 
 impl FromRow for RequestedAction {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self { id: row.get("id")?, saga: row.get("saga")?, act: Act::from_row(row)?, deed: row.json("deed")? })
+        Ok(Self { id: row.get("id")?, saga: row.get("saga")?, act: AuditInfo::from_row(row)?, deed: row.json("deed")? })
     }
 }
 
 impl FromRow for OpenAction {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let (number, asked_at) = (row.get("id")?, row.get("asked_at")?);
-        Ok(Self { number, asked_at, act: Act::from_row(row)?, deed: row.json("deed")? })
+        Ok(Self { number, asked_at, act: AuditInfo::from_row(row)?, deed: row.json("deed")? })
     }
 }
 

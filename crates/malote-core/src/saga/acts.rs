@@ -5,10 +5,10 @@ use super::{
     exchange::DecodedReply,
     working_state::{LegIndex, Transition},
 };
-use crate::inspect::Act;
+use crate::inspect::AuditInfo;
 
 impl<S> Transition<'_, S> {
-    pub(super) fn act(&mut self, act: Act, action: SagaAction) {
+    pub(super) fn act(&mut self, act: AuditInfo, action: SagaAction) {
         if act.reason.trim().is_empty() || act.actor.trim().is_empty() {
             return self.deny("an act needs somebody who does it, and a reason");
         }

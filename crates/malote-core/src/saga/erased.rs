@@ -6,7 +6,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use uuid::Uuid;
 
 /// A [`Saga`] with the type of its state erased. It works on [`Stored`] instances.
-pub trait Machine: Send + Sync + 'static {
+pub trait ErasedSaga: Send + Sync + 'static {
     /// The definition as data: name, version, steps.
     fn outline(&self) -> Outline;
     /// See [`Saga::contracts`].
@@ -23,7 +23,7 @@ pub trait Machine: Send + Sync + 'static {
     fn can_take(&self, instance: &Stored) -> Result<(), String>;
 }
 
-impl<S: Serialize + DeserializeOwned + 'static> Machine for Saga<S> {
+impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
     fn outline(&self) -> Outline {
         Saga::outline(self)
     }

@@ -1,7 +1,7 @@
 //! The inputs of the saga state machine.
 
 use super::OperationId;
-use crate::inspect::Act;
+use crate::inspect::AuditInfo;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -24,7 +24,7 @@ pub enum Input {
         reason: String,
     },
     /// An operator action.
-    Act(Act, SagaAction),
+    Act(AuditInfo, SagaAction),
 }
 
 /// The answer to an operation.

@@ -42,7 +42,7 @@ pub use address::{Address, BadAddress, DEFINITION, INSTANCE, OPERATION, Presence
 pub use check::{BadDefinition, Mistake};
 pub use command::{Answer, Command, CommandType, Never};
 pub use definition::{Group, Saga};
-pub use erased::Machine;
+pub use erased::ErasedSaga;
 pub use input::{Input, Reply, SagaAction};
 pub use instance::{Answered, Instance, Leg, Sent, Status, StepRequest, StepState, Stored, UnreadableState};
 pub use operation::{Direction, LegId, NoOperation, OperationId};
@@ -56,7 +56,7 @@ pub use store::{
 
 // their former names; see `former_names.rs`
 #[doc(no_inline)]
-pub use self::{EntryKind as What, IgnoredReason as Idle, Presence as Row, SagaAction as Deed};
+pub use self::{EntryKind as What, ErasedSaga as Machine, IgnoredReason as Idle, Presence as Row, SagaAction as Deed};
 
 /// The former name of [`RequestedAction`].
 #[deprecated(note = "is called `RequestedAction`")]

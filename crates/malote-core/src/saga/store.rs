@@ -51,7 +51,7 @@
 //! nor fire twice.
 
 use super::{Entry, LegId, OperationId, Outline, SagaAction, Status, Stored};
-use crate::{Envelope, Message, Store, StoreError, TraceContext, Transaction, inspect::Act};
+use crate::{Envelope, Message, Store, StoreError, TraceContext, Transaction, inspect::AuditInfo};
 use chrono::{DateTime, Utc};
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt, future::Future, time::Duration};
@@ -278,7 +278,7 @@ pub struct RequestedAction {
     /// The instance.
     pub saga: Uuid,
     /// Who, and why.
-    pub act: Act,
+    pub act: AuditInfo,
     /// The action.
     pub deed: SagaAction,
 }
@@ -306,7 +306,7 @@ pub struct OpenAction {
     /// When it was asked for, by the database's clock.
     pub asked_at: DateTime<Utc>,
     /// Who, and why.
-    pub act: Act,
+    pub act: AuditInfo,
     /// The action.
     pub deed: SagaAction,
 }
@@ -393,7 +393,7 @@ pub struct SagaCount {
     pub version: u32,
     /// The status; final ones are counted, too, while they are kept.
     pub status: Status,
-    /// The count. It stops at 100,000, or at 10,000 for a final status.
+    /// The count, capped at 100,000, or at 10,000 for a final status. A count at the cap means that many or more.
     pub count: u64,
     /// The longest time any of them has been unchanged, in seconds.
     pub oldest_seconds: f64,

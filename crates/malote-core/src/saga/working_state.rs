@@ -4,7 +4,7 @@ use super::{
     Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Saga, Send, StepRequest,
     StepState, Timer, Verdict, step::StepDef,
 };
-use crate::{inspect::Act, retry::Policy};
+use crate::{inspect::AuditInfo, retry::Policy};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -19,7 +19,7 @@ pub(super) struct Transition<'a, S> {
     /// The envelope that brought the input.
     pub envelope: Option<Uuid>,
     /// The operator, if the input is an action.
-    pub by: Option<Act>,
+    pub by: Option<AuditInfo>,
 }
 
 impl<'a, S> Transition<'a, S> {

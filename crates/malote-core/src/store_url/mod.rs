@@ -14,7 +14,11 @@ mod key_value;
 mod postgres;
 mod variables;
 
-pub use variables::{Filled, filled};
+pub use variables::{ExpandedUrl, filled};
+
+/// The former name of [`ExpandedUrl`].
+#[deprecated(note = "is called `ExpandedUrl`")]
+pub type Filled = ExpandedUrl;
 
 use std::{fmt, str::FromStr};
 

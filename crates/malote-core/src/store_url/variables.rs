@@ -3,10 +3,11 @@
 use super::{bare, escape, key_value, postgres::login_end, starts_with_hex_pair};
 
 /// A location with its variables expanded.
-pub struct Filled {
+pub struct ExpandedUrl {
     /// The text with each value taken literally.
     pub text: String,
     /// The alternative reading, if a value may already be percent-encoded (`%2F` for a slash).
+    #[doc(alias = "encoded")]
     pub coded: Option<String>,
 }
 
@@ -15,7 +16,7 @@ pub struct Filled {
 ///
 /// # Errors
 /// When a variable is not set, with its name.
-pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Filled, String> {
+pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<ExpandedUrl, String> {
     let (mut shape, mut values, mut rest) = (String::new(), Vec::new(), text);
     while let Some((before, after)) = rest.split_once("${") {
         let (name, behind) = after.split_once('}').ok_or("`${` without `}`")?;
@@ -41,7 +42,7 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<F
     }
     text += &shape[done..];
     coded += &shape[done..];
-    Ok(Filled { coded: (coded != text).then_some(coded), text })
+    Ok(ExpandedUrl { coded: (coded != text).then_some(coded), text })
 }
 
 /// Escapes a value for the position `at` in `shape`.

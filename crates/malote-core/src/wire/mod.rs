@@ -14,9 +14,9 @@
 //! | media type of the payload | `content-type` |
 //! | id in an outbox table that malote took over | `id` |
 //!
-//! Foreign records are read leniently: only id, source and type are required, and no other attribute can make an event
-//! invalid. Headers may also begin with `ce-`. A record without attribute headers is read in structured mode if its
-//! payload is such an event, whatever its media type. Missing data becomes an empty payload.
+//! Foreign records are read leniently: only specversion, id, source and type are required, and no other attribute can
+//! make an event invalid. Headers may also begin with `ce-`. A record without `ce_specversion` is read in structured
+//! mode if its payload is such an event, whatever its media type. Missing data becomes an empty payload.
 
 mod attributes;
 mod key;

@@ -35,15 +35,15 @@ impl Relay {
         let shown = db.show(&window);
         let rows: Vec<(i64, Option<usize>)> =
             shown.iter().map(|at| (*at, Some(self.scheduler.sender(topic(*at))))).collect();
-        let sorted = self.scheduler.observe(db.ended_below(), &rows, &window);
-        assert!(sorted.again <= again, "{} rows go again, {again} may", sorted.again);
-        for ((at, sender), _) in rows.iter().zip(&sorted.go).filter(|row| *row.1) {
+        let decision = self.scheduler.observe(db.ended_below(), &rows, &window);
+        assert!(decision.again <= again, "{} rows go again, {again} may", decision.again);
+        for ((at, sender), _) in rows.iter().zip(&decision.go).filter(|row| *row.1) {
             self.in_flight.entry(sender.expect("a lane")).or_default().push_back(*at);
         }
         for sender in self.in_flight.values() {
             assert!(sender.len() <= SHARE.max(self.share()), "more than its share: {sender:?}");
         }
-        sorted.go.iter().filter(|go| **go).count()
+        decision.go.iter().filter(|go| **go).count()
     }
 
     fn share(&self) -> usize {
@@ -61,7 +61,7 @@ impl Relay {
     fn doubt(&mut self, sender: usize, count: usize) {
         let Some(queue) = self.in_flight.remove(&sender) else { return };
         self.log.extend(queue.iter().take(count));
-        self.scheduler.doubt(sender);
+        self.scheduler.close_in_doubt(sender);
     }
 
     fn save(&mut self, db: &mut Model) {
@@ -240,7 +240,7 @@ fn what_is_read_again_beside_held_rows_stays_under_way() {
         let shown = (1..=ROWS).filter(|at| *at > window.high || window.gaps.contains(*at));
         shown.map(|at| (at, Some(senders[(at % 2) as usize]))).collect()
     };
-    scheduler.doubt(senders[1]);
+    scheduler.close_in_doubt(senders[1]);
     for again in [0, ROWS as usize] {
         let window = scheduler.window(ROWS as usize, again == 0, again);
         scheduler.observe(1, &rows_of(&window), &window);

@@ -56,7 +56,7 @@ impl ProducerHandle {
             producer: OnceLock::new(),
         });
         let context = DeliveryContext { state: state.clone(), alone: singly > 0, limiter: LogLimiter::default() };
-        let failed = |e: &dyn std::fmt::Display| TransportError::lasting("starting a Kafka producer", e.to_string());
+        let failed = |e: &dyn std::fmt::Display| TransportError::permanent("starting a Kafka producer", e.to_string());
         let producer: BaseProducer<DeliveryContext> = shared
             .config
             .producer(singly > 0)

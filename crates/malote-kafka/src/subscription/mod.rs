@@ -42,7 +42,7 @@ impl KafkaSubscription {
         let member =
             MemberThread::start(config, topics.to_vec(), shared_state.clone(), shared.config.commit_every, unowned)
                 .await
-                .map_err(|e| TransportError::lasting(format!("joining the group {group:?}"), e))?;
+                .map_err(|e| TransportError::permanent(format!("joining the group {group:?}"), e))?;
         Ok(Self { shared_state, member, _read_ahead: read_ahead })
     }
 }

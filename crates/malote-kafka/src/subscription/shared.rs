@@ -127,7 +127,7 @@ impl SharedState {
         let mut locked = self.locked();
         if locked.buffer.len() == locked.held_size.0 {
             return match &locked.failed {
-                Some(why) => Err(TransportError::lasting("receiving from Kafka", why.clone())),
+                Some(why) => Err(TransportError::permanent("receiving from Kafka", why.clone())),
                 None => Ok(None),
             };
         }

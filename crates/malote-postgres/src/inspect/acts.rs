@@ -5,7 +5,7 @@ use crate::{
     record::{self, text},
     store::Inner,
 };
-use malote_core::inspect::{Act, Acted, Filter, hidden_key};
+use malote_core::inspect::{Acted, AuditInfo, Filter, hidden_key};
 use sqlx::{PgConnection, Postgres as Db, Row, Transaction};
 use std::iter;
 
@@ -17,7 +17,7 @@ impl Inner {
     pub(crate) async fn note(
         &self,
         connection: &mut PgConnection,
-        act: &Act,
+        act: &AuditInfo,
         name: &str,
         target: &str,
         outcome: &str,
@@ -29,7 +29,7 @@ impl Inner {
     /// Writes the audit entry of an action that spanned several transactions.
     pub(super) async fn note_alone(
         &self,
-        act: &Act,
+        act: &AuditInfo,
         name: &str,
         target: &str,
         outcome: &str,
@@ -39,7 +39,7 @@ impl Inner {
         tx.commit().await
     }
 
-    pub(super) async fn discard(&self, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
+    pub(super) async fn discard(&self, act: &AuditInfo, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
         let mut done = 0;
         for row in self.list_dead(filter, 0, MAX_ROWS).await? {
             let mut tx = self.begin().await?;
@@ -56,7 +56,7 @@ impl Inner {
         Ok(Acted { done, refused: Vec::new() })
     }
 
-    pub(super) async fn retry_now(&self, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
+    pub(super) async fn retry_now(&self, act: &AuditInfo, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
         let mut tx = self.begin().await?;
         let rows = filtered(&self.sql.list_parked, filter, MAX_ROWS).fetch_all(&mut *tx).await?;
         let numbers = rows.iter().map(|row| row.try_get("n")).collect::<Result<Vec<i64>, _>>()?;
@@ -66,7 +66,7 @@ impl Inner {
         Ok(Acted { done, refused: Vec::new() })
     }
 
-    pub(super) async fn erase(&self, act: &Act, key: &str, dry: bool) -> Result<Acted, sqlx::Error> {
+    pub(super) async fn erase(&self, act: &AuditInfo, key: &str, dry: bool) -> Result<Acted, sqlx::Error> {
         let lane = record::key(key);
         let mut tx = self.begin().await?;
         self.sql.lock_key_lanes.query().bind(&*lane).execute(&mut *tx).await?;

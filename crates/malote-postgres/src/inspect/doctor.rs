@@ -2,7 +2,7 @@
 
 use super::doctor_tables::CheckResult;
 use crate::{connect::shares_backend, store::Inner};
-use malote_core::inspect::{Finding, Grade};
+use malote_core::inspect::{Finding, Severity};
 use sqlx::{ConnectOptions, Connection, Row, postgres::PgRow};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -12,15 +12,15 @@ const CLOCK_SECONDS: f64 = 5.0;
 const EXTRA_CONNECTIONS: u32 = 3;
 
 pub(super) fn fine(what: &str, says: impl Into<String>) -> Finding {
-    Finding { grade: Grade::Fine, what: what.into(), says: says.into() }
+    Finding { grade: Severity::Fine, what: what.into(), says: says.into() }
 }
 
 pub(super) fn warning(what: &str, says: impl Into<String>) -> Finding {
-    Finding { grade: Grade::Warning, what: what.into(), says: says.into() }
+    Finding { grade: Severity::Warning, what: what.into(), says: says.into() }
 }
 
 pub(super) fn fault(what: &str, says: impl Into<String>) -> Finding {
-    Finding { grade: Grade::Fault, what: what.into(), says: says.into() }
+    Finding { grade: Severity::Fault, what: what.into(), says: says.into() }
 }
 
 impl Inner {
@@ -169,8 +169,8 @@ mod tests {
 
     #[test]
     fn a_clock_is_judged_by_both_ends() {
-        assert_eq!(clock(100.0, 99.0, 101.0).grade, Grade::Fine);
-        assert_eq!(clock(90.0, 99.0, 101.0).grade, Grade::Warning);
+        assert_eq!(clock(100.0, 99.0, 101.0).grade, Severity::Fine);
+        assert_eq!(clock(90.0, 99.0, 101.0).grade, Severity::Warning);
         assert!(clock(90.0, 99.0, 101.0).says.contains("9.0 s behind"));
         assert!(clock(701.0, 99.0, 101.0).says.contains("600.0 s ahead of"));
     }

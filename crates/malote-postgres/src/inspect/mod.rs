@@ -24,9 +24,9 @@ use futures::TryFutureExt;
 use malote_core::{
     DeadLetter,
     inspect::{
-        Act, Acted, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow, FlowStatus,
-        HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
-        RequestRow, Rows, ScheduledRow, Status, TableRelay, UnhandledType,
+        Acted, AuditFilter, AuditInfo, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
+        FlowStatus, HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus,
+        Replay, RequestRow, Rows, ScheduledRow, Status, TableRelay, UnhandledType,
     },
     rows::FromRow,
     saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
@@ -150,7 +150,7 @@ impl Inspect for Postgres {
     fn saga_definitions(&self) -> InspectFuture<'_, Vec<Outline>> {
         self.list("listing definitions of sagas", self.inner.sql.list_saga_definitions.query())
     }
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
+    fn ask_deed<'a>(&'a self, act: &'a AuditInfo, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
         Box::pin(self.inner.ask_deed(act, saga, deed))
     }
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
@@ -168,28 +168,34 @@ impl Inspect for Postgres {
     fn doctor(&self) -> InspectFuture<'_, Vec<Finding>> {
         Box::pin(async move { Ok(self.inner.doctor().await) })
     }
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
+    fn redrive<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             act.check("redriving dead letters")?;
             self.inner.redrive(act, filter, how).await
         })
     }
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
+    fn discard<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         self.action(act, "discarding dead letters", self.inner.discard(act, filter, dry))
     }
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
+    fn retry_now<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         self.action(act, "making parked messages due", self.inner.retry_now(act, filter, dry))
     }
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
+    fn replay<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
         Box::pin(async move {
             act.check("sending rows of the outbox again")?;
             self.inner.replay(act, filter, how).await
         })
     }
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
+    fn erase<'a>(&'a self, act: &'a AuditInfo, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
         self.action(act, "erasing a key", self.inner.erase(act, key, dry))
     }
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()> {
+    fn note<'a>(
+        &'a self,
+        act: &'a AuditInfo,
+        name: &'a str,
+        target: &'a str,
+        outcome: &'a str,
+    ) -> InspectFuture<'a, ()> {
         self.action(act, "writing an act down", self.inner.note_alone(act, name, target, outcome))
     }
 }
@@ -216,7 +222,7 @@ impl Postgres {
     /// Runs `work` only if the act can be audited.
     fn action<'a, T: 'a>(
         &'a self,
-        act: &'a Act,
+        act: &'a AuditInfo,
         doing: &'a str,
         work: impl Future<Output = Result<T, sqlx::Error>> + Send + 'a,
     ) -> InspectFuture<'a, T> {

@@ -10,7 +10,7 @@ use crate::{
 };
 use malote_core::{
     StoreError,
-    inspect::{Act, Acted, Filter, LaneProgress, Letter, Redrive, Redriven},
+    inspect::{Acted, AuditInfo, Filter, LaneProgress, Letter, Redrive, Redriven},
 };
 use sqlx::PgConnection;
 use std::{collections::HashMap, sync::Arc, time::Duration};
@@ -18,7 +18,7 @@ use std::{collections::HashMap, sync::Arc, time::Duration};
 impl Inner {
     pub(super) async fn redrive(
         self: &Arc<Self>,
-        act: &Act,
+        act: &AuditInfo,
         filter: &Filter,
         how: Redrive,
     ) -> Result<Acted, StoreError> {
@@ -62,7 +62,7 @@ impl Inner {
     async fn put_back(
         &self,
         connection: &mut PgConnection,
-        act: &Act,
+        act: &AuditInfo,
         id: i64,
         how: Redrive,
         wait: Duration,
@@ -80,7 +80,7 @@ impl Inner {
     async fn park_again(
         &self,
         connection: &mut PgConnection,
-        act: &Act,
+        act: &AuditInfo,
         consumer: &str,
         letter: &Letter,
         how: Redrive,

@@ -7,7 +7,7 @@ use crate::store::{Inner, seconds};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Read, StoreError,
-    inspect::{Act, Acted, Filter, Replay, Replaying},
+    inspect::{Acted, AuditInfo, Filter, Replay, Replaying},
     relay::Window,
 };
 use sqlx::Row;
@@ -18,7 +18,12 @@ const DOING: &str = "sending rows of the outbox again";
 const STEP: u32 = 200;
 
 impl Inner {
-    pub(super) async fn replay(self: &Arc<Self>, act: &Act, filter: &Filter, how: Replay) -> Result<Acted, StoreError> {
+    pub(super) async fn replay(
+        self: &Arc<Self>,
+        act: &AuditInfo,
+        filter: &Filter,
+        how: Replay,
+    ) -> Result<Acted, StoreError> {
         how.check(DOING)?;
         let failed = |error| self.failed(DOING, error);
         let (dry, target) = (how.dry, how.target(filter));
@@ -50,7 +55,7 @@ impl Inner {
     }
 
     /// One step: the copies and their row in `audit`, or neither.
-    async fn copy(self: &Arc<Self>, act: &Act, target: &str, events: &[Envelope]) -> Result<(), StoreError> {
+    async fn copy(self: &Arc<Self>, act: &AuditInfo, target: &str, events: &[Envelope]) -> Result<(), StoreError> {
         let failed = |error| self.failed(DOING, error);
         let mut tx = self.begin().await.map_err(failed)?;
         self.append(&mut tx, events).await?;

@@ -9,7 +9,7 @@ use crate::{
 };
 use malote_core::{
     StoreError, cut_reason,
-    inspect::Act,
+    inspect::AuditInfo,
     saga::{ActionOutcome, Loaded, SagaAction, SagaCount, SagaFilter, SagaVersion, Status, Stored},
 };
 use sqlx::{PgConnection, Row};
@@ -32,7 +32,7 @@ impl Inner {
         }
     }
 
-    pub(super) async fn ask_deed(&self, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
+    pub(super) async fn ask_deed(&self, act: &AuditInfo, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
         let doing = || format!("asking to {} saga {saga}", deed.as_str());
         let refused = |why: &'static str| Problem::Refused(why).while_doing(doing());
         act.check(&doing())?;

@@ -57,7 +57,8 @@ fn free_port() -> u16 {
 async fn a_connection_that_is_refused_is_not_one_that_was_late() {
     let port = free_port();
     let url = format!("postgres://u:canary@127.0.0.1:{port}/shop?sslmode=disable");
-    let refused = Postgres::builder(url).patience(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
+    let refused =
+        Postgres::builder(url).acquire_timeout(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
     let message = refused.to_string();
     for word in [format!("127.0.0.1:{port}"), "\"shop\"".into(), "Connection refused".into()] {
         assert!(message.contains(&word), "{message}");
@@ -66,7 +67,8 @@ async fn a_connection_that_is_refused_is_not_one_that_was_late() {
     assert_eq!(refused.class, malote_core::Class::Transient);
     // a password that was not written as it has to be: the user is taken for the host
     let url = format!("postgres://localhost:{port}/canary@127.0.0.1/shop");
-    let refused = Postgres::builder(url).patience(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
+    let refused =
+        Postgres::builder(url).acquire_timeout(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
     assert!(!refused.to_string().contains("canary"), "{refused}");
 }
 
@@ -172,7 +174,7 @@ async fn ac_078_a_password_is_not_printed() {
             format!("mysql://u:{password}@127.0.0.1/d"),
             format!("postgres://127.0.0.1:{port}/d?password={password}&sslmode={password}"),
         ] {
-            let connect = Postgres::builder(&url).patience(Duration::from_secs(2)).connect();
+            let connect = Postgres::builder(&url).acquire_timeout(Duration::from_secs(2)).connect();
             let Err(error) = connect.await else { panic!("connected to nothing") };
             assert!(!format!("{error} {error:?}").contains("c4n4ry"), "{error:?}");
         }

@@ -3,7 +3,7 @@
 use crate::common::{PATIENCE, changed, execute, migrated, sealer, spawn, until};
 use malote_core::{
     Class, LeaseOutcome, ProcessId, Store, StoreError, TimerStore,
-    inspect::{Grade, Inspect},
+    inspect::{Inspect, Severity},
     relay::Cursor,
 };
 use malote_postgres::Postgres;
@@ -73,7 +73,7 @@ async fn ac_028_read_only_for_a_while() {
     .await;
     store.status().await.unwrap();
     let findings = store.doctor().await.unwrap();
-    assert!(findings.iter().any(|f| f.grade == Grade::Fault && f.says.contains("read-only")), "{findings:?}");
+    assert!(findings.iter().any(|f| f.grade == Severity::Fault && f.says.contains("read-only")), "{findings:?}");
     set_read_only(&server, "off");
     assert!(write_again(&store, 2).await < SOON);
 }
@@ -130,7 +130,8 @@ async fn of_several_hosts_the_primary_is_found() {
     write(&other, 2).await.unwrap();
     // none of them
     drop(new);
-    let none = Postgres::builder(first).patience(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
+    let none =
+        Postgres::builder(first).acquire_timeout(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
     let message = none.to_string();
     assert!(message.contains(" and 127.0.0.1:") && message.contains("refused"), "{message}");
 }
@@ -144,22 +145,22 @@ async fn a_dead_listener_is_noticed_and_comes_back() {
     let store = migrated(Postgres::builder(&url)).await;
     let direct = Postgres::connect(&server.url("store")).await.unwrap();
     tokio::time::timeout(PATIENCE, store.woken()).await.expect("listening");
-    let wake_up = async |grade: Grade| {
+    let wake_up = async |grade: Severity| {
         let findings = store.doctor().await.unwrap_or_default();
         findings.iter().any(|f| f.what == "wake-up" && f.grade == grade)
     };
-    assert!(wake_up(Grade::Fine).await);
+    assert!(wake_up(Severity::Fine).await);
     // nobody listens at the place to which new connections are led
     let nowhere = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     proxy.switch(nowhere);
     proxy.cut();
     until("the loss is told", async || {
         let findings = store.doctor().await.unwrap();
-        findings.iter().any(|f| f.grade == Grade::Fault && f.what == "connection")
+        findings.iter().any(|f| f.grade == Severity::Fault && f.what == "connection")
     })
     .await;
     proxy.switch(at(&server));
-    until("it listens again", async || wake_up(Grade::Fine).await).await;
+    until("it listens again", async || wake_up(Severity::Fine).await).await;
     let waiting = spawn(&store, async |store| {
         store.woken().await;
         store.woken().await;

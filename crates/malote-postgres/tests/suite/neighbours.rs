@@ -5,7 +5,7 @@ use crate::common::{
 };
 use malote_core::{
     Envelope, LeaseOutcome, Message, ParkingStore, ProcessId, SaveOutcome, Store,
-    inspect::{Filter, Grade, Inspect, Replay},
+    inspect::{Filter, Inspect, Replay, Severity},
     relay::CursorTracker,
 };
 use malote_postgres::Postgres;
@@ -124,12 +124,12 @@ async fn ac_031_a_foreign_slot_is_told() {
         let findings = store.doctor().await.unwrap();
         findings.into_iter().filter(|f| f.what == "slots").map(|f| (f.grade, f.says)).collect::<Vec<_>>()
     };
-    assert_eq!(slots().await[0].0, Grade::Fine);
+    assert_eq!(slots().await[0].0, Severity::Fine);
 
     server.psql("store", "SELECT pg_create_physical_replication_slot('warehouse', true)").unwrap();
     server.psql("store", "CREATE TABLE busy AS SELECT repeat('x', 1000) AS x FROM generate_series(1, 20000)").unwrap();
     let found = slots().await;
-    assert_eq!((found.len(), found[0].0), (1, Grade::Warning), "{found:?}");
+    assert_eq!((found.len(), found[0].0), (1, Severity::Warning), "{found:?}");
     assert!(found[0].1.contains("warehouse") && found[0].1.contains("read by nobody"), "{found:?}");
     let kept: i64 = found[0].1.split("keeps ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
     assert!(kept >= 10, "{found:?}");

@@ -64,7 +64,7 @@ async fn looking_at_a_saga_waits_for_nobody() {
     let mut changing = store.begin(sealer()).await.unwrap();
     store.load_saga(&mut changing, id).await.unwrap();
     let look = async {
-        let act = malote_core::inspect::Act { actor: "ana".into(), reason: "because".into() };
+        let act = malote_core::inspect::AuditInfo { actor: "ana".into(), reason: "because".into() };
         store.ask_deed(&act, id, &malote_core::saga::SagaAction::Compensate).await.unwrap();
         (
             store.saga(id).await.unwrap().map(|saga| saga.revision),

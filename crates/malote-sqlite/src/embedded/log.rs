@@ -107,11 +107,11 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
             tx.pragma_update(None, "application_id", APPLICATION).map_err(failed)?;
             tx.commit().map_err(failed)
         }
-        (APPLICATION, newer, _) => Err(TransportError::lasting(
+        (APPLICATION, newer, _) => Err(TransportError::permanent(
             format!("opening the log {}", path.display()),
             format!("it was made by another version of malote (its layout is {newer}, this one reads {VERSION})"),
         )),
-        _ => Err(TransportError::lasting(
+        _ => Err(TransportError::permanent(
             format!("opening the log {}", path.display()),
             "this SQLite file is something else, a service's database perhaps: give the log a file of its own",
         )),
@@ -128,7 +128,7 @@ fn refused(path: &Path, error: rusqlite::Error) -> TransportError {
     match error.sqlite_error_code() {
         Some(
             ErrorCode::NotADatabase | ErrorCode::DatabaseCorrupt | ErrorCode::PermissionDenied | ErrorCode::ReadOnly,
-        ) => TransportError::lasting(doing, error),
+        ) => TransportError::permanent(doing, error),
         _ => TransportError::transient(doing, error),
     }
 }

@@ -27,8 +27,8 @@ async fn admit_arrivals(
     arrivals: &Arrivals,
 ) -> Result<(Vec<Admitted>, bool), sqlx::Error> {
     let (new, free) = write(tx, consumer, &arrivals.rows()).await?;
-    let (sources, _) = sources(&mut *tx, consumer, &arrivals.met(&new)).await?;
-    let mut admitted = arrivals.judge(&new, &sources);
+    let (sources, _) = sources(&mut *tx, consumer, &arrivals.existing_rows(&new)).await?;
+    let mut admitted = arrivals.classify(&new, &sources);
     let others = arrivals.others(&admitted);
     if !others.is_empty() {
         let own: Vec<InboxRow<'_>> = others.iter().map(|other| other.own).collect();

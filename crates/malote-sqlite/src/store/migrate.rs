@@ -8,7 +8,7 @@ use super::{Sqlite, WriterKind, failed};
 use malote_core::StoreError;
 use sqlx::Executor;
 
-const STEPS: &[(i64, &str, &str)] = &[
+const MIGRATIONS: &[(i64, &str, &str)] = &[
     (1, "first", include_str!("../../sql/migrations/0001_first.sql")),
     (2, "waiting", include_str!("../../sql/migrations/0002_waiting.sql")),
     (3, "sagas", include_str!("../../sql/migrations/0003_sagas.sql")),
@@ -23,7 +23,7 @@ const STEPS: &[(i64, &str, &str)] = &[
 ];
 
 /// The version of the tables that this library knows.
-pub(super) const KNOWN: i64 = STEPS[STEPS.len() - 1].0;
+pub(super) const KNOWN: i64 = MIGRATIONS[MIGRATIONS.len() - 1].0;
 
 impl Sqlite {
     /// Migrates malote's tables to this version, and returns the number of migrations applied. Idempotent, and safe to
@@ -47,7 +47,7 @@ async fn step(store: &Sqlite) -> Result<bool, StoreError> {
         .fetch_one(&mut *connection)
         .await
         .map_err(failed(doing))?;
-    let Some((number, name, sql)) = STEPS.iter().find(|(number, ..)| *number > done) else {
+    let Some((number, name, sql)) = MIGRATIONS.iter().find(|(number, ..)| *number > done) else {
         tx.rollback(doing).await?;
         return Ok(false);
     };

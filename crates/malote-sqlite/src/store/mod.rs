@@ -10,7 +10,6 @@
 //! ```
 
 mod claim;
-mod claim_release;
 mod classify;
 mod crash_tracking;
 mod dead_letters;
@@ -28,6 +27,7 @@ mod poll_cache;
 mod probe;
 mod record;
 mod relay;
+mod release_requests;
 mod retention;
 mod saga;
 mod settings;
@@ -79,7 +79,7 @@ struct Inner {
     writing: tx_guard::TxGuard,
     write_queue: WriteQueue,
     pending_claims: idempotency::PendingClaims,
-    pending_releases: claim_release::PendingReleases,
+    pending_releases: release_requests::PendingReleases,
     poll_cache: poll_cache::PollCache,
     wal: Wal,
     readers: SqlitePool,
@@ -186,7 +186,7 @@ impl Builder {
             writing: tx_guard::TxGuard::default(),
             write_queue: WriteQueue::default(),
             pending_claims: idempotency::PendingClaims::default(),
-            pending_releases: claim_release::PendingReleases::default(),
+            pending_releases: release_requests::PendingReleases::default(),
             poll_cache: poll_cache::PollCache::default(),
             readers: whole.max_connections(self.readers).connect_lazy_with(reading),
             appended: Notify::new(),

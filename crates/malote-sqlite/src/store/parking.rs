@@ -174,7 +174,7 @@ pub(super) async fn pass(
         return Ok(());
     }
     let rows = counts.iter().map(|(lane, n)| json!([record::text(&lane.topic), record::text(&lane.key), n]));
-    sqlx::query(include_str!("../../sql/count_passed.sql"))
+    sqlx::query(include_str!("../../sql/record_overtaking.sql"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(rows).to_string())
         .execute(tx)

@@ -3,7 +3,7 @@
 use crate::common::{append, by_hand, envelope, sealer, stop_clock, store};
 use malote_core::{
     Store, Transaction,
-    inspect::{Filter, Grade, Inspect, Status},
+    inspect::{Filter, Inspect, Severity, Status},
 };
 use malote_sqlite::Sqlite;
 use malote_testkit::{
@@ -38,7 +38,7 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
 
     let findings = outside.doctor().await.unwrap();
     let lock = findings.iter().find(|finding| finding.what == "write lock").unwrap();
-    assert_eq!(lock.grade, Grade::Warning);
+    assert_eq!(lock.grade, Severity::Warning);
     assert!(lock.says.contains("by process"), "{}", lock.says);
 
     let asked = act();
@@ -77,20 +77,20 @@ async fn the_doctor_finds_what_is_wrong() {
     let findings = healthy.doctor().await.unwrap();
     let names: Vec<&str> = findings.iter().map(|finding| finding.what.as_str()).collect();
     assert_eq!(names, ["file", "space", "journal", "log size", "integrity", "tables", "clock", "write lock"]);
-    assert!(findings.iter().all(|finding| finding.grade == Grade::Fine || finding.what == "space"), "{findings:#?}");
+    assert!(findings.iter().all(|finding| finding.grade == Severity::Fine || finding.what == "space"), "{findings:#?}");
 
     let grade = async |store: &Sqlite, what: &str| {
         store.doctor().await.unwrap().into_iter().find(|finding| finding.what == what).unwrap().grade
     };
     stop_clock(&healthy).await;
-    assert_eq!(grade(&healthy, "clock").await, Grade::Warning);
+    assert_eq!(grade(&healthy, "clock").await, Severity::Warning);
     by_hand(&healthy, "INSERT INTO malote_migration (number, name) VALUES (99, 'later')").await;
-    assert_eq!(grade(&healthy, "tables").await, Grade::Warning);
+    assert_eq!(grade(&healthy, "tables").await, Severity::Warning);
     healthy.close().await;
 
     let empty = folder.path().join("empty.db");
     let empty = Sqlite::open(empty.to_str().unwrap()).await.unwrap();
-    assert_eq!(grade(&empty, "tables").await, Grade::Fault);
+    assert_eq!(grade(&empty, "tables").await, Severity::Fault);
 }
 
 /// What there may be any number of is counted up to a limit.

@@ -2,7 +2,7 @@
 
 use super::{history::History, invariants};
 use malote_core::Message;
-use malote_core::inspect::Act;
+use malote_core::inspect::AuditInfo;
 use malote_core::saga::{
     Decision, Entry, Input, Instance, LegId, OperationId, Outline, Reply, Saga, SagaAction, Send, StepKind,
     StepOutline, Timer,
@@ -84,7 +84,7 @@ impl<'s, S: SagaState> Simulation<'s, S> {
 
     #[track_caller]
     pub fn act(&mut self, action: SagaAction) -> Decision {
-        let act = Act { actor: "tester".into(), reason: "the test says so".into() };
+        let act = AuditInfo { actor: "tester".into(), reason: "the test says so".into() };
         self.feed(Input::Act(act, action))
     }
 

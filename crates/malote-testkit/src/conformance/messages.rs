@@ -7,7 +7,7 @@ use super::{
 use malote_core::{
     Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, Lane, LaneState,
     Parked, RetryState, ServiceStore, Store, ToPark, Transaction,
-    inspect::{Act, DeadRow, Filter, Redrive},
+    inspect::{AuditInfo, DeadRow, Filter, Redrive},
     wire,
 };
 use std::time::Duration;
@@ -20,8 +20,8 @@ pub const LONG: Duration = Duration::from_secs(600);
 pub const AT_ONCE: Redrive = Redrive { dry: false, per_second: 0, although_newer: false };
 
 /// An operator and a reason.
-pub fn act() -> Act {
-    Act { actor: "ana".into(), reason: "the bank is back".into() }
+pub fn act() -> AuditInfo {
+    AuditInfo { actor: "ana".into(), reason: "the bank is back".into() }
 }
 
 /// A filter that matches everything.

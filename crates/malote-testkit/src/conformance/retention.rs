@@ -11,7 +11,7 @@ use chrono::{Days, NaiveDate};
 use malote_core::{
     Admission, AttemptOutcome, Claim, Clock, IdempotencyStore, LaneState, Prune, RequestKey, RetentionStore,
     ServiceStore, Store, StoredResponse,
-    inspect::{Act, Filter},
+    inspect::{AuditInfo, Filter},
 };
 use std::time::{Duration, Instant};
 use uuid::Uuid;
@@ -124,7 +124,7 @@ pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
 /// Audit rows are pruned once they are old enough.
 pub async fn old_acts_go<S: ServiceStore>(store: S) {
     for n in 0..5 {
-        let act = Act { actor: "conformance".into(), reason: format!("act {n}") };
+        let act = AuditInfo { actor: "conformance".into(), reason: format!("act {n}") };
         store.erase(&act, "nobody", false).await.unwrap();
     }
     assert_eq!(prune(&store, Prune::Audit(LONG), 2).await, 0);
@@ -136,7 +136,7 @@ pub async fn old_acts_go<S: ServiceStore>(store: S) {
 /// The beginning of an act stays until its end is there, whoever else did the same before or since.
 pub async fn acts_under_way_stay<S: ServiceStore>(store: S) {
     let note = async |actor: &str, outcome: &str| {
-        let act = Act { actor: actor.into(), reason: "tidy".into() };
+        let act = AuditInfo { actor: actor.into(), reason: "tidy".into() };
         store.note(&act, "prune", "audit older than 0s", outcome).await.unwrap();
     };
     let begun = async || {

@@ -12,7 +12,7 @@ use malote_core::{
     Admitted, BoxFuture, Class, DeadLetter, Envelope, Failure, FailureRecord, RetryState, ServiceStore, Store,
     StoreError, Transaction, cut_reason,
     isolation::Isolation,
-    retry::{Next, Then},
+    retry::{Next, OnDeadLetter},
 };
 use std::{ops::ControlFlow, sync::atomic::Ordering, time::Duration};
 
@@ -202,7 +202,7 @@ impl<S: ServiceStore> Consumer<S> {
                 let dead = message.dead_letter(name, admitted, error, attempts, history);
                 FailureAction::DeadLetter {
                     // a parked message has a key, even if this release cannot read it
-                    hold: policy.then == Then::Hold && (dead.key.is_some() || message.is_parked()),
+                    hold: policy.then == OnDeadLetter::Hold && (dead.key.is_some() || message.is_parked()),
                     dead: Box::new(dead),
                 }
             }

@@ -94,7 +94,7 @@ impl<S: ServiceStore> Consumer<S> {
         let begun = Instant::now();
         let acknowledged = subscription.acknowledge(done).await;
         let error = acknowledged.as_ref().err().map(|_| Class::Transient);
-        messaging::operated(self.service.transport.system(), "commit", "settle", error, begun.elapsed());
+        messaging::record_operation(self.service.transport.system(), "commit", "settle", error, begun.elapsed());
         acknowledged
     }
 }

@@ -28,7 +28,7 @@
 //! async fn run(store: Sqlite, runtime: &Runtime, stop: tokio_util::sync::CancellationToken) -> std::io::Result<()> {
 //!     let once = Idempotency::new(store, "bank");
 //!     let router = Router::new().route("/transfers", post(create)).route_layer(once)
-//!         .merge(edge::operations(runtime.health())); // /health, /ready, /metrics
+//!         .merge(edge::health_routes(runtime.health())); // /health, /ready, /metrics
 //!     let listener = tokio::net::TcpListener::bind("127.0.0.1:8080").await?;
 //!     edge::serve(listener, edge::with_fallbacks(router), stop).await
 //! }
@@ -66,7 +66,7 @@ pub use self::redis::{Redis, RedisUrl};
 pub use attempt::Attempt;
 pub use idempotency::{Idempotency, InvalidLimits, Limits};
 pub use json::Body;
-pub use operations::operations;
+pub use operations::health_routes;
 pub use problem::Problem;
 pub use serve::{Server, serve, with_fallbacks};
 pub use service::IdempotencyService;
@@ -74,3 +74,9 @@ pub use service::IdempotencyService;
 /// The former name of [`InvalidLimits`].
 #[deprecated(note = "is called `InvalidLimits`")]
 pub type Unsound = InvalidLimits;
+
+/// The former name of [`health_routes`].
+#[deprecated(note = "is called `health_routes`")]
+pub fn operations(health: crate::Health) -> axum::Router {
+    health_routes(health)
+}

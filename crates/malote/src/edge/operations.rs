@@ -17,7 +17,7 @@ pub(super) const PATHS: [&str; 3] = ["/health", "/ready", "/metrics"];
 /// `/health` succeeds while the process is alive. `/ready` reports the state of every part of the runtime, with 503 if
 /// one is not ready. `/metrics` exists if [`metrics::install`](crate::telemetry::metrics::install) was called or
 /// telemetry was initialised beforehand.
-pub fn operations(health: Health) -> Router {
+pub fn health_routes(health: Health) -> Router {
     let routes = Router::new().route(PATHS[0], get(alive)).route(PATHS[1], get(ready)).with_state(health);
     #[cfg(feature = "metrics-prometheus")]
     if let Some(metrics) = crate::telemetry::metrics::installed() {

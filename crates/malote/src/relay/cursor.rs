@@ -101,7 +101,7 @@ impl StoredCursor {
                 scheduler.bound(ticket, *bound);
                 (self.stored, self.ours_until) = (cursor, asked + self.lease_ttl);
             }
-            Ok(SaveOutcome::Fenced) | Err(_) => scheduler.unasked(ticket),
+            Ok(SaveOutcome::Fenced) | Err(_) => scheduler.cancel_bound(ticket),
         }
         outcome
     }

@@ -115,7 +115,7 @@ impl<S: Store> Leader<'_, S> {
                 }
                 (window, read) = self.reads.reading.result() => self.on_read(&window, read?),
                 written = self.dead_letters.writing.result() => {
-                    self.scheduler.set_aside(&written?);
+                    self.scheduler.dead_lettered(&written?);
                     self.cursor.dirty = true;
                 }
                 Some(SenderMessage { sender, event }) = events.recv() => self.on_sender_event(sender, event),
@@ -216,15 +216,15 @@ impl<S: Store> Leader<'_, S> {
         let gaps = self.scheduler.gaps();
         let mut sender = |row: &Row| row.envelope.as_ref().ok().map(|envelope| self.scheduler.sender(&envelope.topic));
         let senders: Vec<(i64, Option<usize>)> = read.rows.iter().map(|row| (row.seq, sender(row))).collect();
-        let sorted = self.scheduler.observe(read.ended_below, &senders, window);
+        let decision = self.scheduler.observe(read.ended_below, &senders, window);
         self.cursor.dirty |= !read.rows.is_empty() || self.scheduler.gaps() != gaps;
-        self.reads.was_read(&read.rows, window, sorted.again, &self.scheduler);
+        self.reads.was_read(&read.rows, window, decision.again, &self.scheduler);
         self.scheduler.resize(READS * self.reads.limit());
-        self.relay.counters.resent(sorted.again);
+        self.relay.counters.resent(decision.again);
         if has_tail(window) && read.rows.is_empty() {
             self.senders.report_health();
         }
-        for ((row, (_, sender)), _) in read.rows.into_iter().zip(senders).zip(sorted.go).filter(|row| row.1) {
+        for ((row, (_, sender)), _) in read.rows.into_iter().zip(senders).zip(decision.go).filter(|row| row.1) {
             match (sender, &row.envelope) {
                 (Some(sender), _) => self.ready.entry(sender).or_default().push(row),
                 (None, Err(why)) => self.dead_letters.waiting.push((row.seq, why.clone())),
@@ -247,7 +247,7 @@ impl<S: Store> Leader<'_, S> {
                 self.senders.ended(sender, Some(why));
                 // its waiting rows are dropped too, or they would overtake the unconfirmed ones
                 self.ready.remove(&sender);
-                self.scheduler.doubt(sender);
+                self.scheduler.close_in_doubt(sender);
             }
         }
     }

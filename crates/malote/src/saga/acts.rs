@@ -10,7 +10,7 @@ use super::{
 use crate::{State, supervise::Heartbeat, telemetry, timeout::with_timeout};
 use malote_core::{
     Cause, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
-    inspect::Act,
+    inspect::AuditInfo,
     retry::Policy,
     saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
 };
@@ -31,7 +31,12 @@ const MAX_CONFLICTS: u32 = 5;
 const MAX_BATCH: u32 = 256;
 
 impl<S: ServiceStore> Coordinator<S> {
-    pub(super) async fn act(&self, act: &Act, saga: Uuid, action: &SagaAction) -> Result<ActionOutcome, StoreError> {
+    pub(super) async fn act(
+        &self,
+        act: &AuditInfo,
+        saga: Uuid,
+        action: &SagaAction,
+    ) -> Result<ActionOutcome, StoreError> {
         let store = self.outbox.store();
         let id = store.ask_deed(act, saga, action).await?;
         if let Some(outcome) = self.process(id, Policy::default().deadline).await? {

@@ -21,7 +21,7 @@ use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
     saga::{
-        Decision, Entry, EntryKind, Input, Loaded, Machine, Outline, Reception, SagaChange, Send, Stored, Timer,
+        Decision, Entry, EntryKind, ErasedSaga, Input, Loaded, Outline, Reception, SagaChange, Send, Stored, Timer,
         Verdict, timer_id,
     },
     topology::{Contracts, Reaction, Route},
@@ -36,7 +36,7 @@ use uuid::Uuid;
 pub(crate) struct Coordinator<S: Store> {
     pub(super) service: Arc<str>,
     pub(super) outbox: Outbox<S>,
-    pub(super) machines: BTreeMap<(String, u32), Box<dyn Machine>>,
+    pub(super) machines: BTreeMap<(String, u32), Box<dyn ErasedSaga>>,
     pub(super) locals: HashMap<String, Box<dyn HandleCommand<S>>>,
     pub(crate) faults: Vec<String>,
     /// The type of its timers, which is also their topic.
@@ -58,7 +58,7 @@ impl<S: ServiceStore> Coordinator<S> {
         Self { service: service.into(), outbox, machines, locals, faults: Vec::new(), timers, unknown_versions }
     }
 
-    pub(super) fn define(&mut self, machine: Box<dyn Machine>) {
+    pub(super) fn define(&mut self, machine: Box<dyn ErasedSaga>) {
         if let Err(bad) = machine.check() {
             self.faults.push(bad.to_string());
         }
@@ -222,7 +222,7 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) async fn run_turn(
         &self,
         tx: &mut S::Tx,
-        machine: &dyn Machine,
+        machine: &dyn ErasedSaga,
         instance: Box<Stored>,
         input: Input,
         locals: LocalMode<'_>,

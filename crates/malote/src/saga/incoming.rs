@@ -47,7 +47,7 @@ impl Recipient {
 
     pub fn lacking(&self) -> Failure {
         let Self { definition, version, saga, .. } = self;
-        Failure::lacking(
+        Failure::unsupported(
             MISSING_CODE_DELAY,
             format!("saga {saga}: this process has no code for version {version} of {definition}; start one that has"),
         )
@@ -59,7 +59,7 @@ impl Recipient {
             Class::Final => {
                 let why =
                     format!("this process cannot read the saga; start one of the newest release: {}", chain(&error));
-                Failure::lacking(MISSING_CODE_DELAY, why)
+                Failure::unsupported(MISSING_CODE_DELAY, why)
             }
             _ => error.into(),
         }

@@ -30,18 +30,19 @@ pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use crate::any_handler::rejected;
 use coordinator::Coordinator;
-// the former name of `EntryKind`
-#[doc(no_inline)]
-pub use malote_core::saga::What;
+// the former names of `ErasedSaga` and `EntryKind`
 pub use malote_core::saga::{
-    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, EntryKind, Group, Instance,
-    Leg, LegId, LogRow, Machine, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow, Status,
-    Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each, each, step,
+    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, EntryKind, ErasedSaga,
+    Group, Instance, Leg, LegId, LogRow, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow,
+    Status, Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each, each,
+    step,
 };
 #[allow(deprecated, reason = "their former names")]
 pub use malote_core::saga::{Deed, DeedOutcome};
+#[doc(no_inline)]
+pub use malote_core::saga::{Machine, What};
 use malote_core::{
-    Class, Envelope, Handler, Message, Outcome, ServiceStore, Store, StoreError, Transaction, inspect::Act,
+    Class, Envelope, Handler, Message, Outcome, ServiceStore, Store, StoreError, Transaction, inspect::AuditInfo,
 };
 use serde::{Serialize, de::DeserializeOwned};
 use std::{marker::PhantomData, sync::Arc};
@@ -77,7 +78,7 @@ impl<S: ServiceStore> Sagas<S> {
 
     /// Adds a definition. Several versions may coexist: new instances start under the newest, and each finishes under
     /// the version it started with.
-    pub fn define(self, machine: impl Machine) -> Self {
+    pub fn define(self, machine: impl ErasedSaga) -> Self {
         self.change(|coordinator| coordinator.define(Box::new(machine)))
     }
 
@@ -134,7 +135,7 @@ impl<S: ServiceStore> Sagas<S> {
     }
 
     /// Applies an operator's [`SagaAction`] immediately, and records its outcome in the audit log.
-    pub async fn act(&self, act: &Act, saga: Uuid, action: &SagaAction) -> Result<ActionOutcome, StoreError> {
+    pub async fn act(&self, act: &AuditInfo, saga: Uuid, action: &SagaAction) -> Result<ActionOutcome, StoreError> {
         self.0.act(act, saga, action).await
     }
 

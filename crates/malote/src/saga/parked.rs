@@ -5,7 +5,7 @@ use super::{coordinator::Coordinator, incoming::Recipient, lane_key_of};
 use malote_core::{
     Lane, LaneState, Outcome, ServiceStore,
     deadlines::LAG,
-    saga::{CommandType, Machine, Stored},
+    saga::{CommandType, ErasedSaga, Stored},
 };
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) async fn defer_behind_parked_answer(
         &self,
         tx: &mut S::Tx,
-        machine: &dyn Machine,
+        machine: &dyn ErasedSaga,
         instance: &Stored,
         (to, timer): (&Recipient, &str),
     ) -> Outcome {
@@ -31,7 +31,7 @@ impl<S: ServiceStore> Coordinator<S> {
 }
 
 /// Where the answer to what a timer waits for would be parked. Answers are keyed as their commands are, or by the saga.
-fn answer_lanes(machine: &dyn Machine, instance: &Stored, timer: &str) -> Vec<Lane> {
+fn answer_lanes(machine: &dyn ErasedSaga, instance: &Stored, timer: &str) -> Vec<Lane> {
     let mut asked = instance.legs.iter().flat_map(|leg| std::iter::once(&leg.doing).chain(&leg.undoing));
     let asked = asked.find(|asking| asking.timer.as_deref() == Some(timer));
     let Some(sent) = asked.and_then(|asking| asking.sent.as_ref()) else { return Vec::new() };

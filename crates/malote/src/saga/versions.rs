@@ -6,7 +6,7 @@
 use super::coordinator::Coordinator;
 use malote_core::{
     ServiceStore, Store, StoreError,
-    saga::{Machine, Stored},
+    saga::{ErasedSaga, Stored},
 };
 use std::{
     collections::BTreeMap,
@@ -44,7 +44,7 @@ impl<S: Store> Coordinator<S> {
         self.machines.keys().filter(|(name, _)| name == definition).map(|(_, version)| *version).collect()
     }
 
-    pub(crate) fn machine(&self, definition: &str, version: u32) -> Option<&dyn Machine> {
+    pub(crate) fn machine(&self, definition: &str, version: u32) -> Option<&dyn ErasedSaga> {
         self.machines.get(&(definition.to_owned(), version)).map(|machine| &**machine)
     }
 
@@ -54,7 +54,7 @@ impl<S: Store> Coordinator<S> {
     }
 
     /// The definition that can continue an instance. `None` also if it was changed without a new version.
-    pub(super) fn code_for(&self, instance: &Stored) -> Option<&dyn Machine> {
+    pub(super) fn code_for(&self, instance: &Stored) -> Option<&dyn ErasedSaga> {
         let machine = self.machine(&instance.definition, instance.version)?;
         match machine.can_take(instance) {
             Err(why) => {

@@ -3,7 +3,7 @@
 use crate::{common::*, service::*, write};
 use malote::{
     Event, IdempotencyStore, Runtime, Transport,
-    inspect::{Act, Filter, Redrive, Replay},
+    inspect::{AuditInfo, Filter, Redrive, Replay},
     postgres::Postgres,
     saga::Status,
     sqlite::{Embedded, Sqlite},
@@ -60,7 +60,7 @@ async fn brought_to_its_end<S: Released>(store: S, log: Arc<dyn Transport>) {
     assert_eq!(answered, Claim::Done(write::answer()));
     assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap(), Claim::Won);
 
-    let act = Act { actor: "rui".into(), reason: "the shelf is open".into() };
+    let act = AuditInfo { actor: "rui".into(), reason: "the shelf is open".into() };
     let all = Filter::default();
     let redrive = Redrive { dry: false, per_second: 0, although_newer: true };
     for event in [Parcel::TYPE, Letter::TYPE] {

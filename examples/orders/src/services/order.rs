@@ -30,7 +30,7 @@ use chrono::{DateTime, Utc};
 use malote::{
     IdempotencyKey, Outbox, Outcome, Service, Transport,
     edge::{Attempt, Body, Problem},
-    inspect::{Act, Inspect},
+    inspect::{AuditInfo, Inspect},
     saga::{Answer, EntryKind, SagaAction, Sagas, Stored},
     with,
 };
@@ -196,7 +196,7 @@ async fn cancel_order(State(edge): State<Edge>, id: Result<Path<Uuid>, PathRejec
     let mark = sqlx::query("UPDATE orders SET unwanted = TRUE WHERE id = $1").bind(id.to_string());
     mark.execute(&mut *tx).await.map_err(|error| store_error(&edge.db, "marking an order", error))?;
     tx.commit().await?;
-    let act = Act { actor: "customer".into(), reason: "asked for it by POST /orders/ID/cancel".into() };
+    let act = AuditInfo { actor: "customer".into(), reason: "asked for it by POST /orders/ID/cancel".into() };
     let outcome = edge.sagas.act(&act, id, &SagaAction::TurnBack).await?;
     let now = edge.find(id).await?;
     match outcome.denied {

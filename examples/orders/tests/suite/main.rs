@@ -5,6 +5,6 @@ mod support;
 
 mod flow;
 mod kills;
-mod people;
+mod operators;
 mod program;
 mod saga;

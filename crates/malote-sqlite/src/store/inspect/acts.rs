@@ -10,7 +10,7 @@ use super::{
 };
 use malote_core::{
     StoreError, cut_reason,
-    inspect::{Act, Acted, Filter, hidden_key},
+    inspect::{Acted, AuditInfo, Filter, hidden_key},
 };
 use serde_json::json;
 use sqlx::{SqliteConnection, query};
@@ -22,7 +22,7 @@ pub(super) const STEP: u32 = 200;
 /// Writes an audit entry in the action's transaction.
 pub(in super::super) async fn note(
     tx: &mut SqliteConnection,
-    act: &Act,
+    act: &AuditInfo,
     name: &str,
     target: &str,
     outcome: &str,
@@ -35,7 +35,7 @@ pub(in super::super) async fn note(
 /// Writes the audit entry of an action that spanned several transactions.
 pub(super) async fn note_alone(
     store: &Sqlite,
-    act: &Act,
+    act: &AuditInfo,
     name: &str,
     target: &str,
     outcome: &str,
@@ -52,7 +52,7 @@ pub(super) async fn end(tx: Locked, dry: bool, then: impl FnOnce() + Send + 'sta
     if dry { tx.rollback(doing).await } else { tx.commit(doing, then).await }
 }
 
-pub(super) async fn discard(store: &Sqlite, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, StoreError> {
+pub(super) async fn discard(store: &Sqlite, act: &AuditInfo, filter: &Filter, dry: bool) -> Result<Acted, StoreError> {
     act.check("discarding dead letters")?;
     let (mut all, mut letters) = (Acted::default(), Letters::of(filter));
     loop {
@@ -75,7 +75,12 @@ pub(super) async fn discard(store: &Sqlite, act: &Act, filter: &Filter, dry: boo
     Ok(all)
 }
 
-pub(super) async fn retry_now(store: &Sqlite, act: &Act, filter: &Filter, dry: bool) -> Result<Acted, StoreError> {
+pub(super) async fn retry_now(
+    store: &Sqlite,
+    act: &AuditInfo,
+    filter: &Filter,
+    dry: bool,
+) -> Result<Acted, StoreError> {
     let doing = "making parked messages due";
     act.check(doing)?;
     let rows = list::parked(store, filter, u32::MAX).await?;
@@ -101,7 +106,7 @@ pub(super) async fn retry_now(store: &Sqlite, act: &Act, filter: &Filter, dry: b
     Ok(all)
 }
 
-pub(super) async fn erase(store: &Sqlite, act: &Act, key: &str, dry: bool) -> Result<Acted, StoreError> {
+pub(super) async fn erase(store: &Sqlite, act: &AuditInfo, key: &str, dry: bool) -> Result<Acted, StoreError> {
     act.check("erasing a key")?;
     let mut tx = store.lock(WriterKind::Request).await?;
     let dead = erase_by(&mut tx, include_str!("../../../sql/erase_dead.sql"), key).await?;

@@ -7,7 +7,7 @@ use super::{
 use crate::network_fs;
 use malote_core::{
     Class, StoreError,
-    inspect::{Finding, Grade},
+    inspect::{Finding, Severity},
 };
 use sqlx::SqliteConnection;
 use std::{os::unix::fs::MetadataExt, path::Path, time::Duration};
@@ -24,7 +24,7 @@ const LITTLE_SPACE: u64 = 256 << 20;
 /// What clocks of one machine may differ by.
 const MAX_CLOCK_OFFSET: i64 = 1_000;
 
-fn finding(grade: Grade, what: &str, says: impl Into<String>) -> Finding {
+fn finding(grade: Severity, what: &str, says: impl Into<String>) -> Finding {
     Finding { grade, what: what.into(), says: says.into() }
 }
 
@@ -44,14 +44,16 @@ pub(super) async fn doctor(store: &Sqlite) -> Result<Vec<Finding>, StoreError> {
 fn file(store: &Sqlite) -> Finding {
     let path = &store.0.path;
     match std::fs::metadata(path) {
-        Ok(file) if file.permissions().readonly() => {
-            finding(Grade::Fault, "file", format!("{} is read-only: give this user the right to write", path.display()))
-        }
+        Ok(file) if file.permissions().readonly() => finding(
+            Severity::Fault,
+            "file",
+            format!("{} is read-only: give this user the right to write", path.display()),
+        ),
         Ok(file) => match network_fs::fault(path) {
             Some((grade, why)) => finding(grade, "file", format!("{} lies on {why}", path.display())),
-            None => finding(Grade::Fine, "file", format!("{}, {} bytes", path.display(), file.len())),
+            None => finding(Severity::Fine, "file", format!("{}, {} bytes", path.display(), file.len())),
         },
-        Err(error) => finding(Grade::Fault, "file", format!("{} cannot be seen: {error}", path.display())),
+        Err(error) => finding(Severity::Fault, "file", format!("{} cannot be seen: {error}", path.display())),
     }
 }
 
@@ -59,22 +61,24 @@ fn space(store: &Sqlite) -> Finding {
     let folder = store.0.path.parent().filter(|path| !path.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let free = match rustix::fs::statvfs(folder) {
         Ok(stats) => stats.f_bavail.saturating_mul(stats.f_frsize),
-        Err(error) => return finding(Grade::Warning, "space", format!("cannot be asked for: {error}")),
+        Err(error) => return finding(Severity::Warning, "space", format!("cannot be asked for: {error}")),
     };
     let says = format!("{} MiB are free", free >> 20);
     match free {
-        0..LITTLE_SPACE => finding(Grade::Warning, "space", format!("{says}: make room before nothing can be written")),
-        _ => finding(Grade::Fine, "space", says),
+        0..LITTLE_SPACE => {
+            finding(Severity::Warning, "space", format!("{says}: make room before nothing can be written"))
+        }
+        _ => finding(Severity::Fine, "space", says),
     }
 }
 
 async fn mode(reader: &mut SqliteConnection) -> Finding {
     match sqlx::query_scalar::<_, String>("PRAGMA journal_mode").fetch_one(reader).await {
-        Ok(mode) if mode == "wal" => finding(Grade::Fine, "journal", "write-ahead log"),
+        Ok(mode) if mode == "wal" => finding(Severity::Fine, "journal", "write-ahead log"),
         Ok(mode) => {
-            finding(Grade::Fault, "journal", format!("{mode}, not wal: readers and the writer wait for each other"))
+            finding(Severity::Fault, "journal", format!("{mode}, not wal: readers and the writer wait for each other"))
         }
-        Err(error) => finding(Grade::Fault, "journal", error.to_string()),
+        Err(error) => finding(Severity::Fault, "journal", error.to_string()),
     }
 }
 
@@ -84,47 +88,47 @@ fn log(store: &Sqlite) -> Finding {
     if bytes > LARGE_LOG {
         let says =
             format!("{says}: a reader stays open, or a transaction writes that much; end what reads for minutes");
-        return finding(Grade::Warning, "log size", says);
+        return finding(Severity::Warning, "log size", says);
     }
-    finding(Grade::Fine, "log size", says)
+    finding(Severity::Fine, "log size", says)
 }
 
 async fn integrity(store: &Sqlite, reader: &mut SqliteConnection) -> Finding {
     let size = std::fs::metadata(&store.0.path).map_or(0, |file| file.len());
     if size > MAX_CHECKED_BYTES {
         let says = format!("not read through: {} MiB; run PRAGMA quick_check on a copy", size >> 20);
-        return finding(Grade::Fine, "integrity", says);
+        return finding(Severity::Fine, "integrity", says);
     }
     match sqlx::query_scalar::<_, String>("PRAGMA quick_check(1)").fetch_one(reader).await {
-        Ok(result) if result == "ok" => finding(Grade::Fine, "integrity", "ok"),
-        Ok(result) => finding(Grade::Fault, "integrity", format!("{result}: stop the service and restore a copy")),
-        Err(error) => finding(Grade::Fault, "integrity", error.to_string()),
+        Ok(result) if result == "ok" => finding(Severity::Fine, "integrity", "ok"),
+        Ok(result) => finding(Severity::Fault, "integrity", format!("{result}: stop the service and restore a copy")),
+        Err(error) => finding(Severity::Fault, "integrity", error.to_string()),
     }
 }
 
 async fn tables(reader: &mut SqliteConnection) -> Finding {
     let known = migrate::KNOWN;
     match status::version(reader).await {
-        Ok(version) if version == known => finding(Grade::Fine, "tables", format!("version {version}")),
+        Ok(version) if version == known => finding(Severity::Fine, "tables", format!("version {version}")),
         Ok(version) if version > known => {
             let says = format!("version {version} is newer than this program's {known}, which lives with it");
-            finding(Grade::Warning, "tables", says)
+            finding(Severity::Warning, "tables", says)
         }
         Ok(version) => {
-            finding(Grade::Fault, "tables", format!("version {version}, {known} is needed: run `malote migrate`"))
+            finding(Severity::Fault, "tables", format!("version {version}, {known} is needed: run `malote migrate`"))
         }
-        Err(error) => finding(Grade::Fault, "tables", format!("there are none: run `malote migrate` ({error})")),
+        Err(error) => finding(Severity::Fault, "tables", format!("there are none: run `malote migrate` ({error})")),
     }
 }
 
 async fn clock(reader: &mut SqliteConnection) -> Finding {
     match sqlx::query_scalar::<_, i64>(include_str!("../../../sql/clock_offset.sql")).fetch_one(reader).await {
-        Ok(off) if off.abs() <= MAX_CLOCK_OFFSET => finding(Grade::Fine, "clock", "the machine's own"),
+        Ok(off) if off.abs() <= MAX_CLOCK_OFFSET => finding(Severity::Fine, "clock", "the machine's own"),
         Ok(off) => {
             let says = format!("the view malote_clock is {off} ms off the machine's clock: it was replaced");
-            finding(Grade::Warning, "clock", says)
+            finding(Severity::Warning, "clock", says)
         }
-        Err(error) => finding(Grade::Fault, "clock", error.to_string()),
+        Err(error) => finding(Severity::Fault, "clock", error.to_string()),
     }
 }
 
@@ -132,17 +136,17 @@ async fn clock(reader: &mut SqliteConnection) -> Finding {
 async fn lock(store: &Sqlite) -> Finding {
     match timeout(LOCK_TIMEOUT, store.lock(WriterKind::Request)).await {
         Ok(Ok(tx)) => match tx.rollback("giving the write lock back").await {
-            Ok(()) => finding(Grade::Fine, "write lock", "free"),
-            Err(error) => finding(Grade::Fault, "write lock", error.to_string()),
+            Ok(()) => finding(Severity::Fine, "write lock", "free"),
+            Err(error) => finding(Severity::Fault, "write lock", error.to_string()),
         },
         Ok(Err(error)) if error.class != Class::Conflict => {
-            finding(Grade::Fault, "write lock", format!("{error}: this user may not write"))
+            finding(Severity::Fault, "write lock", format!("{error}: this user may not write"))
         }
         _ => {
             let who = holder(&store.sidecar_path("-shm")).map_or(String::new(), |pid| format!(" by process {pid}"));
             let says =
                 format!("held for more than {} s{who}: nothing can be written meanwhile", LOCK_TIMEOUT.as_secs());
-            finding(Grade::Warning, "write lock", says)
+            finding(Severity::Warning, "write lock", says)
         }
     }
 }

@@ -16,9 +16,9 @@ use super::{Sqlite, dead_letters, failed, migrate, saga::load, settings};
 use malote_core::{
     DeadLetter,
     inspect::{
-        Act, Acted, AuditFilter, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow, FlowStatus,
-        HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus, Replay,
-        RequestRow, Rows, ScheduledRow, Status, UnhandledType,
+        Acted, AuditFilter, AuditInfo, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
+        FlowStatus, HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus,
+        Replay, RequestRow, Rows, ScheduledRow, Status, UnhandledType,
     },
     saga::{ActionOutcome, Loaded, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
@@ -159,7 +159,7 @@ impl Inspect for Sqlite {
         let rows = query(include_str!("../../../sql/list_saga_definitions.sql"));
         Box::pin(self.find("listing definitions of sagas", rows))
     }
-    fn ask_deed<'a>(&'a self, act: &'a Act, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
+    fn ask_deed<'a>(&'a self, act: &'a AuditInfo, saga: Uuid, deed: &'a SagaAction) -> InspectFuture<'a, i64> {
         Box::pin(saga::ask(self, act, saga, deed))
     }
     fn open_deeds(&self, saga: Uuid) -> InspectFuture<'_, Vec<OpenAction>> {
@@ -176,22 +176,28 @@ impl Inspect for Sqlite {
     fn doctor(&self) -> InspectFuture<'_, Vec<Finding>> {
         Box::pin(doctor::doctor(self))
     }
-    fn redrive<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
+    fn redrive<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Redrive) -> InspectFuture<'a, Acted> {
         Box::pin(redrive::redrive(self, act, filter, how))
     }
-    fn discard<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
+    fn discard<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::discard(self, act, filter, dry))
     }
-    fn retry_now<'a>(&'a self, act: &'a Act, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
+    fn retry_now<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::retry_now(self, act, filter, dry))
     }
-    fn replay<'a>(&'a self, act: &'a Act, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
+    fn replay<'a>(&'a self, act: &'a AuditInfo, filter: &'a Filter, how: Replay) -> InspectFuture<'a, Acted> {
         Box::pin(replay::replay(self, act, filter, how))
     }
-    fn erase<'a>(&'a self, act: &'a Act, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
+    fn erase<'a>(&'a self, act: &'a AuditInfo, key: &'a str, dry: bool) -> InspectFuture<'a, Acted> {
         Box::pin(acts::erase(self, act, key, dry))
     }
-    fn note<'a>(&'a self, act: &'a Act, name: &'a str, target: &'a str, outcome: &'a str) -> InspectFuture<'a, ()> {
+    fn note<'a>(
+        &'a self,
+        act: &'a AuditInfo,
+        name: &'a str,
+        target: &'a str,
+        outcome: &'a str,
+    ) -> InspectFuture<'a, ()> {
         Box::pin(acts::note_alone(self, act, name, target, outcome))
     }
 }

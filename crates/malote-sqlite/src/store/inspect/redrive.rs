@@ -10,7 +10,7 @@ use super::{
 };
 use malote_core::{
     StoreError,
-    inspect::{Act, Acted, Filter, LaneProgress, Letter, Redrive, Redriven},
+    inspect::{Acted, AuditInfo, Filter, LaneProgress, Letter, Redrive, Redriven},
 };
 use serde_json::json;
 use sqlx::{SqliteConnection, query};
@@ -19,7 +19,12 @@ use std::collections::HashMap;
 /// The index of each redriven lane, by which their due times are staggered.
 type Lanes = HashMap<(String, String, String), usize>;
 
-pub(super) async fn redrive(store: &Sqlite, act: &Act, filter: &Filter, how: Redrive) -> Result<Acted, StoreError> {
+pub(super) async fn redrive(
+    store: &Sqlite,
+    act: &AuditInfo,
+    filter: &Filter,
+    how: Redrive,
+) -> Result<Acted, StoreError> {
     act.check("redriving dead letters")?;
     let (mut acted, mut letters, mut lanes) = (Acted::default(), Letters::of(filter), Lanes::new());
     // one that dies again meanwhile gets a larger number, and is not taken for one that was asked for
@@ -72,7 +77,7 @@ async fn send_again(tx: &mut SqliteConnection, letter: &Letter) -> Result<Redriv
 
 async fn park_again(
     tx: &mut SqliteConnection,
-    act: &Act,
+    act: &AuditInfo,
     consumer: &str,
     letter: &Letter,
     how: Redrive,

@@ -7,13 +7,13 @@ use super::{
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, StoreError,
-    inspect::{Act, Acted, Filter, Replay, Replaying},
+    inspect::{Acted, AuditInfo, Filter, Replay, Replaying},
 };
 use sqlx::query_scalar;
 
 const DOING: &str = "sending rows of the outbox again";
 
-pub(super) async fn replay(store: &Sqlite, act: &Act, filter: &Filter, how: Replay) -> Result<Acted, StoreError> {
+pub(super) async fn replay(store: &Sqlite, act: &AuditInfo, filter: &Filter, how: Replay) -> Result<Acted, StoreError> {
     act.check(DOING)?;
     how.check(DOING)?;
     let (dry, target) = (how.dry, how.target(filter));
@@ -38,7 +38,7 @@ pub(super) async fn replay(store: &Sqlite, act: &Act, filter: &Filter, how: Repl
 }
 
 /// One step: the copies and their row in `audit`, or neither.
-async fn copy(store: &Sqlite, act: &Act, target: &str, events: &[Envelope]) -> Result<(), StoreError> {
+async fn copy(store: &Sqlite, act: &AuditInfo, target: &str, events: &[Envelope]) -> Result<(), StoreError> {
     let mut tx = store.lock(WriterKind::Request).await?;
     outbox::append(&mut tx, events, None).await?;
     acts::note(&mut tx, act, "replay", target, &Replaying::outcome(events)).await?;

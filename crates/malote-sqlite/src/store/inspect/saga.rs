@@ -3,7 +3,7 @@
 use super::super::{Sqlite, WriterKind, failed, record, relay::millis};
 use malote_core::{
     Class, StoreError, cut_reason,
-    inspect::Act,
+    inspect::AuditInfo,
     saga::{SagaAction, SagaCount, SagaFilter, SagaRow, SagaVersion, Status},
 };
 use serde_json::json;
@@ -47,7 +47,7 @@ pub(super) async fn ids(store: &Sqlite, first: Uuid, last: Uuid, most: u32) -> R
     Ok(ids.iter().filter_map(|id| id.parse().ok()).collect())
 }
 
-pub(super) async fn ask(store: &Sqlite, act: &Act, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
+pub(super) async fn ask(store: &Sqlite, act: &AuditInfo, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
     let doing = || format!("asking to {} saga {saga}", deed.as_str());
     act.check(&doing())?;
     let text = serde_json::to_string(deed).map_err(|error| sqlx::Error::Encode(error.into()));

@@ -12,7 +12,7 @@ use crate::conformance::{
 use malote_core::{
     Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, GivenUpBy, History, LaneState, RawRecord,
     ServiceStore, Transaction,
-    inspect::{Act, AuditFilter, Filter, ONLY_FOR, Redrive, Replay},
+    inspect::{AuditFilter, AuditInfo, Filter, ONLY_FOR, Redrive, Replay},
     wire,
 };
 use std::time::Duration;
@@ -204,7 +204,7 @@ pub async fn acts_of_people_are_found<S: ServiceStore>(store: S) {
     let dead = envelope("k");
     dies(&store, &dead, "never").await;
     assert_eq!(store.discard(&act(), &of_key("k"), false).await.unwrap().done, 1);
-    let rui = Act { actor: "rui".into(), ..act() };
+    let rui = AuditInfo { actor: "rui".into(), ..act() };
     for _ in 0..2 {
         store.erase(&rui, "k", false).await.unwrap();
         store.erase(&act(), "l \"[x],\\", false).await.unwrap();
@@ -337,7 +337,7 @@ pub async fn an_act_without_a_name_or_a_reason_is_refused<S: ServiceStore>(store
     dies(&store, &envelope("k"), "never").await;
     waits(&store, &envelope("l"), LONG).await;
     let replay = Replay { dry: false, topic: None, consumer: None, most: 100, although_forgotten: false };
-    for lacking in [Act { actor: " ".into(), ..act() }, Act { reason: "\t".into(), ..act() }] {
+    for lacking in [AuditInfo { actor: " ".into(), ..act() }, AuditInfo { reason: "\t".into(), ..act() }] {
         let acts = [
             store.redrive(&lacking, &all(), AT_ONCE).await.map(drop),
             store.discard(&lacking, &all(), false).await.map(drop),

@@ -18,7 +18,7 @@ use super::{
 use bytes::Bytes;
 use malote_core::{
     Admission, Clock, DeadLetter, GivenUpBy, History, LaneState, RawRecord, ServiceStore, Transaction,
-    inspect::{Filter, Grade, Named, Rows, Status},
+    inspect::{Filter, Named, Rows, Severity, Status},
     wire,
 };
 use std::time::Duration;
@@ -268,6 +268,6 @@ pub async fn a_healthy_store_has_no_fault<S: ServiceStore>(store: S) {
     assert!(findings.len() >= 3 && findings.iter().all(|finding| !finding.says.is_empty()), "{findings:?}");
     for what in ["clock", "tables"] {
         let found = findings.iter().find(|finding| finding.what == what);
-        assert!(found.is_some_and(|found| found.grade == Grade::Fine), "{what}: {findings:?}");
+        assert!(found.is_some_and(|found| found.grade == Severity::Fine), "{what}: {findings:?}");
     }
 }

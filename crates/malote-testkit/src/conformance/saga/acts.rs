@@ -8,14 +8,14 @@ use crate::conformance::{
 };
 use malote_core::{
     Class, Prune, ServiceStore, Transaction,
-    inspect::Act,
+    inspect::AuditInfo,
     saga::{ActionOutcome, RequestedAction, SagaAction, Status},
 };
 use std::time::Duration;
 use uuid::Uuid;
 
-fn by(actor: &str, reason: &str) -> Act {
-    Act { actor: actor.into(), reason: reason.into() }
+fn by(actor: &str, reason: &str) -> AuditInfo {
+    AuditInfo { actor: actor.into(), reason: reason.into() }
 }
 
 fn skip() -> SagaAction {
@@ -87,7 +87,7 @@ pub async fn an_act_that_cannot_be_is_refused<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Completed);
     assert!(insert(&store, &saga).await);
     let good = by("ana", "because");
-    let refused = async |act: &Act, id: Uuid| {
+    let refused = async |act: &AuditInfo, id: Uuid| {
         let error = store.ask_deed(act, id, &SagaAction::Compensate).await.unwrap_err();
         assert_eq!(error.class, Class::Final, "{error}");
         error.to_string()

@@ -30,7 +30,7 @@ use tokio::{
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::Service;
 
-use super::{Problem, operations};
+use super::{Problem, operations::PATHS};
 
 /// How long to wait before accepting again when the process has no file descriptor left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
@@ -198,7 +198,7 @@ async fn respond(
     request: ActiveRequest,
     shared: Arc<ServerState>,
 ) -> std::result::Result<Response, Infallible> {
-    let slot = match operations::PATHS.contains(&http.uri().path()) {
+    let slot = match PATHS.contains(&http.uri().path()) {
         true => None,
         false => match shared.capacity.slot().await {
             Some(slot) => Some(slot),

@@ -13,7 +13,7 @@
 //! An unreadable or rejected row blocks no other. It becomes a dead letter if the source stores them, and is otherwise
 //! skipped until the relay restarts.
 
-mod leader;
+mod leader_record;
 mod producers;
 mod refused;
 mod watch;
@@ -23,7 +23,7 @@ use super::{
     sender::{refusal, unreadable},
 };
 use crate::{SystemClock, supervise::Heartbeat};
-use leader::LeaderRecord;
+use leader_record::LeaderRecord;
 use malote_core::{
     ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, Report, StoreError, Transport, retry::Backoff,
 };

@@ -64,7 +64,7 @@ pub(crate) fn sending(system: &'static str, batch: &[Envelope], reports: Reports
         }
         // an unknown outcome outranks a refusal, because the batch is resent
         let worst = reports.iter().filter_map(error).max_by_key(|class| *class == Class::Unknown);
-        operated(system, "send", "send", worst, begun.elapsed());
+        record_operation(system, "send", "send", worst, begun.elapsed());
         for ((topic, error), count) in counts {
             let labels = labels(system, "send", [destination(&topics[topic])], error);
             counter!("messaging.client.sent.messages", labels).increment(count);
@@ -82,7 +82,7 @@ fn error(report: &Report) -> Option<Class> {
 }
 
 /// Records the duration of a call to the transport. `kind` is the operation's type in the conventions.
-pub(crate) fn operated(
+pub(crate) fn record_operation(
     system: &'static str,
     operation: &'static str,
     kind: &'static str,

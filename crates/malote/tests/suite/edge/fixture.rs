@@ -159,7 +159,7 @@ impl<S: Bank> Bench<S> {
             .route("/read", axum::routing::post(|Body(value): Body<serde_json::Value>| async { Body(value) }))
             .route("/busy", axum::routing::get(busy))
             .with_state(state.clone())
-            .merge(edge::operations(malote::Health::default()));
+            .merge(edge::health_routes(malote::Health::default()));
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (address, stop) = (listener.local_addr().unwrap(), CancellationToken::new());
         let serving = tokio::spawn(setup.server.serve(listener, edge::with_fallbacks(router), stop.clone()));

@@ -3,7 +3,7 @@ use super::shop::*;
 use crate::common::*;
 use malote::{
     Event, Runtime,
-    inspect::Act,
+    inspect::AuditInfo,
     saga::{ActionOutcome, SagaAction, Status},
 };
 use malote_testkit::conformance::messages::act;
@@ -85,8 +85,8 @@ async fn what_cannot_be_done_is_denied_with_the_reason<S: TestStore>(shop: Shop<
     let audit = shop.order.audit(10).await.unwrap();
     assert_eq!(audit.iter().filter(|row| row.act.starts_with("saga ")).count(), 3, "{audit:?}");
     // without an actor, without a reason, without a saga: refused before it is written down
-    let nobody = Act { actor: " ".into(), reason: "why".into() };
-    let no_reason = Act { actor: "ana".into(), reason: String::new() };
+    let nobody = AuditInfo { actor: " ".into(), reason: "why".into() };
+    let no_reason = AuditInfo { actor: "ana".into(), reason: String::new() };
     assert!(shop.order.ask_deed(&nobody, id, &SagaAction::Abandon).await.is_err());
     assert!(shop.order.ask_deed(&no_reason, id, &SagaAction::Abandon).await.is_err());
     assert!(shop.order.ask_deed(&act(), Uuid::now_v7(), &SagaAction::Abandon).await.is_err());

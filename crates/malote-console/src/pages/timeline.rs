@@ -7,7 +7,7 @@
 //! ```
 
 use super::{layout::time, sanitize};
-use crate::story::{Grade, Moment, Story};
+use crate::story::{Moment, MomentOutcome, Story};
 use maud::{Markup, html};
 
 /// The width of a lane, and the height of a row's drawing.
@@ -19,7 +19,7 @@ const MANY: usize = 4;
 const NAME: usize = 13;
 
 /// The timeline. Lanes stand in the order in which the services come in.
-pub(super) fn timeline(story: &Story) -> Markup {
+pub(super) fn render(story: &Story) -> Markup {
     let mut lanes: Vec<&str> = Vec::new();
     for moment in &story.moments {
         if !lanes.contains(&moment.service.as_str()) {
@@ -87,12 +87,12 @@ fn verb(moment: &Moment) -> &str {
     }
 }
 
-fn class(grade: Grade) -> &'static str {
+fn class(grade: MomentOutcome) -> &'static str {
     match grade {
-        Grade::Fine => "fine",
-        Grade::Failed => "warn",
-        Grade::Lost => "bad",
-        Grade::Act => "act",
+        MomentOutcome::Fine => "fine",
+        MomentOutcome::Failed => "warn",
+        MomentOutcome::Lost => "bad",
+        MomentOutcome::Act => "act",
     }
 }
 
@@ -123,11 +123,11 @@ fn row(story: &Story, moment: &Moment, lanes: &[&str]) -> Markup {
                 path.way d=(format!("M{back} {} L{tip} {y} L{back} {}", y - 5, y + 5)) {}
             }
             @match (moment.grade, moment.what) {
-                (Grade::Fine, "published" | "wrote") => { circle.ring cx=(to) cy=(y) r="6" {} }
-                (Grade::Fine, _) => { circle.dot cx=(to) cy=(y) r="6" {} }
-                (Grade::Failed, _) => { path.dot d=(format!("M{to} {} l8 14 h-16 z", y - 8)) {} }
-                (Grade::Lost, _) => { path.cross d=(format!("M{} {} l12 12 m0 -12 l-12 12", to - 6, y - 6)) {} }
-                (Grade::Act, _) => { path.dot d=(format!("M{to} {} l8 8 l-8 8 l-8 -8 z", y - 8)) {} }
+                (MomentOutcome::Fine, "published" | "wrote") => { circle.ring cx=(to) cy=(y) r="6" {} }
+                (MomentOutcome::Fine, _) => { circle.dot cx=(to) cy=(y) r="6" {} }
+                (MomentOutcome::Failed, _) => { path.dot d=(format!("M{to} {} l8 14 h-16 z", y - 8)) {} }
+                (MomentOutcome::Lost, _) => { path.cross d=(format!("M{} {} l12 12 m0 -12 l-12 12", to - 6, y - 6)) {} }
+                (MomentOutcome::Act, _) => { path.dot d=(format!("M{to} {} l8 8 l-8 8 l-8 -8 z", y - 8)) {} }
             }
         }
     }

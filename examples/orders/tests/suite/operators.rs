@@ -2,14 +2,14 @@
 
 use crate::support::{SERVICES, Services, Storage, eventually, one};
 use chrono::{DateTime, Utc};
-use malote::{inspect::Act, postgres::Postgres, saga::SagaAction, sqlite::Sqlite};
+use malote::{inspect::AuditInfo, postgres::Postgres, saga::SagaAction, sqlite::Sqlite};
 use malote_test::handler::handle;
 use orders::{contracts::ExpireReservation, postgres, saga::Waits, sqlite};
 use serde_json::{Value, json};
 
 /// An operator's action, from outside the process that coordinates the order.
 async fn act(services: &Services, order: &str, action: SagaAction) {
-    let act = Act { actor: "ana".into(), reason: "the customer called".into() };
+    let act = AuditInfo { actor: "ana".into(), reason: "the customer called".into() };
     let order = order.parse().expect("an id");
     let location = services.storage.location("order");
     let outcome = match services.storage.is_postgres() {
