@@ -8,7 +8,7 @@ use malote::{
 use malote_core::Sealer;
 use malote_testkit::{
     conformance::transport::{self, Features},
-    servers,
+    servers, soak,
 };
 use serde::{Deserialize, Serialize};
 use std::{
@@ -334,7 +334,8 @@ pub async fn stop_all(all: impl IntoIterator<Item = Running>) {
 
 /// Fails a test that hangs.
 pub async fn in_time(test: impl Future<Output = ()>) {
-    tokio::time::timeout(2 * patience(), test).await.expect("the test hangs");
+    let limit = 2 * patience() + soak::duration(Duration::ZERO);
+    tokio::time::timeout(limit, test).await.expect("the test hangs");
 }
 
 /// What a test can take as an argument, such as an empty store.
