@@ -198,7 +198,8 @@ async fn an_error_that_was_swallowed_after_a_call_does_not_call_for_ever<S: Test
     let caller = Service::new("caller", b.clone(), log.clone()).effect(with(called.clone(), call), forget::<S::Tx>);
     let running = serve(caller.retry(quick())).await;
     deliver(&log, [ping("k", 0)]).await;
-    b.until_count("select count(*) from malote.inbox where state in ('done', 'dead')", 1).await;
+    // the call has an inbox row of its own, under another name
+    b.until_count("select count(*) from malote.inbox where consumer = 'caller' and state in ('done', 'dead')", 1).await;
     running.stop().await;
     assert_eq!(b.count("select count(*) from malote.dead").await, i64::from(S::Tx::ABORTS_ON_ERROR));
     assert_eq!(called.all(), [0]);
