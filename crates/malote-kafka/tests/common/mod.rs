@@ -172,8 +172,14 @@ pub fn first_occurrences(numbers: impl IntoIterator<Item = usize>) -> Vec<usize>
 pub async fn create(bootstrap: &str, topic: &str, settings: &[(&str, &str)]) {
     let new = NewTopic::new(topic, 3, TopicReplication::Fixed(1));
     let new = settings.iter().fold(new, |new, (key, value)| new.set(key, value));
-    let results = admin(bootstrap).create_topics([&new], &AdminOptions::new()).await.expect("an answer");
+    let admin = admin(bootstrap);
+    let results = admin.create_topics([&new], &AdminOptions::new()).await.expect("an answer");
     assert!(results.iter().all(Result::is_ok), "{results:?}");
+    // the controller answers before the broker knows the topic
+    let metadata = || admin.inner().fetch_metadata(None, PATIENCE).expect("an answer");
+    while !metadata().topics().iter().any(|known| known.name() == topic) {
+        tokio::task::yield_now().await;
+    }
 }
 
 /// A new topic with so many records, of fifty keys.
