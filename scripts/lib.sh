@@ -16,6 +16,14 @@ as_root() {
 
 target_dir() { echo "${CARGO_TARGET_DIR:-target}"; }
 
+# Points TMPDIR at a new folder, which is removed with all that is left in it when the script ends.
+own_tmp() {
+  TMPDIR=$(mktemp -d)
+  export TMPDIR
+  # shellcheck disable=SC2064
+  trap "rm -rf $(printf %q "$TMPDIR")" EXIT
+}
+
 # --- the local stack: what `make up` starts, each with a pid file ------------
 
 UP_DATA=${MALOTE_DATA:-./data}/up

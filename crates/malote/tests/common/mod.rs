@@ -252,7 +252,7 @@ impl TestStore for malote::postgres::Postgres {
     }
 }
 
-/// A folder of this test's own; the system's temporary folder is cleared by the system.
+/// A folder of this test's own; `scripts/test` removes it after the run.
 pub fn folder() -> std::path::PathBuf {
     tempfile::Builder::new().prefix("malote-").tempdir().unwrap().keep()
 }
