@@ -1,6 +1,27 @@
 //! Text that people send and others read.
 
-use icu_properties::props::{BinaryProperty as _, DefaultIgnorableCodePoint, JoinControl, VariationSelector};
+use regex_syntax::hir::{Class, ClassUnicode, HirKind};
+use std::sync::LazyLock;
+
+static IGNORABLE: LazyLock<Property> = LazyLock::new(|| Property::named("Default_Ignorable_Code_Point"));
+static JOINER: LazyLock<Property> = LazyLock::new(|| Property::named("Join_Control"));
+static SELECTOR: LazyLock<Property> = LazyLock::new(|| Property::named("Variation_Selector"));
+
+/// The characters that have a Unicode property. The tables are those of `regex-syntax`, which logging needs anyway.
+struct Property(ClassUnicode);
+
+impl Property {
+    fn named(name: &str) -> Self {
+        match regex_syntax::parse(&format!(r"\p{{{name}}}")).map(|hir| hir.into_kind()) {
+            Ok(HirKind::Class(Class::Unicode(class))) => Self(class),
+            _ => unreachable!("{name} is a Unicode property"),
+        }
+    }
+
+    fn has(&self, c: char) -> bool {
+        self.0.iter().any(|range| (range.start()..=range.end()).contains(&c))
+    }
+}
 
 /// The first invisible character, as `U+202E`: a control, direction or zero-width character. With them two names can look
 /// the same, or a line of a log can be forged.
@@ -13,9 +34,9 @@ pub fn first_invisible(text: &str) -> Option<String> {
         let before = std::mem::replace(&mut before, *c);
         // Latin, Greek and Cyrillic letters look the same with one behind them
         let is_shaped = before >= '\u{590}' && !is_invisible(before);
-        let shapes = match JoinControl::for_char(*c) {
-            true => is_shaped || VariationSelector::for_char(before),
-            false => is_shaped && VariationSelector::for_char(*c),
+        let shapes = match JOINER.has(*c) {
+            true => is_shaped || SELECTOR.has(before),
+            false => is_shaped && SELECTOR.has(*c),
         };
         is_invisible(*c) && !shapes
     };
@@ -24,7 +45,7 @@ pub fn first_invisible(text: &str) -> Option<String> {
 
 fn is_invisible(c: char) -> bool {
     let is_mark = matches!(c, '\u{2028}' | '\u{2029}' | '\u{fff9}'..='\u{fffb}'); // of lines, and of notes between them
-    c.is_control() || is_mark || DefaultIgnorableCodePoint::for_char(c)
+    c.is_control() || is_mark || IGNORABLE.has(c)
 }
 
 #[cfg(test)]
