@@ -6,7 +6,7 @@ use crate::{
     rounds::{self, Row},
     writing::{TRANSACTIONS, WRITERS, write_with_event},
 };
-use malote::{Event, Runtime, postgres::Postgres, sqlite::Sqlite, topology::Flow};
+use malote::{Event, Runtime, postgres::Postgres, sqlite::Sqlite, topology::Topology};
 use malote_console::{
     access::Access,
     facts::Service,
@@ -140,5 +140,5 @@ async fn console<S: Fill>(home: &S::Home, folder: &Path, is_full: bool) -> Falli
         Box::pin(std::future::ready(Ok(store))) as futures::future::BoxFuture<'static, _>
     };
     let shop = vec![Service::new("shop", Box::new(open))];
-    Ok(router(Console::new(shop, Some(index), Flow::default(), Access::open())))
+    Ok(router(Console::new(shop, Some(index), Topology::default(), Access::open())))
 }

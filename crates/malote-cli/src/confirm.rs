@@ -15,7 +15,7 @@ use crate::{
 };
 use malote::{
     StoreError, chain,
-    inspect::{Acted, AuditInfo, Filter, Inspect, Refused, Rows},
+    inspect::{Acted, AuditInfo, Filter, Inspect, Refused, RowKind},
 };
 use malote_console::acts;
 use serde::Serialize;
@@ -64,7 +64,7 @@ pub struct ActWords {
     /// The command that lists what it can be done to.
     pub list: &'static str,
     /// How long to wait for the outcome, and in which rows.
-    pub wait: Option<(Wait, Rows)>,
+    pub wait: Option<(Wait, RowKind)>,
 }
 
 /// A service, and which of its rows an act applies to.
@@ -95,7 +95,7 @@ impl<'a> ActionScope<'a> {
     pub async fn all_services(
         database: &'a DatabaseArgs,
         action: &ActionArgs,
-        rows: &[Rows],
+        rows: &[RowKind],
         filter: Filter,
         is_named: bool,
     ) -> Result<Self, CommandError> {

@@ -142,7 +142,7 @@ impl Args {
         let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
         let trace_url = trace_url.transpose().map_err(|why| CommandError::new("--trace-url", why))?;
         let _telemetry = telemetry::init("malote-console");
-        let (flow, transport) = (sources::flow()?, relay::transport(self.transport.as_deref()).await?);
+        let (topology, transport) = (sources::topology()?, relay::transport(self.transport.as_deref()).await?);
         let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
         let Services { list, opened } = Services::of(&self.database).await?;
         let address = self.http.as_deref();
@@ -151,7 +151,7 @@ impl Args {
         let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
         let stop = CancellationToken::new();
         let topics: BTreeSet<String> =
-            flow.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
+            topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
         let indexing = index.clone().zip(transport).filter(|_| !topics.is_empty()).map(|(index, transport)| {
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), self.keep, stop.clone()))
         });
@@ -167,8 +167,10 @@ impl Args {
         let database = self.database;
         let command = Box::new(move |arguments: &str, service: Option<&str>| database.command(arguments, service));
         let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
-        let console =
-            Console::new(list, index, flow, access).with_command(command).with_masks(masks).with_trace_url(trace_url);
+        let console = Console::new(list, index, topology, access)
+            .with_command(command)
+            .with_masks(masks)
+            .with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
         stop.cancel();

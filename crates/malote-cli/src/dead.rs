@@ -14,7 +14,7 @@ use crate::{
 use clap::Subcommand;
 use malote::{
     StoreError, chain,
-    inspect::{AuditInfo, DeadRow, Filter, RecordText, Redrive, Refused, Rows, Status},
+    inspect::{AuditInfo, DeadRow, Filter, RecordText, Redrive, Refused, RowKind, Status},
     store_url::bare,
 };
 use malote_console::failures::CAUSE_DIGITS;
@@ -145,7 +145,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         Command::List { selection, failures, cause, group, listing } => {
             let filter = failures.of_dead(selection.filter()?);
             let full_filter = async |store: &Store| {
-                let filter = prefixes::expand(store, Rows::Dead, &filter).await?;
+                let filter = prefixes::expand(store, RowKind::Dead, &filter).await?;
                 cause.within(store, filter).await
             };
             if *group {
@@ -171,7 +171,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
                 done: "redriven",
                 what: "dead letter",
                 list: "dead list",
-                wait: Some((*wait, Rows::Dead)),
+                wait: Some((*wait, RowKind::Dead)),
             };
             let act = async |target: &Target, act: &AuditInfo, dry| {
                 let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *although_newer };
@@ -201,7 +201,7 @@ impl DeadSelection {
         all_or_some(self.all, has_filter || !self.ids.is_empty())?;
         let services = database.open().await?;
         let filter = self.failures.of_dead(self.selection.filter()?);
-        let filter = prefixes::expand_for_act(&services, &[Rows::Dead], filter, action).await?;
+        let filter = prefixes::expand_for_act(&services, &[RowKind::Dead], filter, action).await?;
         if self.ids.is_empty() {
             let mut targets = Vec::new();
             for service in services {

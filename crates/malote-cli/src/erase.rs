@@ -5,7 +5,7 @@ use crate::{
     confirm::{ActWords, ActionArgs, ActionScope, Target},
     database::DatabaseArgs,
 };
-use malote::inspect::{AuditInfo, Filter, Rows};
+use malote::inspect::{AuditInfo, Filter, RowKind};
 
 /// Erase a person's data, by ordering key, from dead letters and parked messages
 ///
@@ -25,7 +25,8 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
         let scope =
-            ActionScope::all_services(&self.database, &self.action, &[Rows::Dead, Rows::Parked], filter, true).await?;
+            ActionScope::all_services(&self.database, &self.action, &[RowKind::Dead, RowKind::Parked], filter, true)
+                .await?;
         let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
         let act = async |target: &Target, act: &AuditInfo, dry| {
             let key = target.filter.key.as_deref().unwrap_or(&self.key);

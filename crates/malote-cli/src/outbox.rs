@@ -3,7 +3,7 @@
 use crate::{
     CommandError, Exit, filters::Filters, listing::Listing, out::Rank, prefixes, rows::OutboxEntry, store::Store,
 };
-use malote::inspect::{Filter, Rows};
+use malote::inspect::{Filter, RowKind};
 use std::collections::HashSet;
 
 /// List events in the outbox, published or not: those that wait first, then the newest
@@ -22,7 +22,7 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.selection.filter()?;
         let fetch = async |store: &Store, limit| {
-            let filter = prefixes::expand(store, Rows::Outbox, &filter).await?;
+            let filter = prefixes::expand(store, RowKind::Outbox, &filter).await?;
             let inspect = store.inspect();
             let pending = Filter { pending: true, ..filter.clone() };
             // JSON is ordered by position, which scripts rely on

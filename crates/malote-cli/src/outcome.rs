@@ -9,7 +9,7 @@ use crate::{
 use futures::future::try_join_all;
 use malote::{
     StoreError,
-    inspect::{Filter, Inspect, Refused, Rows, Status},
+    inspect::{Filter, Inspect, Refused, RowKind, Status},
 };
 use malote_console::acts::{Outcome, State, Watched};
 use std::time::Duration;
@@ -34,7 +34,7 @@ pub struct Wait {
 
 impl Wait {
     /// Records the state of the messages before the act; none without `--wait`.
-    pub async fn begin(self, rows: Rows, targets: &[Target]) -> Result<Option<Awaited<'_>>, CommandError> {
+    pub async fn begin(self, rows: RowKind, targets: &[Target]) -> Result<Option<Awaited<'_>>, CommandError> {
         let Some(seconds) = self.wait else { return Ok(None) };
         let mut per_target = Vec::new();
         for target in targets {
@@ -45,9 +45,9 @@ impl Wait {
     }
 }
 
-async fn watched(store: &dyn Inspect, rows: Rows, filter: &Filter) -> Result<Watched, StoreError> {
+async fn watched(store: &dyn Inspect, rows: RowKind, filter: &Filter) -> Result<Watched, StoreError> {
     match rows {
-        Rows::Dead => Watched::letters(store, store.dead(filter, MAX_WATCHED).await?).await,
+        RowKind::Dead => Watched::letters(store, store.dead(filter, MAX_WATCHED).await?).await,
         _ => Watched::parked(store, store.parked(filter, MAX_WATCHED).await?).await,
     }
 }

@@ -11,7 +11,7 @@ use crate::{
 use chrono::TimeDelta;
 use malote::{
     StoreError,
-    inspect::{ParkedRow, Rows, Status},
+    inspect::{ParkedRow, RowKind, Status},
 };
 use malote_core::inspect::RetryLimits;
 use std::collections::HashMap;
@@ -36,7 +36,7 @@ impl Args {
         // the store orders them by key, so finding the oldest takes all of them
         let all = Status::COUNTED as u32;
         let fetch = async |store: &Store, limit| {
-            let filter = prefixes::expand(store, Rows::Parked, &filter).await?;
+            let filter = prefixes::expand(store, RowKind::Parked, &filter).await?;
             store.inspect().parked(&filter, limit).await
         };
         if self.group {

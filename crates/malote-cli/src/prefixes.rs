@@ -12,7 +12,7 @@ use crate::{
 };
 use malote::{
     Class, StoreError, chain,
-    inspect::{Filter, Named, Rows},
+    inspect::{Filter, LookupField, RowKind},
 };
 use std::collections::BTreeSet;
 
@@ -22,14 +22,14 @@ const MAX_LISTED: u32 = 5;
 const ELLIPSIS: char = '…';
 
 /// Expands them in one store, for a listing.
-pub async fn expand(store: &Store, rows: Rows, filter: &Filter) -> Result<Filter, StoreError> {
+pub async fn expand(store: &Store, rows: RowKind, filter: &Filter) -> Result<Filter, StoreError> {
     complete_filter(&[store], &[rows], filter.clone()).await
 }
 
 /// Expands them over all services, for an act.
 pub async fn expand_for_act(
     services: &[Service],
-    rows: &[Rows],
+    rows: &[RowKind],
     filter: Filter,
     action: &ActionArgs,
 ) -> Result<Filter, CommandError> {
@@ -49,8 +49,8 @@ pub async fn expand_for_act(
     Ok(if is_unreviewed { filter } else { found })
 }
 
-async fn complete_filter(stores: &[&Store], rows: &[Rows], mut filter: Filter) -> Result<Filter, StoreError> {
-    for (named, text) in [(Named::Key, &mut filter.key), (Named::Event, &mut filter.event)] {
+async fn complete_filter(stores: &[&Store], rows: &[RowKind], mut filter: Filter) -> Result<Filter, StoreError> {
+    for (named, text) in [(LookupField::Key, &mut filter.key), (LookupField::Event, &mut filter.event)] {
         let Some(typed) = text.as_deref().filter(|typed| !typed.is_empty()) else { continue };
         let mut found = BTreeSet::new();
         for (store, rows) in stores.iter().flat_map(|store| rows.iter().map(move |rows| (store, *rows))) {

@@ -25,7 +25,7 @@ const MIN_AGE: Duration = Duration::from_secs(15 * 86_400);
 pub struct Args {
     /// What to remove
     #[arg(value_enum, ignore_case = true)]
-    what: RowKind,
+    what: PruneKind,
     /// Only rows older than this
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     older_than: Duration,
@@ -39,7 +39,7 @@ pub struct Args {
 }
 
 #[derive(Clone, Copy, ValueEnum)]
-enum RowKind {
+enum PruneKind {
     /// Which events were handled; a duplicate that arrives later takes effect again
     Inbox,
     /// Answers of the HTTP edge; a request that is repeated later takes effect again
@@ -60,14 +60,14 @@ enum RowKind {
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let what = match args.what {
-        RowKind::Inbox => Prune::Inbox(args.older_than),
-        RowKind::Answers => Prune::Answers(args.older_than),
-        RowKind::Dead => Prune::Dead(args.older_than),
-        RowKind::Audit => Prune::Audit(args.older_than),
-        RowKind::Sagas => Prune::Sagas(args.older_than),
-        RowKind::Tombstones => Prune::Tombstones(args.older_than),
-        RowKind::Operations => Prune::Operations(args.older_than),
-        RowKind::Flows => Prune::Flows(args.older_than),
+        PruneKind::Inbox => Prune::Inbox(args.older_than),
+        PruneKind::Answers => Prune::Answers(args.older_than),
+        PruneKind::Dead => Prune::Dead(args.older_than),
+        PruneKind::Audit => Prune::Audit(args.older_than),
+        PruneKind::Sagas => Prune::Sagas(args.older_than),
+        PruneKind::Tombstones => Prune::Tombstones(args.older_than),
+        PruneKind::Operations => Prune::Operations(args.older_than),
+        PruneKind::Flows => Prune::Flows(args.older_than),
     };
     let detects_duplicates = matches!(what, Prune::Inbox(_) | Prune::Tombstones(_) | Prune::Operations(_));
     if detects_duplicates && what.keep() < MIN_AGE && !args.although_short {

@@ -6,7 +6,7 @@ use crate::{
     database::DatabaseArgs,
     filters::{Filters, all_or_some},
 };
-use malote::inspect::{AuditInfo, Rows};
+use malote::inspect::{AuditInfo, RowKind};
 
 /// Publish events again that are still in the outbox; consumers that have handled them ignore them
 ///
@@ -49,7 +49,8 @@ impl Args {
         };
         how(true).check("replay").map_err(|error| CommandError(error.to_string()))?;
         let filter = self.selection.filter()?;
-        let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Outbox], filter, !self.all).await?;
+        let scope =
+            ActionScope::all_services(&self.database, &self.action, &[RowKind::Outbox], filter, !self.all).await?;
         let words = ActWords { verb: "replay", done: "sent again", what: "row", list: "outbox", wait: None };
         let act =
             async |target: &Target, act: &AuditInfo, dry| target.inspect().replay(act, &target.filter, how(dry)).await;

@@ -7,7 +7,7 @@ use crate::{
     filters::{FailureFilters, Filters, all_or_some},
     outcome::Wait,
 };
-use malote::inspect::{AuditInfo, Rows};
+use malote::inspect::{AuditInfo, RowKind};
 
 /// Try parked messages now, instead of at their next attempt
 #[derive(clap::Args)]
@@ -31,13 +31,14 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         all_or_some(self.all, !(self.selection.is_empty() && self.failures.is_empty()))?;
         let filter = self.failures.of_parked(self.selection.filter()?)?;
-        let scope = ActionScope::all_services(&self.database, &self.action, &[Rows::Parked], filter, !self.all).await?;
+        let scope =
+            ActionScope::all_services(&self.database, &self.action, &[RowKind::Parked], filter, !self.all).await?;
         let words = ActWords {
             verb: "retry",
             done: "set to be tried now",
             what: "parked key",
             list: "parked",
-            wait: Some((self.wait, Rows::Parked)),
+            wait: Some((self.wait, RowKind::Parked)),
         };
         let act =
             async |target: &Target, act: &AuditInfo, dry| target.inspect().retry_now(act, &target.filter, dry).await;

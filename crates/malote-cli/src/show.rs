@@ -37,9 +37,9 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let (index, flow) = (self.index.find()?, sources::flow()?);
+        let (index, topology) = (self.index.find()?, sources::topology()?);
         let services = Services::of(&self.database).await?;
-        let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &flow, SystemClock.now()).await;
+        let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &topology, SystemClock.now()).await;
         if let Ok(FlowLookup::One(facts)) = &mut asked {
             match self.payload {
                 true => read_payloads(facts, &services.list).await,

@@ -1,4 +1,4 @@
-//! Where the story of a flow comes from: the services' databases, the index of events, and the flow's map.
+//! Where the story of a flow comes from: the services' databases, the index of events, and the topology.
 
 use crate::{
     CommandError,
@@ -6,7 +6,7 @@ use crate::{
     demo, map,
     store::{Store, Url},
 };
-use malote::{inspect::Inspect, topology::Flow};
+use malote::{inspect::Inspect, topology::Topology};
 use malote_console::{facts::Service, index::Index};
 use std::{
     path::{Path, PathBuf},
@@ -106,7 +106,7 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
     Service::new(name, Box::new(open))
 }
 
-/// The flow's map; an empty one where nobody has left a document.
-pub fn flow() -> Result<Flow, CommandError> {
-    map::found().map_or_else(|_| Ok(Flow::default()), |files| Ok(map::together(&files)?.flow))
+/// The services' topology; an empty one where nobody has left a document.
+pub fn topology() -> Result<Topology, CommandError> {
+    map::found().map_or_else(|_| Ok(Topology::default()), |files| Ok(map::together(&files)?.flow))
 }

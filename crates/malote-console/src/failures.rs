@@ -1,7 +1,7 @@
 //! What fails or was given up, by its cause: one rule for the pages and for the command line.
 
 use crate::{
-    acts::{Task, Verb},
+    acts::{ActRequest, Verb},
     facts::flow_of_lane,
     story::Act,
     text::quoted,
@@ -110,12 +110,12 @@ impl Group {
     }
 
     /// What may be done to all of it.
-    pub fn tasks(&self) -> Vec<Task> {
-        let of_cause = |act| Task {
+    pub fn tasks(&self) -> Vec<ActRequest> {
+        let of_cause = |act| ActRequest {
             of: Some(self.what.clone()),
             cause: Some(cause_id(&self.cause)),
             by: self.by.clone(),
-            ..Task::new(&self.service, act)
+            ..ActRequest::new(&self.service, act)
         };
         match self.stands {
             FailureKind::GivenUp => vec![of_cause(Verb::Redrive), of_cause(Verb::Discard)],
@@ -124,7 +124,7 @@ impl Group {
             FailureKind::Retried => {
                 let (of, topic) =
                     if self.has_type { (Some(self.what.clone()), None) } else { (None, Some(self.what.clone())) };
-                vec![Task { of, topic, by: self.by.clone(), ..Task::new(&self.service, Verb::Retry) }]
+                vec![ActRequest { of, topic, by: self.by.clone(), ..ActRequest::new(&self.service, Verb::Retry) }]
             }
         }
     }

@@ -76,7 +76,7 @@ pub struct TraceContext {
 
 /// The origin of a message: its correlation id, causation id and trace.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Cause {
+pub struct Causation {
     /// The conversation it belongs to.
     pub correlation_id: Option<String>,
     /// The message that led to it.
@@ -85,7 +85,7 @@ pub struct Cause {
     pub trace: Option<TraceContext>,
 }
 
-impl Cause {
+impl Causation {
     /// The cause of what is published while `envelope` is handled.
     pub fn of(envelope: &Envelope) -> Self {
         Self {
@@ -102,7 +102,7 @@ pub struct Sealer {
     /// The service that publishes them.
     pub source: Arc<str>,
     /// Their correlation id, causation id and trace.
-    pub cause: Cause,
+    pub cause: Causation,
     /// Where ids and times come from.
     pub clock: Arc<dyn Clock>,
     /// Records each envelope in a trace.
@@ -119,7 +119,7 @@ pub trait Tracer: Send + Sync + 'static {
 impl Sealer {
     /// Creates a sealer for the service `source`, without a cause or a tracer.
     pub fn new(source: &str, clock: Arc<dyn Clock>) -> Self {
-        Self { source: source.into(), cause: Cause::default(), clock, tracer: None }
+        Self { source: source.into(), cause: Causation::default(), clock, tracer: None }
     }
 
     /// Turns a message into an envelope. Fails if it could never be delivered.

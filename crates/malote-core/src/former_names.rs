@@ -1,7 +1,7 @@
 //! Former names of public items. Programs that use them still compile, with a hint at the current name.
 
 use crate::{
-    ClaimExclusions, DeadLetter, FailureRecord, PartitionBacklog, PartitionLag, RecordOffset, RetryState,
+    Causation, ClaimExclusions, DeadLetter, FailureRecord, PartitionBacklog, PartitionLag, RecordOffset, RetryState,
     StoredResponse, TableStatus, json_error,
 };
 
@@ -38,13 +38,17 @@ pub type Except = ClaimExclusions;
 /// The former name of [`PartitionBacklog`].
 #[deprecated(note = "is called `PartitionBacklog`")]
 pub type Waiting = PartitionBacklog;
+/// The former name of [`Causation`].
+#[deprecated(note = "is called `Causation`")]
+pub type Cause = Causation;
 
 // A trait, a constructor, or an enum whose variants are imported has no alias that could be deprecated. Hidden from the
 // documentation it would count as removed.
 #[doc(no_inline)]
 pub use crate::{
-    AttemptOutcome as Ending, GivenUpBy as By, InvalidEvent as Unfit, LeaseOutcome as Taken, ProcessId as Incarnation,
-    RetentionStore as KeptStore, SaveOutcome as Saved, ServiceStore as FullStore, TopicRetention as Keeps,
+    AttemptOutcome as Ending, EffectResultHandler as Record, GivenUpBy as By, InvalidEvent as Unfit,
+    LeaseOutcome as Taken, ProcessId as Incarnation, RequestClaim as Claim, RetentionStore as KeptStore,
+    SaveOutcome as Saved, ServiceStore as FullStore, TopicRetention as Keeps,
 };
 
 #[cfg(test)]
@@ -53,14 +57,18 @@ mod tests {
     #[expect(unused_imports, reason = "that they are found is the test")]
     use crate::{
         By::Relay,
+        Claim::Won,
         Ending::Again,
         Keeps::Always,
         Saved::Fenced,
         Taken::Mine,
         Unfit::Large,
-        inspect::{Grade::Fault, Right::View},
+        inspect::{Grade::Fault, Named::Key, Right::View, Rows::Outbox},
         isolation::Next::Done,
         retry::Then::Hold,
-        saga::{Deed::Compensate, Idle::Ended, Machine, Row::Absent, What::Asked},
+        saga::{
+            Deed::Compensate, Idle::Ended, Machine, Mistake::Empty, Recalled::CalledOff, Reception::Early, Row::Absent,
+            What::Asked,
+        },
     };
 }

@@ -147,11 +147,11 @@ impl std::fmt::Display for IdempotencyKey {
 /// Calls an external service because of one event, with no transaction open.
 ///
 /// It may run more than once, because the process can die before the result is recorded. So it gets a key that stays
-/// the same. A [`Record`] then stores the result, once.
+/// the same. A [`EffectResultHandler`] then stores the result, once.
 pub trait Effect<M>: Send + Sync + 'static {
     /// The event that it handles.
     type Consumes: Event;
-    /// The call's result, for the [`Record`].
+    /// The call's result, for the [`EffectResultHandler`].
     type Yields: Send + 'static;
     /// Makes the call.
     fn call<'t>(&'t self, event: Self::Consumes, key: IdempotencyKey) -> BoxFuture<'t, Outcome<Self::Yields>>;
@@ -208,12 +208,12 @@ where
     message = "`{Self}` cannot record what the effect yields in this store",
     note = "a record is `async fn(yielded: Y, tx: &mut Tx) -> Outcome<impl Events>`"
 )]
-pub trait Record<S: Store, Y, O>: Send + Sync + 'static {
+pub trait EffectResultHandler<S: Store, Y, O>: Send + Sync + 'static {
     /// Records a result.
     fn record<'t>(&'t self, yielded: Y, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<O>>;
 }
 
-impl<S, F, Y, O> Record<S, Y, O> for F
+impl<S, F, Y, O> EffectResultHandler<S, Y, O> for F
 where
     S: Store,
     O: Events,
@@ -224,7 +224,7 @@ where
     }
 }
 
-impl<S, F, Y, X, O> Record<S, Y, O> for With<X, F>
+impl<S, F, Y, X, O> EffectResultHandler<S, Y, O> for With<X, F>
 where
     S: Store,
     O: Events,

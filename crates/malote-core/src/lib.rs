@@ -52,18 +52,18 @@ pub mod wire;
 
 pub use batch_handler::{BatchHandler, ForEach};
 pub use clock::Clock;
-pub use envelope::{Cause, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer, TraceContext, Tracer};
+pub use envelope::{Causation, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer, TraceContext, Tracer};
 pub use event::{Event, EventType, Events, from_json, json_error};
 pub use expectation::{Expectation, Expectations, FlowChanges, FlowKey};
 pub use failure::{Class, Failure, Outcome, chain};
 pub use former_names::*;
-pub use handler::{Effect, Handler, IdempotencyKey, Record, Retrying, With, retrying, with};
+pub use handler::{Effect, EffectResultHandler, Handler, IdempotencyKey, Retrying, With, retrying, with};
 pub use inbox::{Admission, Admitted, Identity};
 pub use received::Received;
 pub use store::{
-    AttemptOutcome, Attempted, Attempts, Budget, Claim, ClaimDue, ClaimExclusions, ClaimSource, ClaimedRow,
-    ClaimedRows, DeadLetter, Due, FailureRecord, Fired, GivenUpBy, History, IdempotencyStore, Lane, LaneState, Lease,
-    LeaseOutcome, Parked, ParkingStore, ProcessId, Prune, Pruned, REASON_BYTES, Read, ReadRow, Release, RequestKey,
+    AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows,
+    DeadLetter, Due, FailureRecord, Fired, GivenUpBy, History, IdempotencyStore, Lane, LaneState, Lease, LeaseOutcome,
+    Parked, ParkingStore, ProcessId, Prune, Pruned, REASON_BYTES, Read, ReadRow, Release, RequestClaim, RequestKey,
     RetentionStore, RetryState, Row, SaveOutcome, Schedule, ServiceStore, Store, StoreError, StoredResponse,
     TableStatus, TimerStore, ToPark, Transaction, When, cut_reason,
 };

@@ -2,7 +2,7 @@
 #![allow(missing_docs)]
 
 use chrono::{DateTime, Utc};
-use malote_core::{Cause, Clock, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer};
+use malote_core::{Causation, Clock, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -63,6 +63,6 @@ fn an_envelope_continues_the_conversation_it_is_caused_by() {
     let first = seal("t.v1", "k", vec![]).unwrap();
     assert_eq!(first.correlation_id, Some(first.id.to_string()), "the first names the conversation");
     assert_eq!(first.time.timestamp_subsec_nanos(), 123_456_000, "what a database can hold");
-    let cause = Cause::of(&first);
+    let cause = Causation::of(&first);
     assert_eq!((cause.correlation_id, cause.causation_id), (first.correlation_id.clone(), Some(first.id)));
 }

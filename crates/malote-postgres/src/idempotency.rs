@@ -6,7 +6,7 @@ use crate::{
     record::{self, text},
     store::{Inner, micros},
 };
-use malote_core::{Claim, IdempotencyStore, RequestKey, StoreError, StoredResponse};
+use malote_core::{IdempotencyStore, RequestClaim, RequestKey, StoreError, StoredResponse};
 use sqlx::Row;
 use std::time::Duration;
 use uuid::Uuid;
@@ -18,7 +18,7 @@ impl IdempotencyStore for Postgres {
         fingerprint: &[u8; 32],
         owner: Uuid,
         lease: Duration,
-    ) -> Result<Claim, StoreError> {
+    ) -> Result<RequestClaim, StoreError> {
         let claimed = self.inner.claim(request, fingerprint, owner, lease).await;
         claimed.map_err(|error| self.inner.failed("claiming a request", error))
     }
@@ -54,7 +54,7 @@ impl Inner {
         fingerprint: &[u8; 32],
         owner: Uuid,
         lease: Duration,
-    ) -> Result<Claim, sqlx::Error> {
+    ) -> Result<RequestClaim, sqlx::Error> {
         let _place = self.request_permit().await?;
         loop {
             let mut session = self.session().await?;
@@ -62,14 +62,15 @@ impl Inner {
             let query = query.bind(text(&request.caller)).bind(text(&request.scope)).bind(text(&request.key));
             let query = query.bind(fingerprint.as_slice()).bind(owner).bind(micros(lease));
             let found = query.fetch_optional(&mut *session).await?;
-            let decided =
-                found.map(|row| if row.try_get("won")? { Ok(Claim::Won) } else { record::read(&row) }).transpose()?;
+            let decided = found
+                .map(|row| if row.try_get("won")? { Ok(RequestClaim::Won) } else { record::read(&row) })
+                .transpose()?;
             let decided = match decided {
-                Some(Claim::Running(left)) if left.is_zero() => {
+                Some(RequestClaim::Running(left)) if left.is_zero() => {
                     let query = self.sql.take_over_request.query().bind(name(request)).bind(fingerprint.as_slice());
                     let taken = query.bind(owner).bind(micros(lease)).execute(&mut *session).await?;
                     // If the owner or another attempt won the race, read the claim again.
-                    (taken.rows_affected() == 1).then_some(Claim::Won)
+                    (taken.rows_affected() == 1).then_some(RequestClaim::Won)
                 }
                 decided => decided,
             };

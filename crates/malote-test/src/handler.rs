@@ -9,8 +9,8 @@
 
 use chrono::{DateTime, Utc};
 use malote_core::{
-    BatchHandler, Cause, Class, Clock, Envelope, Event, Events, Failure, Handler, InvalidEvent, Message, Outcome,
-    Record, Sealer, Store, TraceContext, Tracer, Transaction, relay::Window,
+    BatchHandler, Causation, Class, Clock, EffectResultHandler, Envelope, Event, Events, Failure, Handler,
+    InvalidEvent, Message, Outcome, Sealer, Store, TraceContext, Tracer, Transaction, relay::Window,
 };
 use std::{
     collections::HashSet,
@@ -31,7 +31,7 @@ pub async fn handle_envelope<S: Store, M>(
     handler: impl Handler<S, M>,
     envelope: &Envelope,
 ) -> Outcome<Published> {
-    transact(store, Cause::of(envelope), async |tx| {
+    transact(store, Causation::of(envelope), async |tx| {
         let returned = handler.handle(open(envelope)?, tx).await?;
         publish(tx, returned).await
     })
@@ -46,14 +46,14 @@ pub async fn handle_batch<S: Store, M>(
 ) -> Outcome<Published> {
     let envelopes: Vec<_> = events.into_iter().map(envelope).collect();
     let events = envelopes.iter().map(open).collect::<Outcome<Vec<_>>>()?;
-    transact(store, Cause::default(), async |tx| {
+    transact(store, Causation::default(), async |tx| {
         let results = handler.handle(&events, tx).await?;
         if results.len() != events.len() {
             let why = format!("its handler returned {} results for {} events", results.len(), events.len());
             return Err(Failure::reject(why));
         }
         for (envelope, returned) in envelopes.iter().zip(results) {
-            tx.sealer().cause = Cause::of(envelope);
+            tx.sealer().cause = Causation::of(envelope);
             publish(tx, returned).await?;
         }
         Ok(())
@@ -64,10 +64,10 @@ pub async fn handle_batch<S: Store, M>(
 /// Runs the function that records the result of an effect. The effect itself needs no store: call it.
 pub async fn record<S: Store, Y, O: Events>(
     store: &S,
-    function: impl Record<S, Y, O>,
+    function: impl EffectResultHandler<S, Y, O>,
     result: Y,
 ) -> Outcome<Published> {
-    transact(store, Cause::default(), async |tx| {
+    transact(store, Causation::default(), async |tx| {
         let returned = function.record(result, tx).await?;
         publish(tx, returned).await
     })
@@ -126,7 +126,7 @@ impl Published {
 
 async fn transact<S: Store>(
     store: &S,
-    cause: Cause,
+    cause: Causation,
     work: impl AsyncFnOnce(&mut S::Tx) -> Outcome,
 ) -> Outcome<Published> {
     let sealed = Arc::new(SealedIds::default());

@@ -5,7 +5,7 @@ mod purchase;
 
 use malote_core::retry::Policy;
 use malote_core::saga::{
-    Address, Direction, ErasedSaga, IgnoredReason, Input, Instance, LegId, OperationId, Presence, Reception, Reply,
+    Address, Direction, Disposition, ErasedSaga, IgnoredReason, Input, Instance, LegId, OperationId, Presence, Reply,
     Saga, SagaAction, Status, Stored, Timer, Verdict, step,
 };
 use malote_core::{Event, Message};
@@ -305,17 +305,30 @@ fn ac_063_an_instance_ends_under_the_version_under_which_it_began() {
     }
     let operation = reserved(&buy()).operation::<AuthorisePayment>(None);
     let address = Address { definition: "purchase".into(), version: 1, operation, undoes: None };
-    assert_eq!(address.receive(&[2], Presence::Present), Reception::Lacking, "a process without the version waits");
-    assert_eq!(address.receive(&[1, 2], Presence::Absent), Reception::Early);
-    assert_eq!(address.receive(&[1, 2], Presence::Present), Reception::Advance);
-    assert_eq!(address.receive(&[1, 2], Presence::Ended), Reception::Ended);
-    assert_eq!(address.receive(&[], Presence::Absent), Reception::NotMine);
-    assert_eq!(address.receive(&[], Presence::Present), Reception::Lacking, "the next release has begun it");
+    assert_eq!(address.receive(&[2], Presence::Present), Disposition::Lacking, "a process without the version waits");
+    assert_eq!(address.receive(&[1, 2], Presence::Absent), Disposition::Early);
+    assert_eq!(address.receive(&[1, 2], Presence::Present), Disposition::Advance);
+    assert_eq!(address.receive(&[1, 2], Presence::Ended), Disposition::Ended);
+    assert_eq!(address.receive(&[], Presence::Absent), Disposition::NotMine);
+    assert_eq!(address.receive(&[], Presence::Present), Disposition::Lacking, "the next release has begun it");
 }
 
 /// Steps that are done one after the other.
 fn in_sequence(names: [&str; 3]) -> Saga<Purchase> {
     names.iter().fold(Saga::named("purchase", 1), |saga, name| saga.step(step(name, wrap).nothing_to_undo()))
+}
+
+/// `check` rejects these definitions, but `advance` does not require it to be called.
+#[test]
+fn a_stage_without_steps_is_passed() {
+    let one = || step("wrap", wrap).nothing_to_undo();
+    let (named, empty) = (|| Saga::named("purchase", 1), |group| group);
+    for saga in [named().parallel(empty).step(one()), named().step(one()).parallel(empty).parallel(empty)] {
+        let mut instance = saga.begin(Uuid::from_u128(1), purchase());
+        assert_eq!(saga.advance(&mut instance, Input::Started).sends.len(), 1);
+        let wrapped = reply(operation(&instance, "wrap", Direction::Do), &GiftWrapped { order: order() });
+        assert_eq!(saga.advance(&mut instance, wrapped).ended, Some(Status::Completed));
+    }
 }
 
 /// Otherwise a step that has moved to an earlier stage would be skipped.

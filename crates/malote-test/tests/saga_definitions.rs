@@ -5,9 +5,9 @@ mod purchase;
 
 use malote_core::EventType;
 use malote_core::saga::{
-    Address, Command, CommandType, Mistake, OperationId, Outline, Saga, Status, compensation, each, step,
+    Address, Command, CommandType, DefinitionError, OperationId, Outline, Saga, Status, compensation, each, step,
 };
-use malote_core::topology::{Flow, Reaction, Route, ServiceFlow};
+use malote_core::topology::{Reaction, Route, ServiceTopology, Topology};
 
 use purchase::*;
 use serde::{Deserialize, Serialize};
@@ -36,7 +36,7 @@ impl std::fmt::Display for Answered {
 }
 malote_core::command!(Ask => Answered | Answered);
 
-fn mistakes(saga: Saga<Purchase>) -> Vec<Mistake> {
+fn mistakes(saga: Saga<Purchase>) -> Vec<DefinitionError> {
     saga.check().map_or_else(|bad| bad.mistakes, |()| vec![])
 }
 
@@ -48,28 +48,34 @@ fn a_definition_that_cannot_be_meant_is_refused_with_a_text_that_helps() {
     assert_eq!(mistakes(saga().step(reserve("a").nothing_to_undo())), []);
     let (a, b) = (|| reserve("a"), || reserve("b"));
     for (definition, mistake) in [
-        (saga(), Mistake::Empty),
-        (saga().step(a().pivot()).parallel(|none| none), Mistake::EmptyStage(2)),
-        (saga().step(a()), Mistake::NoCompensation(text("a"))),
-        (saga().step(reserve("a#1").pivot()), Mistake::Name(text("a#1"))),
-        (saga().step(a().pivot()).step(b().pivot()), Mistake::TwoPivots(text("a"), text("b"))),
-        (saga().step(a().pivot()).step(b().undone_by(undo())), Mistake::CompensationAfterPivot(text("b"))),
-        (saga().step(a().pivot()).step(a()), Mistake::TwoSteps(text("a"))),
-        (saga().step(a().undone_by(undo().on_request())).step(b().pivot()), Mistake::OnRequestOnly(text("a"))),
-        (saga().step(a().undone_by(undo().when(|p| p.dispatched))), Mistake::NoOtherwise(text("a"))),
-        (saga().step(a().undone_by(undo()).nothing_to_undo()), Mistake::Contradiction(text("a"))),
+        (saga(), DefinitionError::Empty),
+        (saga().step(a().pivot()).parallel(|none| none), DefinitionError::EmptyStage(2)),
+        (saga().step(a()), DefinitionError::NoCompensation(text("a"))),
+        (saga().step(reserve("a#1").pivot()), DefinitionError::Name(text("a#1"))),
+        (saga().step(a().pivot()).step(b().pivot()), DefinitionError::TwoPivots(text("a"), text("b"))),
+        (saga().step(a().pivot()).step(b().undone_by(undo())), DefinitionError::CompensationAfterPivot(text("b"))),
+        (saga().step(a().pivot()).step(a()), DefinitionError::TwoSteps(text("a"))),
+        (saga().step(a().undone_by(undo().on_request())).step(b().pivot()), DefinitionError::OnRequestOnly(text("a"))),
+        (saga().step(a().undone_by(undo().when(|p| p.dispatched))), DefinitionError::NoOtherwise(text("a"))),
+        (saga().step(a().undone_by(undo()).nothing_to_undo()), DefinitionError::Contradiction(text("a"))),
         (
             saga().step(step("a", |_: &Purchase| Ask).nothing_to_undo()),
-            Mistake::OneAnswer(text("a"), text("answer.v1")),
+            DefinitionError::OneAnswer(text("a"), text("answer.v1")),
         ),
-        (saga().step(a().undone_by(undo()).undone_by(undo())), Mistake::TwoUndos(text("a"), text("order.cancel.v1"))),
-        (saga().step(a().pivot().within(Duration::ZERO)), Mistake::NoTime(text("a"))),
+        (
+            saga().step(a().undone_by(undo()).undone_by(undo())),
+            DefinitionError::TwoUndos(text("a"), text("order.cancel.v1")),
+        ),
+        (saga().step(a().pivot().within(Duration::ZERO)), DefinitionError::NoTime(text("a"))),
     ] {
         assert_eq!(mistakes(definition), [mistake]);
     }
-    assert!(matches!(mistakes(saga().step(reserve("a").pivot().when(|_| true)))[..], [Mistake::PivotNotOne(..)]));
+    assert!(matches!(
+        mistakes(saga().step(reserve("a").pivot().when(|_| true)))[..],
+        [DefinitionError::PivotNotOne(..)]
+    ));
     let parts = each("a", |_: &Purchase| vec![], |p, _| CreateOrder { order: p.order.clone() });
-    assert!(matches!(mistakes(saga().step(parts.pivot()))[..], [Mistake::PivotNotOne(..)]));
+    assert!(matches!(mistakes(saga().step(parts.pivot()))[..], [DefinitionError::PivotNotOne(..)]));
     let shown = saga().step(reserve("a")).check().unwrap_err().to_string();
     assert!(shown.contains("add .compensate(…), or say .nothing_to_undo()"), "{shown}");
 }
@@ -125,13 +131,17 @@ fn a_run_is_drawn_with_the_steps_to_come() {
 }
 
 /// A service that obeys commands.
-fn participant(name: &str, commands: Vec<CommandType>) -> ServiceFlow {
+fn participant(name: &str, commands: Vec<CommandType>) -> ServiceTopology {
     let route = |types: CommandType| Route {
         emits: types.answers().cloned().collect(),
         consumes: types.command,
         by: Reaction::Handler,
     };
-    ServiceFlow { name: name.into(), routes: commands.into_iter().map(route).collect(), ..ServiceFlow::default() }
+    ServiceTopology {
+        name: name.into(),
+        routes: commands.into_iter().map(route).collect(),
+        ..ServiceTopology::default()
+    }
 }
 
 fn of<C: Command>() -> CommandType {
@@ -141,15 +151,19 @@ fn of<C: Command>() -> CommandType {
 #[test]
 fn a_saga_is_on_the_map_and_a_command_that_nobody_handles_is_found() {
     let saga = buy();
-    let order =
-        ServiceFlow { name: "order".into(), routes: saga.routes(), emits: saga.first(), ..ServiceFlow::default() };
+    let order = ServiceTopology {
+        name: "order".into(),
+        routes: saga.routes(),
+        emits: saga.first(),
+        ..ServiceTopology::default()
+    };
     let names = |types: &[EventType]| types.iter().map(|t| t.name.clone()).collect::<Vec<_>>();
     assert_eq!(names(&saga.first()), ["stock.reserve.v1", "gift.wrap.v1", "payment.authorise.v1"]);
     let inventory = participant("inventory", vec![of::<ReserveStock>(), of::<ReleaseStock>(), of::<WrapGift>()]);
     let billing =
         vec![of::<AuthorisePayment>(), of::<VoidAuthorisation>(), of::<CapturePayment>(), of::<RefundPayment>()];
     let billing = participant("billing", billing);
-    let whole = |shipping: Vec<CommandType>| Flow {
+    let whole = |shipping: Vec<CommandType>| Topology {
         services: vec![order.clone(), inventory.clone(), billing.clone(), participant("shipping", shipping)],
     };
     let flow = whole(vec![of::<RequestShipment>(), of::<CancelShipment>(), of::<RequestReturn>()]);

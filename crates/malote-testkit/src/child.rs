@@ -37,12 +37,16 @@ pub fn command(words: &[&str]) -> Command {
 }
 
 /// A child process, killed when this is dropped.
-pub struct Other {
+pub struct ChildProcess {
     child: Child,
     lines: Lines<BufReader<ChildStdout>>,
 }
 
-impl Other {
+/// The former name of [`ChildProcess`].
+#[deprecated(note = "is called `ChildProcess`")]
+pub type Other = ChildProcess;
+
+impl ChildProcess {
     /// Starts the caller's test `child`, with a role and the folder.
     ///
     /// # Panics
@@ -105,13 +109,13 @@ impl Other {
     }
 }
 
-impl Drop for Other {
+impl Drop for ChildProcess {
     fn drop(&mut self) {
         self.kill();
     }
 }
 
-/// Writes a line that the parent reads with [`Other::hear`].
+/// Writes a line that the parent reads with [`ChildProcess::hear`].
 ///
 /// # Panics
 /// When nobody listens.

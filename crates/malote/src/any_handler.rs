@@ -6,8 +6,8 @@ use crate::{
     telemetry,
 };
 use malote_core::{
-    BatchHandler, BoxFuture, Cause, Effect, Envelope, Event, Events, Failure, Handler, IdempotencyKey, Message,
-    Outcome, Record, Store, Transaction,
+    BatchHandler, BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Event, Events, Failure, Handler,
+    IdempotencyKey, Message, Outcome, Store, Transaction,
 };
 use std::{fmt::Display, marker::PhantomData, sync::Arc};
 
@@ -67,7 +67,7 @@ where
     S: Store,
     M: 'static,
     E: Effect<M>,
-    R: Record<S, E::Yields, O>,
+    R: EffectResultHandler<S, E::Yields, O>,
     O: Events,
 {
     AnyHandler::Effect(Box::new(Typed((effect, Arc::new(record)), PhantomData::<fn((M, O))>)))
@@ -116,7 +116,7 @@ where
     S: Store,
     M: 'static,
     E: Effect<M>,
-    R: Record<S, E::Yields, O>,
+    R: EffectResultHandler<S, E::Yields, O>,
     O: Events,
 {
     fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
@@ -137,9 +137,9 @@ where
 }
 
 /// The cause of what is published because of a message, under the trace of the current span.
-pub(crate) fn cause_of(envelope: &Envelope) -> Cause {
-    let cause = Cause::of(envelope);
-    Cause { trace: telemetry::current().or(cause.trace), ..cause }
+pub(crate) fn cause_of(envelope: &Envelope) -> Causation {
+    let cause = Causation::of(envelope);
+    Causation { trace: telemetry::current().or(cause.trace), ..cause }
 }
 
 /// A permanent failure, for a message that cannot be read or written: no retry would change that.

@@ -86,7 +86,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         // a handler may use its whole deadline, and so may the commit after it
         let limit = settings.retention.lag.saturating_add(self.service.longest() * 2);
         let limit = |unread: &[PartitionLag]| limit.saturating_add(self.effect_queue_time(unread));
-        let topics = self.service.flow().topics();
+        let topics = self.service.topology().topics();
         let every = (limit(&[]) / 4).clamp(TICK, CHECK_INTERVAL);
         let (mut heads, mut was_unavailable, mut last_check) = (PartitionHeads::new(), false, Instant::now());
         let mut intervals = CheckIntervals::new(every);

@@ -70,7 +70,7 @@ impl<S: ServiceStore> Janitor<S> {
     async fn replayable(&self) -> Result<Duration, String> {
         let service = &self.service;
         let retries = service.routes.values().map(|entry| entry.policy.unwrap_or(service.settings.retry).within).max();
-        let topics = service.flow().topics();
+        let topics = service.topology().topics();
         match service.transport.keeps(&topics).await {
             Ok(keeps) => service.settings.retention.check(keeps, retries.unwrap_or_default()),
             Err(error) => Err(format!("nobody can say how long records are kept: {}", malote_core::chain(&error))),

@@ -67,16 +67,16 @@ pub use health::{Health, State};
 #[doc(hidden)]
 pub use malote_core::planted;
 pub use malote_core::{
-    BatchHandler, Budget, Cause, Class, Clock, DeadLetter, Effect, Envelope, Event, EventType, Events, Failure,
-    Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message, Outcome, Received, Record, ServiceStore, Store,
-    StoreError, Transaction, Transport, TransportError, When, chain, command, event, events, inspect, partition, retry,
-    retrying, store_url, topology, with,
+    BatchHandler, Budget, Causation, Class, Clock, DeadLetter, Effect, EffectResultHandler, Envelope, Event, EventType,
+    Events, Failure, Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message, Outcome, Received, ServiceStore,
+    Store, StoreError, Transaction, Transport, TransportError, When, chain, command, event, events, inspect, partition,
+    retry, retrying, store_url, topology, with,
 };
 #[allow(deprecated, reason = "their former names")]
 #[doc(hidden)]
-pub use malote_core::{Dead, FullStore, Unfit};
+pub use malote_core::{Cause, Dead, FullStore, Record, Unfit};
 pub use outbox::Outbox;
-pub use relay::ClaimRelay;
+pub use relay::AdoptedRelay;
 pub use retention::Retention;
 pub use runtime::{Runtime, RuntimeError};
 pub use service::Service;
@@ -88,6 +88,10 @@ pub use malote_kafka as kafka;
 pub use malote_postgres as postgres;
 #[cfg(feature = "sqlite")]
 pub use malote_sqlite as sqlite;
+
+/// The former name of [`AdoptedRelay`].
+#[deprecated(note = "is called `AdoptedRelay`")]
+pub type ClaimRelay<C> = AdoptedRelay<C>;
 
 /// The names that most services use.
 pub mod prelude {

@@ -1,7 +1,7 @@
 //! Publishing outside of a handler, such as in an HTTP request or a job.
 
 use crate::{SystemClock, telemetry};
-use malote_core::{Cause, Clock, Sealer, Store, StoreError};
+use malote_core::{Causation, Clock, Sealer, Store, StoreError};
 use std::sync::Arc;
 
 /// Begins transactions that change a service's own tables and publish events, outside of a handler.
@@ -32,11 +32,11 @@ impl<S: Store> Outbox<S> {
 
     /// Begins a transaction. Its events belong to the trace of the current span.
     pub async fn begin(&self) -> Result<S::Tx, StoreError> {
-        self.begin_after(Cause { trace: telemetry::current(), ..Cause::default() }).await
+        self.begin_after(Causation { trace: telemetry::current(), ..Causation::default() }).await
     }
 
     /// Begins a transaction whose events have this cause, such as a correlation id of your own.
-    pub async fn begin_after(&self, cause: Cause) -> Result<S::Tx, StoreError> {
+    pub async fn begin_after(&self, cause: Causation) -> Result<S::Tx, StoreError> {
         self.store.begin(self.sealer(cause)).await
     }
 
@@ -49,7 +49,7 @@ impl<S: Store> Outbox<S> {
         &*self.clock
     }
 
-    pub(crate) fn sealer(&self, cause: Cause) -> Sealer {
+    pub(crate) fn sealer(&self, cause: Causation) -> Sealer {
         Sealer { source: self.source.clone(), cause, clock: self.clock.clone(), tracer: telemetry::tracer() }
     }
 }

@@ -1,7 +1,7 @@
 //! The [`Runtime`]: checks the definitions of its services, starts their background tasks, and stops them gracefully.
 
 use crate::{
-    ClaimRelay, Health,
+    AdoptedRelay, Health,
     service::Service,
     supervise::Supervisor,
     tasks::{TaskContext, start, start_claims},
@@ -9,7 +9,7 @@ use crate::{
 use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{
     BoxFuture, ClaimSource, Class, ProcessId, ServiceStore, Store, StoreError,
-    topology::{Fault, Flow, Map},
+    topology::{Map, Topology, TopologyError},
 };
 use std::{
     fmt,
@@ -72,7 +72,7 @@ impl Runtime {
 
     /// Adds a service.
     pub fn with<S: ServiceStore>(mut self, service: Service<S>) -> Self {
-        self.map.add(service.flow().clone(), service.contracts.clone());
+        self.map.add(service.topology().clone(), service.contracts.clone());
         self.faults.extend(service.mistakes());
         self.read_only_checks.push(Box::pin(fail_if_read_only(service.name.clone(), service.store.clone())));
         self.starts.push(Box::new(move |tasks, context| start(&Arc::new(service), tasks, *context)));
@@ -80,7 +80,7 @@ impl Runtime {
     }
 
     /// Adds a relay for an existing outbox table. It appears as `name` in metrics and readiness.
-    pub fn with_claim_relay<C: ClaimSource>(mut self, name: &str, relay: ClaimRelay<C>) -> Self {
+    pub fn with_claim_relay<C: ClaimSource>(mut self, name: &str, relay: AdoptedRelay<C>) -> Self {
         let (name, relay) = (Arc::<str>::from(name), Arc::new(relay));
         self.starts.push(Box::new(move |tasks, context| start_claims(&name, &relay, tasks, context.stall)));
         self
@@ -104,11 +104,17 @@ impl Runtime {
     }
 
     /// Returns what all services consume and emit. For `malote map`, export [`Runtime::map`] instead.
-    pub fn flow(&self) -> &Flow {
+    pub fn topology(&self) -> &Topology {
         &self.map.flow
     }
 
-    /// Returns the flow together with the services' event contracts.
+    /// The former name of [`topology`](Self::topology).
+    #[deprecated(note = "is called `topology`")]
+    pub fn flow(&self) -> &Topology {
+        self.topology()
+    }
+
+    /// Returns the topology together with the services' event contracts.
     ///
     /// `malote map` merges the maps of all programs, checks them and draws them. Keep this program's map as `flow.json`
     /// beside its code, with a test that it is up to date:
@@ -140,9 +146,10 @@ impl Runtime {
     ///
     /// # Errors
     /// Fails if a service's definition contradicts itself or another service, or if its database is a standby. An event
-    /// without a consumer is not an error, because another process may consume it; see [`Flow::check`].
+    /// without a consumer is not an error, because another process may consume it; see [`Topology::check`].
     pub async fn run_until(mut self, stop: impl Future) -> Result<(), RuntimeError> {
-        let contradicts = |fault: &Fault| matches!(fault, Fault::TwoServices(_) | Fault::TwoTopics { .. });
+        let contradicts =
+            |fault: &TopologyError| matches!(fault, TopologyError::TwoServices(_) | TopologyError::TwoTopics { .. });
         let contradictions = self.map.flow.check().into_iter().filter(contradicts).map(|fault| fault.to_string());
         let faults: Vec<_> = self.faults.into_iter().chain(contradictions).collect();
         if !faults.is_empty() {

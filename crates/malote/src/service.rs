@@ -8,12 +8,12 @@ use crate::{
     },
 };
 use malote_core::{
-    BatchHandler, Budget, Effect, Envelope, Event, EventType, Events, Expectation, FlowKey, Handler, Outcome, Record,
-    ServiceStore, Store, Transport,
+    BatchHandler, Budget, Effect, EffectResultHandler, Envelope, Event, EventType, Events, Expectation, FlowKey,
+    Handler, Outcome, ServiceStore, Store, Transport,
     inspect::RetryLimits,
     retry::{Backoff, OnDeadLetter, Policy},
     saga::{Answer, Command, CommandType},
-    topology::{Contract, Contracts, Reaction, Route, ServiceFlow},
+    topology::{Contract, Contracts, Reaction, Route, ServiceTopology},
 };
 use std::{collections::HashMap, marker::PhantomData, sync::Arc, time::Duration};
 
@@ -32,7 +32,7 @@ pub struct Service<S: Store> {
     pub(crate) sagas: Option<Sagas<S>>,
     /// Declared by [`Service::must_lead_to`].
     pub(crate) expectations: Vec<Expectation>,
-    flow: ServiceFlow,
+    topology: ServiceTopology,
     pub(crate) contracts: Contracts,
 }
 
@@ -105,7 +105,7 @@ impl<S: Store> Service<S> {
             faults: Vec::new(),
             sagas: None,
             expectations: Vec::new(),
-            flow: ServiceFlow { name: name.into(), ..ServiceFlow::default() },
+            topology: ServiceTopology { name: name.into(), ..ServiceTopology::default() },
             contracts: Contracts::default(),
         }
     }
@@ -130,7 +130,7 @@ impl<S: Store> Service<S> {
     where
         M: 'static,
         E: Effect<M>,
-        R: Record<S, E::Yields, O>,
+        R: EffectResultHandler<S, E::Yields, O>,
         O: Events,
     {
         let policy = effect.policy();
@@ -150,7 +150,7 @@ impl<S: Store> Service<S> {
 
     fn add_route(mut self, route: Route, entry: Registration<S>) -> Self {
         self.register(&route.consumes.name, entry);
-        self.flow.routes.push(route);
+        self.topology.routes.push(route);
         self
     }
 
@@ -162,14 +162,14 @@ impl<S: Store> Service<S> {
 
     /// Declares an event that the service publishes through its [`outbox`](Self::outbox), and not from a handler.
     pub fn emits<E: Event>(mut self) -> Self {
-        self.flow.emits.push(EventType::of::<E>());
+        self.topology.emits.push(EventType::of::<E>());
         self.contracts.add::<E>();
         self
     }
 
     /// Declares an event that no service is expected to consume.
     pub fn terminal<E: Event>(mut self) -> Self {
-        self.flow.terminal.push(EventType::of::<E>());
+        self.topology.terminal.push(EventType::of::<E>());
         self
     }
 
@@ -214,8 +214,9 @@ impl<S: Store> Service<S> {
 
     /// Returns the errors in the service's definition.
     pub(crate) fn mistakes(&self) -> Vec<String> {
-        let detects =
-            |kind: &String| self.routes.contains_key(kind) || self.flow.all_emitted().any(|event| event.name == *kind);
+        let detects = |kind: &String| {
+            self.routes.contains_key(kind) || self.topology.all_emitted().any(|event| event.name == *kind)
+        };
         let unnoticed = self.expectations.iter().flat_map(|flow| flow.ends.iter().map(move |end| (&flow.begins, end)));
         let unnoticed = unnoticed.filter(|(_, end)| !detects(end)).map(|(begins, end)| {
             format!("service {} would not notice that {begins} has led to {end}: add a handler for {end}", self.name)
@@ -298,8 +299,14 @@ impl<S: Store> Service<S> {
 
     /// Returns what the service consumes and emits, derived from its handlers' types.
     /// [`Runtime::map`](crate::Runtime::map) exports it for `malote map`.
-    pub fn flow(&self) -> &ServiceFlow {
-        &self.flow
+    pub fn topology(&self) -> &ServiceTopology {
+        &self.topology
+    }
+
+    /// The former name of [`topology`](Self::topology).
+    #[deprecated(note = "is called `topology`")]
+    pub fn flow(&self) -> &ServiceTopology {
+        self.topology()
     }
 
     /// Identifies this release: the types it handles, and the flows whose end it detects.
@@ -369,7 +376,7 @@ impl<S: ServiceStore> Service<S> {
         M: 'static,
         E: Effect<M>,
         E::Consumes: Command,
-        R: Record<S, E::Yields, Answer<<E as Effect<M>>::Consumes>>,
+        R: EffectResultHandler<S, E::Yields, Answer<<E as Effect<M>>::Consumes>>,
     {
         let policy = effect.policy();
         let external = ExternalCommand::<S, M, E, R>::new(&self.name, &self.store, effect, record);
@@ -392,8 +399,8 @@ impl<S: ServiceStore> Service<S> {
         let coordinator = sagas.coordinator().clone();
         let mistakes = coordinator.check(&self.name);
         self.faults.extend(mistakes.iter().cloned());
-        self.flow.mistakes.extend(mistakes);
-        self.flow.sagas.extend(coordinator.outlines());
+        self.topology.mistakes.extend(mistakes);
+        self.topology.sagas.extend(coordinator.outlines());
         if self.sagas.is_some() {
             self.faults.push(format!("service {} has sagas twice: define all of them in one", self.name));
         }
@@ -403,7 +410,7 @@ impl<S: ServiceStore> Service<S> {
             Registration { handler, policy: None, reply_to: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
         };
         self.register(GIVEN_UP, entry());
-        self.flow.emits.extend(coordinator.emits());
+        self.topology.emits.extend(coordinator.emits());
         self.contracts.extend(coordinator.contracts());
         for route in coordinator.routes() {
             self = self.add_route(route, entry());

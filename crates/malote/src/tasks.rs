@@ -2,7 +2,7 @@
 //! retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
 
 use crate::{
-    ClaimRelay,
+    AdoptedRelay,
     backlog::BacklogMonitor,
     consumer::{Consumer, Retrier},
     janitor::Janitor,
@@ -77,7 +77,7 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
 
 pub(crate) fn start_claims<C: ClaimSource>(
     name: &Arc<str>,
-    relay: &Arc<ClaimRelay<C>>,
+    relay: &Arc<AdoptedRelay<C>>,
     tasks: &mut Supervisor,
     stall: Duration,
 ) {
@@ -99,7 +99,7 @@ pub(crate) fn start_claims<C: ClaimSource>(
 }
 
 async fn relay<S: Store>(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Ended {
-    ensure(&service, service.flow().emitted_topics(), &heartbeat).await?;
+    ensure(&service, service.topology().emitted_topics(), &heartbeat).await?;
     Ok(Relay::new(service, process_id, heartbeat).run().await?)
 }
 
@@ -109,7 +109,7 @@ async fn consume<S: ServiceStore>(
     heartbeat: Heartbeat,
     parked: Arc<Notify>,
 ) -> Ended {
-    ensure(&service, service.flow().topics(), &heartbeat).await?;
+    ensure(&service, service.topology().topics(), &heartbeat).await?;
     Ok(Consumer::new(service, process_id, heartbeat, parked).run().await?)
 }
 

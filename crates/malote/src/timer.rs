@@ -34,7 +34,7 @@ pub(crate) struct TimerTask<S: Store> {
 
 impl<S: TimerStore> TimerTask<S> {
     pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
-        let topics = if service.routes.is_empty() { Vec::new() } else { service.flow().topics() };
+        let topics = if service.routes.is_empty() { Vec::new() } else { service.topology().topics() };
         Self { service, topics, heartbeat }
     }
 

@@ -51,7 +51,7 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     store.migrate().await.unwrap();
     install().expect("a recorder");
     let service = asker("silent", &store, log().await).without_relay();
-    let name = format!("service=\"{}\"", service.flow().name);
+    let name = format!("service=\"{}\"", service.topology().name);
     let running = start(Runtime::new().with(service).stalled_after(Duration::from_secs(2))).await;
     proxy.set_delay(Duration::from_secs(3600));
     eventually("it is not ready", || !running.health.is_ready()).await;
@@ -75,7 +75,7 @@ async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(st
         Fate::Pass
     });
     let service = asker("once", &store, Arc::new(transport));
-    let name = service.flow().name.clone();
+    let name = service.topology().name.clone();
     let running = serve(service).await;
     ask(&store, (0..10).map(|n| ping("k", n))).await;
     let published = format!("service=\"{name}\"");
@@ -89,7 +89,7 @@ async fn ac_015_a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) 
     install().expect("a recorder");
     let transport = Faulty::new(log().await, |_| panic!("each time"));
     let service = asker("always", &store, Arc::new(transport));
-    let label = format!("service=\"{}\"", service.flow().name);
+    let label = format!("service=\"{}\"", service.topology().name);
     let running = Running::spawn(Runtime::new().with(service));
     ask(&store, [ping("k", 1)]).await;
     let restarts = || metric_sum("malote_task_restarts_total", &label);
@@ -105,7 +105,7 @@ async fn ac_015_a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) 
 async fn a_relay_that_was_fenced_moves_no_cursor_and_is_counted<S: TestStore>(store: S) {
     install().expect("a recorder");
     let service = asker("fenced", &store, log().await).lease(Duration::from_secs(2));
-    let name = service.flow().name.clone();
+    let name = service.topology().name.clone();
     let running = serve(service).await;
     ask(&store, [ping("k", 1)]).await;
     store.until_count(&format!("select count(*) from malote.relay where name = '{name}' and high = 1"), 1).await;

@@ -2,7 +2,7 @@
 
 use axum::{Router, response::Redirect, routing::get};
 use futures::future::BoxFuture;
-use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Flow};
+use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Topology};
 use malote_console::{
     access::Access,
     facts::Service,
@@ -67,19 +67,19 @@ impl EmbeddedConsole {
     }
 
     /// Begins to read and to serve, until `stop`; says where the pages are, with the token that lets whoever reads it act.
-    pub fn start(&self, flow: &Flow, settings: &Common, stop: &CancellationToken) -> Option<String> {
+    pub fn start(&self, topology: &Topology, settings: &Common, stop: &CancellationToken) -> Option<String> {
         let (transport, listener) = self.with(|resources| (resources.transport.take(), resources.listener.take()));
         let index = Index::open(&settings.data.join("console.db"))
             .inspect_err(|why| tracing::warn!("events are not kept: {why}"));
         let index = index.ok();
         if let Some((index, transport)) = index.clone().zip(transport) {
-            let topics = flow.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics()));
+            let topics = topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics()));
             let topics: BTreeSet<String> = topics.collect();
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), KEEP, stop.clone()));
         }
-        let services = flow.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
+        let services = topology.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
         let (access, token) = Access::inviting(&whoami::username().unwrap_or_else(|_| "demo".into()));
-        let console = Console::new(services.collect(), index, flow.clone(), access);
+        let console = Console::new(services.collect(), index, topology.clone(), access);
         let listener = listener?;
         let address = listener.local_addr().ok()?;
         tokio::spawn(pages::serve(listener, console, stop.clone()));

@@ -4,7 +4,7 @@
 mod common;
 
 use common::{Demo, break_service, console_services, until};
-use malote::{Clock as _, SystemClock, topology::Flow};
+use malote::{Clock as _, SystemClock, topology::Topology};
 use malote_console::{
     facts::{FlowLookup, gather},
     index::Index,
@@ -79,7 +79,7 @@ impl Session {
 
 async fn story(data: &Path, id: &str) -> Option<Story> {
     let index = Index::existing(&data.join("console.db")).ok()?;
-    let flow: Flow = serde_json::from_str(&fs::read_to_string(data.join("flow.json")).ok()?).ok()?;
+    let flow: Topology = serde_json::from_str(&fs::read_to_string(data.join("flow.json")).ok()?).ok()?;
     match gather(id, Some(&index), &console_services(data, &flow), &flow, SystemClock.now()).await.ok()? {
         FlowLookup::One(facts) => Some(tell(&facts, &malote_console::story::plain_command)),
         _ => None,

@@ -3,7 +3,7 @@
 //! Such a document is one application's: what it sends and receives, and over which channels. An application may also be
 //! a group of programs, so several services make one document, too.
 
-use malote::topology::{Contract, Map, ServiceFlow};
+use malote::topology::{Contract, Map, ServiceTopology};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ type Object = serde_json::Map<String, Value>;
 type Topics<'m> = BTreeMap<&'m str, BTreeSet<&'m str>>;
 
 /// The document of these services. Their own contracts win over those of other services.
-pub fn document(map: &Map, services: &[&ServiceFlow]) -> String {
+pub fn document(map: &Map, services: &[&ServiceTopology]) -> String {
     let all_services = || map.flow.services.iter();
     let own = topics(services.iter().flat_map(|service| sent(service).chain(received(service))));
     // a channel has to name whatever travels on it, whoever sends it
@@ -46,12 +46,12 @@ pub fn document(map: &Map, services: &[&ServiceFlow]) -> String {
 }
 
 /// What a service sends: topic and type.
-fn sent(service: &ServiceFlow) -> impl Iterator<Item = (&str, &str)> {
+fn sent(service: &ServiceTopology) -> impl Iterator<Item = (&str, &str)> {
     service.all_emitted().map(|event| (event.topic.as_str(), event.name.as_str()))
 }
 
 /// What a service receives.
-fn received(service: &ServiceFlow) -> impl Iterator<Item = (&str, &str)> {
+fn received(service: &ServiceTopology) -> impl Iterator<Item = (&str, &str)> {
     service.routes.iter().map(|route| (route.consumes.topic.as_str(), route.consumes.name.as_str()))
 }
 
@@ -68,7 +68,7 @@ fn channel(topic: &str, events: &BTreeSet<&str>) -> Value {
 }
 
 /// What a service does with each of these topics.
-fn operations(service: &ServiceFlow, action: &str, topics: Topics<'_>) -> impl Iterator<Item = (String, Value)> {
+fn operations(service: &ServiceTopology, action: &str, topics: Topics<'_>) -> impl Iterator<Item = (String, Value)> {
     topics.into_iter().map(move |(topic, events)| {
         let channel = id(topic);
         let messages = events.iter().map(|event| reference(&["channels", &channel, "messages", &id(event)]));

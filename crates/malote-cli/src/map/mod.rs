@@ -11,7 +11,7 @@ use crate::{
     settings,
 };
 use clap::ValueEnum;
-use malote::topology::{Flow, Map};
+use malote::topology::{Map, Topology};
 use std::{
     env,
     path::{Path, PathBuf},
@@ -126,16 +126,16 @@ fn read(file: &Path) -> Result<Map, CommandError> {
 }
 
 fn render(map: &Map, format: Format) -> Result<String, CommandError> {
-    let flow = &map.flow;
+    let topology = &map.flow;
     Ok(match format {
-        Format::Text => flow.sagas().fold(plain_lines(&flow.text()), |text, (service, saga)| {
+        Format::Text => topology.sagas().fold(plain_lines(&topology.text()), |text, (service, saga)| {
             let of = format!("\n{}\ncoordinated by {service}\n", saga.table().trim_end());
             text + &plain_lines(&of)
         }),
-        Format::Mermaid => plain_lines(&flow.mermaid()),
-        Format::Dot => plain_lines(&flow.dot()),
+        Format::Mermaid => plain_lines(&topology.mermaid()),
+        Format::Dot => plain_lines(&topology.dot()),
         Format::Json => map.json(),
-        Format::Asyncapi => asyncapi::document(map, &flow.services.iter().collect::<Vec<_>>()),
+        Format::Asyncapi => asyncapi::document(map, &topology.services.iter().collect::<Vec<_>>()),
     })
 }
 
@@ -153,7 +153,7 @@ fn render_service(map: &Map, wanted: &str, format: Format) -> Result<String, Com
 }
 
 /// One saga, or one for each version that is asked for.
-fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, CommandError> {
+fn render_saga(topology: &Topology, wanted: &str, format: Format) -> Result<String, CommandError> {
     let (name, version) = match wanted.rsplit_once('@') {
         Some((name, version)) => match version.parse::<u32>() {
             Ok(version) => (name, Some(version)),
@@ -163,10 +163,10 @@ fn render_saga(flow: &Flow, wanted: &str, format: Format) -> Result<String, Comm
         },
         None => (wanted, None),
     };
-    let named = flow.sagas().map(|(_, saga)| saga).filter(|saga| saga.saga == name);
+    let named = topology.sagas().map(|(_, saga)| saga).filter(|saga| saga.saga == name);
     let newest = named.filter(|saga| version.is_none_or(|version| saga.version == version));
     let Some(saga) = newest.max_by_key(|saga| saga.version) else {
-        let names: Vec<_> = flow.sagas().map(|(_, saga)| format!("{}@{}", saga.saga, saga.version)).collect();
+        let names: Vec<_> = topology.sagas().map(|(_, saga)| format!("{}@{}", saga.saga, saga.version)).collect();
         let there =
             if names.is_empty() { "no service has any".into() } else { format!("there are {}", names.join(", ")) };
         return Err(CommandError::new("--saga", format!("there is no saga {wanted:?}; {there}")));

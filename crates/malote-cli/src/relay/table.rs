@@ -2,7 +2,7 @@
 
 use super::settings::{ColumnRole, Layout as Known, Settings};
 use malote::{
-    ClaimRelay, StoreError, Transport,
+    AdoptedRelay, StoreError, Transport,
     postgres::{Adopted, Adoption, Layout, Mark, Postgres, Topic},
 };
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub async fn relay(
     table: &str,
     settings: &Settings,
     transport: Arc<dyn Transport>,
-) -> Result<ClaimRelay<Adopted>, StoreError> {
+) -> Result<AdoptedRelay<Adopted>, StoreError> {
     let layout = layout(table, settings);
     if layout.order.is_none() {
         tracing::warn!(
@@ -27,7 +27,7 @@ pub async fn relay(
     let adoption = settings.source.iter().fold(adoption, Adoption::source);
     let adoption = settings.media_type.iter().fold(adoption, Adoption::media_type);
     let adoption = if settings.parallel { adoption } else { adoption.one_at_a_time() };
-    Ok(ClaimRelay::new(adoption.open(store).await?, transport).batch(settings.batch.unwrap_or(BATCH)))
+    Ok(AdoptedRelay::new(adoption.open(store).await?, transport).batch(settings.batch.unwrap_or(BATCH)))
 }
 
 fn layout(table: &str, settings: &Settings) -> Layout {

@@ -27,9 +27,9 @@ pub async fn refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatu
 async fn try_refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatus>]) -> Result<(), String> {
     let unusable = |error: CommandError| error.to_string();
     let Some(transport) = relay::existing_transport(named).await.map_err(unusable)? else { return Ok(()) };
-    let flow = sources::flow().map_err(unusable)?;
+    let topology = sources::topology().map_err(unusable)?;
     let queries = answers.iter_mut().map(async |of| {
-        let Some(service) = flow.services.iter().find(|service| service.name == of.service) else { return Ok(()) };
+        let Some(service) = topology.services.iter().find(|service| service.name == of.service) else { return Ok(()) };
         let waiting = transport.waiting(&of.service, &service.topics()).await.map_err(|error| chain(&error))?;
         if let Some(waiting) = waiting {
             let recorded = of.row.backlogs.extract_if(.., |backlog| backlog.consumer == of.service).next();

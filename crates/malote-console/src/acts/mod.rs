@@ -1,7 +1,7 @@
 //! Acts on the messages and sagas of a service, as the pages carry them out, and their outcomes, which the command uses, too.
 //!
 //! ```text
-//!   Task, in a page's address ─▶ run, dry ─▶ run ─▶ Watched ─▶ outcomes: handled, failed again, waiting
+//!   ActRequest, in a page's address ─▶ run, dry ─▶ run ─▶ Watched ─▶ outcomes: handled, failed again, waiting
 //! ```
 //!
 //! The store checks and audits each act. Whether somebody may do it is asked before, by [`Verb::needs`].
@@ -16,10 +16,14 @@ use malote::{inspect::Permission, saga::SagaAction};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+/// The former name of [`ActRequest`].
+#[deprecated(note = "is called `ActRequest`")]
+pub type Task = ActRequest;
+
 /// An act and its target. One optional field names the target, or `of` and `cause` together; without a target nothing is
 /// done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Task {
+pub struct ActRequest {
     /// The service.
     pub service: String,
     /// The act.
@@ -71,7 +75,7 @@ pub enum Verb {
     SagaAbandon,
 }
 
-impl Task {
+impl ActRequest {
     /// An act without a target.
     pub fn new(service: &str, act: Verb) -> Self {
         Self {

@@ -1,6 +1,6 @@
 //! Does an act, or says what it would do.
 
-use super::{Task, Verb, Watched};
+use super::{ActRequest, Verb, Watched};
 use crate::failures::{cause, cause_id};
 use malote::{
     StoreError,
@@ -27,7 +27,7 @@ pub struct Done {
     pub watched: Watched,
     /// The type of the answer that it needs; see [`SagaAction::Skip`].
     pub answer: Option<String>,
-    /// The highest number of the dead letters that were looked at, for [`Task::seen`].
+    /// The highest number of the dead letters that were looked at, for [`ActRequest::seen`].
     pub seen: Option<i64>,
 }
 
@@ -38,7 +38,7 @@ pub struct Refusal {
     pub what: String,
     /// Why, and what to do instead.
     pub why: String,
-    /// Whether [`Task::newer`] would do it.
+    /// Whether [`ActRequest::newer`] would do it.
     pub is_stale: bool,
 }
 
@@ -48,7 +48,7 @@ pub struct Refusal {
 /// When the store fails, or refuses it as a whole.
 pub async fn run(
     store: &dyn Inspect,
-    task: &Task,
+    task: &ActRequest,
     act: &AuditInfo,
     answer: Option<&str>,
     dry: bool,
@@ -76,7 +76,7 @@ fn done(Acted { done, refused }: Acted, watched: Watched) -> Done {
 }
 
 /// All at once: the store does it in steps, and keeps those of a key together.
-async fn letters(store: &dyn Inspect, task: &Task, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
+async fn letters(store: &dyn Inspect, task: &ActRequest, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
     let (mut ids, first) = select_letters(store, task).await?;
     let seen = ids.last().copied();
     let untried = if dry { leave_untried(&mut ids) } else { 0 };
@@ -100,7 +100,7 @@ fn leave_untried<T>(ids: &mut Vec<T>) -> u64 {
 }
 
 /// The numbers of the dead letters that are meant, and the first of them: one, or those of a type that have one cause.
-async fn select_letters(store: &dyn Inspect, task: &Task) -> Result<(Vec<i64>, Vec<DeadRow>), StoreError> {
+async fn select_letters(store: &dyn Inspect, task: &ActRequest) -> Result<(Vec<i64>, Vec<DeadRow>), StoreError> {
     let filter = Filter { ids: task.letter.map(|id| vec![id]), by: task.by.clone(), ..Filter::default() };
     let is_of_group = |row: &DeadRow| {
         task.of.as_deref() == Some(row.kind.as_deref().unwrap_or(&row.topic)) && has_cause(task, &row.reason)
@@ -117,11 +117,11 @@ async fn select_letters(store: &dyn Inspect, task: &Task) -> Result<(Vec<i64>, V
     }
 }
 
-fn has_cause(task: &Task, reason: &str) -> bool {
+fn has_cause(task: &ActRequest, reason: &str) -> bool {
     task.cause == Some(cause_id(&cause(reason)))
 }
 
-async fn retry(store: &dyn Inspect, task: &Task, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
+async fn retry(store: &dyn Inspect, task: &ActRequest, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
     if task.event.is_none() && task.key.is_none() && task.of.is_none() && task.topic.is_none() {
         return Ok(Done::default());
     }
@@ -134,7 +134,7 @@ async fn retry(store: &dyn Inspect, task: &Task, act: &AuditInfo, dry: bool) -> 
 
 async fn sagas(
     store: &dyn Inspect,
-    task: &Task,
+    task: &ActRequest,
     act: &AuditInfo,
     answer: Option<&str>,
     dry: bool,
@@ -167,7 +167,7 @@ async fn sagas(
     Ok(done)
 }
 
-async fn saga_ids(store: &dyn Inspect, task: &Task) -> Result<Vec<Uuid>, StoreError> {
+async fn saga_ids(store: &dyn Inspect, task: &ActRequest) -> Result<Vec<Uuid>, StoreError> {
     if let Some(id) = task.saga {
         return Ok(vec![id]);
     }
@@ -178,7 +178,7 @@ async fn saga_ids(store: &dyn Inspect, task: &Task) -> Result<Vec<Uuid>, StoreEr
     Ok(rows.map(|row| row.id).collect())
 }
 
-fn deed(task: &Task, answer: Option<&str>) -> SagaAction {
+fn deed(task: &ActRequest, answer: Option<&str>) -> SagaAction {
     let step = task.step.clone();
     match task.act {
         Verb::SagaSkip => SagaAction::Skip { step: step.unwrap_or_default(), answer: answer.map(str::to_owned) },

@@ -7,10 +7,10 @@ use futures::future::join_all;
 use malote::{
     StoreError, chain,
     inspect::{
-        AuditFilter, AuditRow, DeadRow, Filter, HandledRow, Inspect, Named, OutboxRow, ParkedRow, PayloadRow,
-        RequestRow, Rows,
+        AuditFilter, AuditRow, DeadRow, Filter, HandledRow, Inspect, LookupField, OutboxRow, ParkedRow, PayloadRow,
+        RequestRow, RowKind,
     },
-    topology::Flow,
+    topology::Topology,
 };
 use malote_core::cut_reason;
 use serde_json::Value;
@@ -54,7 +54,7 @@ pub async fn gather(
     text: &str,
     index: Option<&Index>,
     services: &[Service],
-    flow: &Flow,
+    topology: &Topology,
     now: DateTime<Utc>,
 ) -> Result<FlowLookup, IndexError> {
     let mut names = names(text, index, services).await?;
@@ -90,7 +90,7 @@ pub async fn gather(
         }
     }
     let indexed = index.is_some();
-    Ok(FlowLookup::One(Box::new(Facts { name, now, events, services, flow: flow.clone(), indexed })))
+    Ok(FlowLookup::One(Box::new(Facts { name, now, events, services, flow: topology.clone(), indexed })))
 }
 
 /// The id or key that equals or begins with a text; none unless exactly one matches.
@@ -188,9 +188,9 @@ async fn live_names(service: &Service, text: &str, unknown: bool, is_indexed: bo
         // an index knows all but the latest, and going through a whole outbox takes its time
         let latest = store.newest(&Filter::default(), MAX_ROWS).await.unwrap_or_default().into_iter();
         names.extend(latest.flat_map(|row| [row.key, row.id]).filter(|name| name.starts_with(text)));
-        let kept = [Rows::Parked, Rows::Dead, Rows::Outbox];
-        for rows in kept.into_iter().filter(|rows| !(is_indexed && matches!(rows, Rows::Outbox))) {
-            for named in [Named::Key, Named::Event] {
+        let kept = [RowKind::Parked, RowKind::Dead, RowKind::Outbox];
+        for rows in kept.into_iter().filter(|rows| !(is_indexed && matches!(rows, RowKind::Outbox))) {
+            for named in [LookupField::Key, LookupField::Event] {
                 names.extend(store.complete(rows, named, text, MAX_MATCHES as u32).await.unwrap_or_default());
             }
         }

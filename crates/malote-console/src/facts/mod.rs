@@ -16,7 +16,7 @@ use malote::{
         AuditRow, Backlog, DeadRow, FailedAttemptsRow, HandledRow, Inspect, ParkedRow, RequestRow, ScheduledRow,
     },
     saga::{LogRow, Outline, Stored},
-    topology::Flow,
+    topology::Topology,
 };
 use malote_core::BoxFuture;
 use std::sync::Arc;
@@ -123,7 +123,7 @@ pub struct Facts {
     /// What each service says.
     pub services: Vec<ServiceFacts>,
     /// Who consumes and emits what.
-    pub flow: Flow,
+    pub flow: Topology,
     /// Whether there is an index; without one only what the outboxes keep is known.
     pub indexed: bool,
 }

@@ -11,7 +11,7 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    acts::{Done, Outcome, Refusal, State, Task, run},
+    acts::{ActRequest, Done, Outcome, Refusal, State, run},
     facts::Service,
     text::count,
 };
@@ -50,7 +50,7 @@ pub(super) struct RecentActs(Mutex<VecDeque<Arc<ActRecord>>>);
 struct ActRecord {
     n: u64,
     at: DateTime<Utc>,
-    task: Task,
+    task: ActRequest,
     act: AuditInfo,
     /// What it did, once it has ended; or why it could not go on.
     ended: watch::Sender<Option<Result<Done, String>>>,
@@ -61,7 +61,7 @@ impl RecentActs {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn begin(&self, task: Task, act: AuditInfo) -> Arc<ActRecord> {
+    fn begin(&self, task: ActRequest, act: AuditInfo) -> Arc<ActRecord> {
         let mut all = self.all();
         let n = all.back().map_or(1, |last| last.n + 1);
         let record = Arc::new(ActRecord { n, at: SystemClock.now(), task, act, ended: watch::Sender::new(None) });
@@ -109,11 +109,11 @@ pub(super) struct ActForm {
 const NOTHING: &str = "Nothing to do. Somebody may have done it already, or the problem has cleared.";
 
 /// What would happen.
-pub(super) async fn plan(visit: Visit, Query(task): Query<Task>) -> Response {
+pub(super) async fn plan(visit: Visit, Query(task): Query<ActRequest>) -> Response {
     dry_run_page(&visit, &task, &ActForm::default(), None).await
 }
 
-async fn dry_run_page(visit: &Visit, task: &Task, why: &ActForm, error_text: Option<&str>) -> Response {
+async fn dry_run_page(visit: &Visit, task: &ActRequest, why: &ActForm, error_text: Option<&str>) -> Response {
     let Some(act) = visit.visitor.act(task.act.needs(), "dry run") else { return visit.denied(task.act.needs()) };
     let done = match run_task(&visit.console, task, &act, None, true).await {
         Ok(done) => done,
@@ -135,9 +135,9 @@ async fn dry_run_page(visit: &Visit, task: &Task, why: &ActForm, error_text: Opt
     visit.page("", &title, "", &body)
 }
 
-fn form(visit: &Visit, task: &Task, done: &Done, title: &str, why: &ActForm) -> Markup {
+fn form(visit: &Visit, task: &ActRequest, done: &Done, title: &str, why: &ActForm) -> Markup {
     // what comes meanwhile is left alone
-    let task = Task { seen: done.seen, ..task.clone() };
+    let task = ActRequest { seen: done.seen, ..task.clone() };
     html! {
         form.entry method="post" action=(task.link()) {
             (visit.form_token())
@@ -166,8 +166,8 @@ fn flows(watched: &[&Outcome]) -> Markup {
     }
 }
 
-fn refusals(refused: &[Refusal], task: &Task) -> Markup {
-    let newer = Task { newer: true, ..task.clone() };
+fn refusals(refused: &[Refusal], task: &ActRequest) -> Markup {
+    let newer = ActRequest { newer: true, ..task.clone() };
     html! {
         @if !refused.is_empty() {
             section {
@@ -182,7 +182,7 @@ fn refusals(refused: &[Refusal], task: &Task) -> Markup {
     }
 }
 
-pub(super) async fn submit(visit: Visit, Query(task): Query<Task>, Form(why): Form<ActForm>) -> Response {
+pub(super) async fn submit(visit: Visit, Query(task): Query<ActRequest>, Form(why): Form<ActForm>) -> Response {
     let Some(act) = visit.visitor.act(task.act.needs(), &why.reason) else { return visit.denied(task.act.needs()) };
     if act.reason.is_empty() {
         return dry_run_page(&visit, &task, &why, Some("Give a reason for the audit log.")).await;
@@ -214,7 +214,7 @@ fn broken_off(why: &str) -> String {
 
 async fn run_task(
     console: &Console,
-    task: &Task,
+    task: &ActRequest,
     act: &AuditInfo,
     answer: Option<&str>,
     dry: bool,
@@ -223,7 +223,7 @@ async fn run_task(
     run(store, task, act, answer, dry).await.map_err(|error| chain(&error))
 }
 
-fn service<'c>(console: &'c Console, task: &Task) -> Result<&'c Service, String> {
+fn service<'c>(console: &'c Console, task: &ActRequest) -> Result<&'c Service, String> {
     let service = console.services.iter().find(|service| service.name == task.service);
     service.ok_or_else(|| format!("there is no service {:?} here", task.service))
 }
@@ -279,7 +279,7 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
 }
 
 /// Of an act that takes its time, because it is done to so many.
-fn under_way(task: &Task, facts: &Markup, n: u64) -> Markup {
+fn under_way(task: &ActRequest, facts: &Markup, n: u64) -> Markup {
     html! {
         h1 { (task.act.as_str()) " at " (sanitize(&task.service)) ": under way" }
         (facts)
@@ -302,7 +302,7 @@ fn outcome_item(outcome: &Outcome) -> Markup {
 }
 
 /// How it stands once nothing more comes of it, or after a while.
-async fn settled(console: &Console, task: &Task, done: &Done) -> Result<Vec<Outcome>, String> {
+async fn settled(console: &Console, task: &ActRequest, done: &Done) -> Result<Vec<Outcome>, String> {
     let (store, mut watched) = (service(console, task)?.store().await?, done.watched.clone());
     watched.settle(store, Instant::now() + TIMEOUT).await.map_err(|error| chain(&error))?;
     Ok(watched.into_outcomes())
@@ -318,7 +318,7 @@ mod tests {
         let latest = RecentActs::default();
         let press = |ended| {
             let act = AuditInfo { actor: "ana".into(), reason: "the bank has opened".into() };
-            let record = latest.begin(Task::new("ledger", Verb::Redrive), act);
+            let record = latest.begin(ActRequest::new("ledger", Verb::Redrive), act);
             record.ended.send_replace(ended);
             record
         };

@@ -7,7 +7,7 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    acts::{Task, Verb},
+    acts::{ActRequest, Verb},
     facts::{Facts, FlowLookup, gather, read_reasons},
     story::{self, Pending, PendingReason, Story},
     text::count,
@@ -48,7 +48,7 @@ pub(super) async fn page(visit: Visit, Query(Params { id }): Query<Params>) -> R
 /// What is known of an id.
 pub(super) async fn ask(console: &Console, id: &str) -> Result<FlowLookup, String> {
     let now = SystemClock.now();
-    let about = |id| gather(id, console.index.as_ref(), &console.services, &console.flow, now);
+    let about = |id| gather(id, console.index.as_ref(), &console.services, &console.topology, now);
     // a space around it may be part of a key, or come from pasting
     let asked = match about(id).await {
         Ok(FlowLookup::Unknown { .. }) if id != id.trim() => about(id.trim()).await,
@@ -110,7 +110,7 @@ fn links(story: &Story, visit: &Visit) -> Markup {
 
 fn erase(story: &Story, visit: &Visit) -> Markup {
     let services: BTreeSet<&str> = story.moments.iter().map(|moment| moment.service.as_str()).collect();
-    let task = |service: &str| Task { key: Some(story.id.clone()), ..Task::new(service, Verb::Erase) };
+    let task = |service: &str| ActRequest { key: Some(story.id.clone()), ..ActRequest::new(service, Verb::Erase) };
     html! {
         section { details {
             summary { "Erase personal data" }

@@ -176,7 +176,7 @@ fn is_cut(service: &Snapshot, state: &str, read: u32) -> bool {
 
 fn filters(console: &Console, search: &Search) -> Markup {
     let services = console.services.iter().map(|service| (&*service.name, &*service.name));
-    let kinds = console.flow.services.iter().flat_map(|service| service.all_emitted());
+    let kinds = console.topology.services.iter().flat_map(|service| service.all_emitted());
     html! {
         form.filter action="/flows" {
             label { "State" (select("state", &search.state, STATES.into())) }
@@ -251,7 +251,7 @@ async fn waiting(console: &Console, lines: &[Line]) -> HashMap<Uuid, String> {
 
 /// What a service handles, by the map, and would remember.
 fn consumed_by(console: &Console, lines: &[Line], service: &str) -> Vec<Uuid> {
-    let Some(flow) = console.flow.services.iter().find(|of| of.name == service) else { return Vec::new() };
+    let Some(flow) = console.topology.services.iter().find(|of| of.name == service) else { return Vec::new() };
     let comes = |event: &&Event| flow.routes.iter().any(|route| route.consumes.name == event.kind);
     let is_recent = |event: &&Event| SystemClock.now() - event.at < INBOX_RETENTION;
     let events = lines.iter().flat_map(|line| &line.events).filter(comes).filter(is_recent);

@@ -2,7 +2,7 @@
 
 use super::{sanitize, visit::Visit};
 use crate::{
-    acts::{State, Task},
+    acts::{ActRequest, State},
     story::{Act, FlowState},
     text::age,
 };
@@ -153,7 +153,7 @@ pub(super) fn commands(acts: &[Act]) -> Markup {
 }
 
 /// Leads to the page of an act, for those who may do it.
-pub(super) fn button(task: &Task, visit: &Visit) -> Markup {
+pub(super) fn button(task: &ActRequest, visit: &Visit) -> Markup {
     html! { @if visit.may(task.act.needs()) { a.button href=(task.link()) { (task.act.as_str()) } } }
 }
 

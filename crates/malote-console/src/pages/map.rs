@@ -14,7 +14,7 @@ use chrono::TimeDelta;
 use futures::future::join;
 use malote::{
     Clock as _, SystemClock,
-    topology::{Flow, ServiceFlow},
+    topology::{ServiceTopology, Topology},
 };
 use maud::{Markup, html};
 use std::collections::VecDeque;
@@ -37,7 +37,7 @@ struct System<'f> {
 
 pub(super) async fn page(visit: Visit) -> Response {
     let ((live, silent), rates) = join(live::rows(&visit.console, live::MAX_ROWS), rates(&visit.console)).await;
-    let systems = systems(&visit.console.flow);
+    let systems = systems(&visit.console.topology);
     let body = html! {
         (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))
         (layout::silent(&silent))
@@ -61,9 +61,9 @@ async fn rates(console: &Console) -> Option<Box<Rates>> {
     console.index.as_ref()?.types(SystemClock.now() - TimeDelta::hours(1)).await.ok().map(Into::into)
 }
 
-fn systems(flow: &Flow) -> Vec<System<'_>> {
+fn systems(topology: &Topology) -> Vec<System<'_>> {
     let mut systems: Vec<System<'_>> = Vec::new();
-    for arrow in arrows(flow) {
+    for arrow in arrows(topology) {
         let services: Vec<&str> = arrow.from.iter().chain(&arrow.to).copied().collect();
         let is_met = |system: &System<'_>| system.services.iter().any(|service| services.contains(service));
         // an arrow may join two systems
@@ -87,12 +87,12 @@ fn systems(flow: &Flow) -> Vec<System<'_>> {
 
 /// All events: what sagas ask for, step by step, and what an edge begins with; each with what follows from it. At last what
 /// nothing leads to.
-fn arrows(flow: &Flow) -> Vec<Arrow<'_>> {
-    let edges = flow.services.iter().flat_map(|service| &service.emits);
-    let steps = flow.sagas().flat_map(|(_, saga)| &saga.steps);
+fn arrows(topology: &Topology) -> Vec<Arrow<'_>> {
+    let edges = topology.services.iter().flat_map(|service| &service.emits);
+    let steps = topology.sagas().flat_map(|(_, saga)| &saga.steps);
     // what a saga does in its own transaction is no event
     let steps = steps.filter(|step| step.deadline_ms.is_some()).map(|step| &step.asks.command);
-    let rest = flow.services.iter().flat_map(ServiceFlow::all_emitted);
+    let rest = topology.services.iter().flat_map(ServiceTopology::all_emitted);
     let mut arrows: Vec<Arrow<'_>> = Vec::new();
     for event in steps.chain(edges).chain(rest) {
         let mut next = VecDeque::from([event.name.as_str()]);
@@ -100,10 +100,10 @@ fn arrows(flow: &Flow) -> Vec<Arrow<'_>> {
             if arrows.iter().any(|arrow| arrow.event == event) {
                 continue;
             }
-            let from = named(flow, |service| service.all_emitted().any(|emitted| emitted.name == event));
-            let to = named(flow, |service| service.routes.iter().any(|route| route.consumes.name == event));
+            let from = named(topology, |service| service.all_emitted().any(|emitted| emitted.name == event));
+            let to = named(topology, |service| service.routes.iter().any(|route| route.consumes.name == event));
             arrows.push(Arrow { event, from, to });
-            let routes = flow.services.iter().flat_map(|service| &service.routes);
+            let routes = topology.services.iter().flat_map(|service| &service.routes);
             let follow = routes.filter(|route| route.consumes.name == event).flat_map(|route| &route.emits);
             next.extend(follow.map(|event| event.name.as_str()));
         }
@@ -111,8 +111,8 @@ fn arrows(flow: &Flow) -> Vec<Arrow<'_>> {
     arrows
 }
 
-fn named(flow: &Flow, is: impl Fn(&ServiceFlow) -> bool) -> Vec<&str> {
-    flow.services.iter().filter(|service| is(service)).map(|service| service.name.as_str()).collect()
+fn named(topology: &Topology, is: impl Fn(&ServiceTopology) -> bool) -> Vec<&str> {
+    topology.services.iter().filter(|service| is(service)).map(|service| service.name.as_str()).collect()
 }
 
 /// What fails of some types of events.

@@ -41,7 +41,7 @@ use axum::{
     response::Response,
     routing::{MethodRouter, get, post},
 };
-use malote::{inspect::Permission, topology::Flow};
+use malote::{inspect::Permission, topology::Topology};
 use maud::Markup;
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ pub type Command = Box<dyn Fn(&str, Option<&str>) -> String + Send + Sync>;
 pub struct Console {
     services: Vec<Service>,
     index: Option<Index>,
-    flow: Flow,
+    topology: Topology,
     access: Access,
     command: Command,
     masks: Masks,
@@ -61,10 +61,10 @@ pub struct Console {
 }
 
 impl Console {
-    /// A console for these services, with their index of events and their flow.
-    pub fn new(services: Vec<Service>, index: Option<Index>, flow: Flow, access: Access) -> Self {
+    /// A console for these services, with their index of events and their topology.
+    pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
         let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
-        Self { services, index, flow, access, command, masks, trace_url: None, latest }
+        Self { services, index, topology, access, command, masks, trace_url: None, latest }
     }
 
     /// Sets how suggested commands are written.

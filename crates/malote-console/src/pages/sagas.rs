@@ -6,7 +6,7 @@ use super::{
     live, sanitize,
     visit::Visit,
 };
-use crate::{acts::Task, story::steps_to_come};
+use crate::{acts::ActRequest, story::steps_to_come};
 use axum::{extract::Query, response::Response};
 use futures::future::try_join_all;
 use malote::{
@@ -30,7 +30,7 @@ struct Saga {
     row: SagaRow,
     steps: Markup,
     /// What may be done about one that is stuck.
-    tasks: Vec<Task>,
+    tasks: Vec<ActRequest>,
 }
 
 pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Params>) -> Response {
@@ -88,7 +88,7 @@ async fn sagas(
         let outline = outlines.iter().find(|of| of.saga == row.definition && of.version == row.version);
         let stuck = saga.as_ref().filter(|saga| saga.status == Status::Stuck).zip(outline);
         let actions = stuck.into_iter().flat_map(|(saga, outline)| outline.possible(saga));
-        let tasks = actions.map(|action| Task::saga(service, row.id, &action)).collect();
+        let tasks = actions.map(|action| ActRequest::saga(service, row.id, &action)).collect();
         let steps = saga.map(|saga| steps(&saga, outline)).unwrap_or_default();
         Saga { service: service.to_owned(), row, steps, tasks }
     });

@@ -2,7 +2,7 @@
 
 use super::{Command, Pending, PendingReason};
 use crate::{
-    acts::{Task, Verb},
+    acts::{ActRequest, Verb},
     facts::{Facts, SagaFacts, ServiceFacts},
     text::{quoted, unseen},
 };
@@ -21,12 +21,12 @@ pub struct Act {
     pub meaning: String,
     /// The same for the pages, where it is more than a look.
     #[serde(skip)]
-    pub task: Option<Task>,
+    pub task: Option<ActRequest>,
 }
 
 pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> Vec<Act> {
     let mut acts: Vec<Act> = Vec::new();
-    let mut add = |service: &str, arguments: &str, task: Option<Task>, meaning: &str| {
+    let mut add = |service: &str, arguments: &str, task: Option<ActRequest>, meaning: &str| {
         let reason = if task.is_some() { REASON } else { "" };
         let command = command(arguments, Some(service)) + reason;
         if !acts.iter().any(|act| act.command == command) {
@@ -41,7 +41,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
         match one.why {
             PendingReason::GivenUp => {
                 let Some(id) = one.dead_letter else { continue };
-                let task = |act| Some(Task { letter: Some(id), ..Task::new(&one.service, act) });
+                let task = |act| Some(ActRequest { letter: Some(id), ..ActRequest::new(&one.service, act) });
                 let redrive = task(Verb::Redrive);
                 add(&one.service, &format!("dead redrive {id}"), redrive, "try it again, once the cause is fixed");
                 add(&one.service, &format!("dead discard {id}"), task(Verb::Discard), "give it up for good");
@@ -50,7 +50,7 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
             PendingReason::Failing => {
                 let arguments = format!("retry {}", selector(one));
                 let key = one.key.clone().filter(|_| one.event.is_none());
-                let task = Task { event: one.event, key, ..Task::new(&one.service, Verb::Retry) };
+                let task = ActRequest { event: one.event, key, ..ActRequest::new(&one.service, Verb::Retry) };
                 add(&one.service, &arguments, Some(task), "try it now instead of later, once the cause is fixed");
             }
             PendingReason::Unpublished => {
@@ -91,9 +91,9 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
     acts
 }
 
-fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str, &str, Option<Task>, &str)) {
+fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str, &str, Option<ActRequest>, &str)) {
     for act in facts.outline.iter().flat_map(|outline| saga_acts(&facts.saga, outline)) {
-        let task = Task::saga(&service.name, facts.saga.id, &act.deed);
+        let task = ActRequest::saga(&service.name, facts.saga.id, &act.deed);
         add(&service.name, &act.arguments, Some(task), act.meaning);
     }
 }

@@ -7,7 +7,7 @@ use malote::{
     EventType,
     inspect::{Backlog, DeadRow, FailedAttemptsRow, HandledRow, LaneText, ParkedRow},
     saga::{Direction, Leg, LogRow, Status, Stored},
-    topology::{Flow, Reaction, Route, ServiceFlow},
+    topology::{Reaction, Route, ServiceTopology, Topology},
 };
 use malote_core::{
     Class, FailureRecord, History,
@@ -25,24 +25,24 @@ fn id(n: u128) -> Uuid {
     Uuid::from_u128(n)
 }
 
-fn service(name: &str, routes: &[(&str, &[&str])]) -> ServiceFlow {
+fn service(name: &str, routes: &[(&str, &[&str])]) -> ServiceTopology {
     let event = |name: &&str| EventType { name: (*name).into(), topic: (*name).into() };
     let route = |(consumes, emits): &(&str, &[&str])| Route {
         consumes: event(consumes),
         by: Reaction::Handler,
         emits: emits.iter().map(event).collect(),
     };
-    ServiceFlow { name: name.into(), routes: routes.iter().map(route).collect(), ..ServiceFlow::default() }
+    ServiceTopology { name: name.into(), routes: routes.iter().map(route).collect(), ..ServiceTopology::default() }
 }
 
 /// shop ─received─▶ fraud ─approved─▶ ledger ─settled, failed─▶ shop
-fn flow() -> Flow {
+fn flow() -> Topology {
     let services = vec![
         service("shop", &[("settled", &[]), ("failed", &[])]),
         service("fraud", &[("received", &["approved"])]),
         service("ledger", &[("approved", &["settled", "failed"])]),
     ];
-    Flow { services }
+    Topology { services }
 }
 
 fn event(n: u128, source: &str, kind: &str) -> Event {

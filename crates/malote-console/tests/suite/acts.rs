@@ -7,7 +7,7 @@ use malote::{
     Failure, Outbox, Outcome, Runtime, Service,
     inspect::{Filter, Inspect as _},
     retry::Policy,
-    topology::Flow,
+    topology::Topology,
     with,
 };
 use malote_console::{
@@ -95,7 +95,7 @@ impl Ledger {
         pay(&store, 1..=3).await;
         let (access, token) = Access::inviting("ana");
         let services = vec![service("ledger", Arc::new(store.clone()))];
-        let browser = Browser::of(&router(Console::new(services, None, Flow::default(), access)), &token).await;
+        let browser = Browser::of(&router(Console::new(services, None, Topology::default(), access)), &token).await;
         Self { store, log, bank, browser, stop, runs, folder }
     }
 

@@ -5,7 +5,7 @@ use malote::{
     EventType,
     inspect::{AuditInfo, Inspect as _, hidden_key},
     saga::Status,
-    topology::{Flow, Reaction, Route, ServiceFlow},
+    topology::{Reaction, Route, ServiceTopology, Topology},
 };
 use malote_console::{
     access::Access,
@@ -32,7 +32,7 @@ async fn a_flow_shows_that_its_saga_is_stuck() {
     let mut then = envelope("order-17");
     then.headers.push((malote_core::saga::INSTANCE.into(), stuck.id.to_string()));
     shop.publish([first, then]).await;
-    let page = shop.browser(Flow::default()).get("/flows").await.text;
+    let page = shop.browser(Topology::default()).get("/flows").await.text;
     assert!(page.contains("order-17") && page.contains("needs a person"), "{page}");
 }
 
@@ -49,7 +49,7 @@ async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
         shop.store.note(&act, "retry", &target, "due now").await.unwrap();
     }
     shop.publish([envelope]).await;
-    let page = shop.browser(Flow::default()).get("/flow?id=1234").await.text;
+    let page = shop.browser(Topology::default()).get("/flow?id=1234").await.text;
     let shows = ["of its key", "of its event", "of another"].map(|reason| page.contains(reason));
     assert_eq!(shows, [true, true, false], "{page}");
 }
@@ -63,7 +63,8 @@ async fn a_flow_shows_that_it_waits_for_a_service_that_does_not_run() {
     let envelope = envelope("order-17");
     let consumes = EventType { name: envelope.kind.clone(), topic: envelope.topic.clone() };
     let routes = vec![Route { consumes, by: Reaction::Handler, emits: Vec::new() }];
-    let flow = Flow { services: vec![ServiceFlow { name: "shop".into(), routes, ..ServiceFlow::default() }] };
+    let flow =
+        Topology { services: vec![ServiceTopology { name: "shop".into(), routes, ..ServiceTopology::default() }] };
     shop.publish([envelope]).await;
     let browser = shop.browser(flow);
     let waits = async || browser.get("/flows").await.text.contains("waits for shop");
@@ -84,7 +85,7 @@ async fn a_flow_shows_why_something_was_refused_without_masked_fields() {
     tx.append(vec![Envelope { source: "shop".into(), payload, ..envelope("order-17") }]).await.unwrap();
     tx.commit().await.unwrap();
     let (access, token) = Access::inviting("ana");
-    let pages = router(Console::new(vec![shop.service()], None, Flow::default(), access));
+    let pages = router(Console::new(vec![shop.service()], None, Topology::default(), access));
     let page = Browser::of(&pages, &token).await.get("/flow?id=order-17").await.text;
     assert!(page.contains("expired") && !page.contains("canary"), "{page}");
 }
@@ -101,7 +102,7 @@ async fn a_silent_service_is_not_waited_for_once_more_for_each_flow() {
         Box::pin(std::future::pending()) as malote_core::BoxFuture<'static, _>
     };
     let silent = vec![Service::new("shop", Box::new(never))];
-    let pages = router(Console::new(silent, Some(shop.index), Flow::default(), Access::open()));
+    let pages = router(Console::new(silent, Some(shop.index), Topology::default(), Access::open()));
     let page = Browser::new(&pages).get("/flows").await.text;
     assert!(page.contains("order-19") && page.contains("no answer within"), "{page}");
     assert!(asked.load(Ordering::Relaxed) <= 2, "once for what stands still, once for what waits: {asked:?}");
@@ -142,7 +143,7 @@ async fn a_state_lists_the_conversations_in_it_by_their_latest_events() {
     let steps = (10..=1_100).map(|n| event("long", "b", &format!("step-{n}"), n));
     let healthy = [0, 2_000].map(|n| event("short", "d", "healthy", n));
     shop.publish(dead.into_iter().take(2).chain(steps).chain(healthy)).await;
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     let first = browser.get("/flows?state=needs_person&most=1").await;
     assert_eq!(first.links("/flow?"), ["/flow?id=unindexed", "/flow?id=long"]);
     let page = browser.get("/flows?state=needs_person").await.text;
@@ -159,7 +160,7 @@ async fn a_flow_links_to_its_trace_and_to_no_other_place() {
         Envelope { trace: Some(trace), ..envelope("order-17") }
     };
     shop.publish([traced(&"/../".repeat(8)), traced(&id), traced(&id)]).await;
-    let console = Console::new(Vec::new(), Some(shop.index), Flow::default(), Access::open());
+    let console = Console::new(Vec::new(), Some(shop.index), Topology::default(), Access::open());
     let pages = router(console.with_trace_url("http://localhost/trace/{trace}".parse().ok()));
     let links = Browser::new(&pages).get("/flow?id=order-17").await.links("http");
     assert_eq!(links, [format!("http://localhost/trace/{id}")]);
@@ -183,7 +184,7 @@ async fn every_filter_shows_trouble_outside_the_saga_of_a_flow() {
     command.headers.push((malote_core::saga::INSTANCE.into(), Uuid::from_u128(1).to_string()));
     shop.give_up([letter(&failed)]).await;
     shop.publish([command, failed]).await;
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     for filter in ["", "type=command", "service=command+service", "state=needs_person&type=command"] {
         assert_eq!(browser.get(&format!("/flows?{filter}")).await.text.matches("badge bad").count(), 1, "{filter}");
     }
@@ -201,7 +202,7 @@ async fn a_flow_shows_its_trouble_however_long_ago_that_began() {
     });
     shop.give_up(letters).await;
     shop.publish(failed.into_iter().chain(events())).await;
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     assert_eq!(browser.get("/flows").await.text.matches("badge bad").count(), 50);
     assert_eq!(browser.get("/flows?most=0").await.links("/flows?"), ["/flows?state=&service=&type=&most=5"]);
 }
@@ -212,7 +213,7 @@ async fn a_list_by_state_goes_on_to_the_last_flow_in_it() {
     let dead: Vec<_> = (0..260).map(|n| envelope(&format!("order-{n}"))).collect();
     shop.give_up(dead.iter().map(letter)).await;
     shop.publish(dead).await;
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     let (mut next, mut listed) = (Some("/flows?state=needs_person".to_owned()), Vec::new());
     while let Some(path) = next {
         let page = browser.get(&path).await;

@@ -2,7 +2,7 @@
 
 use malote::{Clock as _, SystemClock, Transport as _};
 use malote_console::index::{Index, Published, follow};
-use malote_core::{Cause, Envelope, Message, Report, Sealer};
+use malote_core::{Causation, Envelope, Message, Report, Sealer};
 use malote_sqlite::Embedded;
 use malote_testkit::faults::Faulty;
 use std::{path::Path, sync::Arc, time::Duration};
@@ -10,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 
 const LONG: Duration = Duration::from_secs(60);
 
-fn envelope(key: &str, cause: Cause) -> Envelope {
+fn envelope(key: &str, cause: Causation) -> Envelope {
     let message = Message {
         kind: "thing.happened.v1".into(),
         topic: "things".into(),
@@ -28,9 +28,9 @@ fn published(offset: i64, envelope: &Envelope) -> Published {
 /// Two conversations: two events of the first, under two keys.
 async fn filled(folder: &Path) -> (Index, [Envelope; 3]) {
     let index = Index::open(&folder.join("index.db")).unwrap();
-    let first = envelope("order-17", Cause::default());
-    let then = envelope("parcel-1", Cause::of(&first));
-    let other = envelope("order-18", Cause::default());
+    let first = envelope("order-17", Causation::default());
+    let then = envelope("parcel-1", Causation::of(&first));
+    let other = envelope("order-18", Causation::default());
     let events = [published(0, &first), published(1, &then), published(2, &other), published(3, &first)];
     index.add(events.into()).await.unwrap();
     (index, [first, then, other])
@@ -68,7 +68,7 @@ async fn an_index_without_a_tally_gets_one_that_follows_its_events() {
     let index = Index::open(&folder.path().join("index.db")).unwrap();
     assert!(has_tally());
     let since = first.time - chrono::TimeDelta::minutes(2);
-    index.add(vec![published(4, &envelope("order-19", Cause::default()))]).await.unwrap();
+    index.add(vec![published(4, &envelope("order-19", Causation::default()))]).await.unwrap();
     assert_eq!(index.types(since).await.unwrap(), [("shop".into(), first.kind, 4)]);
     index.prune(SystemClock.now() + chrono::TimeDelta::hours(1)).await.unwrap();
     assert_eq!(index.types(since).await.unwrap(), []);
@@ -79,7 +79,7 @@ async fn counts_begin_in_the_middle_of_a_minute() {
     let folder = tempfile::tempdir().unwrap();
     let index = Index::open(&folder.path().join("index.db")).unwrap();
     let at = |second| chrono::DateTime::from_timestamp(second, 0).unwrap();
-    let events = [89, 90, 120].map(|n| published(n, &Envelope { time: at(n), ..envelope("a", Cause::default()) }));
+    let events = [89, 90, 120].map(|n| published(n, &Envelope { time: at(n), ..envelope("a", Causation::default()) }));
     index.add(events.into()).await.unwrap();
     assert_eq!(index.rate(at(90)).await.unwrap(), [(1, 1), (2, 1)]);
     assert_eq!(index.types(at(90)).await.unwrap()[0].2, 2);
@@ -90,8 +90,8 @@ async fn counts_begin_in_the_middle_of_a_minute() {
 async fn a_flow_began_with_its_first_event_in_whatever_order_they_are_read() {
     let folder = tempfile::tempdir().unwrap();
     let (index, first) =
-        (Index::open(&folder.path().join("index.db")).unwrap(), envelope("order-17", Cause::default()));
-    let mut then = envelope("order-17", Cause::of(&first));
+        (Index::open(&folder.path().join("index.db")).unwrap(), envelope("order-17", Causation::default()));
+    let mut then = envelope("order-17", Causation::of(&first));
     then.kind = "thing.ended.v1".into();
     index.add(vec![published(0, &then), published(1, &first)]).await.unwrap();
     let (flows, has_more) = index.flows(9).await.unwrap();
@@ -134,7 +134,7 @@ async fn the_topics_are_followed() {
     let mut publisher = log.publisher().await.unwrap();
     let index = Index::open(&folder.path().join("index.db")).unwrap();
     for round in 1..=2 {
-        let events: Vec<_> = (0..50).map(|n| envelope(&format!("key-{round}-{n}"), Cause::default())).collect();
+        let events: Vec<_> = (0..50).map(|n| envelope(&format!("key-{round}-{n}"), Causation::default())).collect();
         let reports = publisher.send(events).await.unwrap().await;
         assert!(reports.iter().all(|report| *report == Report::Stored));
         let stop = CancellationToken::new();

@@ -1,7 +1,7 @@
 //! The overview, the map and the sagas; and to whom pages are served at all.
 
 use crate::{browser::Browser, shop::*};
-use malote::{saga::Status, topology::Flow};
+use malote::{saga::Status, topology::Topology};
 use malote_console::{
     access::{Access, User},
     pages::listen,
@@ -31,7 +31,7 @@ async fn the_map_has_rates_on_its_arrows_and_trouble_only_where_it_is() {
 async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
     let shop = Shop::new().await;
     shop.store.note_release("shop", &["paid".into()]).await.unwrap();
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     assert!(browser.get("/").await.text.contains("All clear"));
     shop.file().execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
     let page = browser.get("/").await.text;
@@ -59,7 +59,7 @@ async fn of_sagas_that_have_ended_the_latest_are_shown() {
     for saga in (1..=51).map(ended) {
         shop.add_saga(&saga).await;
     }
-    let browser = shop.browser(Flow::default());
+    let browser = shop.browser(Topology::default());
     let page = browser.get("/sagas?state=completed").await;
     assert!(page.text.contains(&newest.id.to_string()) && !page.text.contains(&oldest.id.to_string()), "{}", page.text);
     // it says so, and goes on

@@ -6,7 +6,7 @@ use malote::{
     Clock as _, EventType, SystemClock,
     inspect::{AuditInfo, Filter, Inspect as _},
     saga::{Direction, Status, Stored},
-    topology::{Flow, Reaction, Route, ServiceFlow},
+    topology::{Reaction, Route, ServiceTopology, Topology},
 };
 use malote_console::{
     access::Access,
@@ -15,7 +15,7 @@ use malote_console::{
     pages::{Console, router},
 };
 use malote_core::{
-    Cause, Class, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, Message, Sealer, Store as _,
+    Causation, Class, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, Message, Sealer, Store as _,
     saga::SagaStore as _, wire,
 };
 use malote_sqlite::Sqlite;
@@ -35,7 +35,7 @@ pub fn envelope(text: &str) -> Envelope {
         content_type: "application/json".into(),
         payload: serde_json::json!({"card": "canary", "note": text}).to_string().into(),
     };
-    Sealer { source: text.into(), cause: Cause::default(), ..sealer() }.seal(message).unwrap()
+    Sealer { source: text.into(), cause: Causation::default(), ..sealer() }.seal(message).unwrap()
 }
 
 pub fn letter(envelope: &Envelope) -> DeadLetter {
@@ -110,7 +110,7 @@ impl Shop {
     }
 
     /// A browser at a console that everybody may look at.
-    pub fn browser(&self, flow: Flow) -> Browser {
+    pub fn browser(&self, flow: Topology) -> Browser {
         Browser::new(&router(Console::new(vec![self.service()], Some(self.index.clone()), flow, Access::open())))
     }
 }
@@ -137,7 +137,7 @@ pub async fn troubled_shop(texts: &[String], access: Access) -> (Shop, Router) {
     for (text, n) in texts.iter().zip(1..) {
         shop.add_saga(&Stored { definition: text.clone(), reason: Some(text.clone()), ..saga(n, Status::Stuck) }).await;
     }
-    let flow = Flow { services: texts.iter().flat_map(|text| sends(text, text, &format!("{text} too"))).collect() };
+    let flow = Topology { services: texts.iter().flat_map(|text| sends(text, text, &format!("{text} too"))).collect() };
     let away =
         || Box::pin(async { Err("postgres://app:canary@db/x <b>".to_owned()) }) as malote_core::BoxFuture<'static, _>;
     let services = vec![shop.service(), Service::new("<i>away</i>", Box::new(away))];
@@ -146,12 +146,12 @@ pub async fn troubled_shop(texts: &[String], access: Access) -> (Shop, Router) {
 }
 
 /// A service that emits a type, and one that handles it.
-pub fn sends(from: &str, kind: &str, to: &str) -> [ServiceFlow; 2] {
+pub fn sends(from: &str, kind: &str, to: &str) -> [ServiceTopology; 2] {
     let event = EventType { name: kind.into(), topic: "things".into() };
     let routes = vec![Route { consumes: event.clone(), by: Reaction::Handler, emits: Vec::new() }];
     [
-        ServiceFlow { name: from.into(), emits: vec![event], ..ServiceFlow::default() },
-        ServiceFlow { name: to.into(), routes, ..ServiceFlow::default() },
+        ServiceTopology { name: from.into(), emits: vec![event], ..ServiceTopology::default() },
+        ServiceTopology { name: to.into(), routes, ..ServiceTopology::default() },
     ]
 }
 
@@ -179,7 +179,7 @@ pub async fn busy_shop() -> (Shop, Browser) {
     let later = (0..100).map(|n| envelope(&format!("later-{n}")));
     shop.publish([lost, paid("fine")].into_iter().chain(later)).await;
     let [_, mail] = sends("till", "paid", "mail");
-    let flow = Flow { services: sends("till", "paid", "shop").into_iter().chain([mail]).collect() };
+    let flow = Topology { services: sends("till", "paid", "shop").into_iter().chain([mail]).collect() };
     let browser = shop.browser(flow);
     (shop, browser)
 }

@@ -45,7 +45,7 @@ pub type Shown = RecordText;
 
 // their former names; see `former_names.rs`
 #[doc(no_inline)]
-pub use self::{Permission as Right, Severity as Grade};
+pub use self::{LookupField as Named, Permission as Right, RowKind as Rows, Severity as Grade};
 
 /// Queries a store, and applies operator actions to it.
 pub trait Inspect: Send + Sync + 'static {
@@ -106,8 +106,8 @@ pub trait Inspect: Send + Sync + 'static {
     /// Completes a prefix to at most `most` keys or event ids, in order. The default returns none.
     fn complete<'a>(
         &'a self,
-        _rows: Rows,
-        _named: Named,
+        _rows: RowKind,
+        _named: LookupField,
         _beginning: &'a str,
         _most: u32,
     ) -> InspectFuture<'a, Vec<String>> {
@@ -271,7 +271,7 @@ impl Permission {
 /// The kinds of rows that a [`Filter`] selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Rows {
+pub enum RowKind {
     /// Events that were written.
     Outbox,
     /// Messages that failed and will be retried, and those that wait behind them.
@@ -283,24 +283,24 @@ pub enum Rows {
 /// The field by which a row is looked up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Named {
+pub enum LookupField {
     /// The ordering key.
     Key,
     /// The event id or correlation id.
     Event,
 }
 
-impl Rows {
+impl RowKind {
     /// How the stores' statements name the two together.
     #[doc(hidden)]
-    pub fn by(self, named: Named) -> &'static str {
+    pub fn by(self, named: LookupField) -> &'static str {
         match (self, named) {
-            (Self::Outbox, Named::Key) => "outbox key",
-            (Self::Outbox, Named::Event) => "outbox event",
-            (Self::Parked, Named::Key) => "parked key",
-            (Self::Parked, Named::Event) => "parked event",
-            (Self::Dead, Named::Key) => "dead key",
-            (Self::Dead, Named::Event) => "dead event",
+            (Self::Outbox, LookupField::Key) => "outbox key",
+            (Self::Outbox, LookupField::Event) => "outbox event",
+            (Self::Parked, LookupField::Key) => "parked key",
+            (Self::Parked, LookupField::Event) => "parked event",
+            (Self::Dead, LookupField::Key) => "dead key",
+            (Self::Dead, LookupField::Event) => "dead event",
         }
     }
 }

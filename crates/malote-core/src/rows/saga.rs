@@ -5,8 +5,8 @@ use crate::{
     Message, cut_reason,
     inspect::AuditInfo,
     saga::{
-        ActionOutcome, Direction, Entry, EntryKind, Loaded, LogRow, OpenAction, Outline, Recalled, RequestedAction,
-        SagaCount, SagaRow, SagaVersion, Status, Stored,
+        ActionOutcome, Direction, Entry, EntryKind, Loaded, LogRow, OpenAction, OperationState, Outline,
+        RequestedAction, SagaCount, SagaRow, SagaVersion, Status, Stored,
     },
 };
 use serde::Serialize;
@@ -46,7 +46,7 @@ impl FromRow for Loaded {
     }
 }
 
-impl FromRow for Recalled {
+impl FromRow for OperationState {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let Some(kind) = row.get("type")? else { return Ok(Self::CalledOff) };
         Ok(Self::Answered(Message {

@@ -2,7 +2,7 @@
 
 use super::{Columns, FromRow, Unreadable};
 use crate::{
-    Admission, Claim, Class, DeadLetter, GivenUpBy, Lane, Parked, Release, StoredResponse,
+    Admission, Class, DeadLetter, GivenUpBy, Lane, Parked, Release, RequestClaim, StoredResponse,
     inspect::{LaneProgress, Letter},
 };
 use std::time::Duration;
@@ -94,7 +94,7 @@ impl FromRow for Release {
 }
 
 /// What prevents a claim, in this order: a different request, a stored response, another owner.
-impl FromRow for Claim {
+impl FromRow for RequestClaim {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         if !row.get::<bool>("same")? {
             return Ok(Self::Mismatch);

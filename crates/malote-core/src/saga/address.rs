@@ -88,13 +88,13 @@ impl Address {
     /// Decides what a coordinator does with a message at this address. `versions` are the definition's versions that it
     /// has code for, possibly none. A stored instance belongs to it regardless of `versions`, since another process may
     /// have started it.
-    pub fn receive(&self, versions: &[u32], row: Presence) -> Reception {
+    pub fn receive(&self, versions: &[u32], row: Presence) -> Disposition {
         match row {
-            _ if versions.is_empty() && row == Presence::Absent => Reception::NotMine,
-            Presence::Ended => Reception::Ended,
-            _ if !versions.contains(&self.version) => Reception::Lacking,
-            Presence::Absent => Reception::Early,
-            Presence::Present => Reception::Advance,
+            _ if versions.is_empty() && row == Presence::Absent => Disposition::NotMine,
+            Presence::Ended => Disposition::Ended,
+            _ if !versions.contains(&self.version) => Disposition::Lacking,
+            Presence::Absent => Disposition::Early,
+            Presence::Present => Disposition::Advance,
         }
     }
 }
@@ -121,7 +121,7 @@ pub enum Presence {
 
 /// What a coordinator does with a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reception {
+pub enum Disposition {
     /// Ignore it: it belongs to another coordinator.
     NotMine,
     /// Defer it: the instance is not stored yet (a reply can overtake the commit it answers).

@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, fmt};
 /// A mistake in a definition.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-pub enum Mistake {
+pub enum DefinitionError {
     /// The saga has no steps.
     #[error("it has no steps")]
     Empty,
@@ -63,7 +63,7 @@ pub struct BadDefinition {
     /// The saga's name.
     pub saga: String,
     /// What is wrong.
-    pub mistakes: Vec<Mistake>,
+    pub mistakes: Vec<DefinitionError>,
 }
 
 impl fmt::Display for BadDefinition {
@@ -80,10 +80,10 @@ impl<S> Saga<S> {
     pub fn check(&self) -> Result<(), BadDefinition> {
         let mut mistakes = Vec::new();
         if self.stages.is_empty() {
-            mistakes.push(Mistake::Empty);
+            mistakes.push(DefinitionError::Empty);
         }
         let empty = self.stages.iter().zip(1..).filter(|(stage, _)| stage.is_empty());
-        mistakes.extend(empty.map(|(_, number)| Mistake::EmptyStage(number)));
+        mistakes.extend(empty.map(|(_, number)| DefinitionError::EmptyStage(number)));
         self.check_names(&mut mistakes);
         self.check_pivot(&mut mistakes);
         self.check_compensations(&mut mistakes);
@@ -95,69 +95,71 @@ impl<S> Saga<S> {
         }
     }
 
-    fn check_names(&self, mistakes: &mut Vec<Mistake>) {
+    fn check_names(&self, mistakes: &mut Vec<DefinitionError>) {
         let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, ' ' | '.' | '_' | '-');
         let names = std::iter::once(&self.name).chain(self.steps().map(|(_, step)| &step.name));
         mistakes.extend(
             names
                 .filter(|name| name.is_empty() || name.len() > 60 || !name.chars().all(plain))
-                .map(|name| Mistake::Name(name.clone())),
+                .map(|name| DefinitionError::Name(name.clone())),
         );
         let mut seen = BTreeSet::new();
         mistakes.extend(
-            self.steps().filter(|(_, step)| !seen.insert(&step.name)).map(|(_, s)| Mistake::TwoSteps(s.name.clone())),
+            self.steps()
+                .filter(|(_, step)| !seen.insert(&step.name))
+                .map(|(_, s)| DefinitionError::TwoSteps(s.name.clone())),
         );
     }
 
-    fn check_pivot(&self, mistakes: &mut Vec<Mistake>) {
+    fn check_pivot(&self, mistakes: &mut Vec<DefinitionError>) {
         let mut pivots = self.steps().filter(|(_, step)| step.pivot);
         let Some((at, pivot)) = pivots.next() else { return };
-        mistakes.extend(pivots.map(|(_, other)| Mistake::TwoPivots(pivot.name.clone(), other.name.clone())));
+        mistakes.extend(pivots.map(|(_, other)| DefinitionError::TwoPivots(pivot.name.clone(), other.name.clone())));
         let reasons = [
             (pivot.parts.is_some(), "has parts, of which some may be done and others refused"),
             (self.stages[at].len() > 1, "is done at the same time as other steps"),
             (pivot.when.is_some(), "may be left out"),
         ];
         let wrong = reasons.into_iter().filter(|(wrong, _)| *wrong);
-        mistakes.extend(wrong.map(|(_, why)| Mistake::PivotNotOne(pivot.name.clone(), why)));
+        mistakes.extend(wrong.map(|(_, why)| DefinitionError::PivotNotOne(pivot.name.clone(), why)));
     }
 
-    fn check_compensations(&self, mistakes: &mut Vec<Mistake>) {
+    fn check_compensations(&self, mistakes: &mut Vec<DefinitionError>) {
         let pivot = self.pivot().unwrap_or(usize::MAX);
         for (at, step) in self.steps() {
             let name = || step.name.clone();
             let found = match (at < pivot, step.undos.is_empty(), step.undoes_itself()) {
-                (_, false, _) if step.nothing_to_undo => Some(Mistake::Contradiction(name())),
-                (true, true, _) if !step.nothing_to_undo => Some(Mistake::NoCompensation(name())),
-                (true, false, false) => Some(Mistake::OnRequestOnly(name())),
-                (false, _, true) => Some(Mistake::CompensationAfterPivot(name())),
+                (_, false, _) if step.nothing_to_undo => Some(DefinitionError::Contradiction(name())),
+                (true, true, _) if !step.nothing_to_undo => Some(DefinitionError::NoCompensation(name())),
+                (true, false, false) => Some(DefinitionError::OnRequestOnly(name())),
+                (false, _, true) => Some(DefinitionError::CompensationAfterPivot(name())),
                 _ => None,
             };
             mistakes.extend(found);
             let same = step.undos.iter().filter(|undo| undo.on_request != (at < pivot));
             if same.clone().next().is_some() && same.clone().all(|undo| undo.when.is_some()) {
-                mistakes.push(Mistake::NoOtherwise(name()));
+                mistakes.push(DefinitionError::NoOtherwise(name()));
             }
             let mut kinds = BTreeSet::new();
             let twice =
                 step.undos.iter().map(|undo| &undo.exchange.types.command.name).find(|kind| !kinds.insert(*kind));
-            mistakes.extend(twice.map(|kind| Mistake::TwoUndos(name(), kind.clone())));
+            mistakes.extend(twice.map(|kind| DefinitionError::TwoUndos(name(), kind.clone())));
         }
     }
 
-    fn check_answers(&self, mistakes: &mut Vec<Mistake>) {
+    fn check_answers(&self, mistakes: &mut Vec<DefinitionError>) {
         for (_, step) in self.steps() {
             let types = step.exchanges().map(|exchange| &exchange.types);
             let alike = types.filter(|types| types.refused.as_ref().is_some_and(|no| no.name == types.done.name));
-            mistakes.extend(alike.map(|types| Mistake::OneAnswer(step.name.clone(), types.done.name.clone())));
+            mistakes.extend(alike.map(|types| DefinitionError::OneAnswer(step.name.clone(), types.done.name.clone())));
         }
     }
 
-    fn check_waits(&self, mistakes: &mut Vec<Mistake>) {
+    fn check_waits(&self, mistakes: &mut Vec<DefinitionError>) {
         for (_, step) in self.steps() {
             let mut waits = step.exchanges().filter_map(|exchange| exchange.deadline);
             if waits.any(|deadline| deadline.is_zero()) {
-                mistakes.push(Mistake::NoTime(step.name.clone()));
+                mistakes.push(DefinitionError::NoTime(step.name.clone()));
             }
         }
     }

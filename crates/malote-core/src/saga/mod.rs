@@ -38,8 +38,8 @@ mod step;
 mod store;
 mod working_state;
 
-pub use address::{Address, BadAddress, DEFINITION, INSTANCE, OPERATION, Presence, Reception, UNDOES, VERSION};
-pub use check::{BadDefinition, Mistake};
+pub use address::{Address, BadAddress, DEFINITION, Disposition, INSTANCE, OPERATION, Presence, UNDOES, VERSION};
+pub use check::{BadDefinition, DefinitionError};
 pub use command::{Answer, Command, CommandType, Never};
 pub use definition::{Group, Saga};
 pub use erased::ErasedSaga;
@@ -50,13 +50,16 @@ pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
 pub use output::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
 pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
 pub use store::{
-    ActionOutcome, Loaded, LogRow, OpenAction, Recalled, RequestedAction, SagaChange, SagaCount, SagaFilter, SagaRow,
-    SagaStore, SagaVersion,
+    ActionOutcome, Loaded, LogRow, OpenAction, OperationState, RequestedAction, SagaChange, SagaCount, SagaFilter,
+    SagaRow, SagaStore, SagaVersion,
 };
 
 // their former names; see `former_names.rs`
 #[doc(no_inline)]
-pub use self::{EntryKind as What, ErasedSaga as Machine, IgnoredReason as Idle, Presence as Row, SagaAction as Deed};
+pub use self::{
+    DefinitionError as Mistake, Disposition as Reception, EntryKind as What, ErasedSaga as Machine,
+    IgnoredReason as Idle, OperationState as Recalled, Presence as Row, SagaAction as Deed,
+};
 
 /// The former name of [`RequestedAction`].
 #[deprecated(note = "is called `RequestedAction`")]

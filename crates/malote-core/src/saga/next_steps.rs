@@ -23,7 +23,10 @@ impl<S> Transition<'_, S> {
     }
 
     fn forward(&mut self) {
-        while let Some(stage) = self.last_stage_reached() {
+        for stage in self.last_stage_reached().unwrap_or(0)..self.saga.stages.len() {
+            if self.legs_of(stage).is_empty() {
+                self.enter_stage(stage);
+            }
             let legs = self.legs_of(stage);
             let failed = legs.iter().copied().find(|at| self.instance.legs[*at].is_open(Direction::Do));
             if let Some(failed) = failed {
@@ -37,18 +40,8 @@ impl<S> Transition<'_, S> {
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
                 return self.set_status(Status::Running);
             }
-            if stage + 1 >= self.saga.stages.len() {
-                return self.end(Status::Completed, EntryKind::Completed);
-            }
-            self.enter_stage(stage + 1);
         }
-        match self.saga.stages.is_empty() {
-            true => self.end(Status::Completed, EntryKind::Completed),
-            false => {
-                self.enter_stage(0);
-                self.forward();
-            }
-        }
+        self.end(Status::Completed, EntryKind::Completed);
     }
 
     /// The last stage of which a step was reached.

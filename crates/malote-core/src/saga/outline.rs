@@ -169,7 +169,7 @@ impl<S> Saga<S> {
         contracts
     }
 
-    /// What the saga's service reacts to and emits, for [`Flow`](crate::topology::Flow).
+    /// What the saga's service reacts to and emits, for [`Topology`](crate::topology::Topology).
     pub fn routes(&self) -> Vec<Route> {
         self.outline().routes()
     }

@@ -114,7 +114,7 @@ pub trait SagaStore: Store {
         tx: &mut Self::Tx,
         consumer: &str,
         operation: &OperationId,
-    ) -> impl Future<Output = Result<Recalled, StoreError>> + Send;
+    ) -> impl Future<Output = Result<OperationState, StoreError>> + Send;
 
     /// Stores the answer to an operation. The first answer wins.
     fn remember(
@@ -182,7 +182,7 @@ pub trait SagaStore: Store {
         tx: &mut Self::Tx,
         consumer: &str,
         operations: &[OperationId],
-    ) -> impl Future<Output = Result<Vec<Recalled>, StoreError>> + Send {
+    ) -> impl Future<Output = Result<Vec<OperationState>, StoreError>> + Send {
         async move {
             let mut recalled = Vec::with_capacity(operations.len());
             for operation in operations {
@@ -261,7 +261,7 @@ impl Loaded {
 
 /// What a participant knows of an operation.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Recalled {
+pub enum OperationState {
     /// It is new, or has not been answered.
     Unknown,
     /// Its answer.

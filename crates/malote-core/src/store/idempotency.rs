@@ -17,7 +17,7 @@ pub trait IdempotencyStore: Store {
         fingerprint: &[u8; 32],
         owner: Uuid,
         lease: Duration,
-    ) -> impl Future<Output = Result<Claim, StoreError>> + Send;
+    ) -> impl Future<Output = Result<RequestClaim, StoreError>> + Send;
 
     /// Stores the response in the request's own transaction. Returns `false` if `owner` has lost the claim; the
     /// transaction must then roll back.
@@ -46,7 +46,7 @@ pub struct RequestKey {
 
 /// The outcome of claiming a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Claim {
+pub enum RequestClaim {
     /// The caller owns the request until the lease expires.
     Won,
     /// Another attempt owns it, with this much of its lease left.

@@ -11,7 +11,7 @@ mod timer;
 
 pub use adopted::{ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, ReadRow, TableStatus};
 pub use dead_letters::{DeadLetter, FailureRecord, GivenUpBy, History, REASON_BYTES, cut_reason};
-pub use idempotency::{Claim, IdempotencyStore, RequestKey, StoredResponse};
+pub use idempotency::{IdempotencyStore, RequestClaim, RequestKey, StoredResponse};
 pub use parking::{
     AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, Due, Lane, LaneState, Parked, ParkingStore, RetryState,
     ToPark,

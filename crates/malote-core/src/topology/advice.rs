@@ -1,6 +1,6 @@
 //! Hints about what a flow may be missing. They are not errors, and a declaration silences each.
 
-use super::{Flow, Map, Reaction, Route, ServiceFlow};
+use super::{Map, Reaction, Route, ServiceTopology, Topology};
 use std::collections::BTreeSet;
 
 /// Something that a flow may lack.
@@ -70,12 +70,12 @@ impl Map {
 }
 
 /// Whether a service consumes an event that it schedules for itself.
-fn has_own_timeout(service: &ServiceFlow) -> bool {
+fn has_own_timeout(service: &ServiceTopology) -> bool {
     consumed(service).any(|event| service.emits.iter().any(|own| own.name == event))
 }
 
 /// The types that a service consumes, except in sagas, which have their own deadlines and refusals.
-fn consumed(service: &ServiceFlow) -> impl Iterator<Item = &str> {
+fn consumed(service: &ServiceTopology) -> impl Iterator<Item = &str> {
     let routes = service.routes.iter().filter(|route| route.by != Reaction::Saga);
     routes.map(|route| route.consumes.name.as_str())
 }
@@ -83,7 +83,7 @@ fn consumed(service: &ServiceFlow) -> impl Iterator<Item = &str> {
 /// The flows that a service begins, and how other services continue them.
 struct FlowStart<'f> {
     /// The reactions of the others.
-    others: Vec<(&'f ServiceFlow, &'f Route)>,
+    others: Vec<(&'f ServiceTopology, &'f Route)>,
     /// The types that its events lead to.
     follows: BTreeSet<&'f str>,
     /// The types that it consumes.
@@ -102,8 +102,8 @@ struct FlowEnd<'f> {
 }
 
 impl<'f> FlowStart<'f> {
-    fn by(asker: &'f ServiceFlow, flow: &'f Flow) -> Self {
-        let others = flow.services.iter().filter(|other| other.name != asker.name);
+    fn by(asker: &'f ServiceTopology, topology: &'f Topology) -> Self {
+        let others = topology.services.iter().filter(|other| other.name != asker.name);
         let others: Vec<_> = others.flat_map(|other| other.routes.iter().map(move |route| (other, route))).collect();
         let consumed: BTreeSet<_> = consumed(asker).collect();
         let begun = asker.emits.iter().map(|event| event.name.as_str()).collect();
@@ -120,7 +120,7 @@ impl<'f> FlowStart<'f> {
 
     /// The endings that come from handlers which may fail.
     fn endings(&self, map: &Map) -> Vec<FlowEnd<'f>> {
-        let may_fail = |service: &ServiceFlow, route: &Route| {
+        let may_fail = |service: &ServiceTopology, route: &Route| {
             route.by != Reaction::Saga && !map.contract(&service.name, &route.consumes.name).cannot_fail
         };
         let reached = self.others.iter().filter(|(_, route)| self.follows.contains(route.consumes.name.as_str()));
@@ -153,7 +153,7 @@ fn closure<'f>(mut known: BTreeSet<&'f str>, next: impl Fn(&BTreeSet<&'f str>) -
     }
 }
 
-impl Flow {
+impl Topology {
     fn unlimited_steps(&self) -> impl Iterator<Item = Advice> {
         self.sagas().flat_map(|(service, saga)| {
             let unlimited = saga.steps.iter().filter(|step| step.deadline_ms == Some(u64::MAX));

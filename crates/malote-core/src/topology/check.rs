@@ -1,17 +1,17 @@
-//! Checks that the services of a flow fit together: every event has a producer and a consumer, and all agree on topics,
+//! Checks that the services fit together: every event has a producer and a consumer, and all agree on topics,
 //! keys and answers.
 
-use super::{Flow, Map, Route, ServiceFlow};
+use super::{Map, Route, ServiceTopology, Topology};
 use crate::{
     EventType,
     saga::{CommandType, Outline},
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A mistake in a flow.
+/// An error in a topology.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-pub enum Fault {
+pub enum TopologyError {
     /// An event has no consumer.
     #[error("{service} emits {event}, and nobody consumes it: add a handler, or declare it with .terminal::<…>()")]
     Unconsumed {
@@ -109,34 +109,35 @@ pub enum Fault {
     TwoServices(String),
 }
 
-impl Flow {
-    /// Returns the mistakes in the flow, each once.
-    pub fn check(&self) -> Vec<Fault> {
+impl Topology {
+    /// Returns the errors in the topology, each once.
+    pub fn check(&self) -> Vec<TopologyError> {
         let consumed: BTreeSet<_> = self.services.iter().flat_map(|s| &s.routes).map(|r| &r.consumes.name).collect();
         let emitted: BTreeSet<_> = self.services.iter().flat_map(|s| s.all_emitted()).map(|e| &e.name).collect();
         let terminal: BTreeSet<_> = self.services.iter().flat_map(|s| &s.terminal).map(|e| &e.name).collect();
         let mut found = Vec::new();
         for (i, service) in self.services.iter().enumerate() {
             if self.services[..i].iter().any(|other| other.name == service.name) {
-                found.push(Fault::TwoServices(service.name.clone()));
+                found.push(TopologyError::TwoServices(service.name.clone()));
             }
-            let mistaken = |what: &String| Fault::Mistaken { service: service.name.clone(), what: what.clone() };
+            let mistaken =
+                |what: &String| TopologyError::Mistaken { service: service.name.clone(), what: what.clone() };
             found.extend(service.mistakes.iter().map(mistaken));
             found.extend(self.saga_faults(service));
             let asked: BTreeSet<_> = commands(service).map(|(_, _, asks)| &asks.command.name).collect();
             let events = service.all_emitted().filter(|e| !asked.contains(&e.name));
             for event in events.filter(|e| !consumed.contains(&e.name) && !terminal.contains(&e.name)) {
-                found.push(Fault::Unconsumed { service: service.name.clone(), event: event.name.clone() });
+                found.push(TopologyError::Unconsumed { service: service.name.clone(), event: event.name.clone() });
             }
             for event in service.routes.iter().map(|r| &r.consumes).filter(|e| !emitted.contains(&e.name)) {
-                found.push(Fault::Unemitted { service: service.name.clone(), event: event.name.clone() });
+                found.push(TopologyError::Unemitted { service: service.name.clone(), event: event.name.clone() });
             }
         }
         let mut topics = BTreeMap::new();
         for event in self.services.iter().flat_map(|s| s.all_emitted().chain(s.routes.iter().map(|r| &r.consumes))) {
             let topic = topics.entry(&event.name).or_insert(&event.topic);
             if **topic != event.topic {
-                found.push(Fault::TwoTopics {
+                found.push(TopologyError::TwoTopics {
                     event: event.name.clone(),
                     one: (*topic).clone(),
                     other: event.topic.clone(),
@@ -149,7 +150,7 @@ impl Flow {
     }
 
     /// Finds saga commands that have no handler, or mismatched answers.
-    fn saga_faults(&self, service: &ServiceFlow) -> Vec<Fault> {
+    fn saga_faults(&self, service: &ServiceTopology) -> Vec<TopologyError> {
         let mut faults = Vec::new();
         for (outline, step, asks) in commands(service) {
             let handlers = self.services.iter().flat_map(|s| s.routes.iter().map(move |route| (&s.name, route)));
@@ -158,7 +159,7 @@ impl Flow {
             if handlers.is_empty() {
                 let EventType { name: command, topic } = asks.command.clone();
                 let (service, step) = (service.name.clone(), step.to_owned());
-                faults.push(Fault::Unhandled { service, saga, step, command, topic });
+                faults.push(TopologyError::Unhandled { service, saga, step, command, topic });
                 continue;
             }
             let given = |route: &Route| route.emits.iter().any(|event| event.name == asks.done.name);
@@ -166,7 +167,7 @@ impl Flow {
                 let names: Vec<_> = route.emits.iter().map(|event| event.name.as_str()).collect();
                 let given = if names.is_empty() { "nothing".into() } else { names.join(" | ") };
                 let (command, awaited) = (asks.command.name.clone(), asks.done.name.clone());
-                faults.push(Fault::OtherAnswer { saga, command, awaited, handler: (*handler).clone(), given });
+                faults.push(TopologyError::OtherAnswer { saga, command, awaited, handler: (*handler).clone(), given });
             }
         }
         faults
@@ -174,8 +175,8 @@ impl Flow {
 }
 
 impl Map {
-    /// Like [`Flow::check`], and also finds conflicting keys and endless cycles, which need the contracts.
-    pub fn check(&self) -> Vec<Fault> {
+    /// Like [`Topology::check`], and also finds conflicting keys and endless cycles, which need the contracts.
+    pub fn check(&self) -> Vec<TopologyError> {
         let mut found = self.flow.check();
         found.extend(self.key_faults());
         found.extend(self.endless());
@@ -183,7 +184,7 @@ impl Map {
     }
 
     /// Finds types that services key differently.
-    fn key_faults(&self) -> Vec<Fault> {
+    fn key_faults(&self) -> Vec<TopologyError> {
         let mut keys = BTreeMap::new();
         let mut found = Vec::new();
         let services = self.flow.services.iter().filter_map(|service| self.contracts.get_key_value(&service.name));
@@ -194,7 +195,7 @@ impl Map {
                 if *key != other_key {
                     let (service, key) = ((*service).clone(), (*key).clone());
                     let (other, other_key) = (other.clone(), other_key.clone());
-                    found.push(Fault::TwoKeys { event: event.to_owned(), service, key, other, other_key });
+                    found.push(TopologyError::TwoKeys { event: event.to_owned(), service, key, other, other_key });
                 }
             }
         }
@@ -202,9 +203,9 @@ impl Map {
     }
 
     /// Finds cycles without an exit, in which every handler always emits an event that continues the cycle.
-    fn endless(&self) -> Vec<Fault> {
+    fn endless(&self) -> Vec<TopologyError> {
         let routes = self.flow.services.iter().flat_map(|service| service.routes.iter().map(move |r| (service, r)));
-        let certain = |service: &ServiceFlow, event: &str| self.contract(&service.name, event).always_followed;
+        let certain = |service: &ServiceTopology, event: &str| self.contract(&service.name, event).always_followed;
         let certain = routes.filter(|(service, route)| certain(service, &route.consumes.name));
         let mut onward: Vec<_> = certain.filter(|(_, route)| !route.emits.is_empty()).collect();
         loop {
@@ -230,14 +231,14 @@ impl Map {
             // a path into a cycle that was already reported is not a new cycle
             let Some(begin) = path.iter().position(|passed| *passed == event) else { continue };
             let cycle = path[begin..].iter().flat_map(|event| [(*event).clone(), next[event].0.clone()]);
-            found.push(Fault::Endless(cycle.chain([event.clone()]).collect()));
+            found.push(TopologyError::Endless(cycle.chain([event.clone()]).collect()));
         }
         found
     }
 }
 
 /// The non-local commands of a service's sagas, each with its saga and step.
-fn commands(service: &ServiceFlow) -> impl Iterator<Item = (&Outline, &str, &CommandType)> {
+fn commands(service: &ServiceTopology) -> impl Iterator<Item = (&Outline, &str, &CommandType)> {
     service.sagas.iter().flat_map(|saga| {
         saga.steps.iter().flat_map(move |step| {
             let own = step.deadline_ms.is_some().then_some(&step.asks);

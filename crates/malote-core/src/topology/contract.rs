@@ -1,6 +1,6 @@
 //! Event contracts: the keys, schemas and guarantees that services declare.
 
-use super::{Flow, ServiceFlow};
+use super::{ServiceTopology, Topology};
 use crate::{Event, saga::Command};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -77,9 +77,9 @@ impl Contracts {
     }
 }
 
-/// A flow with its services' contracts: the document that `malote map` reads.
+/// A topology with its services' contracts: the document that `malote map` reads.
 ///
-/// A serialized [`Flow`] is a valid map without contracts, which allows fewer checks. Contracts are separate because
+/// A serialized [`Topology`] is a valid map without contracts, which allows fewer checks. Contracts are separate because
 /// programs construct flows field by field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Document")]
@@ -87,7 +87,7 @@ impl Contracts {
 pub struct Map {
     /// Who consumes and emits what.
     #[serde(flatten)]
-    pub flow: Flow,
+    pub flow: Topology,
     /// The contracts, by service.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub contracts: BTreeMap<String, Contracts>,
@@ -96,20 +96,20 @@ pub struct Map {
 /// The form for deserializing, since `flatten` would lose the line numbers of errors.
 #[derive(Deserialize)]
 struct Document {
-    services: Vec<ServiceFlow>,
+    services: Vec<ServiceTopology>,
     #[serde(default)]
     contracts: BTreeMap<String, Contracts>,
 }
 
 impl From<Document> for Map {
     fn from(Document { services, contracts }: Document) -> Self {
-        Self { flow: Flow { services }, contracts }
+        Self { flow: Topology { services }, contracts }
     }
 }
 
 impl Map {
     /// Adds a service and its contracts.
-    pub fn add(&mut self, service: ServiceFlow, contracts: Contracts) {
+    pub fn add(&mut self, service: ServiceTopology, contracts: Contracts) {
         if contracts != Contracts::default() {
             self.contracts.entry(service.name.clone()).or_default().extend(contracts);
         }

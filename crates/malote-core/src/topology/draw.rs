@@ -1,14 +1,14 @@
-//! Renders a flow as text, Mermaid or Graphviz.
+//! Renders a topology as text, Mermaid or Graphviz.
 
-use super::{Flow, Reaction, ServiceFlow};
+use super::{Reaction, ServiceTopology, Topology};
 use crate::EventType;
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt::Write as _,
 };
 
-impl Flow {
-    /// The flow as lines of text: consumes → service → emits.
+impl Topology {
+    /// The topology as lines of text: consumes → service → emits.
     pub fn text(&self) -> String {
         let rows: Vec<[String; 3]> = self.rows().collect();
         let width = |column: usize| rows.iter().map(|r| r[column].chars().count()).max().unwrap_or(0);
@@ -41,7 +41,7 @@ impl Flow {
         for (from, service) in self.services.iter().enumerate() {
             for event in service.all_emitted() {
                 let consumes =
-                    |service: &ServiceFlow| service.routes.iter().any(|route| route.consumes.name == event.name);
+                    |service: &ServiceTopology| service.routes.iter().any(|route| route.consumes.name == event.name);
                 let to = (0..self.services.len()).filter(|to| consumes(&self.services[*to])).map(Some);
                 let to: Vec<_> = to.collect();
                 for to in if to.is_empty() { vec![None] } else { to } {
@@ -52,7 +52,7 @@ impl Flow {
         arrows
     }
 
-    /// The flow as a Mermaid flowchart.
+    /// The topology as a Mermaid flowchart.
     pub fn mermaid(&self) -> String {
         let mut out = "flowchart LR\n".to_owned();
         let nodes: Vec<_> = self.services.iter().enumerate().map(|(at, service)| node(&service.name, at)).collect();
@@ -69,7 +69,7 @@ impl Flow {
         out
     }
 
-    /// The flow as a Graphviz digraph.
+    /// The topology as a Graphviz digraph.
     pub fn dot(&self) -> String {
         let mut out = "digraph flow {\n  rankdir=LR; nodesep=0.4; node [shape=box]; edge [fontsize=11];\n".to_owned();
         for service in &self.services {

@@ -1,4 +1,4 @@
-//! The flow, as the handlers declare it: who consumes what and emits what.
+//! The topology, as the handlers declare it: who consumes what and emits what.
 //!
 //! In a choreography no service holds the whole sequence; it emerges from the subscriptions. This module derives it
 //! from the handlers' types, checks it and draws it.
@@ -9,23 +9,34 @@ mod contract;
 mod draw;
 
 pub use advice::Advice;
-pub use check::Fault;
+pub use check::TopologyError;
 pub use contract::{Contract, Contracts, Map};
 
 use crate::{EventType, saga::Outline};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+// its former name; see `former_names.rs`
+#[doc(no_inline)]
+pub use TopologyError as Fault;
+
+/// The former name of [`Topology`].
+#[deprecated(note = "is called `Topology`")]
+pub type Flow = Topology;
+/// The former name of [`ServiceTopology`].
+#[deprecated(note = "is called `ServiceTopology`")]
+pub type ServiceFlow = ServiceTopology;
+
 /// A set of services, with the events that each consumes and emits.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Flow {
+pub struct Topology {
     /// The services, in the order in which they were named.
-    pub services: Vec<ServiceFlow>,
+    pub services: Vec<ServiceTopology>,
 }
 
-/// One service's part of a flow.
+/// One service's part of a topology.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ServiceFlow {
+pub struct ServiceTopology {
     /// The service's name, which is also its consumer group.
     pub name: String,
     /// The events it consumes.
@@ -69,7 +80,7 @@ pub enum Reaction {
     Saga,
 }
 
-impl ServiceFlow {
+impl ServiceTopology {
     /// Every type that may leave the service.
     pub fn all_emitted(&self) -> impl Iterator<Item = &EventType> {
         self.routes.iter().flat_map(|r| &r.emits).chain(&self.emits)
@@ -88,7 +99,7 @@ impl ServiceFlow {
     }
 }
 
-impl Flow {
+impl Topology {
     /// Every saga with its service.
     pub fn sagas(&self) -> impl Iterator<Item = (&str, &Outline)> {
         self.services.iter().flat_map(|service| service.sagas.iter().map(|saga| (service.name.as_str(), saga)))

@@ -1,11 +1,11 @@
 //! Kafka does what every transport has to do.
 
 use malote_kafka::Kafka;
-use malote_testkit::conformance::transport::{Bench, Features};
+use malote_testkit::conformance::transport::{Features, TransportFixture};
 
 struct Broker(String);
 
-impl Bench for Broker {
+impl TransportFixture for Broker {
     type Transport = Kafka;
     async fn open(&self) -> Kafka {
         Kafka::connect(&self.0).unwrap()

@@ -25,8 +25,8 @@ use malote_core::{
     DeadLetter,
     inspect::{
         Acted, AuditFilter, AuditInfo, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
-        FlowStatus, HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus,
-        Replay, RequestRow, Rows, ScheduledRow, Status, TableRelay, UnhandledType,
+        FlowStatus, HandledRow, Inspect, InspectFuture, LookupField, OutboxRow, ParkedRow, PayloadRow, Redrive,
+        RelayStatus, Replay, RequestRow, RowKind, ScheduledRow, Status, TableRelay, UnhandledType,
     },
     rows::FromRow,
     saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
@@ -88,8 +88,8 @@ impl Inspect for Postgres {
     }
     fn complete<'a>(
         &'a self,
-        rows: Rows,
-        named: Named,
+        rows: RowKind,
+        named: LookupField,
         beginning: &'a str,
         most: u32,
     ) -> InspectFuture<'a, Vec<String>> {

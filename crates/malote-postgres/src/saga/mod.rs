@@ -8,7 +8,8 @@ use crate::{Postgres, Tx, record::column};
 use malote_core::{
     Message, StoreError, Transaction,
     saga::{
-        ActionOutcome, Entry, Loaded, OperationId, Outline, Recalled, RequestedAction, SagaChange, SagaStore, Stored,
+        ActionOutcome, Entry, Loaded, OperationId, OperationState, Outline, RequestedAction, SagaChange, SagaStore,
+        Stored,
     },
 };
 use std::{fmt::Display, slice};
@@ -72,15 +73,15 @@ impl SagaStore for Postgres {
         let answered = self.inner.answer_act(tx, asked, outcome).await;
         answered.map_err(|error| self.inner.failed(format!("answering act {} on a saga", asked.id), error))
     }
-    async fn recall(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<Recalled, StoreError> {
-        Ok(self.recall_all(tx, consumer, slice::from_ref(operation)).await?.pop().unwrap_or(Recalled::Unknown))
+    async fn recall(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<OperationState, StoreError> {
+        Ok(self.recall_all(tx, consumer, slice::from_ref(operation)).await?.pop().unwrap_or(OperationState::Unknown))
     }
     async fn recall_all(
         &self,
         tx: &mut Tx,
         consumer: &str,
         operations: &[OperationId],
-    ) -> Result<Vec<Recalled>, StoreError> {
+    ) -> Result<Vec<OperationState>, StoreError> {
         let recalled = self.inner.recall(tx, consumer, operations).await;
         recalled.map_err(|error| self.inner.failed(named("recalling operation", operations), error))
     }

@@ -7,7 +7,7 @@ use crate::{
 };
 use malote_core::{
     Message,
-    saga::{OperationId, Recalled},
+    saga::{OperationId, OperationState},
 };
 use sqlx::Row as _;
 use std::collections::HashMap;
@@ -23,13 +23,13 @@ impl Inner {
         tx: &mut Tx,
         consumer: &str,
         operations: &[OperationId],
-    ) -> Result<Vec<Recalled>, sqlx::Error> {
+    ) -> Result<Vec<OperationState>, sqlx::Error> {
         let ids = column(operations, id);
         self.lock_operations(tx, consumer, &ids).await?;
         let rows = self.sql.load_operations.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
         let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
-        let found = found.collect::<Result<HashMap<&str, Recalled>, sqlx::Error>>()?;
-        Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(Recalled::Unknown)))
+        let found = found.collect::<Result<HashMap<&str, OperationState>, sqlx::Error>>()?;
+        Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(OperationState::Unknown)))
     }
 
     /// Serialises transactions on the same operation, so that a cancellation sees the answer of a concurrent execution.

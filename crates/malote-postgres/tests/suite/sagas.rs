@@ -3,7 +3,7 @@
 use crate::common::{PATIENCE, execute, open, sealer};
 use malote_core::{
     inspect::Inspect,
-    saga::{Direction, LegId, OperationId, Recalled, SagaFilter, SagaStore, Status},
+    saga::{Direction, LegId, OperationId, OperationState, SagaFilter, SagaStore, Status},
 };
 use tokio::time::timeout;
 use uuid::Uuid;
@@ -40,7 +40,7 @@ async fn who_is_about_something_else_waits_for_nobody() {
         attempt: 1,
     };
     let mut first = store.begin(sealer()).await.unwrap();
-    assert_eq!(store.recall(&mut first, "stock", &operation(1)).await.unwrap(), Recalled::Unknown);
+    assert_eq!(store.recall(&mut first, "stock", &operation(1)).await.unwrap(), OperationState::Unknown);
     let others = async {
         let mut second = store.begin(sealer()).await.unwrap();
         store.recall(&mut second, "stock", &operation(2)).await.unwrap();
@@ -49,7 +49,7 @@ async fn who_is_about_something_else_waits_for_nobody() {
         store.saga(Uuid::from_u128(1)).await.unwrap()
     };
     assert_eq!(timeout(PATIENCE, others).await.expect("nobody waits"), None);
-    assert_eq!(store.recall(&mut first, "stock", &operation(1)).await.unwrap(), Recalled::Unknown);
+    assert_eq!(store.recall(&mut first, "stock", &operation(1)).await.unwrap(), OperationState::Unknown);
     first.commit().await.unwrap();
 }
 

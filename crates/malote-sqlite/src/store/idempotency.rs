@@ -6,7 +6,7 @@ use super::{
     record::{self, Query},
     relay::millis,
 };
-use malote_core::{Claim, Class, IdempotencyStore, RequestKey, StoreError, StoredResponse};
+use malote_core::{Class, IdempotencyStore, RequestClaim, RequestKey, StoreError, StoredResponse};
 use sqlx::{AssertSqlSafe, Row as _, query};
 use std::{collections::HashSet, time::Duration};
 use uuid::Uuid;
@@ -70,12 +70,12 @@ impl IdempotencyStore for Sqlite {
         fingerprint: &[u8; 32],
         owner: Uuid,
         lease: Duration,
-    ) -> Result<Claim, StoreError> {
+    ) -> Result<RequestClaim, StoreError> {
         let doing = CLAIMING;
         let wanted = (request.clone(), *fingerprint, owner, lease);
         // no sync: a claim ends with its process, and the response commits after it
         if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
-            return Ok(Claim::Won);
+            return Ok(RequestClaim::Won);
         }
         let row = sqlx::query(include_str!("../../sql/load_request.sql"))
             .bind(&request.caller)
@@ -91,7 +91,7 @@ impl IdempotencyStore for Sqlite {
             source: "whoever had claimed it has just given it up".into(),
         })?;
         let standing = record::read(&row).map_err(failed(doing))?;
-        if let Claim::Done(_) = standing {
+        if let RequestClaim::Done(_) = standing {
             // the response must be durable before it is replayed
             self.synced(doing).await?;
         }
@@ -151,9 +151,9 @@ mod tests {
         assert_eq!(store.0.write_queue.waiting(), 1);
         drop(claims.pop());
         writing.rollback("writing").await.unwrap();
-        assert!(join_all(claims).await.into_iter().all(|claimed| claimed.unwrap() == Claim::Won));
-        assert_eq!(claim(&requests[99]).await.unwrap(), Claim::Won, "its client had given up");
-        assert!(matches!(claim(&requests[0]).await.unwrap(), Claim::Running(_)));
+        assert!(join_all(claims).await.into_iter().all(|claimed| claimed.unwrap() == RequestClaim::Won));
+        assert_eq!(claim(&requests[99]).await.unwrap(), RequestClaim::Won, "its client had given up");
+        assert!(matches!(claim(&requests[0]).await.unwrap(), RequestClaim::Running(_)));
     }
 
     /// A service may have its tables in an old file.
@@ -168,8 +168,8 @@ mod tests {
         let request = RequestKey { caller: "é".into(), scope: "POST /".into(), key: "1".into() };
         let owner = Uuid::now_v7();
         let claim = |owner| store.claim(&request, &[0; 32], owner, Duration::from_secs(60));
-        assert_eq!(claim(owner).await.unwrap(), Claim::Won);
-        assert!(matches!(claim(Uuid::now_v7()).await.unwrap(), Claim::Running(_)));
+        assert_eq!(claim(owner).await.unwrap(), RequestClaim::Won);
+        assert!(matches!(claim(Uuid::now_v7()).await.unwrap(), RequestClaim::Running(_)));
         assert!(store.release(&request, owner).await.unwrap());
     }
 }

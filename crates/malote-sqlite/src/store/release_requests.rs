@@ -54,7 +54,7 @@ async fn delete(mut tx: Locked, claims: &[PendingWrite<ReleaseRequest, bool>]) -
 mod tests {
     use super::*;
     use futures::{future::join_all, poll};
-    use malote_core::{Claim, IdempotencyStore};
+    use malote_core::{IdempotencyStore, RequestClaim};
     use std::time::Duration;
 
     #[tokio::test]
@@ -66,7 +66,7 @@ mod tests {
         let claims: Vec<_> = (0..100).map(|key| (request(key), Uuid::now_v7())).collect();
         for (request, owner) in &claims {
             let claimed = store.claim(request, &[0; 32], *owner, Duration::from_secs(60)).await;
-            assert_eq!(claimed.unwrap(), Claim::Won);
+            assert_eq!(claimed.unwrap(), RequestClaim::Won);
         }
         let writing = store.lock_unsynced(WriterKind::Request).await.unwrap();
         let mut releases: Vec<_> =

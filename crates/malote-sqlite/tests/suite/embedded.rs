@@ -3,7 +3,7 @@
 use crate::log_capture::LogCapture;
 use malote_core::{Delivery, Envelope, Report, Subscription, Transport, wire};
 use malote_sqlite::{Embedded, embedded::Builder};
-use malote_testkit::child::{Other, say, told};
+use malote_testkit::child::{ChildProcess, say, told};
 use malote_testkit::conformance::transport::{
     Features, acknowledge, ensure, envelope, join, numbers, numbers_as_text, opened, publish, reports, sorted, take,
     texts,
@@ -74,7 +74,7 @@ async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
     let folder = TempDir::new().unwrap();
     let mut begun = 0;
     for round in 1..=6 {
-        let mut producer = Other::start("produce", folder.path());
+        let mut producer = ChildProcess::start("produce", folder.path());
         let mut reported = begun;
         while reported < begun + 10 * round {
             reported = producer.hear().expect("it goes on until it is killed").parse().unwrap();
@@ -107,7 +107,7 @@ async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_is_killed_is_taken_over_from() {
     let (folder, log) = new_log(quick()).await;
-    let mut dying = Other::start("consume", folder.path());
+    let mut dying = ChildProcess::start("consume", folder.path());
     publish(&log, numbers(TOPIC, 0..64)).await;
     let mut handled = HashSet::new();
     while handled.len() < 20 {

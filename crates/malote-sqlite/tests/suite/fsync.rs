@@ -1,7 +1,7 @@
 //! What a power cut may still take back has not left the file.
 
 use crate::common::{LONG, envelope, outbox, sealer, window};
-use malote_core::{Claim, Class, IdempotencyStore, RequestKey, Store, StoredResponse, Transaction, Transport};
+use malote_core::{Class, IdempotencyStore, RequestClaim, RequestKey, Store, StoredResponse, Transaction, Transport};
 use malote_sqlite::{Embedded, Sqlite};
 use malote_testkit::conformance::transport::reports;
 use std::{fs, path::Path};
@@ -16,7 +16,7 @@ fn break_fsync(database: &Path) {
 
 async fn answer_request(store: &Sqlite, request: &RequestKey) -> Result<(), malote_core::StoreError> {
     let owner = Uuid::now_v7();
-    assert_eq!(store.claim(request, &[1; 32], owner, LONG).await.unwrap(), Claim::Won);
+    assert_eq!(store.claim(request, &[1; 32], owner, LONG).await.unwrap(), RequestClaim::Won);
     let mut tx = store.begin(sealer()).await.unwrap();
     let answer = StoredResponse { status: 201, headers: Vec::new(), body: "done".into() };
     assert!(store.finish(&mut tx, request, owner, &answer).await.unwrap());

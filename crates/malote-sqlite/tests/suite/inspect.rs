@@ -7,7 +7,7 @@ use malote_core::{
 };
 use malote_sqlite::Sqlite;
 use malote_testkit::{
-    child::{Other, say, told},
+    child::{ChildProcess, say, told},
     conformance::messages::{AT_ONCE, act, dies},
 };
 use std::{path::Path, time::Duration};
@@ -23,7 +23,7 @@ async fn outside(folder: &TempDir) -> Sqlite {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_service_that_writes_is_looked_at_from_another_process() {
     let folder = TempDir::new().unwrap();
-    let mut service = Other::start("write", folder.path());
+    let mut service = ChildProcess::start("write", folder.path());
     assert_eq!(service.hear().as_deref(), Some("holds the lock"));
     let outside = outside(&folder).await;
     let patience = Duration::from_secs(30);

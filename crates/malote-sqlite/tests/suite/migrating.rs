@@ -3,8 +3,8 @@
 
 use crate::common::{LONG, envelope, open, outbox, sealer, somebody, store, window};
 use malote_core::{
-    Admission, AttemptOutcome, Attempted, Claim, Envelope, IdempotencyStore, LaneState, LeaseOutcome, ParkingStore,
-    RequestKey, Store,
+    Admission, AttemptOutcome, Attempted, Envelope, IdempotencyStore, LaneState, LeaseOutcome, ParkingStore,
+    RequestClaim, RequestKey, Store,
     inspect::{Filter, Inspect},
     wire,
 };
@@ -130,7 +130,7 @@ async fn a_file_of_the_first_version_loses_nothing() {
     );
     let request = RequestKey { caller: "c".into(), scope: "POST /".into(), key: "1".into() };
     assert!(
-        matches!(store.claim(&request, &[0; 32], Uuid::now_v7(), LONG).await.unwrap(), Claim::Done(answer) if answer.status == 201)
+        matches!(store.claim(&request, &[0; 32], Uuid::now_v7(), LONG).await.unwrap(), RequestClaim::Done(answer) if answer.status == 201)
     );
     for event in &events {
         assert!(!is_new(&store, event).await, "it was handled by the version before");

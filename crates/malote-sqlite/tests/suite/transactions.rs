@@ -3,7 +3,7 @@
 use crate::common::{LONG, append, by_hand, envelope, open, outbox, sealer, store};
 use malote_core::{Class, Store, Transaction};
 use malote_sqlite::{Sqlite, Tx};
-use malote_testkit::child::{Other, say, told};
+use malote_testkit::child::{ChildProcess, say, told};
 use sqlx::Executor;
 use std::{path::Path, task::Poll, time::Duration};
 use tempfile::TempDir;
@@ -51,7 +51,7 @@ async fn hammer(store: &Sqlite) {
 async fn ac_023_a_reader_that_turns_writer_is_never_told_locked() {
     let (folder, store) = store().await;
     by_hand(&store, "CREATE TABLE counter (n INTEGER NOT NULL); INSERT INTO counter VALUES (0)").await;
-    let mut other = Other::start("hammer", folder.path());
+    let mut other = ChildProcess::start("hammer", folder.path());
     assert_eq!(other.hear().as_deref(), Some("ready"));
     hammer(&store).await;
     tokio::task::spawn_blocking(|| other.finish()).await.unwrap();
@@ -181,7 +181,7 @@ async fn a_database_in_memory_is_refused_with_the_reason() {
 async fn ac_032_migrations_may_be_killed_and_run_together() {
     for round in 0..10u64 {
         let folder = TempDir::new().unwrap();
-        let mut killed = Other::start("migrate", folder.path());
+        let mut killed = ChildProcess::start("migrate", folder.path());
         assert_eq!(killed.hear().as_deref(), Some("ready"));
         tokio::time::sleep(Duration::from_micros(round * round * 100)).await;
         killed.kill();

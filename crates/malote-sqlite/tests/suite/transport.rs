@@ -1,12 +1,12 @@
 //! The embedded log does what every transport has to do.
 
 use malote_sqlite::Embedded;
-use malote_testkit::conformance::transport::{Bench, Features};
+use malote_testkit::conformance::transport::{Features, TransportFixture};
 use tempfile::TempDir;
 
 struct Log(TempDir);
 
-impl Bench for Log {
+impl TransportFixture for Log {
     type Transport = Embedded;
     async fn open(&self) -> Embedded {
         Embedded::open(self.0.path().join("log.db")).await.unwrap()

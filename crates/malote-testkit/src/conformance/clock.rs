@@ -6,7 +6,7 @@ use super::{
 };
 use chrono::{DateTime, TimeDelta, Utc};
 use malote_core::{
-    Budget, Claim, ClaimDue, Clock, IdempotencyStore, LeaseOutcome, ProcessId, RequestKey, Sealer, ServiceStore,
+    Budget, ClaimDue, Clock, IdempotencyStore, LeaseOutcome, ProcessId, RequestClaim, RequestKey, Sealer, ServiceStore,
     Transaction, When,
 };
 use std::{
@@ -65,7 +65,7 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     let ask = ClaimDue { most: 10, suspect: true, holds: TEN_MINUTES, budget };
     let claim = || store.claim_due(CONSUMER, &ask);
     assert!(matches!(lead("relay").await.unwrap(), LeaseOutcome::Mine { .. }));
-    assert_eq!(answer().await.unwrap(), Claim::Won);
+    assert_eq!(answer().await.unwrap(), RequestClaim::Won);
 
     pass(ALMOST).await;
     let fired = store.fire(10).await.unwrap();
@@ -73,13 +73,13 @@ pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + Id
     let due = claim().await.unwrap();
     assert!(due.heads.is_empty() && is_rest(due.next), "an attempt was made early: {due:?}");
     assert!(matches!(lead("relay").await.unwrap(), LeaseOutcome::Theirs(_)), "a lease was stolen");
-    assert!(matches!(answer().await.unwrap(), Claim::Running(_)), "a request was stolen");
+    assert!(matches!(answer().await.unwrap(), RequestClaim::Running(_)), "a request was stolen");
 
     pass(REST + 1).await;
     assert_eq!(store.fire(10).await.unwrap().moved, 2);
     let heads = claim().await.unwrap().heads;
     assert!(heads.len() == 1 && heads[0].age >= TEN_MINUTES, "{heads:?}");
-    assert_eq!(answer().await.unwrap(), Claim::Won);
+    assert_eq!(answer().await.unwrap(), RequestClaim::Won);
     let taken = lead("relay").await.unwrap();
     let LeaseOutcome::Mine { lease, .. } = taken else { panic!("a lease that has ended is free: {taken:?}") };
 

@@ -9,7 +9,7 @@ use super::{
 };
 use chrono::{Days, NaiveDate};
 use malote_core::{
-    Admission, AttemptOutcome, Claim, Clock, IdempotencyStore, LaneState, Prune, RequestKey, RetentionStore,
+    Admission, AttemptOutcome, Clock, IdempotencyStore, LaneState, Prune, RequestClaim, RequestKey, RetentionStore,
     ServiceStore, Store, StoredResponse,
     inspect::{AuditInfo, Filter},
 };
@@ -113,7 +113,7 @@ pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
     for n in 0..5 {
         let request = RequestKey { caller: "c".into(), scope: "POST /".into(), key: n.to_string() };
         let owner = Uuid::now_v7();
-        assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), Claim::Won);
+        assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), RequestClaim::Won);
         let answer = StoredResponse { status: 200, headers: Vec::new(), body: Default::default() };
         assert!(committed(&store, async |tx| store.finish(tx, &request, owner, &answer).await).await);
     }

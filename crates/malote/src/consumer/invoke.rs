@@ -12,7 +12,7 @@ use crate::{
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
 };
-use malote_core::{Cause, Class, Envelope, Failure, Outcome, ServiceStore, Transaction};
+use malote_core::{Causation, Class, Envelope, Failure, Outcome, ServiceStore, Transaction};
 use std::{future::Future, time::Instant};
 use tracing::Instrument;
 
@@ -46,7 +46,7 @@ impl<S: ServiceStore> Consumer<S> {
                 let all: Vec<&Envelope> = members.iter().filter_map(|member| member.message.envelope()).collect();
                 let handled = async {
                     // what it publishes itself has no single cause
-                    tx.sealer().cause = Cause { trace: telemetry::current(), ..Cause::default() };
+                    tx.sealer().cause = Causation { trace: telemetry::current(), ..Causation::default() };
                     let events = handler.handle(&all, tx).await?;
                     tx.check().map_err(Failure::from)?;
                     Ok(events)

@@ -47,7 +47,7 @@ pub(crate) use retry::Retrier;
 
 use crate::{Outbox, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
-use malote_core::{Cause, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize};
+use malote_core::{Causation, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize};
 use releases::Releases;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
@@ -109,7 +109,7 @@ impl<S: ServiceStore> Consumer<S> {
         if self.announce_release().await.is_break() {
             return Ok(());
         }
-        let topics = self.service.flow().topics();
+        let topics = self.service.topology().topics();
         let joining = self.service.transport.subscribe(&self.service.name, &topics);
         let Some(subscription) = self.stop.run_until_cancelled(joining).await else { return Ok(()) };
         let mut subscription = subscription?;
@@ -138,7 +138,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
     async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
         let limit = self.service.longest().max(MIN_STATEMENT_TIMEOUT).min(limit);
-        let begun = self.service.store.begin_bounded(self.outbox.sealer(Cause::default()), limit);
+        let begun = self.service.store.begin_bounded(self.outbox.sealer(Causation::default()), limit);
         // waiting for SQLite's write lock is no stall
         self.heartbeat.idle(begun).await
     }

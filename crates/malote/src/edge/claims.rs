@@ -1,7 +1,7 @@
 //! The edge's calls to the store. Each has a timeout, so that an unresponsive database cannot hang a client.
 
 use super::{Problem, execution::Execution};
-use malote_core::{Claim, Class, IdempotencyStore, StoreError, chain, retry::Backoff};
+use malote_core::{Class, IdempotencyStore, RequestClaim, StoreError, chain, retry::Backoff};
 use tokio::time::timeout;
 use uuid::Uuid;
 
@@ -10,7 +10,7 @@ const MAX_ATTEMPTS: u32 = 5;
 
 impl<S: IdempotencyStore> Execution<S> {
     /// Waits for a permit, then claims the request for `owner`.
-    pub(super) async fn claim(&self, owner: Uuid) -> Result<Claim, Problem> {
+    pub(super) async fn claim(&self, owner: Uuid) -> Result<RequestClaim, Problem> {
         let time = self.edge.limits.work_time;
         let mut permit = None;
         let claiming = async {
@@ -40,7 +40,7 @@ impl<S: IdempotencyStore> Execution<S> {
         Err(Problem::of_class(class))
     }
 
-    async fn claim_with_retries(&self, owner: Uuid) -> Result<Claim, StoreError> {
+    async fn claim_with_retries(&self, owner: Uuid) -> Result<RequestClaim, StoreError> {
         let store = self.edge.outbox.store();
         let mut attempt = 1;
         loop {
@@ -81,7 +81,7 @@ impl<S: IdempotencyStore> Execution<S> {
     ///
     /// A commit in progress locks the claim's row, so the release waits for it. Either the release frees the key and
     /// the commit can no longer succeed, or there is nothing to free and the response is stored.
-    pub(super) async fn look_up(&self, owner: Uuid) -> Option<Claim> {
+    pub(super) async fn look_up(&self, owner: Uuid) -> Option<RequestClaim> {
         let resolving = async {
             let mut attempt = 1;
             loop {
@@ -96,14 +96,14 @@ impl<S: IdempotencyStore> Execution<S> {
         timeout(self.edge.limits.work_time, resolving).await.ok()
     }
 
-    async fn resolve_commit(&self, owner: Uuid) -> Result<Claim, StoreError> {
+    async fn resolve_commit(&self, owner: Uuid) -> Result<RequestClaim, StoreError> {
         let store = self.edge.outbox.store();
         if store.release(&self.request, owner).await? {
-            return Ok(Claim::Won);
+            return Ok(RequestClaim::Won);
         }
         let probe = Uuid::now_v7();
         let found = store.claim(&self.request, &self.fingerprint, probe, self.edge.limits.lease).await?;
-        if found == Claim::Won {
+        if found == RequestClaim::Won {
             store.release(&self.request, probe).await?;
         }
         Ok(found)

@@ -20,7 +20,7 @@ use super::{
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use http::StatusCode;
-use malote_core::{Claim, IdempotencyStore, RequestKey};
+use malote_core::{IdempotencyStore, RequestClaim, RequestKey};
 use std::{future::Future, panic::AssertUnwindSafe, sync::Arc, time::Duration};
 use uuid::Uuid;
 
@@ -53,13 +53,13 @@ impl<S: IdempotencyStore> Execution<S> {
         }
         let owner = Uuid::now_v7();
         match self.claim(owner).await {
-            Ok(Claim::Mismatch) => key_reused().into_response(),
-            Ok(Claim::Running(left)) => still_running(left).into_response(),
-            Ok(Claim::Done(answer)) => {
+            Ok(RequestClaim::Mismatch) => key_reused().into_response(),
+            Ok(RequestClaim::Running(left)) => still_running(left).into_response(),
+            Ok(RequestClaim::Done(answer)) => {
                 self.cache(&answer);
                 replay(answer)
             }
-            Ok(Claim::Won) => self.run_claimed(owner, handler).await,
+            Ok(RequestClaim::Won) => self.run_claimed(owner, handler).await,
             Err(problem) => problem.into_response(),
         }
     }
@@ -166,9 +166,9 @@ impl<S: IdempotencyStore> Execution<S> {
     /// The response after a commit with unknown outcome.
     async fn after_unknown_commit(&self, owner: Uuid, if_uncommitted: Response) -> Response {
         match self.look_up(owner).await {
-            Some(Claim::Done(answer)) => self.committed(answer.into()),
-            Some(Claim::Won) => if_uncommitted,
-            Some(Claim::Running(_) | Claim::Mismatch) => lost().into_response(),
+            Some(RequestClaim::Done(answer)) => self.committed(answer.into()),
+            Some(RequestClaim::Won) => if_uncommitted,
+            Some(RequestClaim::Running(_) | RequestClaim::Mismatch) => lost().into_response(),
             None => unknown().into_response(),
         }
     }

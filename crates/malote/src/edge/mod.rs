@@ -49,10 +49,10 @@ mod claim_queue;
 mod claims;
 mod execution;
 mod fingerprint;
+mod health_routes;
 mod idempotency;
 mod json;
 mod key;
-mod operations;
 mod problem;
 #[cfg(feature = "redis")]
 mod redis;
@@ -64,9 +64,9 @@ mod trace;
 #[cfg(feature = "redis")]
 pub use self::redis::{Redis, RedisUrl};
 pub use attempt::Attempt;
+pub use health_routes::health_routes;
 pub use idempotency::{Idempotency, InvalidLimits, Limits};
 pub use json::Body;
-pub use operations::health_routes;
 pub use problem::Problem;
 pub use serve::{Server, serve, with_fallbacks};
 pub use service::IdempotencyService;

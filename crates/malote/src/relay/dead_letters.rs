@@ -6,7 +6,7 @@ use super::{
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use crate::saga;
-use malote_core::{Cause, DeadLetter, Store, StoreError, Transaction, relay::Window};
+use malote_core::{Causation, DeadLetter, Store, StoreError, Transaction, relay::Window};
 use std::collections::BTreeMap;
 
 /// The most rows in one transaction.
@@ -35,7 +35,7 @@ impl DeadLetters {
         }
         let rows: BTreeMap<i64, String> = self.waiting.drain(..self.waiting.len().min(MAX_BATCH)).collect();
         let (store, service) = (relay.service.store.clone(), relay.service.name.clone());
-        let sealer = relay.outbox.sealer(Cause::default());
+        let sealer = relay.outbox.sealer(Causation::default());
         // a standalone relay cannot know whether its service has sagas
         let has_sagas = relay.service.sagas.is_some() || relay.service.settings.only_relay;
         self.writing.begin(with_deadline("setting rows aside", STORE_TIMEOUT, async move {

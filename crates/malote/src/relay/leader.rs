@@ -56,12 +56,12 @@ impl<S: Store> Relay<S> {
             transport: service.transport.clone(),
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
-            declared: (!settings.only_relay).then(|| service.flow().emitted_topics().into_iter().collect()),
+            declared: (!settings.only_relay).then(|| service.topology().emitted_topics().into_iter().collect()),
         };
         let (senders, events) = TopicSenders::new(context, &self.heartbeat, settings.backoff);
         let mut scheduler = SendScheduler::resume(cursor.clone(), settings.sending.senders, READS * READ_ROWS);
         // declared topics get their senders first, so that undeclared ones cannot crowd them out
-        for topic in service.flow().emitted_topics() {
+        for topic in service.topology().emitted_topics() {
             scheduler.sender(&topic);
         }
         let leader = Leader {

@@ -38,11 +38,11 @@ mod topic_senders;
 mod upkeep;
 
 use crate::{Outbox, service::Service, supervise::Heartbeat};
-pub use adopted::ClaimRelay;
+pub use adopted::AdoptedRelay;
 use counters::Counters;
 use leader::End;
 use malote_core::{
-    Cause, Failure, Lease, LeaseOutcome, ProcessId, Store, StoreError, TransportError, inspect::LeaderProcess,
+    Causation, Failure, Lease, LeaseOutcome, ProcessId, Store, StoreError, TransportError, inspect::LeaderProcess,
 };
 pub(crate) use settings::RelaySettings;
 use std::{convert::Infallible, sync::Arc, time::Duration};
@@ -79,7 +79,7 @@ pub(crate) enum RelayError {
 impl<S: Store> Relay<S> {
     pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let counters = Counters::new(service.name.clone(), outbox.sealer(Cause::default()).clock);
+        let counters = Counters::new(service.name.clone(), outbox.sealer(Causation::default()).clock);
         Self { service, outbox, process_id, heartbeat, stop, counters }
     }
 

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{State, supervise::Heartbeat, telemetry, timeout::with_timeout};
 use malote_core::{
-    Cause, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
+    Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
     inspect::AuditInfo,
     retry::Policy,
     saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
@@ -62,7 +62,7 @@ impl<S: ServiceStore> Coordinator<S> {
 
     async fn try_process(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
         let store = self.outbox.store();
-        let cause = Cause { trace: telemetry::current(), ..Cause::default() };
+        let cause = Causation { trace: telemetry::current(), ..Causation::default() };
         let mut tx = store.begin_bounded(self.outbox.sealer(cause), limit).await?;
         let Some(request) = store.take_act(&mut tx, id).await? else {
             tx.rollback().await?;

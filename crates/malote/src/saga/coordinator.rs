@@ -21,7 +21,7 @@ use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
     saga::{
-        Decision, Entry, EntryKind, ErasedSaga, Input, Loaded, Outline, Reception, SagaChange, Send, Stored, Timer,
+        Decision, Disposition, Entry, EntryKind, ErasedSaga, Input, Loaded, Outline, SagaChange, Send, Stored, Timer,
         Verdict, timer_id,
     },
     topology::{Contracts, Reaction, Route},
@@ -188,17 +188,17 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<Vec<Envelope>> {
         let versions = self.versions(&to.definition);
         let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
-        let instance = match (to.reception(&versions, &loaded), loaded) {
-            (Reception::NotMine, _) => return Ok(Vec::new()),
-            (Reception::Ended, _) => {
+        let instance = match (to.disposition(&versions, &loaded), loaded) {
+            (Disposition::NotMine, _) => return Ok(Vec::new()),
+            (Disposition::Ended, _) => {
                 tracing::debug!(service = %self.service, saga = %to.saga, "too late: the saga has ended and was removed");
                 return Ok(Vec::new());
             }
-            (Reception::Lacking | Reception::Advance, Loaded::Present(instance)) => instance,
-            (Reception::Lacking, _) => return Err(to.lacking()),
+            (Disposition::Lacking | Disposition::Advance, Loaded::Present(instance)) => instance,
+            (Disposition::Lacking, _) => return Err(to.lacking()),
             // its last delivery, and the instance still does not exist
-            (Reception::Early | Reception::Advance, _) if to.given_up.is_some() => return Ok(Vec::new()),
-            (Reception::Early | Reception::Advance, _) => return Err(to.early()),
+            (Disposition::Early | Disposition::Advance, _) if to.given_up.is_some() => return Ok(Vec::new()),
+            (Disposition::Early | Disposition::Advance, _) => return Err(to.early()),
         };
         let Some(machine) = self.code_for(&instance) else {
             // a finished saga needs no code

@@ -5,7 +5,7 @@ use crate::any_handler::rejected;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Class, Envelope, EventType, Failure, Outcome, StoreError, chain, from_json,
-    saga::{Address, DEFINITION, INSTANCE, Input, Loaded, Reception, Reply, VERSION},
+    saga::{Address, DEFINITION, Disposition, INSTANCE, Input, Loaded, Reply, VERSION},
 };
 use std::time::Duration;
 use uuid::Uuid;
@@ -65,14 +65,14 @@ impl Recipient {
         }
     }
 
-    pub fn reception(&self, versions: &[u32], loaded: &Loaded) -> Reception {
+    pub fn disposition(&self, versions: &[u32], loaded: &Loaded) -> Disposition {
         match &self.address {
             Some(address) => address.receive(versions, loaded.row()),
             // a timer: set in the transaction of the instance, so it is never early
             None => match loaded {
-                Loaded::Present(_) if versions.contains(&self.version) => Reception::Advance,
-                Loaded::Present(_) => Reception::Lacking,
-                Loaded::Absent | Loaded::Tombstone(_) => Reception::Ended,
+                Loaded::Present(_) if versions.contains(&self.version) => Disposition::Advance,
+                Loaded::Present(_) => Disposition::Lacking,
+                Loaded::Absent | Loaded::Tombstone(_) => Disposition::Ended,
             },
         }
     }

@@ -30,17 +30,16 @@ pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use crate::any_handler::rejected;
 use coordinator::Coordinator;
-// the former names of `ErasedSaga` and `EntryKind`
 pub use malote_core::saga::{
-    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, Direction, Entry, EntryKind, ErasedSaga,
-    Group, Instance, Leg, LegId, LogRow, Mistake, Never, OperationId, Outline, Saga, SagaAction, SagaFilter, SagaRow,
-    Status, Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each, each,
-    step,
+    ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, DefinitionError, Direction, Entry, EntryKind,
+    ErasedSaga, Group, Instance, Leg, LegId, LogRow, Never, OperationId, Outline, Saga, SagaAction, SagaFilter,
+    SagaRow, Status, Step, StepKind, StepOutline, StepState, Stored, UnreadableState, compensation, compensation_each,
+    each, step,
 };
 #[allow(deprecated, reason = "their former names")]
 pub use malote_core::saga::{Deed, DeedOutcome};
 #[doc(no_inline)]
-pub use malote_core::saga::{Machine, What};
+pub use malote_core::saga::{Machine, Mistake, What};
 use malote_core::{
     Class, Envelope, Handler, Message, Outcome, ServiceStore, Store, StoreError, Transaction, inspect::AuditInfo,
 };

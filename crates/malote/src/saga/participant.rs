@@ -13,9 +13,9 @@ use crate::{
     any_handler::{Call, Handle, RecordResult, decode_event, rejected},
 };
 use malote_core::{
-    BoxFuture, Cause, Effect, Envelope, Handler, IdempotencyKey, Message, Outcome, Record, ServiceStore, Store,
-    Transaction,
-    saga::{Address, Answer, Command, Recalled},
+    BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Handler, IdempotencyKey, Message, Outcome,
+    ServiceStore, Store, Transaction,
+    saga::{Address, Answer, Command, OperationState},
 };
 use std::{marker::PhantomData, sync::Arc, time::Duration};
 
@@ -49,12 +49,12 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
     /// envelopes to publish instead.
     async fn begin_operation(&mut self, tx: &mut S::Tx, address: &Address) -> Outcome<Result<(), Vec<Envelope>>> {
         match self.recall(tx, &address.operation).await? {
-            Recalled::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
-            Recalled::CalledOff => {
+            OperationState::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
+            OperationState::CalledOff => {
                 tracing::info!(service = %self.service, operation = %address.operation, "not done: it was undone before it came");
                 Ok(Err(Vec::new()))
             }
-            Recalled::Unknown => {
+            OperationState::Unknown => {
                 if let Some(undone) = &address.undoes {
                     self.call_off(tx, undone).await?;
                 }
@@ -121,7 +121,7 @@ impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
     async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), RecordResult<S>>> {
         // the call as a whole has a deadline
         let store = self.outbox.store();
-        let mut tx = store.begin_bounded(self.outbox.sealer(Cause::of(envelope)), Duration::MAX).await?;
+        let mut tx = store.begin_bounded(self.outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
         let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, address).await?;
         tx.commit().await?;
         Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
@@ -134,7 +134,7 @@ where
     M: 'static,
     E: Effect<M>,
     E::Consumes: Command,
-    R: Record<S, E::Yields, Answer<E::Consumes>>,
+    R: EffectResultHandler<S, E::Yields, Answer<E::Consumes>>,
 {
     fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
         let envelope = envelope.clone();
@@ -152,7 +152,7 @@ where
             let record_result: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     if let Some(address) = &address
-                        && let Recalled::Answered(known) = store.recall(tx, &service, &address.operation).await?
+                        && let OperationState::Answered(known) = store.recall(tx, &service, &address.operation).await?
                     {
                         // another process made the same call under the same key, and recorded it first
                         return Ok(vec![seal(tx, known, address.headers())?]);

@@ -10,7 +10,7 @@
 
 use malote_core::{
     Class, Message, ServiceStore, StoreError,
-    saga::{Loaded, OperationId, Recalled, SagaChange},
+    saga::{Loaded, OperationId, OperationState, SagaChange},
 };
 use std::collections::{BTreeSet, HashMap};
 use uuid::Uuid;
@@ -27,7 +27,7 @@ pub(crate) struct UnitOfWork<'s, S> {
     store: &'s S,
     pub(super) service: &'s str,
     sagas: HashMap<Uuid, Loaded>,
-    operations: HashMap<OperationId, Recalled>,
+    operations: HashMap<OperationId, OperationState>,
     changes: Vec<SagaChange>,
     answers: Vec<(OperationId, Message)>,
 }
@@ -66,7 +66,11 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         self.changes.push(change);
     }
 
-    pub(super) async fn recall(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Recalled, StoreError> {
+    pub(super) async fn recall(
+        &mut self,
+        tx: &mut S::Tx,
+        operation: &OperationId,
+    ) -> Result<OperationState, StoreError> {
         match self.take(tx, operation).await? {
             Some(recalled) => Ok(recalled),
             None => self.store.recall(tx, self.service, operation).await,
@@ -83,7 +87,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
     }
 
     /// Takes an operation's prefetched row, if any. Afterwards the store has its current state.
-    async fn take(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Option<Recalled>, StoreError> {
+    async fn take(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<Option<OperationState>, StoreError> {
         let prefetched = self.operations.remove(operation);
         if prefetched.is_none() && self.answers.iter().any(|(answered, _)| answered == operation) {
             self.flush(tx).await?;

@@ -11,14 +11,14 @@
 use malote_core::{Envelope, TraceContext, Tracer};
 use std::sync::Arc;
 
-#[cfg(not(feature = "otel"))]
-mod local;
 mod log;
 pub mod metrics;
+#[cfg(not(feature = "otel"))]
+mod noop;
 #[cfg(feature = "otel")]
 mod otel;
 #[cfg(not(feature = "otel"))]
-pub use local::{Guard, init};
+pub use noop::{Guard, init};
 #[cfg(feature = "otel")]
 pub use otel::{Guard, init};
 

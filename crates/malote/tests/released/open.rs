@@ -8,7 +8,7 @@ use malote::{
     saga::Status,
     sqlite::{Embedded, Sqlite},
 };
-use malote_core::Claim;
+use malote_core::RequestClaim;
 use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
 use std::{path::Path, sync::Arc, time::Duration};
 use uuid::Uuid;
@@ -57,8 +57,8 @@ async fn brought_to_its_end<S: Released>(store: S, log: Arc<dyn Transport>) {
     );
 
     let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap();
-    assert_eq!(answered, Claim::Done(write::answer()));
-    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap(), Claim::Won);
+    assert_eq!(answered, RequestClaim::Done(write::answer()));
+    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap(), RequestClaim::Won);
 
     let act = AuditInfo { actor: "rui".into(), reason: "the shelf is open".into() };
     let all = Filter::default();

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    ClaimRelay, Envelope, Runtime, Transport,
+    AdoptedRelay, Envelope, Runtime, Transport,
     inspect::{Filter, Inspect},
     postgres::{Adopted, Layout, Postgres},
 };
@@ -59,7 +59,7 @@ async fn transport(decide: impl Fn(&Envelope) -> Fate + Send + Sync + 'static) -
 }
 
 async fn start_relay(db: &Postgres, layout: Layout, transport: &Faulty) -> Running {
-    let relay = ClaimRelay::new(Adopted::open(db, layout).await.unwrap(), Arc::new(transport.clone()));
+    let relay = AdoptedRelay::new(Adopted::open(db, layout).await.unwrap(), Arc::new(transport.clone()));
     Running::task(|stopped| relay.batch(10).run_until(stopped))
 }
 
@@ -206,7 +206,7 @@ async fn rows_that_stay_in_their_table_are_told(db: Postgres) {
     db.execute("UPDATE outbox SET created_at = now() - interval '5 minutes'").await;
     let (transport, _) = transport(|_| Fate::Vanish).await;
     let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-    let relay = ClaimRelay::new(source, Arc::new(transport));
+    let relay = AdoptedRelay::new(source, Arc::new(transport));
     let running = Running::spawn(Runtime::new().with_claim_relay("shop", relay));
     let state = || async { running.health.parts().remove("shop outbox") };
     let text = "3 rows are not published";

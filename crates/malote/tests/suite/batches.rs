@@ -36,7 +36,7 @@ async fn each_event_causes_its_own<S: TestStore>(a: S, b: S) {
     let runtime = Runtime::new()
         .with(asker(&a, &log).on(with(heard.clone(), hear_why::<S::Tx>)))
         .with(Service::new("answerer", b, log).on_batch(with(batches.clone(), answer_all::<S::Tx>)));
-    assert_eq!(runtime.flow().check(), vec![]);
+    assert_eq!(runtime.topology().check(), vec![]);
     let running = start(runtime).await;
     let heard = heard.until(|all| all.len() == 2000).await;
     running.stop().await;

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    ClaimRelay, Service, Transport,
+    AdoptedRelay, Service, Transport,
     postgres::{Adopted, Layout, Postgres},
     retry::Backoff,
     with,
@@ -52,7 +52,7 @@ async fn publish_all(db: Postgres, replicas: usize, decide: impl Fn() -> Fate + 
     let mut relays = Vec::new();
     for _ in 0..replicas {
         let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-        let relay = ClaimRelay::new(source, transport.clone()).batch(20);
+        let relay = AdoptedRelay::new(source, transport.clone()).batch(20);
         relays.push(Running::task(|stopped| relay.run_until(stopped)));
     }
     insert(&db, "k", 1, 300, "0").await;
@@ -83,7 +83,7 @@ async fn refused_rows_hold_up_nobody(db: Postgres) {
     insert(&db, "good", 100, 199, "0").await;
     let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
     let wait = Backoff { first: Duration::from_secs(1), most: Duration::from_secs(1) };
-    let relay = ClaimRelay::new(source, Arc::new(transport)).batch(20).refused(wait, 3);
+    let relay = AdoptedRelay::new(source, Arc::new(transport)).batch(20).refused(wait, 3);
     let relay = Running::task(|stopped| relay.run_until(stopped));
     sent.until(|all: &[i64]| all.len() == 100).await;
     assert!(refusals.all().len() < 75, "refused rows go before the others again and again");

@@ -43,7 +43,7 @@ async fn a_handler_may_ask_for_the_envelope<S: TestStore>(a: S, b: S) {
     let runtime = Runtime::new()
         .with(asker(&a, &log).on(with(heard.clone(), note_received::<S::Tx>)))
         .with(Service::new("answerer", b, log).on(with(asked.clone(), answer_received::<S::Tx>)));
-    assert_eq!(runtime.flow().check(), vec![]);
+    assert_eq!(runtime.topology().check(), vec![]);
     let running = start(runtime).await;
     ask(&a, [ping("k", 7)]).await;
     let heard = heard.until(|all: &[Received<Pong>]| !all.is_empty()).await.remove(0);

@@ -6,7 +6,7 @@ use malote::{
     retry::Policy, sqlite::Sqlite, with,
 };
 use malote_testkit::{
-    child::{Other, say, told},
+    child::{ChildProcess, say, told},
     faults::Faulty,
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -107,11 +107,11 @@ async fn until_one_lives<S: TestStore>(
     (store, url): &(S, String),
     log: &str,
     done: impl AsyncFn() -> bool,
-) -> (u32, Other) {
+) -> (u32, ChildProcess) {
     let mut deaths = 0;
     loop {
         all_are_due(store).await;
-        let mut process = Other::start_with(&[plan, url, log]);
+        let mut process = ChildProcess::start_with(&[plan, url, log]);
         let lives = loop {
             if process.has_ended() {
                 break false;
@@ -240,7 +240,7 @@ async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies<S: TestStor
         if store.count(inbox).await > 0 {
             break;
         }
-        let mut process = Other::start_with(&["many", &url, &client.log]);
+        let mut process = ChildProcess::start_with(&["many", &url, &client.log]);
         let mut process = tokio::task::spawn_blocking(move || {
             while process.hear().is_some_and(|line| line != "begun") {}
             process
@@ -254,7 +254,7 @@ async fn ac_043_what_a_handler_says_is_written_once_whenever_it_dies<S: TestStor
         }
         process.kill();
     }
-    let process = Other::start_with(&["plain", &url, &client.log]);
+    let process = ChildProcess::start_with(&["plain", &url, &client.log]);
     store.until_count(inbox, 1).await;
     let written = usize::try_from(store.count("select count(*) from malote.outbox").await).unwrap();
     client.heard.until(|all: &[Pong]| all.len() >= written).await;

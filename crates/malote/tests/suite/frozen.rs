@@ -9,7 +9,7 @@ use malote::{
     with,
 };
 use malote_testkit::{
-    child::{Other, say, told},
+    child::{ChildProcess, say, told},
     servers,
 };
 use sqlx::{Connection, Executor, SqliteConnection};
@@ -49,7 +49,7 @@ async fn child() {
 }
 
 /// Between two of its writes to the log, or it would hold up everybody there.
-async fn freeze(other: &Other, log: &str) {
+async fn freeze(other: &ChildProcess, log: &str) {
     let mut log = SqliteConnection::connect(&format!("sqlite://{log}")).await.unwrap();
     loop {
         other.signal("STOP");
@@ -69,7 +69,7 @@ async fn a_frozen_process_holds_up_the_key_of_its_message_only() {
     let asking = serve(asker(&store, &log_at(&log).await)).await;
 
     ask(&store, [ping("held", ENDLESS)]).await;
-    let other = Other::start_with(&[&url, &log]);
+    let other = ChildProcess::start_with(&[&url, &log]);
     let (other, session) = tokio::task::spawn_blocking(move || {
         let mut other = other;
         let session = other.hear().expect("it handles");

@@ -4,7 +4,7 @@ use crate::common::*;
 use malote::{
     Event, Events, Outcome, Runtime, Service, events,
     sqlite::{Sqlite, Tx},
-    topology::{Advice, Fault, Map},
+    topology::{Advice, Map, TopologyError},
 };
 use serde::{Deserialize, Serialize};
 
@@ -42,7 +42,7 @@ async fn map(services: impl FnOnce(Service<Sqlite>, Service<Sqlite>) -> [Service
     let services = services(Service::new("shop", shop, log.clone()), Service::new("warehouse", warehouse, log));
     let runtime = services.into_iter().fold(Runtime::new(), Runtime::with);
     let map = runtime.map();
-    assert_eq!(&map.flow, runtime.flow());
+    assert_eq!(&map.flow, runtime.topology());
     assert_eq!(*map, serde_json::from_str(&map.json()).unwrap());
     map.clone()
 }
@@ -96,7 +96,7 @@ async fn events_that_lead_to_each_other_for_ever_are_refused() {
     });
     let circle = [Packed::TYPE, "shop", Placed::TYPE, "warehouse", Packed::TYPE].map(str::to_owned).to_vec();
     let faults = endless.await.check();
-    assert_eq!(faults, [Fault::Endless(circle)]);
+    assert_eq!(faults, [TopologyError::Endless(circle)]);
     let said = "order.packed.v1 → shop → order.placed.v1 → warehouse → order.packed.v1 never ends";
     assert!(faults[0].to_string().starts_with(said), "{}", faults[0]);
 

@@ -2,7 +2,7 @@
 #![allow(dead_code)] // each test program uses a part of it
 
 use futures::FutureExt as _;
-use malote::{Clock as _, SystemClock, chain, inspect::Inspect, sqlite::Sqlite, topology::Flow};
+use malote::{Clock as _, SystemClock, chain, inspect::Inspect, sqlite::Sqlite, topology::Topology};
 use malote_console::facts::Service;
 use malote_testkit::servers::{Port, bound};
 use serde_json::{Value, json};
@@ -70,7 +70,7 @@ pub fn break_service(data: &Path, service: &str, class: &str) {
 }
 
 /// The databases in a folder, as the console reads them.
-pub fn console_services(data: &Path, flow: &Flow) -> Vec<Service> {
+pub fn console_services(data: &Path, flow: &Topology) -> Vec<Service> {
     let service = |name: &str| {
         let path = data.join(format!("{name}.db")).display().to_string();
         Service::new(name, Box::new(move || open(path.clone()).boxed()))

@@ -7,7 +7,7 @@ use crate::support::{
     program::{Program, command},
     timeout, until,
 };
-use malote::topology::Flow;
+use malote::topology::Topology;
 use malote_testkit::servers::Port;
 use std::{
     fs,
@@ -45,7 +45,7 @@ async fn the_map_is_that_of_the_handlers_and_the_kept_one_is_fresh() {
     let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("flow.json");
     let kept = fs::read_to_string(kept).expect("readable");
     assert_eq!(kept, json, "write it anew: cargo run -p payments -- map --format json > examples/payments/flow.json");
-    let flow: Flow = serde_json::from_str(&json).expect("a flow");
+    let flow: Topology = serde_json::from_str(&json).expect("a flow");
     assert_eq!(flow.check(), []);
     assert_eq!(stdout(&["map"]).await, flow.text());
     assert_eq!(stdout(&["map", "--format", "mermaid"]).await, flow.mermaid());

@@ -17,8 +17,8 @@ use malote_core::{
     DeadLetter,
     inspect::{
         Acted, AuditFilter, AuditInfo, AuditRow, Backlog, DeadRow, FailedAttemptsRow, Filter, Finding, FlowRow,
-        FlowStatus, HandledRow, Inspect, InspectFuture, Named, OutboxRow, ParkedRow, PayloadRow, Redrive, RelayStatus,
-        Replay, RequestRow, Rows, ScheduledRow, Status, UnhandledType,
+        FlowStatus, HandledRow, Inspect, InspectFuture, LookupField, OutboxRow, ParkedRow, PayloadRow, Redrive,
+        RelayStatus, Replay, RequestRow, RowKind, ScheduledRow, Status, UnhandledType,
     },
     saga::{ActionOutcome, Loaded, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
@@ -85,8 +85,8 @@ impl Inspect for Sqlite {
     }
     fn complete<'a>(
         &'a self,
-        rows: Rows,
-        named: Named,
+        rows: RowKind,
+        named: LookupField,
         beginning: &'a str,
         most: u32,
     ) -> InspectFuture<'a, Vec<String>> {

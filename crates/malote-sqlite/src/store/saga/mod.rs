@@ -12,7 +12,7 @@ pub(super) use instance::{leave_tombstones, load};
 use super::{Sqlite, Tx, inspect};
 use malote_core::{
     Message, StoreError,
-    saga::{ActionOutcome, Entry, Loaded, OperationId, Outline, Recalled, RequestedAction, SagaStore, Stored},
+    saga::{ActionOutcome, Entry, Loaded, OperationId, OperationState, Outline, RequestedAction, SagaStore, Stored},
 };
 use uuid::Uuid;
 
@@ -46,7 +46,7 @@ impl SagaStore for Sqlite {
     ) -> Result<(), StoreError> {
         act::answer(tx, asked, outcome).await
     }
-    async fn recall(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<Recalled, StoreError> {
+    async fn recall(&self, tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<OperationState, StoreError> {
         operation::recall(tx, consumer, operation).await
     }
     async fn remember(

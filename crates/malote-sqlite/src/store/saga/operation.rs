@@ -6,7 +6,7 @@ use super::super::{
 };
 use malote_core::{
     Message, StoreError,
-    saga::{OperationId, Recalled},
+    saga::{OperationId, OperationState},
 };
 use sqlx::query;
 
@@ -14,7 +14,7 @@ fn doing(what: &str, operation: &OperationId) -> String {
     format!("{what} operation {operation}")
 }
 
-pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<Recalled, StoreError> {
+pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<OperationState, StoreError> {
     let doing = || doing("recalling", operation);
     let row = query(include_str!("../../../sql/load_operations.sql"))
         .bind(consumer)
@@ -22,7 +22,7 @@ pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId)
         .fetch_optional(&mut **tx)
         .await
         .map_err(failed(doing()))?;
-    row.map_or(Ok(Recalled::Unknown), |row| record::read(&row)).map_err(failed(doing()))
+    row.map_or(Ok(OperationState::Unknown), |row| record::read(&row)).map_err(failed(doing()))
 }
 
 pub(super) async fn remember(

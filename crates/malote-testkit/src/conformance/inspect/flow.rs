@@ -7,7 +7,7 @@ use crate::conformance::{
     support::committed,
 };
 use malote_core::{
-    Claim, IdempotencyStore, Prune, RequestKey, ServiceStore, StoredResponse, Transaction, inspect::Filter,
+    IdempotencyStore, Prune, RequestClaim, RequestKey, ServiceStore, StoredResponse, Transaction, inspect::Filter,
 };
 use std::time::Duration;
 use uuid::Uuid;
@@ -71,7 +71,7 @@ pub async fn a_request_is_found_by_its_key<S: ServiceStore + IdempotencyStore>(s
     for (caller, key) in [("a", "cart 7"), ("b", "cart 7"), ("a", "other")] {
         let request = RequestKey { caller: caller.into(), scope: "POST /orders".into(), key: key.into() };
         let owner = Uuid::now_v7();
-        assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), Claim::Won);
+        assert_eq!(store.claim(&request, &[0; 32], owner, LONG).await.unwrap(), RequestClaim::Won);
         let own = format!("order-{caller}");
         assert!(store.requests(key).await.unwrap().iter().all(|row| !row.names.contains(&own)), "it has no answer yet");
         let headers = vec![("location".into(), format!("/orders/{own}"))];

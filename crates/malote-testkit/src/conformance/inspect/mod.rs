@@ -18,7 +18,7 @@ use super::{
 use bytes::Bytes;
 use malote_core::{
     Admission, Clock, DeadLetter, GivenUpBy, History, LaneState, RawRecord, ServiceStore, Transaction,
-    inspect::{Filter, Named, Rows, Severity, Status},
+    inspect::{Filter, LookupField, RowKind, Severity, Status},
     wire,
 };
 use std::time::Duration;
@@ -173,7 +173,7 @@ pub async fn parked_messages_are_found<S: ServiceStore>(store: S) {
     }
     let id = second.id.to_string();
     for (beginning, whole) in [("order-1", "order-17"), (&id[..35], &id)] {
-        assert_eq!(store.complete(Rows::Parked, Named::Event, beginning, 9).await.unwrap(), [whole]);
+        assert_eq!(store.complete(RowKind::Parked, LookupField::Event, beginning, 9).await.unwrap(), [whole]);
     }
 }
 

@@ -163,9 +163,9 @@ pub async fn an_instance_survives_as_it_was<S: ServiceStore>(store: S) {
     assert_eq!((last.trace, last.entry), (None, entry(3, EntryKind::Stuck)));
 }
 
-fn cause(parent: &str) -> malote_core::Cause {
+fn cause(parent: &str) -> malote_core::Causation {
     let trace = Some(TraceContext { parent: parent.into(), state: None });
-    malote_core::Cause { trace, ..Default::default() }
+    malote_core::Causation { trace, ..Default::default() }
 }
 
 /// A rollback leaves neither the instance nor an entry of its history.

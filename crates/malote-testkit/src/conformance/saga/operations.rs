@@ -8,7 +8,7 @@ use crate::conformance::{
 };
 use malote_core::{
     Message, Prune, ServiceStore, Transaction,
-    saga::{Direction, LegId, OperationId, Recalled},
+    saga::{Direction, LegId, OperationId, OperationState},
 };
 use std::{sync::Arc, time::Duration};
 use tokio::{sync::Barrier, time::timeout};
@@ -26,7 +26,7 @@ fn answer(text: &str) -> Message {
     Message { content_type: "application/vnd.x+json".into(), payload, ..message(text) }
 }
 
-async fn recall<S: ServiceStore>(store: &S, consumer: &str, operation: &OperationId) -> Recalled {
+async fn recall<S: ServiceStore>(store: &S, consumer: &str, operation: &OperationId) -> OperationState {
     rolled_back(store, async |tx| store.recall(tx, consumer, operation).await).await
 }
 
@@ -49,19 +49,19 @@ pub async fn an_answer_is_remembered<S: ServiceStore>(store: S) {
             OperationId { saga: Uuid::now_v7(), ..asked.clone() },
             OperationId { leg: LegId::from(format!("{leg}x")), ..asked.clone() },
         ];
-        assert_eq!(recall(&store, CONSUMER, &asked).await, Recalled::Unknown);
+        assert_eq!(recall(&store, CONSUMER, &asked).await, OperationState::Unknown);
         let mut tx = store.begin(sealer()).await.unwrap();
         store.remember(&mut tx, CONSUMER, &asked, &answer("lost")).await.unwrap();
-        assert_eq!(store.recall(&mut tx, CONSUMER, &asked).await.unwrap(), Recalled::Answered(answer("lost")));
+        assert_eq!(store.recall(&mut tx, CONSUMER, &asked).await.unwrap(), OperationState::Answered(answer("lost")));
         tx.rollback().await.unwrap();
-        assert_eq!(recall(&store, CONSUMER, &asked).await, Recalled::Unknown);
+        assert_eq!(recall(&store, CONSUMER, &asked).await, OperationState::Unknown);
 
         remember(&store, &asked, &answer("first \u{1f511}")).await;
         remember(&store, &asked, &answer("second")).await;
-        assert_eq!(recall(&store, CONSUMER, &asked).await, Recalled::Answered(answer("first \u{1f511}")));
-        assert_eq!(recall(&store, "warehouse", &asked).await, Recalled::Unknown);
+        assert_eq!(recall(&store, CONSUMER, &asked).await, OperationState::Answered(answer("first \u{1f511}")));
+        assert_eq!(recall(&store, "warehouse", &asked).await, OperationState::Unknown);
         for other in &others {
-            assert_eq!(recall(&store, CONSUMER, other).await, Recalled::Unknown, "{other:?}");
+            assert_eq!(recall(&store, CONSUMER, other).await, OperationState::Unknown, "{other:?}");
         }
     }
 }
@@ -70,17 +70,17 @@ pub async fn an_answer_is_remembered<S: ServiceStore>(store: S) {
 pub async fn what_is_called_off_is_not_done<S: ServiceStore>(store: S) {
     let (never, done) = (operation("reserve"), operation("reserve"));
     rolled_back(&store, async |tx| store.call_off(tx, CONSUMER, &never).await).await;
-    assert_eq!(recall(&store, CONSUMER, &never).await, Recalled::Unknown);
+    assert_eq!(recall(&store, CONSUMER, &never).await, OperationState::Unknown);
     call_off(&store, &never).await;
     call_off(&store, &never).await;
-    assert_eq!(recall(&store, CONSUMER, &never).await, Recalled::CalledOff);
-    assert_eq!(recall(&store, "warehouse", &never).await, Recalled::Unknown);
+    assert_eq!(recall(&store, CONSUMER, &never).await, OperationState::CalledOff);
+    assert_eq!(recall(&store, "warehouse", &never).await, OperationState::Unknown);
     remember(&store, &never, &answer("too late")).await;
-    assert_eq!(recall(&store, CONSUMER, &never).await, Recalled::CalledOff);
+    assert_eq!(recall(&store, CONSUMER, &never).await, OperationState::CalledOff);
 
     remember(&store, &done, &answer("done")).await;
     call_off(&store, &done).await;
-    assert_eq!(recall(&store, CONSUMER, &done).await, Recalled::Answered(answer("done")));
+    assert_eq!(recall(&store, CONSUMER, &done).await, OperationState::Answered(answer("done")));
 }
 
 /// Of many that come with the same command at once one does it, and the others give its answer.
@@ -90,12 +90,12 @@ pub async fn an_operation_is_done_once<S: ServiceStore>(store: S) {
         let handle = |store: S, asked: OperationId, mine: Message| async move {
             let mut tx = store.begin(sealer()).await.unwrap();
             let done = match store.recall(&mut tx, CONSUMER, &asked).await.unwrap() {
-                Recalled::Unknown => {
+                OperationState::Unknown => {
                     store.remember(&mut tx, CONSUMER, &asked, &mine).await.unwrap();
                     (true, mine)
                 }
-                Recalled::Answered(known) => (false, known),
-                Recalled::CalledOff => panic!("nobody called it off"),
+                OperationState::Answered(known) => (false, known),
+                OperationState::CalledOff => panic!("nobody called it off"),
             };
             tx.commit().await.unwrap();
             done
@@ -117,7 +117,7 @@ pub async fn an_operation_is_done_or_called_off<S: ServiceStore>(store: S) {
                 start.wait().await;
                 let mut tx = store.begin(sealer()).await.unwrap();
                 let known = store.recall(&mut tx, CONSUMER, &asked).await.unwrap();
-                let free = known == Recalled::Unknown;
+                let free = known == OperationState::Unknown;
                 if free {
                     // as long as a handler takes for a few statements
                     for _ in 0..5 {
@@ -143,7 +143,7 @@ pub async fn an_operation_is_done_or_called_off<S: ServiceStore>(store: S) {
         let (doing, undoing) = (tokio::spawn(doing), tokio::spawn(undoing));
         let both = async { (doing.await.unwrap(), undoing.await.unwrap()) };
         let (did, listed) = timeout(PATIENCE, both).await.expect("nobody waits for ever");
-        let expected = if did { Recalled::Answered(answer("done")) } else { Recalled::CalledOff };
+        let expected = if did { OperationState::Answered(answer("done")) } else { OperationState::CalledOff };
         assert_eq!(listed, expected, "in round {round}");
         assert_eq!(recall(&store, CONSUMER, &asked).await, expected);
     }
@@ -156,9 +156,9 @@ pub async fn old_operations_go<S: ServiceStore>(store: S) {
         if n % 2 == 0 { remember(&store, asked, &answer("done")).await } else { call_off(&store, asked).await }
     }
     assert_eq!(prune(&store, Prune::Operations(LONG), 2).await, 0);
-    assert_eq!(recall(&store, CONSUMER, &all[1]).await, Recalled::CalledOff);
+    assert_eq!(recall(&store, CONSUMER, &all[1]).await, OperationState::CalledOff);
     assert_eq!(prune(&store, Prune::Operations(Duration::ZERO), 2).await, 5);
     for asked in &all {
-        assert_eq!(recall(&store, CONSUMER, asked).await, Recalled::Unknown);
+        assert_eq!(recall(&store, CONSUMER, asked).await, OperationState::Unknown);
     }
 }

@@ -6,7 +6,7 @@ use crate::conformance::{
     support::{poll, race, rolled_back},
 };
 use bytes::Bytes;
-use malote_core::{Claim, IdempotencyStore, Prune, RequestKey, RetentionStore, StoredResponse, Transaction};
+use malote_core::{IdempotencyStore, Prune, RequestClaim, RequestKey, RetentionStore, StoredResponse, Transaction};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
@@ -29,7 +29,7 @@ fn answer(status: u16) -> StoredResponse {
     }
 }
 
-async fn claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uuid, lease: Duration) -> Claim {
+async fn claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uuid, lease: Duration) -> RequestClaim {
     store.claim(request, &BODY, owner, lease).await.unwrap()
 }
 
@@ -48,8 +48,8 @@ async fn finish<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uui
 async fn await_claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uuid, lease: Duration) {
     let won = || async {
         match claim(store, request, owner, lease).await {
-            Claim::Won => Some(()),
-            Claim::Running(left) if left <= LONG => None,
+            RequestClaim::Won => Some(()),
+            RequestClaim::Running(left) if left <= LONG => None,
             other => panic!("{other:?}"),
         }
     };
@@ -61,10 +61,10 @@ pub async fn ac_070_one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
     let claimer =
         |store: S| async move { claim(&store, &request("alice", "POST /payment", "1"), Uuid::now_v7(), LONG).await };
     let claims = race((0..100).map(|_| claimer(store.clone()))).await;
-    assert_eq!(claims.iter().filter(|claim| **claim == Claim::Won).count(), 1);
+    assert_eq!(claims.iter().filter(|claim| **claim == RequestClaim::Won).count(), 1);
     assert!(claims.iter().all(|claim| match claim {
-        Claim::Won => true,
-        Claim::Running(left) => *left <= LONG,
+        RequestClaim::Won => true,
+        RequestClaim::Running(left) => *left <= LONG,
         _ => false,
     }));
 }
@@ -73,15 +73,15 @@ pub async fn ac_070_one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
 pub async fn ac_071_a_late_owner_changes_nothing<S: IdempotencyStore>(store: S) {
     let (a, b, c) = (Uuid::now_v7(), Uuid::now_v7(), Uuid::now_v7());
     let request = request("alice", "POST /payment", "1");
-    assert_eq!(claim(&store, &request, a, SHORT).await, Claim::Won);
+    assert_eq!(claim(&store, &request, a, SHORT).await, RequestClaim::Won);
     await_claim(&store, &request, b, LONG).await;
     assert!(!store.release(&request, a).await.unwrap());
     assert!(!finish(&store, &request, a, 201).await);
-    assert!(matches!(claim(&store, &request, c, LONG).await, Claim::Running(_)));
+    assert!(matches!(claim(&store, &request, c, LONG).await, RequestClaim::Running(_)));
     assert!(finish(&store, &request, b, 202).await);
     assert!(!finish(&store, &request, b, 203).await, "an answer is given once");
     assert!(!store.release(&request, b).await.unwrap(), "an answer cannot be freed");
-    assert_eq!(claim(&store, &request, c, LONG).await, Claim::Done(answer(202)));
+    assert_eq!(claim(&store, &request, c, LONG).await, RequestClaim::Done(answer(202)));
 }
 
 /// Callers, scopes and keys of any shape stay apart; long ones too.
@@ -92,7 +92,7 @@ pub async fn ac_068_names_do_not_cross<S: IdempotencyStore>(store: S) {
         for scope in parts {
             for key in parts {
                 let claimed = claim(&store, &request(caller, scope, key), Uuid::now_v7(), LONG).await;
-                assert_eq!(claimed, Claim::Won, "{caller:.30} {scope:.30} {key:.30}");
+                assert_eq!(claimed, RequestClaim::Won, "{caller:.30} {scope:.30} {key:.30}");
             }
         }
     }
@@ -103,23 +103,23 @@ pub async fn a_claim_checks_in_order<S: IdempotencyStore>(store: S) {
     let (a, b) = (Uuid::now_v7(), Uuid::now_v7());
     let request = request("alice", "POST /payment", "1");
     let other = [8; 32];
-    assert_eq!(claim(&store, &request, a, SHORT).await, Claim::Won);
-    assert_eq!(store.claim(&request, &other, b, LONG).await.unwrap(), Claim::Mismatch);
+    assert_eq!(claim(&store, &request, a, SHORT).await, RequestClaim::Won);
+    assert_eq!(store.claim(&request, &other, b, LONG).await.unwrap(), RequestClaim::Mismatch);
     assert!(store.release(&request, a).await.unwrap());
     assert!(!store.release(&request, a).await.unwrap());
 
     // freed, it is free for another request
-    assert_eq!(store.claim(&request, &other, b, LONG).await.unwrap(), Claim::Won);
-    assert_eq!(claim(&store, &request, a, LONG).await, Claim::Mismatch);
+    assert_eq!(store.claim(&request, &other, b, LONG).await.unwrap(), RequestClaim::Won);
+    assert_eq!(claim(&store, &request, a, LONG).await, RequestClaim::Mismatch);
     assert!(finish(&store, &request, b, 202).await);
-    assert_eq!(claim(&store, &request, a, LONG).await, Claim::Mismatch);
-    assert_eq!(store.claim(&request, &other, a, LONG).await.unwrap(), Claim::Done(answer(202)));
+    assert_eq!(claim(&store, &request, a, LONG).await, RequestClaim::Mismatch);
+    assert_eq!(store.claim(&request, &other, a, LONG).await.unwrap(), RequestClaim::Done(answer(202)));
 
     // an answer that was rolled back is none
     let request = RequestKey { key: "2".into(), ..request };
-    assert_eq!(claim(&store, &request, a, LONG).await, Claim::Won);
+    assert_eq!(claim(&store, &request, a, LONG).await, RequestClaim::Won);
     assert!(rolled_back(&store, async |tx| store.finish(tx, &request, a, &answer(202)).await).await);
-    assert!(matches!(claim(&store, &request, b, LONG).await, Claim::Running(_)));
+    assert!(matches!(claim(&store, &request, b, LONG).await, RequestClaim::Running(_)));
 }
 
 /// Old responses and expired claims are pruned in steps; live claims stay.
@@ -128,7 +128,7 @@ pub async fn answers_are_kept_as_long_as_asked<S: IdempotencyStore + RetentionSt
     let (owner, next) = (Uuid::now_v7(), Uuid::now_v7());
     for n in 0..5 {
         let request = request("alice", "POST /payment", &n.to_string());
-        assert_eq!(claim(&store, &request, owner, if n == 4 { Duration::ZERO } else { LONG }).await, Claim::Won);
+        assert_eq!(claim(&store, &request, owner, if n == 4 { Duration::ZERO } else { LONG }).await, RequestClaim::Won);
         if n < 3 {
             assert!(finish(&store, &request, owner, 202).await);
         }
@@ -144,6 +144,9 @@ pub async fn answers_are_kept_as_long_as_asked<S: IdempotencyStore + RetentionSt
     }
     assert_eq!(forget(Duration::ZERO, 100).await, 0);
     let running = request("alice", "POST /payment", "3");
-    assert!(matches!(claim(&store, &running, next, LONG).await, Claim::Running(_)), "what runs is not forgotten");
-    assert_eq!(claim(&store, &request("alice", "POST /payment", "0"), next, LONG).await, Claim::Won);
+    assert!(
+        matches!(claim(&store, &running, next, LONG).await, RequestClaim::Running(_)),
+        "what runs is not forgotten"
+    );
+    assert_eq!(claim(&store, &request("alice", "POST /payment", "0"), next, LONG).await, RequestClaim::Won);
 }

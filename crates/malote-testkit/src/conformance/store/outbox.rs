@@ -3,7 +3,7 @@
 use crate::conformance::store::{PATIENCE, append, commit, message, sealer};
 use bytes::Bytes;
 use malote_core::{
-    Cause, Envelope, Message, Read, Store, TraceContext, Transaction,
+    Causation, Envelope, Message, Read, Store, TraceContext, Transaction,
     relay::{Ranges, Window},
 };
 use std::time::Duration;
@@ -54,7 +54,7 @@ pub async fn an_envelope_survives_byte_for_byte<S: Store>(store: S) {
         message("empty", "text/plain; charset=utf-8", b""),
     ];
     let mut sealer = sealer();
-    sealer.cause = Cause {
+    sealer.cause = Causation {
         correlation_id: Some("order \"7\" \0 \u{1f511}".into()),
         causation_id: Some(sealer.clock.new_id()),
         trace: Some(TraceContext {

@@ -10,8 +10,8 @@ use std::{
 use tokio::time::timeout;
 
 /// A service that is added later sees what was said before.
-pub async fn a_new_group_starts_at_the_oldest_record(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn a_new_group_starts_at_the_oldest_record(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     publish(&transport, numbers(&topic, 0..50)).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
     assert_eq!(sorted(&take(member.as_mut(), 50, &features).await), numbers_as_text(0..50));
@@ -21,13 +21,13 @@ pub async fn a_new_group_starts_at_the_oldest_record(bench: &impl Bench) {
 }
 
 /// Services do not take each other's records away.
-pub async fn two_groups_get_everything_each(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
+pub async fn two_groups_get_everything_each(fixture: &impl TransportFixture) {
+    let (transport, features) = (fixture.open().await, fixture.features());
     let topics = [fresh("one"), fresh("other")];
     let names: Vec<&str> = topics.iter().map(String::as_str).collect();
     ensure(&transport, &names).await;
     let mut first = join(&transport, &fresh("group"), &names).await;
-    let mut second = join(&bench.open().await, &fresh("group"), &names).await;
+    let mut second = join(&fixture.open().await, &fresh("group"), &names).await;
     publish(&transport, numbers(&topics[0], 0..30)).await;
     publish(&transport, numbers(&topics[1], 30..60)).await;
     for member in [&mut first, &mut second] {
@@ -40,8 +40,8 @@ pub async fn two_groups_get_everything_each(bench: &impl Bench) {
 }
 
 /// At least once: what was delivered and not acknowledged is delivered again.
-pub async fn what_is_not_acknowledged_comes_again(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn what_is_not_acknowledged_comes_again(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let group = fresh("group");
     publish(&transport, numbers(&topic, 0..40)).await;
     for _ in 0..2 {
@@ -52,8 +52,8 @@ pub async fn what_is_not_acknowledged_comes_again(bench: &impl Bench) {
 }
 
 /// What was acknowledged does not come again, what was not does, and nothing is left out.
-pub async fn a_group_goes_on_where_it_was(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn a_group_goes_on_where_it_was(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let group = fresh("group");
     publish(&transport, numbers(&topic, 0..100)).await;
     let mut member = join(&transport, &group, &[&topic]).await;
@@ -65,7 +65,7 @@ pub async fn a_group_goes_on_where_it_was(bench: &impl Bench) {
     acknowledge(member.as_mut(), &handled).await;
     member.close().await;
     publish(&transport, numbers(&topic, 100..110)).await;
-    let mut member = join(&bench.open().await, &group, &[&topic]).await;
+    let mut member = join(&fixture.open().await, &group, &[&topic]).await;
     let rest = take(member.as_mut(), 110 - handled.len(), &features).await;
     let mut all = texts(&handled);
     all.extend(texts(&rest));
@@ -75,12 +75,12 @@ pub async fn a_group_goes_on_where_it_was(bench: &impl Bench) {
 }
 
 /// Any process can read a group's lag, whether the group has members or not.
-pub async fn what_a_group_has_not_read_is_told(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
+pub async fn what_a_group_has_not_read_is_told(fixture: &impl TransportFixture) {
+    let (transport, features) = (fixture.open().await, fixture.features());
     let (topic, other, group) = (fresh("unread"), fresh("unread"), fresh("group"));
     ensure(&transport, &[&topic, &other]).await;
     let topics = [topic.clone(), other.clone()];
-    let looking = bench.open().await;
+    let looking = fixture.open().await;
     let unread = async |group: &str| looking.unread(group, &topics).await.expect("an answer").expect("it can be said");
     assert_eq!(unread(&group).await, []);
     publish(&transport, numbers(&topic, 0..60)).await;
@@ -117,8 +117,8 @@ pub async fn what_a_group_has_not_read_is_told(bench: &impl Bench) {
 }
 
 /// `next` is dropped at many moments, with records coming in.
-pub async fn giving_up_on_next_loses_nothing(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn giving_up_on_next_loses_nothing(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
     let mut came = Vec::new();
     for round in 0..50 {
@@ -136,11 +136,11 @@ pub async fn giving_up_on_next_loses_nothing(bench: &impl Bench) {
 }
 
 /// Two members have partitions at one time; when one leaves, the other gets all, from where it was.
-pub async fn two_members_share_and_take_over(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn two_members_share_and_take_over(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let group = fresh("group");
     let mut first = join(&transport, &group, &[&topic]).await;
-    let mut second = join(&bench.open().await, &group, &[&topic]).await;
+    let mut second = join(&fixture.open().await, &group, &[&topic]).await;
     let mut seen: HashSet<String> = HashSet::new();
     let mut sent = 0;
     let shared = async {
@@ -185,8 +185,8 @@ async fn soon(member: &mut dyn Subscription) -> Vec<Delivery> {
 }
 
 /// An offset from an earlier assignment is ignored.
-pub async fn an_acknowledgement_from_before_changes_nothing(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
+pub async fn an_acknowledgement_from_before_changes_nothing(fixture: &impl TransportFixture) {
+    let (transport, features) = (fixture.open().await, fixture.features());
     if !features.fences_between_members {
         return;
     }
@@ -207,8 +207,8 @@ pub async fn an_acknowledgement_from_before_changes_nothing(bench: &impl Bench) 
 
 /// A partition that is held gives nothing, however much lies in it, and keeps no other waiting; let go, it goes
 /// on where it was.
-pub async fn what_is_held_waits_and_keeps_no_other_waiting(bench: &impl Bench) {
-    let (transport, features) = (bench.open().await, bench.features());
+pub async fn what_is_held_waits_and_keeps_no_other_waiting(fixture: &impl TransportFixture) {
+    let (transport, features) = (fixture.open().await, fixture.features());
     let (slow, other, unread) = (fresh("slow"), fresh("other"), fresh("unread"));
     ensure(&transport, &[&slow, &other, &unread]).await;
     let mut member = join(&transport, &fresh("group"), &[&slow, &other]).await;
@@ -238,9 +238,9 @@ pub async fn what_is_held_waits_and_keeps_no_other_waiting(bench: &impl Bench) {
 }
 
 /// Partitions with a backlog are read in turn; none waits until the others are drained.
-pub async fn partitions_get_on_side_by_side(bench: &impl Bench) {
+pub async fn partitions_get_on_side_by_side(fixture: &impl TransportFixture) {
     const MANY: usize = 5_000;
-    let (transport, features) = (bench.open().await, bench.features());
+    let (transport, features) = (fixture.open().await, fixture.features());
     let topics: Vec<String> = (0..6).map(|_| fresh("many")).collect();
     let topics: Vec<&str> = topics.iter().map(String::as_str).collect();
     ensure(&transport, &topics).await;

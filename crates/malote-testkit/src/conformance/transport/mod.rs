@@ -1,6 +1,6 @@
 //! What every transport has to do.
 //!
-//! Each function is one promise of [`malote_core::Transport`]; it takes a [`Bench`] and uses topics
+//! Each function is one promise of [`malote_core::Transport`]; it takes a [`TransportFixture`] and uses topics
 //! and groups of its own, so that one broker may serve all. An adapter runs them all as tests of
 //! their own by [`transport_conformance!`](crate::transport_conformance).
 
@@ -17,7 +17,11 @@ use std::{collections::BTreeMap, future::Future, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use uuid::Uuid;
 
-/// Makes a test of each promise. `$open` is an `async fn() -> Option<impl Bench>`, or gives `None`
+// its former name
+#[doc(no_inline)]
+pub use TransportFixture as Bench;
+
+/// Makes a test of each promise. `$open` is an `async fn() -> Option<impl TransportFixture>`, or gives `None`
 /// where its server cannot be had.
 #[macro_export]
 macro_rules! transport_conformance {
@@ -44,15 +48,15 @@ macro_rules! transport_conformance {
     (@each $open:path: $($name:ident)+) => {
         $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
         async fn $name() {
-            if let Some(bench) = $open().await {
-                $crate::conformance::transport::$name(&bench).await;
+            if let Some(fixture) = $open().await {
+                $crate::conformance::transport::$name(&fixture).await;
             }
         })+
     };
 }
 
 /// A transport on the bench. Kept alive for the whole of a test.
-pub trait Bench: Send + Sync {
+pub trait TransportFixture: Send + Sync {
     /// What is tested.
     type Transport: Transport;
     /// A new handle on the same log or broker, as another process would have it.
@@ -104,10 +108,10 @@ pub fn envelope(topic: &str, key: &str, payload: impl Into<bytes::Bytes>) -> Env
 }
 
 /// The bench's transport and its features, with a new topic.
-async fn with_topic<B: Bench>(bench: &B) -> (B::Transport, Features, String) {
-    let (transport, topic) = (bench.open().await, fresh("topic"));
+async fn with_topic<B: TransportFixture>(fixture: &B) -> (B::Transport, Features, String) {
+    let (transport, topic) = (fixture.open().await, fresh("topic"));
     ensure(&transport, &[&topic]).await;
-    (transport, bench.features(), topic)
+    (transport, fixture.features(), topic)
 }
 
 /// Makes topics.

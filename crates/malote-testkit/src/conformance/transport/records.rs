@@ -6,8 +6,8 @@ use futures::future::join_all;
 use malote_core::{Report, Transport, wire};
 
 /// The next batch is sent before the reports of the last are there, and order per key holds.
-pub async fn order_is_kept_per_key_with_batches_under_way(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn order_is_kept_per_key_with_batches_under_way(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let mut publisher = transport.publisher().await.expect("a publisher");
     let mut under_way = Vec::new();
     for batch in 0..20 {
@@ -29,8 +29,8 @@ pub async fn order_is_kept_per_key_with_batches_under_way(bench: &impl Bench) {
 }
 
 /// What a broker or a client may be tempted to touch: bytes that are not text, nothing at all, a lot.
-pub async fn bytes_and_headers_come_out_as_they_went_in(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn bytes_and_headers_come_out_as_they_went_in(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let large: Vec<u8> = (0..500_000u32).map(|n| n as u8).collect();
     let payloads: [Vec<u8>; 4] = [b"".to_vec(), b"\x00\xff\xfe\r\n".to_vec(), "{\"a\": \"ação\"}".into(), large];
     let sent = payloads.map(|payload| {
@@ -55,8 +55,8 @@ pub async fn bytes_and_headers_come_out_as_they_went_in(bench: &impl Bench) {
 }
 
 /// Integers above 2^53 and long fractions are bytes on the way.
-pub async fn ac_073_large_integers_keep_their_digits(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn ac_073_large_integers_keep_their_digits(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let payload = Bytes::from_static(br#"{"n":9007199254740993,  "d":0.123456789012345678901234567890,"s":"\u0000"}"#);
     publish(&transport, vec![envelope(&topic, "9007199254740993", payload.clone())]).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
@@ -66,8 +66,8 @@ pub async fn ac_073_large_integers_keep_their_digits(bench: &impl Bench) {
 }
 
 /// The refusal says why, is told for that record only, and its neighbours are stored.
-pub async fn a_record_that_is_too_large_is_refused_alone(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn a_record_that_is_too_large_is_refused_alone(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     let mut large = envelope(&topic, "b", "");
     large.payload = vec![b'x'; features.too_large].into();
     let mut publisher = transport.publisher().await.expect("a publisher");
@@ -83,11 +83,11 @@ pub async fn a_record_that_is_too_large_is_refused_alone(bench: &impl Bench) {
 }
 
 /// A topic exists because somebody asked for it with a partition count, never by accident.
-pub async fn a_topic_is_not_made_by_publishing(bench: &impl Bench) {
-    if !bench.features().knows_missing_topics {
+pub async fn a_topic_is_not_made_by_publishing(fixture: &impl TransportFixture) {
+    if !fixture.features().knows_missing_topics {
         return;
     }
-    let transport = bench.open().await;
+    let transport = fixture.open().await;
     let mut publisher = transport.publisher().await.expect("a publisher");
     let missing = fresh("missing");
     let reported = reports(publisher.as_mut(), vec![envelope(&missing, "a", "1")]).await;
@@ -96,10 +96,10 @@ pub async fn a_topic_is_not_made_by_publishing(bench: &impl Bench) {
 }
 
 /// Making topics is repeated at each start.
-pub async fn making_a_topic_twice_changes_nothing(bench: &impl Bench) {
-    let (transport, features, topic) = with_topic(bench).await;
+pub async fn making_a_topic_twice_changes_nothing(fixture: &impl TransportFixture) {
+    let (transport, features, topic) = with_topic(fixture).await;
     publish(&transport, numbers(&topic, 0..10)).await;
-    ensure(&bench.open().await, &[&topic, &topic]).await;
+    ensure(&fixture.open().await, &[&topic, &topic]).await;
     publish(&transport, numbers(&topic, 10..20)).await;
     let mut member = join(&transport, &fresh("group"), &[&topic]).await;
     assert_eq!(sorted(&take(member.as_mut(), 20, &features).await), numbers_as_text(0..20));

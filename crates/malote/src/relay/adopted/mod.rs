@@ -38,7 +38,7 @@ const SHORTEST_POLL: Duration = Duration::from_millis(10);
 const BATCH_BYTES: usize = 16 << 20;
 
 /// Publishes the rows of an outbox table that malote did not make, and marks them.
-pub struct ClaimRelay<C: ClaimSource> {
+pub struct AdoptedRelay<C: ClaimSource> {
     source: C,
     transport: Arc<dyn Transport>,
     batch: u32,
@@ -58,7 +58,7 @@ enum PollOutcome {
     Standby,
 }
 
-impl<C: ClaimSource> ClaimRelay<C> {
+impl<C: ClaimSource> AdoptedRelay<C> {
     /// Creates a relay from `source` to `transport`, with batches of up to 100 rows.
     pub fn new(source: C, transport: Arc<dyn Transport>) -> Self {
         Self {
@@ -162,7 +162,7 @@ impl<C: ClaimSource> ClaimRelay<C> {
 
 /// The state that a relay keeps between batches.
 struct RelayState<'r, C: ClaimSource> {
-    relay: &'r ClaimRelay<C>,
+    relay: &'r AdoptedRelay<C>,
     counters: Counters,
     producers: Producers,
     refused: RefusedRows,
@@ -172,7 +172,7 @@ struct RelayState<'r, C: ClaimSource> {
 }
 
 impl<'r, C: ClaimSource> RelayState<'r, C> {
-    fn new(relay: &'r ClaimRelay<C>, service: &str) -> Self {
+    fn new(relay: &'r AdoptedRelay<C>, service: &str) -> Self {
         let (wait, attempts) = relay.refused.unwrap_or_else(|| {
             let attempts = if relay.source.keeps_dead() { 1 } else { 10 };
             (Backoff { first: Duration::from_secs(1), most: Duration::from_secs(300) }, attempts)

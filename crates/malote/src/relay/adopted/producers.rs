@@ -9,7 +9,7 @@
 //!
 //! Up to a limit, each topic has its own producer, so that a failing topic blocks no other.
 
-use super::{ClaimRelay, Counters};
+use super::{AdoptedRelay, Counters};
 use crate::{relay::sender::ensure_topics, telemetry::metrics::messaging};
 use futures::future::join_all;
 use malote_core::{ClaimSource, Envelope, Failure, Publisher, Report, Transport, retry::Backoff};
@@ -51,7 +51,7 @@ struct Producer {
 }
 
 impl Producers {
-    pub(super) fn new<C: ClaimSource>(relay: &ClaimRelay<C>, counters: Counters) -> Self {
+    pub(super) fn new<C: ClaimSource>(relay: &AdoptedRelay<C>, counters: Counters) -> Self {
         let (transport, backoff, deadline) = (relay.transport.clone(), relay.backoff, relay.deadline);
         Self {
             context: ProducerContext { transport, backoff, deadline, counters },

@@ -1,6 +1,6 @@
 //! Polls an adopted table, and reports its state as metrics and readiness.
 
-use super::ClaimRelay;
+use super::AdoptedRelay;
 use crate::{Retention, State, supervise::Heartbeat, telemetry};
 use malote_core::{ClaimSource, GivenUpBy, StoreError, TableStatus};
 use std::time::Duration;
@@ -10,7 +10,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// How often a warning is repeated.
 const WARN_INTERVAL: Duration = Duration::from_secs(600);
 
-impl<C: ClaimSource> ClaimRelay<C> {
+impl<C: ClaimSource> AdoptedRelay<C> {
     /// Runs until stopped, or until the store fails.
     pub(crate) async fn watch(&self, service: &str, heartbeat: &Heartbeat) -> Result<(), StoreError> {
         telemetry::metrics::begin(service);

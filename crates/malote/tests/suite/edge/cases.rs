@@ -1,6 +1,6 @@
 //! Known faults of idempotency layers.
 
-use super::fixture::{Bank, Bench, HELD, PAY, Reply, Setup};
+use super::fixture::{Bank, EdgeFixture, HELD, PAY, Reply, Setup};
 use futures::{StreamExt, future::join_all, stream};
 use malote::edge::Limits;
 use std::time::Duration;
@@ -20,67 +20,67 @@ on_each_edge!(
     lasting_refusals_are_kept_and_others_are_not,
 );
 
-async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(bench: Bench<S>) {
+async fn ac_065_another_body_is_told_before_that_the_first_runs<S: Bank>(fixture: EdgeFixture<S>) {
     // so long that not even a slow machine comes near its end
     let limits = Limits { lease: Duration::from_secs(3600), ..Setup::default().limits };
-    let bench = bench.with_limits(limits).await;
-    let first = bench.spawn_payment("k", HELD);
-    bench.state.until_waiting(1).await;
-    let running = bench.pay("k", HELD).await;
+    let fixture = fixture.with_limits(limits).await;
+    let first = fixture.spawn_payment("k", HELD);
+    fixture.state.until_waiting(1).await;
+    let running = fixture.pay("k", HELD).await;
     running.problem(409, "still running");
     let told: u64 = running.retry_after.as_deref().expect("a time").parse().expect("seconds");
     assert!((1800..=3600).contains(&told), "the rest of the lease, not {told} s");
-    bench.pay("k", PAY).await.problem(422, "another request");
-    bench.state.gate.add_permits(1);
+    fixture.pay("k", PAY).await.problem(422, "another request");
+    fixture.state.gate.add_permits(1);
     let first = first.await.unwrap();
     assert_eq!((first.status, first.replayed), (202, false));
-    assert_eq!(bench.pay("k", HELD).await, first.again());
-    bench.pay("k", PAY).await.problem(422, "another request");
-    assert_eq!(bench.store.payments("k").await, 1);
+    assert_eq!(fixture.pay("k", HELD).await, first.again());
+    fixture.pay("k", PAY).await.problem(422, "another request");
+    assert_eq!(fixture.store.payments("k").await, 1);
 }
 
-async fn ac_065_of_two_at_once_none_is_an_error<S: Bank>(bench: Bench<S>) {
+async fn ac_065_of_two_at_once_none_is_an_error<S: Bank>(fixture: EdgeFixture<S>) {
     for pair in 0..20 {
         let (key, other) = (format!("k{pair}"), if pair % 2 == 0 { PAY } else { r#"{"amount": 6}"# });
-        let (one, two) = tokio::join!(bench.pay(&key, PAY), bench.pay(&key, other));
+        let (one, two) = tokio::join!(fixture.pay(&key, PAY), fixture.pay(&key, other));
         let mut statuses = [one.status, two.status];
         statuses.sort_unstable();
         match pair % 2 {
             0 => assert!(matches!(statuses, [202, 202 | 409]), "{one:?} {two:?}"),
             _ => assert_eq!(statuses, [202, 422], "{one:?} {two:?}"),
         }
-        assert_eq!(bench.store.payments(&key).await, 1);
+        assert_eq!(fixture.store.payments(&key).await, 1);
     }
 }
 
-async fn ac_066_a_key_counts_for_one_method_and_path<S: Bank>(bench: Bench<S>) {
+async fn ac_066_a_key_counts_for_one_method_and_path<S: Bank>(fixture: EdgeFixture<S>) {
     let mut firsts = Vec::new();
     for path in ["/payment", "/refund", "/payment/1/capture", "/payment/2/capture"] {
-        let reply = bench.send(path, "k", PAY).await;
+        let reply = fixture.send(path, "k", PAY).await;
         assert_eq!((reply.status, reply.replayed), (202, false), "{path}");
         assert_eq!(reply.location, Some(format!("{path}/k")));
         firsts.push((path, reply));
     }
-    let patch = reqwest::Client::new().patch(format!("http://{}/payment", bench.address));
+    let patch = reqwest::Client::new().patch(format!("http://{}/payment", fixture.address));
     let patched = Reply::of(patch.header("idempotency-key", "k").body(PAY)).await;
     assert_eq!((patched.status, patched.replayed), (202, false));
     for (path, first) in firsts {
-        assert_eq!(bench.send(path, "k", PAY).await, first.again());
+        assert_eq!(fixture.send(path, "k", PAY).await, first.again());
     }
-    assert_eq!(bench.store.payments("k").await, 5);
+    assert_eq!(fixture.store.payments("k").await, 5);
 }
 
-async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(bench: Bench<S>) {
-    let first = bench.send("/payment", "k", PAY).await;
+async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(fixture: EdgeFixture<S>) {
+    let first = fixture.send("/payment", "k", PAY).await;
     assert_eq!((first.status, first.replayed), (202, false));
-    assert_eq!(bench.send("/payments", "k", PAY).await, first.again());
-    bench.send("/payments?x=1", "k", PAY).await.problem(422, "another request");
-    assert_eq!(bench.store.payments("k").await, 1);
+    assert_eq!(fixture.send("/payments", "k", PAY).await, first.again());
+    fixture.send("/payments?x=1", "k", PAY).await.problem(422, "another request");
+    assert_eq!(fixture.store.payments("k").await, 1);
 }
 
-async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(bench: Bench<S>) {
+async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
     let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let bench = bench.with_limits(limits).await;
+    let fixture = fixture.with_limits(limits).await;
     for (act, status) in [
         ("later", 429),
         ("fault", 502),
@@ -93,19 +93,19 @@ async fn ac_067_whatever_fails_leaves_the_key_free<S: Bank>(bench: Bench<S>) {
         ("stall", 503),
     ] {
         let body = format!(r#"{{"amount": 5, "first": "{act}"}}"#);
-        let failed = bench.pay(act, &body).await;
+        let failed = fixture.pay(act, &body).await;
         assert_eq!(failed.status, status, "{act}: {failed:?}");
-        assert_eq!(bench.store.payments(act).await, 0, "{act} has left something behind");
-        let retried = bench.pay(act, &body).await;
+        assert_eq!(fixture.store.payments(act).await, 0, "{act} has left something behind");
+        let retried = fixture.pay(act, &body).await;
         assert_eq!((retried.status, retried.replayed), (202, false), "{act}: {retried:?}");
-        assert_eq!(bench.store.payments(act).await, 1, "{act}");
+        assert_eq!(fixture.store.payments(act).await, 1, "{act}");
     }
-    bench.store.until_no_transaction_is_open().await;
+    fixture.store.until_no_transaction_is_open().await;
 }
 
-async fn ac_068_callers_never_meet<S: Bank>(bench: Bench<S>) {
+async fn ac_068_callers_never_meet<S: Bank>(fixture: EdgeFixture<S>) {
     let send = async |caller: String, key: String| {
-        let request = bench.request("/payment").header("x-caller", &caller).header("idempotency-key", &key);
+        let request = fixture.request("/payment").header("x-caller", &caller).header("idempotency-key", &key);
         (caller, key, Reply::of(request.body(PAY)).await)
     };
     // a caller and a key that another pair, joined by any of these, could be taken for
@@ -126,23 +126,23 @@ async fn ac_068_callers_never_meet<S: Bank>(bench: Bench<S>) {
     }
     let (caller, key, first) = &firsts[0];
     assert_eq!(send(caller.clone(), key.clone()).await.2, first.again());
-    ac_068_nobody_blocks_another(&bench).await;
+    ac_068_nobody_blocks_another(&fixture).await;
 }
 
-async fn ac_068_nobody_blocks_another<S: Bank>(bench: &Bench<S>) {
+async fn ac_068_nobody_blocks_another<S: Bank>(fixture: &EdgeFixture<S>) {
     let request = |caller: &'static str, body: &'static str| {
-        let request = bench.request("/payment").header("x-caller", caller).header("idempotency-key", "shared");
+        let request = fixture.request("/payment").header("x-caller", caller).header("idempotency-key", "shared");
         Reply::of(request.body(body))
     };
     let first = tokio::spawn(request("carol", HELD));
-    bench.state.until_waiting(1).await;
+    fixture.state.until_waiting(1).await;
     assert_eq!(request("dave", PAY).await.status, 202);
-    bench.state.gate.add_permits(1);
+    fixture.state.gate.add_permits(1);
     assert_eq!(first.await.unwrap().status, 202);
 }
 
-async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(bench: Bench<S>) {
-    let first = bench.pay("k", r#"{"amount": 5, "first": "pay"}"#).await;
+async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(fixture: EdgeFixture<S>) {
+    let first = fixture.pay("k", r#"{"amount": 5, "first": "pay"}"#).await;
     assert_eq!(first.status, 202);
     for other in [
         r#"{"amount": 6, "first": "pay"}"#,
@@ -151,74 +151,74 @@ async fn ac_069_the_same_key_with_another_body_is_refused<S: Bank>(bench: Bench<
         r#"{"amount":5,"first":"pay"}"#,
         r#"{"amount": 5, "first": "pay"} "#,
     ] {
-        bench.pay("k", other).await.problem(422, "another request");
+        fixture.pay("k", other).await.problem(422, "another request");
     }
-    bench.send("/payment?x=1", "k", r#"{"amount": 5, "first": "pay"}"#).await.problem(422, "another request");
-    assert_eq!(bench.store.payments("k").await, 1);
-    assert_eq!(bench.pay("k", r#"{"amount": 5, "first": "pay"}"#).await, first.again());
+    fixture.send("/payment?x=1", "k", r#"{"amount": 5, "first": "pay"}"#).await.problem(422, "another request");
+    assert_eq!(fixture.store.payments("k").await, 1);
+    assert_eq!(fixture.pay("k", r#"{"amount": 5, "first": "pay"}"#).await, first.again());
 }
 
-async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(bench: Bench<S>) {
-    let replies: Vec<_> = (0..100).map(|_| bench.spawn_payment("k", PAY)).collect();
+async fn ac_070_of_a_hundred_at_once_one_runs<S: Bank>(fixture: EdgeFixture<S>) {
+    let replies: Vec<_> = (0..100).map(|_| fixture.spawn_payment("k", PAY)).collect();
     let replies: Vec<Reply> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
     assert!(replies.iter().all(|reply| matches!(reply.status, 202 | 409)), "{replies:?}");
     assert_eq!(replies.iter().filter(|reply| reply.status == 202 && !reply.replayed).count(), 1);
-    assert_eq!(*bench.state.runs.borrow(), 1, "handlers that ran");
-    assert_eq!(bench.store.payments("k").await, 1);
+    assert_eq!(*fixture.state.runs.borrow(), 1, "handlers that ran");
+    assert_eq!(fixture.store.payments("k").await, 1);
 }
 
 /// A outlives its lease, B takes over and pays, then A comes to its commit.
-async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(bench: Bench<S>) {
-    let a = bench.spawn_payment("k", HELD);
-    bench.state.until_waiting(1).await;
-    bench.store.end_leases().await;
-    let b = bench.pay("k", HELD).await;
+async fn ac_071_an_attempt_that_was_overtaken_commits_nothing<S: Bank>(fixture: EdgeFixture<S>) {
+    let a = fixture.spawn_payment("k", HELD);
+    fixture.state.until_waiting(1).await;
+    fixture.store.end_leases().await;
+    let b = fixture.pay("k", HELD).await;
     assert_eq!((b.status, b.replayed), (202, false));
-    bench.state.gate.add_permits(1);
+    fixture.state.gate.add_permits(1);
     a.await.unwrap().problem(409, "another one took over");
-    assert_eq!(bench.store.payments("k").await, 1);
-    let c = bench.pay("k", HELD).await;
+    assert_eq!(fixture.store.payments("k").await, 1);
+    let c = fixture.pay("k", HELD).await;
     assert_eq!(c, b.again());
-    bench.store.until_no_transaction_is_open().await;
+    fixture.store.until_no_transaction_is_open().await;
 }
 
 /// A outlives its lease, B takes over, A fails: then C must wait for B.
-async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(bench: Bench<S>) {
+async fn ac_071_an_attempt_that_was_overtaken_frees_nothing<S: Bank>(fixture: EdgeFixture<S>) {
     let body = r#"{"amount": 5, "hold": "before", "first": "fault"}"#;
-    let a = bench.spawn_payment("k", body);
-    bench.state.until_waiting(1).await;
-    bench.store.end_leases().await;
-    bench.state.forget("k");
-    let b = bench.spawn_payment("k", body);
-    bench.state.until_waiting(2).await;
-    bench.state.gate.add_permits(1); // the first that came goes first
+    let a = fixture.spawn_payment("k", body);
+    fixture.state.until_waiting(1).await;
+    fixture.store.end_leases().await;
+    fixture.state.forget("k");
+    let b = fixture.spawn_payment("k", body);
+    fixture.state.until_waiting(2).await;
+    fixture.state.gate.add_permits(1); // the first that came goes first
     assert_eq!(a.await.unwrap().status, 502);
-    bench.pay("k", body).await.problem(409, "still running");
-    bench.state.gate.add_permits(1);
+    fixture.pay("k", body).await.problem(409, "still running");
+    fixture.state.gate.add_permits(1);
     assert_eq!(b.await.unwrap().status, 502);
-    assert_eq!(*bench.state.runs.borrow(), 2);
+    assert_eq!(*fixture.state.runs.borrow(), 2);
 }
 
-async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(bench: Bench<S>) {
+async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(fixture: EdgeFixture<S>) {
     let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let bench = bench.with_limits(limits).await;
+    let fixture = fixture.with_limits(limits).await;
     for act in ["panic_after", "stall_after"] {
         let body = format!(r#"{{"amount": 5, "first": "{act}"}}"#);
-        let first = bench.pay(act, &body).await;
+        let first = fixture.pay(act, &body).await;
         assert_eq!((first.status, first.replayed), (202, false), "{act}: {first:?}");
-        assert_eq!(bench.pay(act, &body).await, first.again());
-        assert_eq!(bench.store.payments(act).await, 1);
+        assert_eq!(fixture.pay(act, &body).await, first.again());
+        assert_eq!(fixture.store.payments(act).await, 1);
     }
 }
 
-async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(bench: Bench<S>) {
+async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(fixture: EdgeFixture<S>) {
     let body = r#"{"amount": 5, "first": "refuse"}"#;
-    let refused = bench.pay("k", body).await;
+    let refused = fixture.pay("k", body).await;
     refused.problem(409, "closed");
-    assert_eq!(bench.pay("k", body).await, refused.again());
-    let unreadable = bench.pay("j", "{").await;
+    assert_eq!(fixture.pay("k", body).await, refused.again());
+    let unreadable = fixture.pay("j", "{").await;
     unreadable.problem(400, "not JSON");
-    assert_eq!(bench.pay("j", "{").await, unreadable.again());
-    bench.pay("j", PAY).await.problem(422, "another request");
-    assert_eq!(*bench.state.runs.borrow(), 1);
+    assert_eq!(fixture.pay("j", "{").await, unreadable.again());
+    fixture.pay("j", PAY).await.problem(422, "another request");
+    assert_eq!(*fixture.state.runs.borrow(), 1);
 }

@@ -36,9 +36,9 @@ macro_rules! on_each_edge {
         mod $name {
             $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
             async fn $test() {
-                use $crate::edge::fixture::{Bench, Front, Setup};
-                if let Some(bench) = Bench::<$store>::start(Front::$front, Setup::default()).await {
-                    super::$test(bench).await;
+                use $crate::edge::fixture::{EdgeFixture, Front, Setup};
+                if let Some(fixture) = EdgeFixture::<$store>::start(Front::$front, Setup::default()).await {
+                    super::$test(fixture).await;
                 }
             })+
         }
@@ -109,7 +109,7 @@ impl Default for Setup {
 }
 
 /// A running bank.
-pub struct Bench<S> {
+pub struct EdgeFixture<S> {
     pub store: S,
     pub state: Arc<HandlerState>,
     pub address: std::net::SocketAddr,
@@ -119,14 +119,14 @@ pub struct Bench<S> {
     http: reqwest::Client,
 }
 
-impl Bench<Sqlite> {
+impl EdgeFixture<Sqlite> {
     /// On SQLite, without Redis.
     pub async fn sqlite(setup: Setup) -> Self {
         Self::start(Front::Alone, setup).await.expect("SQLite is always there")
     }
 }
 
-impl<S: Bank> Bench<S> {
+impl<S: Bank> EdgeFixture<S> {
     /// `None` where a server is missing.
     pub async fn start(front: Front, setup: Setup) -> Option<Self> {
         let store = S::fresh("edge").await?;

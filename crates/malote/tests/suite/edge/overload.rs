@@ -10,7 +10,7 @@ use malote::{
     sqlite::{Sqlite, Tx},
 };
 use malote_core::{
-    Admission, Claim, Lease, LeaseOutcome, ProcessId, Read, RequestKey, SaveOutcome, Sealer, StoredResponse,
+    Admission, Lease, LeaseOutcome, ProcessId, Read, RequestClaim, RequestKey, SaveOutcome, Sealer, StoredResponse,
     relay::{Cursor, Window},
 };
 use std::{
@@ -33,7 +33,13 @@ const UNUSED: &str = "the edge has no use for it";
 struct Counted(Sqlite, Arc<AtomicUsize>);
 
 impl IdempotencyStore for Counted {
-    async fn claim(&self, key: &RequestKey, print: &[u8; 32], by: Uuid, lease: Duration) -> Result<Claim, StoreError> {
+    async fn claim(
+        &self,
+        key: &RequestKey,
+        print: &[u8; 32],
+        by: Uuid,
+        lease: Duration,
+    ) -> Result<RequestClaim, StoreError> {
         self.1.fetch_add(1, SeqCst);
         self.0.claim(key, print, by, lease).await
     }

@@ -1,6 +1,6 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
-use super::fixture::{Bank, Bench, Front, HELD, LONG, PAY, Setup};
+use super::fixture::{Bank, EdgeFixture, Front, HELD, LONG, PAY, Setup};
 use crate::common::{Fixture, Test, in_time, wait_for};
 use malote::{edge::Redis, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::servers;
@@ -24,13 +24,13 @@ on_each_store_behind_redis!(
 );
 
 /// A bench behind a Redis of its own.
-type WithRedis<S> = (Bench<S>, servers::Redis);
+type WithRedis<S> = (EdgeFixture<S>, servers::Redis);
 
 impl<S: Bank> Fixture for WithRedis<S> {
     async fn create() -> Option<Self> {
         let server = servers::Redis::start_or_skip()?;
         let redis = Some(Redis::new(&server.url()).unwrap());
-        Some((Bench::start(Front::Redis, Setup { redis, ..Setup::default() }).await?, server))
+        Some((EdgeFixture::start(Front::Redis, Setup { redis, ..Setup::default() }).await?, server))
     }
 }
 
@@ -44,20 +44,20 @@ async fn copies(server: &servers::Redis, many: usize) -> Vec<String> {
     wait_for(|| async { connection.clone().keys("*").await.unwrap() }, |names: &Vec<String>| names.len() >= many).await
 }
 
-async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((bench, mut server): WithRedis<S>) {
-    let before = bench.pay("before", PAY).await;
-    let held = bench.spawn_payment("held", HELD);
-    bench.state.until_waiting(1).await;
+async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((fixture, mut server): WithRedis<S>) {
+    let before = fixture.pay("before", PAY).await;
+    let held = fixture.spawn_payment("held", HELD);
+    fixture.state.until_waiting(1).await;
     server.kill9().unwrap();
-    assert_eq!(bench.pay("before", PAY).await, before.again());
-    bench.pay("before", r#"{"amount": 6}"#).await.problem(422, "another request");
-    bench.pay("held", HELD).await.problem(409, "still running");
-    bench.state.gate.add_permits(1);
+    assert_eq!(fixture.pay("before", PAY).await, before.again());
+    fixture.pay("before", r#"{"amount": 6}"#).await.problem(422, "another request");
+    fixture.pay("held", HELD).await.problem(409, "still running");
+    fixture.state.gate.add_permits(1);
     assert_eq!(held.await.unwrap().status, 202);
-    let without = bench.pay("without", PAY).await;
+    let without = fixture.pay("without", PAY).await;
     assert_eq!((without.status, without.replayed), (202, false));
     server.start_again().unwrap();
-    assert_eq!(bench.pay("without", PAY).await, without.again());
+    assert_eq!(fixture.pay("without", PAY).await, without.again());
     // it is found again by itself
     let mut after = 0;
     let back = tokio::time::timeout(LONG, async {
@@ -65,7 +65,7 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((bench, mut server):
         let known: usize = redis::cmd("DBSIZE").query_async(&mut connection).await.unwrap();
         loop {
             after += 1;
-            assert_eq!(bench.pay(&format!("after{after}"), PAY).await.status, 202);
+            assert_eq!(fixture.pay(&format!("after{after}"), PAY).await.status, 202);
             let now: usize = redis::cmd("DBSIZE").query_async(&mut connection).await.unwrap();
             if now > known {
                 return;
@@ -73,37 +73,37 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((bench, mut server):
         }
     });
     back.await.expect("Redis is never used again");
-    let payments = bench.store.count("select count(*) from payment").await;
+    let payments = fixture.store.count("select count(*) from payment").await;
     assert_eq!(payments, 3 + after);
 }
 
-async fn redis_may_forget_everything<S: Bank>((bench, server): WithRedis<S>) {
-    let first = bench.pay("k", PAY).await;
+async fn redis_may_forget_everything<S: Bank>((fixture, server): WithRedis<S>) {
+    let first = fixture.pay("k", PAY).await;
     copies(&server, 1).await;
     server.flush().unwrap();
-    assert_eq!(bench.pay("k", PAY).await, first.again());
+    assert_eq!(fixture.pay("k", PAY).await, first.again());
     copies(&server, 1).await;
     server.flush().unwrap();
-    bench.pay("k", r#"{"amount": 6}"#).await.problem(422, "another request");
-    assert_eq!(bench.store.payments("k").await, 1);
+    fixture.pay("k", r#"{"amount": 6}"#).await.problem(422, "another request");
+    assert_eq!(fixture.store.payments("k").await, 1);
 }
 
-async fn redis_may_freeze<S: Bank>((bench, server): WithRedis<S>) {
-    let first = bench.pay("k", PAY).await;
+async fn redis_may_freeze<S: Bank>((fixture, server): WithRedis<S>) {
+    let first = fixture.pay("k", PAY).await;
     copies(&server, 1).await;
     server.sigstop().unwrap();
     for key in ["k", "k", "j", "i"] {
-        let reply = tokio::time::timeout(LONG / 2, bench.pay(key, PAY)).await.expect("it hangs with Redis");
+        let reply = tokio::time::timeout(LONG / 2, fixture.pay(key, PAY)).await.expect("it hangs with Redis");
         assert_eq!(reply.status, 202);
         assert_eq!(reply.replayed, key == "k");
     }
     server.sigcont().unwrap();
-    assert_eq!(bench.pay("k", PAY).await, first.again());
-    assert_eq!(bench.store.count("select count(*) from payment").await, 3);
+    assert_eq!(fixture.pay("k", PAY).await, first.again());
+    assert_eq!(fixture.store.count("select count(*) from payment").await, 3);
 }
 
-async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((bench, server): WithRedis<S>) {
-    let (one, two) = (bench.pay("one", PAY).await, bench.pay("two", r#"{"amount": 6}"#).await);
+async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((fixture, server): WithRedis<S>) {
+    let (one, two) = (fixture.pay("one", PAY).await, fixture.pay("two", r#"{"amount": 6}"#).await);
     let names = copies(&server, 2).await;
     let mut connection = connect(&server).await;
     let copy: Vec<u8> = connection.get(&names[0]).await.unwrap();
@@ -112,8 +112,8 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((bench, server): Wi
     for [first, second] in [[&other[..], &copy[..]], [&copy[..20], &other[..20]], [b"running", b""]] {
         connection.set::<_, _, ()>(&names[0], first).await.unwrap();
         connection.set::<_, _, ()>(&names[1], second).await.unwrap();
-        assert_eq!(bench.pay("one", PAY).await, one.again());
-        assert_eq!(bench.pay("two", r#"{"amount": 6}"#).await, two.again());
+        assert_eq!(fixture.pay("one", PAY).await, one.again());
+        assert_eq!(fixture.pay("two", r#"{"amount": 6}"#).await, two.again());
     }
     // at once: the edge may be writing its copy again
     redis::pipe()
@@ -123,16 +123,16 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((bench, server): Wi
         .exec_async(&mut connection)
         .await
         .unwrap();
-    assert_eq!(bench.pay("one", PAY).await, one.again());
-    assert_eq!(bench.store.count("select count(*) from payment").await, 2);
+    assert_eq!(fixture.pay("one", PAY).await, one.again());
+    assert_eq!(fixture.store.count("select count(*) from payment").await, 2);
 }
 
-async fn copies_are_used_and_end_by_themselves<S: Bank>((bench, server): WithRedis<S>) {
-    let first = bench.pay("k", PAY).await;
+async fn copies_are_used_and_end_by_themselves<S: Bank>((fixture, server): WithRedis<S>) {
+    let first = fixture.pay("k", PAY).await;
     let names = copies(&server, 1).await;
     let lives: i64 = connect(&server).await.ttl(&names[0]).await.unwrap();
     assert!((1..=600).contains(&lives), "{lives}");
     assert!(names[0].starts_with("malote:edge:") && !names[0].contains('k'), "{names:?}");
-    bench.store.forget_everything().await;
-    assert_eq!(bench.pay("k", PAY).await, first.again(), "the copy was not used");
+    fixture.store.forget_everything().await;
+    assert_eq!(fixture.pay("k", PAY).await, first.again(), "the copy was not used");
 }

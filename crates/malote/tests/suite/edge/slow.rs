@@ -1,6 +1,6 @@
 //! Slow and silent clients.
 
-use super::fixture::{Bench, HELD, Setup};
+use super::fixture::{EdgeFixture, HELD, Setup};
 use malote::{
     edge::{Limits, Server},
     sqlite::Sqlite,
@@ -15,8 +15,8 @@ const SHORT: Duration = Duration::from_millis(300);
 /// A client that is still there after this will be there for ever.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-async fn bench(server: Server, limits: Limits) -> Bench<Sqlite> {
-    Bench::sqlite(Setup { server, limits, ..Setup::default() }).await
+async fn fixture(server: Server, limits: Limits) -> EdgeFixture<Sqlite> {
+    EdgeFixture::sqlite(Setup { server, limits, ..Setup::default() }).await
 }
 
 /// Everything the server says until it closes the connection, which it must.
@@ -44,17 +44,17 @@ async fn assert_cut_while_dribbling(stream: TcpStream) {
 
 #[tokio::test]
 async fn a_header_that_never_ends_is_cut() {
-    let bench = bench(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
+    let fixture = fixture(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
     for begin in ["", "POST /payment HTTP/1.1\r\nhost: bank\r\nx-slow: "] {
-        read_until_closed(bench.send_raw(begin).await).await;
-        assert_cut_while_dribbling(bench.send_raw(begin).await).await;
+        read_until_closed(fixture.send_raw(begin).await).await;
+        assert_cut_while_dribbling(fixture.send_raw(begin).await).await;
     }
 }
 
 /// What is no HTTP never comes to a handler, and is told what is wrong all the same.
 #[tokio::test]
 async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
-    let bench = bench(Server::default(), Limits::default()).await;
+    let fixture = fixture(Server::default(), Limits::default()).await;
     let many = format!("GET /x HTTP/1.1\r\nhost: bank\r\n{}\r\n", "x-many: 1\r\n".repeat(200));
     let long = format!("GET /{} HTTP/1.1\r\nhost: bank\r\n\r\n", "x".repeat(70_000));
     for (begin, status) in [
@@ -65,7 +65,7 @@ async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
         (&*many, 431),
         (&*long, 414),
     ] {
-        let response = read_until_closed(bench.send_raw(begin).await).await;
+        let response = read_until_closed(fixture.send_raw(begin).await).await;
         let (head, body) = response.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{begin:.40}: {response}"));
         assert!(head.starts_with(&format!("HTTP/1.1 {status} ")), "{begin:.40}: {response}");
         assert!(head.contains("content-type: application/problem+json"), "{response}");
@@ -77,8 +77,8 @@ async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
 
 #[tokio::test]
 async fn a_connection_that_lies_idle_is_cut() {
-    let bench = bench(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
-    let response = read_until_closed(bench.send_raw("GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").await).await;
+    let fixture = fixture(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
+    let response = read_until_closed(fixture.send_raw("GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").await).await;
     assert!(response.starts_with("HTTP/1.1 404"), "{response}");
 }
 
@@ -93,18 +93,18 @@ async fn a_body_that_never_ends_is_cut() {
         (BEGIN, Server { body_time: SHORT, ..Server::default() }, Limits::default()),
         (ALONE, Server { body_time: SHORT, ..Server::default() }, Limits::default()),
     ] {
-        let bench = bench(server, limits).await;
-        let response = read_until_closed(bench.send_raw(begin).await).await;
+        let fixture = fixture(server, limits).await;
+        let response = read_until_closed(fixture.send_raw(begin).await).await;
         assert!(response.starts_with("HTTP/1.1 408") && response.contains("did not arrive"), "{response}");
-        assert_cut_while_dribbling(bench.send_raw(begin).await).await;
-        assert_eq!(*bench.state.runs.borrow(), 0);
+        assert_cut_while_dribbling(fixture.send_raw(begin).await).await;
+        assert_eq!(*fixture.state.runs.borrow(), 0);
     }
 }
 
 #[tokio::test]
 async fn a_client_that_takes_nothing_of_its_answer_is_cut() {
-    let bench = bench(Server { write_time: SHORT, ..Server::default() }, Limits::default()).await;
-    let (_unread, write) = bench.send_raw("GET /large HTTP/1.1\r\nhost: bank\r\n\r\n").await.into_split();
+    let fixture = fixture(Server { write_time: SHORT, ..Server::default() }, Limits::default()).await;
+    let (_unread, write) = fixture.send_raw("GET /large HTTP/1.1\r\nhost: bank\r\n\r\n").await.into_split();
     tokio::time::timeout(PATIENCE, dribble(write)).await.expect("it stays");
 }
 
@@ -112,22 +112,24 @@ async fn a_client_that_takes_nothing_of_its_answer_is_cut() {
 #[tokio::test]
 async fn health_is_told_however_many_clients_there_are() {
     let forever = Duration::from_secs(3600);
-    let bench = bench(Server { connections: 1, header_time: forever, ..Server::default() }, Limits::default()).await;
+    let fixture =
+        fixture(Server { connections: 1, header_time: forever, ..Server::default() }, Limits::default()).await;
     let health = async || {
-        let response =
-            read_until_closed(bench.send_raw("GET /health HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n").await)
-                .await;
+        let response = read_until_closed(
+            fixture.send_raw("GET /health HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n").await,
+        )
+        .await;
         assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     };
     let mut silent = Vec::new();
     for _ in 0..300 {
-        silent.push(bench.send_raw("").await);
+        silent.push(fixture.send_raw("").await);
     }
     health().await;
-    let requests: Vec<_> = (0..100).map(|n| bench.spawn_payment(&format!("k{n}"), HELD)).collect();
-    bench.state.until_waiting(1).await;
+    let requests: Vec<_> = (0..100).map(|n| fixture.spawn_payment(&format!("k{n}"), HELD)).collect();
+    fixture.state.until_waiting(1).await;
     health().await;
-    bench.state.gate.add_permits(requests.len());
+    fixture.state.gate.add_permits(requests.len());
     let mut statuses = Vec::new();
     for request in requests {
         statuses.push(request.await.unwrap().status);
@@ -138,12 +140,12 @@ async fn health_is_told_however_many_clients_there_are() {
 
 #[tokio::test]
 async fn connections_above_the_cap_wait() {
-    let bench = bench(Server { connections: 2, ..Server::default() }, Limits::default()).await;
+    let fixture = fixture(Server { connections: 2, ..Server::default() }, Limits::default()).await;
     let clients = (0..30).map(|_| async {
         let begin = "GET /busy HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n";
-        let response = read_until_closed(bench.send_raw(begin).await).await;
+        let response = read_until_closed(fixture.send_raw(begin).await).await;
         assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     });
     futures::future::join_all(clients).await;
-    assert_eq!(bench.state.busy.lock().unwrap().1, 2, "connections served at once");
+    assert_eq!(fixture.state.busy.lock().unwrap().1, 2, "connections served at once");
 }

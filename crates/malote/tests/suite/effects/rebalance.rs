@@ -11,7 +11,7 @@ use malote::{
     sqlite::{Embedded, Sqlite},
 };
 use malote_testkit::{
-    child::{self, Other},
+    child::{self, ChildProcess},
     servers,
 };
 use std::{
@@ -138,7 +138,7 @@ async fn the_killed_leave_nothing_behind<S: TestStore>(log: &str) {
     let (a, heard) = (Sqlite::fresh("asker").await.unwrap(), Log::default());
     let asking = serve(hearing_asker(&a, &open(log).await, &heard)).await;
     let mut sent: Vec<(String, i64)> = Vec::new();
-    let (mut processes, mut called) = (vec![Other::start_with(&[&url, log])], HashSet::new());
+    let (mut processes, mut called) = (vec![ChildProcess::start_with(&[&url, log])], HashSet::new());
     for round in 0..4 {
         let some = round * 100..(round + 1) * 100;
         let messages: Vec<_> = some
@@ -149,7 +149,7 @@ async fn the_killed_leave_nothing_behind<S: TestStore>(log: &str) {
             })
             .collect();
         publish(&a, messages).await;
-        processes.push(Other::start_with(&[&url, log]));
+        processes.push(ChildProcess::start_with(&[&url, log]));
         let (mut old, known) = (processes.remove(0), called.clone());
         // not over a call that went down with another one: it would be given up in the end, and rightly
         let old = tokio::task::spawn_blocking(move || {

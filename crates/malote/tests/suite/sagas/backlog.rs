@@ -15,7 +15,7 @@ use malote::{
 };
 use malote_core::{
     TraceContext,
-    saga::{Loaded, Recalled, SagaChange, SagaStore},
+    saga::{Loaded, OperationState, SagaChange, SagaStore},
 };
 use uuid::Uuid;
 
@@ -31,7 +31,7 @@ async fn backlog<S: TestStore>(shop: &Shop<S>, make: impl FnOnce(&mut S::Tx) -> 
     deliver_envelopes(&shop.log, envelopes).await;
 }
 
-async fn recall<S: TestStore>(shop: &Shop<S>, saga: Uuid) -> Recalled {
+async fn recall<S: TestStore>(shop: &Shop<S>, saga: Uuid) -> OperationState {
     let mut tx = Outbox::new("stock", shop.stock.clone()).begin().await.unwrap();
     shop.stock.recall(&mut tx, "stock", &operation(saga, "reserve", Do)).await.unwrap()
 }
@@ -54,8 +54,8 @@ async fn commands_and_compensations_in_any_order_take_effect_once<S: TestStore>(
         let ran = (shop.script.times(Reserve::TYPE, id), shop.script.times(Release::TYPE, id));
         assert_eq!(ran, (usize::from(order[0] == Do), usize::from(order.contains(&Undo))), "{order:?}");
         match recall(&shop, id).await {
-            Recalled::Answered(answer) => assert_eq!((order[0], answer.key), (Do, id.to_string())),
-            other => assert_eq!((order[0], other), (Undo, Recalled::CalledOff), "{order:?}"),
+            OperationState::Answered(answer) => assert_eq!((order[0], answer.key), (Do, id.to_string())),
+            other => assert_eq!((order[0], other), (Undo, OperationState::CalledOff), "{order:?}"),
         }
     }
     running.stop().await;
@@ -113,7 +113,7 @@ async fn a_failing_command_takes_no_other_answer_along<S: TestStore>(shop: Shop<
     shop.stock.until_count("select count(*) from malote.dead", 10).await;
     assert_eq!(shop.stock.count("select count(*) from malote.outbox where type = 'ping.v1'").await, 10);
     for id in ids {
-        assert!(matches!(recall(&shop, id).await, Recalled::Answered(_)));
+        assert!(matches!(recall(&shop, id).await, OperationState::Answered(_)));
     }
     assert_eq!(shop.stock.count("select count(*) from malote.operation").await, 10);
     running.stop().await;

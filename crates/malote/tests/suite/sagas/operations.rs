@@ -6,7 +6,7 @@ use malote::{
     retry::Policy,
     saga::{Address, Command, Direction, LegId, OperationId, Status},
 };
-use malote_core::saga::Recalled;
+use malote_core::saga::OperationState;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -62,8 +62,8 @@ async fn ac_061_a_step_that_comes_after_its_undoing_is_not_done<S: TestStore>(sh
     assert_eq!(ran, [(Release::TYPE, id), (Reserve::TYPE, id)], "the second is the other one");
     shop.stock.until_count("select count(*) from malote.operation", 3).await;
     let mut tx = Outbox::new("stock", shop.stock.clone()).begin().await.unwrap();
-    assert_eq!(shop.stock.recall(&mut tx, "stock", &doing).await.unwrap(), Recalled::CalledOff);
-    assert!(matches!(shop.stock.recall(&mut tx, "stock", &undoing).await.unwrap(), Recalled::Answered(_)));
+    assert_eq!(shop.stock.recall(&mut tx, "stock", &doing).await.unwrap(), OperationState::CalledOff);
+    assert!(matches!(shop.stock.recall(&mut tx, "stock", &undoing).await.unwrap(), OperationState::Answered(_)));
     tx.rollback().await.unwrap();
     running.stop().await;
 }
