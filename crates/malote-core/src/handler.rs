@@ -147,7 +147,7 @@ impl std::fmt::Display for IdempotencyKey {
 /// Calls an external service because of one event, with no transaction open.
 ///
 /// It may run more than once, because the process can die before the result is recorded. So it gets a key that stays
-/// the same. A [`EffectResultHandler`] then stores the result, once.
+/// the same. An [`EffectResultHandler`] then stores the result, once.
 pub trait Effect<M>: Send + Sync + 'static {
     /// The event that it handles.
     type Consumes: Event;

@@ -1,4 +1,4 @@
-//! `malote map`: the flow of several services, put together, checked and drawn.
+//! `malote map`: the topology of several services, put together, checked and drawn.
 //!
 //! Services declare their part by their handlers, each in a repository of its own perhaps, and leave
 //! it as a document. Only together do they show whether an event is emitted that nobody consumes.

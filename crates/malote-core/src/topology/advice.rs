@@ -1,9 +1,9 @@
-//! Hints about what a flow may be missing. They are not errors, and a declaration silences each.
+//! Hints about what a topology may be missing. They are not errors, and a declaration silences each.
 
 use super::{Map, Reaction, Route, ServiceTopology, Topology};
 use std::collections::BTreeSet;
 
-/// Something that a flow may lack.
+/// Something that a topology may lack.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Advice {
@@ -48,7 +48,7 @@ pub enum Advice {
 }
 
 impl Map {
-    /// Returns hints about what the flow may be missing. They are not errors.
+    /// Returns hints about what the topology may be missing. They are not errors.
     pub fn advice(&self) -> Vec<Advice> {
         let mut found = Vec::new();
         for service in &self.flow.services {
