@@ -97,13 +97,23 @@ fn shape(text: &str) -> String {
         for pid in (1..words.len().saturating_sub(1)).filter(|n| line.split_whitespace().nth(*n) == Some("pid")) {
             (words[pid - 1], words[pid + 1]) = ("~".into(), "~".into());
         }
-        // an age has one unit or two; how large a file is, and how much is free, are the machine's
-        words.dedup_by(|a, b| a == "~" && b == "~");
+        // a duration has one unit or two
+        let mut line = words.join(" ");
+        while line.contains("~ ~") {
+            line = line.replace("~ ~", "~");
+        }
+        // how large a file is, and how much is free, are the machine's
         let varies = |line: &str| ["bytes", "MiB"].iter().any(|unit| line.contains(unit)) && line.starts_with("fine ");
-        let line = words.join(" ");
         if varies(&line) { line.split(' ').take(2).collect::<Vec<_>>().join(" ") } else { line }
     };
     text.trim_end().lines().map(line).collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn a_duration_has_the_same_shape_with_one_unit_or_two() {
+    for (one, two) in [("in 30m: away", "in 30m 42s: away"), ("for 1m, 2", "for 1m 1s, 2"), ("(2h)", "(2h 5m)")] {
+        assert_eq!(shape(one), shape(two));
+    }
 }
 
 /// Who runs this is somebody else each time.

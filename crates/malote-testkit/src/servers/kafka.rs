@@ -163,6 +163,8 @@ fn java(libs: &Path, folder: &Path) -> io::Result<Command> {
     let mut java = Command::new(process::find("java")?);
     java.args(["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto"]);
     java.arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+    // native libraries are unpacked there, and a killed broker leaves them
+    java.arg(format!("-Djava.io.tmpdir={}", folder.display()));
     java.arg("-cp").arg(libs.join("*")).current_dir(folder);
     Ok(java)
 }
