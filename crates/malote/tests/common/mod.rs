@@ -92,7 +92,7 @@ impl<T: Clone + Debug> Log<T> {
     }
     /// Waits until something is true of all that happened.
     pub async fn until(&self, what: impl Fn(&[T]) -> bool) -> Vec<T> {
-        self.within(LONG, what).await
+        self.within(patience(), what).await
     }
     /// The same, with another time limit.
     pub async fn within(&self, time: Duration, what: impl Fn(&[T]) -> bool) -> Vec<T> {
