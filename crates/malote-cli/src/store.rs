@@ -145,7 +145,7 @@ impl Url {
 /// The error for a PostgreSQL URL in the demonstration's SQLite-only build.
 #[cfg(files_only)]
 pub fn without_postgres() -> StoreError {
-    let why = "this malote is the demonstration's, for files only; `cargo install --path crates/malote-cli` builds the whole one";
+    let why = "this malote is the demonstration's, for files only: name files in --store or MALOTE_STORE, or build the whole one with `cargo install --path crates/malote-cli`";
     StoreError { doing: "connecting to PostgreSQL".into(), class: malote::Class::Final, source: why.into() }
 }
 
