@@ -95,8 +95,12 @@ async fn soak_an_outage_of_the_broker_ends_in_no_storm() {
     going.store(false, SeqCst);
     for (writing, replicas) in all {
         let written = writing.await.unwrap();
-        let settled = format!("select count(*) from malote.relay where name = 'asker' and high = {written}");
-        replicas.store.until_count(&settled, 1).await;
+        // At RATE, resending can take minutes, so only a cursor that stands still is a failure.
+        let cursor = || replicas.store.count("select coalesce(max(high), 0) from malote.relay where name = 'asker'");
+        let mut high = 0;
+        while high < written {
+            high = wait_for(cursor, |now| *now > high).await;
+        }
         let (again, count) = (replicas.again(back, back + WINDOW), replicas.count);
         let total = replicas.again(back - outage, Instant::now());
         stop_all(replicas.running).await;
