@@ -219,7 +219,7 @@ fn table() -> String {
 }
 
 #[test]
-fn ac_062_every_status_and_input_has_a_stated_outcome() {
+fn every_status_and_input_has_a_stated_outcome() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/saga-transitions.md");
     let made = table();
     if std::env::var("MALOTE_WRITE_DOCS").is_ok_and(|write| write == "1") {

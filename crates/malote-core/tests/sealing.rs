@@ -28,7 +28,7 @@ fn seal(topic: &str, key: &str, payload: Vec<u8>) -> Result<Envelope, InvalidEve
 }
 
 #[test]
-fn ac_018_a_nul_is_refused_in_a_key_and_kept_in_a_payload() {
+fn a_nul_is_refused_in_a_key_and_kept_in_a_payload() {
     assert!(matches!(seal("t.v1", "a\0b", vec![]), Err(InvalidEvent::Nul("key", _))));
     let kept = seal("t.v1", "k", b"\"a\0b\\u0000\"".to_vec()).unwrap();
     assert_eq!(&kept.payload[..], b"\"a\0b\\u0000\"");

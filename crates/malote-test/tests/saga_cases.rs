@@ -51,7 +51,7 @@ fn refuse_release(story: &mut Scenario<'_, Purchase>, warehouse: &str, max: u32)
 
 /// The store's revision check makes the later of two inputs decide anew, so they apply in one order or the other.
 #[test]
-fn ac_053_a_saga_is_not_finished_from_a_state_that_it_has_left() {
+fn a_saga_is_not_finished_from_a_state_that_it_has_left() {
     let saga = buy();
     let start = created(&saga, purchase()).instance().clone();
     let stock = StockReserved { order: order(), reservation: "r".into() };
@@ -72,7 +72,7 @@ fn ac_053_a_saga_is_not_finished_from_a_state_that_it_has_left() {
 }
 
 #[test]
-fn ac_054_success_after_the_abort_is_undone_once() {
+fn success_after_the_abort_is_undone_once() {
     let saga = buy();
     let late = StockReserved { order: order(), reservation: "late".into() };
     for when in 0..4 {
@@ -101,7 +101,7 @@ fn ac_054_success_after_the_abort_is_undone_once() {
 }
 
 #[test]
-fn ac_055_a_failing_compensation_does_not_stop_the_earlier_ones_and_the_end_tells_the_truth() {
+fn a_failing_compensation_does_not_stop_the_earlier_ones_and_the_end_tells_the_truth() {
     let saga = buy();
     // The card is declined, and the stock of one of two warehouses cannot be released.
     let mut story = created(&saga, gift());
@@ -126,7 +126,7 @@ fn ac_055_a_failing_compensation_does_not_stop_the_earlier_ones_and_the_end_tell
 }
 
 #[test]
-fn ac_057_of_a_deadline_and_a_reply_in_one_instant_exactly_one_wins() {
+fn of_a_deadline_and_a_reply_in_one_instant_exactly_one_wins() {
     let saga = buy();
     // The reply first: the deadline has fired already, and is nothing.
     let mut story = reserved(&saga);
@@ -156,7 +156,7 @@ fn three_timers(saga: &Saga<Purchase>) -> Scenario<'_, Purchase> {
 }
 
 #[test]
-fn ac_058_an_answer_takes_back_its_own_timer_and_no_other() {
+fn an_answer_takes_back_its_own_timer_and_no_other() {
     let saga = buy();
     let mut story = three_timers(&saga);
     let braga = StockReserved { order: order(), reservation: "r".into() };
@@ -177,7 +177,7 @@ fn ac_058_an_answer_takes_back_its_own_timer_and_no_other() {
 }
 
 #[test]
-fn ac_059_a_deadline_that_is_short_fires_once() {
+fn a_deadline_that_is_short_fires_once() {
     let twice = Policy::default().attempts(2).backoff(Duration::ZERO, Duration::ZERO);
     for deadline in [Duration::from_nanos(1), Duration::from_millis(1), SECOND] {
         let saga: Saga<Purchase> = Saga::named("short", 1).step(
@@ -203,7 +203,7 @@ fn ac_059_a_deadline_that_is_short_fires_once() {
 }
 
 #[test]
-fn ac_060_a_compensation_that_is_refused_is_tried_again_and_in_the_end_a_person_is_asked() {
+fn a_compensation_that_is_refused_is_tried_again_and_in_the_end_a_person_is_asked() {
     let saga = buy();
     for failures in [1, 5, u32::MAX] {
         let mut story = reserved(&saga);
@@ -229,7 +229,7 @@ fn ac_060_a_compensation_that_is_refused_is_tried_again_and_in_the_end_a_person_
 }
 
 #[test]
-fn ac_062_an_answer_counts_for_the_operation_that_it_answers_and_for_nothing_else() {
+fn an_answer_counts_for_the_operation_that_it_answers_and_for_nothing_else() {
     let saga = buy();
     let mut story = three_timers(&saga);
     let braga = story.operation::<ReserveStock>(Some("braga"));
@@ -289,7 +289,7 @@ fn answer_all(
 }
 
 #[test]
-fn ac_063_an_instance_ends_under_the_version_under_which_it_began() {
+fn an_instance_ends_under_the_version_under_which_it_began() {
     let old: Vec<Box<dyn ErasedSaga>> = vec![Box::new(buy())];
     let both: Vec<Box<dyn ErasedSaga>> = vec![Box::new(buy_newer()), Box::new(buy())];
     both.iter().for_each(|machine| machine.check().unwrap());
@@ -333,7 +333,7 @@ fn a_stage_without_steps_is_passed() {
 
 /// Otherwise a step that has moved to an earlier stage would be skipped.
 #[test]
-fn ac_063_steps_in_another_order_without_a_new_version_are_not_gone_on_with() {
+fn steps_in_another_order_without_a_new_version_are_not_gone_on_with() {
     let saga = in_sequence(["check", "pay", "send"]);
     let mut instance = saga.begin(Uuid::from_u128(1), purchase());
     saga.advance(&mut instance, Input::Started);

@@ -9,6 +9,8 @@ pub mod fleet;
 pub mod proxy;
 pub mod servers;
 pub mod soak;
+#[doc(hidden)]
+pub mod wait;
 
 /// The former place of [`malote_test::saga`].
 ///

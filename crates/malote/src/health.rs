@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn ac_015_one_that_fails_whenever_it_has_come_up_never_looks_healthy() {
+    fn one_that_fails_whenever_it_has_come_up_never_looks_healthy() {
         let mut part = TestPart::new();
         for time in 0..10 {
             part.fails_and_recovers();

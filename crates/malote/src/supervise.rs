@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn ac_015_a_task_that_panics_once_is_started_again() {
+    async fn a_task_that_panics_once_is_started_again() {
         let panics_once = |start, heartbeat: Heartbeat| async move {
             assert!(start > 1, "the first start");
             work(heartbeat).await
@@ -320,7 +320,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn ac_015_a_task_that_always_panics_never_looks_healthy_again() {
+    async fn a_task_that_always_panics_never_looks_healthy_again() {
         // says that it works, and panics when somebody has looked since
         let looked = Arc::new(Semaphore::new(0));
         let seen = looked.clone();

@@ -19,8 +19,8 @@ use std::{
 };
 
 on_each_store!(
-    ac_015_a_relay_that_panics_once_goes_on_and_is_counted,
-    ac_015_a_relay_that_always_panics_is_not_ready,
+    a_relay_that_panics_once_goes_on_and_is_counted,
+    a_relay_that_always_panics_is_not_ready,
     a_relay_that_was_fenced_moves_no_cursor_and_is_counted,
 );
 
@@ -66,7 +66,7 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     running.stop().await;
 }
 
-async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(store: S) {
+async fn a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(store: S) {
     install().expect("a recorder");
     let sent = Arc::new(AtomicUsize::new(0));
     let count = sent.clone();
@@ -85,7 +85,7 @@ async fn ac_015_a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(st
     assert_eq!(metric_sum("malote_relay_leader", &published), 0.0);
 }
 
-async fn ac_015_a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) {
+async fn a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) {
     install().expect("a recorder");
     let transport = Faulty::new(log().await, |_| panic!("each time"));
     let service = asker("always", &store, Arc::new(transport));

@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn ac_014_an_error_is_cut_on_a_character() {
+    fn an_error_is_cut_on_a_character() {
         let text = format!("a{}", "🦀".repeat(600_000));
         let cut = cut_reason(&text);
         assert!(cut.len() <= REASON_BYTES && cut.ends_with('🦀'), "{} bytes", cut.len());

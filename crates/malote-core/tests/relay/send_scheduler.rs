@@ -196,7 +196,7 @@ proptest! {
     }
 
     #[test]
-    fn ac_020_a_topic_that_never_answers_holds_up_no_other(acts in proptest::collection::vec(act(), 0..150)) {
+    fn a_topic_that_never_answers_holds_up_no_other(acts in proptest::collection::vec(act(), 0..150)) {
         let (mut db, mut relay) = run(acts, 3, Some("a"));
         TOPICS.iter().skip(1).map(|topic| relay.scheduler.sender(topic)).collect::<Vec<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
         relay.drain(&mut db, Some("a"));
@@ -213,7 +213,7 @@ proptest! {
 }
 
 #[test]
-fn ac_020_a_long_silence_of_one_topic_takes_little_room_and_repeats_nothing_of_the_others() {
+fn a_long_silence_of_one_topic_takes_little_room_and_repeats_nothing_of_the_others() {
     const ROWS: i64 = 6_000;
     let (mut db, mut relay) = (Model::default(), Relay::new(3, SHARE));
     db.visible.extend(1..=ROWS);
@@ -271,7 +271,7 @@ fn after_a_doubt_little_goes_at_first_and_more_with_each_success() {
 }
 
 #[test]
-fn ac_020_one_that_keeps_up_is_waited_for_and_one_that_does_not_is_not() {
+fn one_that_keeps_up_is_waited_for_and_one_that_does_not_is_not() {
     let (mut db, mut relay) = (Model::default(), Relay::new(3, SHARE));
     db.visible.extend(1..=100);
     relay.read(&db, 12, true, 0);

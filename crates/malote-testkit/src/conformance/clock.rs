@@ -44,7 +44,7 @@ fn is_rest(left: Option<Duration>) -> bool {
 
 /// No early timer, no early attempt, no stolen lease, no refused insert; and each in its time. The store's clock stands
 /// still, but for `pass`, which moves it by so many milliseconds.
-pub async fn ac_026_every_comparison_is_by_the_stores_clock<S: ServiceStore + IdempotencyStore>(
+pub async fn every_comparison_is_by_the_stores_clock<S: ServiceStore + IdempotencyStore>(
     store: S,
     pass: impl AsyncFn(i64),
 ) {

@@ -3,6 +3,7 @@
 
 mod clock;
 mod crash_tracking;
+mod former_names;
 pub mod inspect;
 pub mod messages;
 mod parking;

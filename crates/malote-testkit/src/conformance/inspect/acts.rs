@@ -26,7 +26,7 @@ async fn assert_settled<S: ServiceStore>(store: &S, envelope: &Envelope) {
 }
 
 /// Fail, dead letter, redrive, fail again, redrive, succeed: one id, every attempt in the history, one effect.
-pub async fn ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history<S: ServiceStore>(store: S) {
+pub async fn a_redriven_message_keeps_its_id_and_its_history<S: ServiceStore>(store: S) {
     let envelope = envelope("k");
     dies(&store, &envelope, "first").await;
     let first = dead(&store, &all()).await.remove(0);
@@ -56,7 +56,7 @@ pub async fn ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history<S: Se
 }
 
 /// Apply v1, give v2 up, apply v3, redrive v2: it is not handled, and it is written down that it was asked for.
-pub async fn ac_047_a_stale_letter_is_refused_and_audited<S: ServiceStore>(store: S) {
+pub async fn a_stale_letter_is_refused_and_audited<S: ServiceStore>(store: S) {
     assert_eq!(deliver(&store, &envelope("k")).await, LaneState::Free);
     let second = envelope("k");
     dies(&store, &second, "no such account").await;

@@ -9,6 +9,7 @@ mod redrive;
 mod stuck;
 
 pub use self::{acts::*, flow::*, redrive::*, stuck::*};
+pub use super::former_names::inspect::*;
 
 use super::{
     messages::{CONSUMER, LONG, all, dead, deliver, dies, envelope, letter, of_key, waits},
@@ -46,10 +47,10 @@ macro_rules! inspect_conformance {
             a_flow_may_begin_with_what_was_scheduled
             what_a_release_may_have_ended_that_does_not_notice_is_not_told
             old_flows_go
-            ac_049_ac_051_a_redriven_message_keeps_its_id_and_its_history
-            ac_047_a_stale_letter_is_refused_and_audited
-            ac_047_a_letter_comes_back_in_front_of_what_waits
-            ac_047_a_message_that_is_being_handled_counts_as_newer
+            a_redriven_message_keeps_its_id_and_its_history
+            a_stale_letter_is_refused_and_audited
+            a_letter_comes_back_in_front_of_what_waits
+            a_message_that_is_being_handled_counts_as_newer
             letters_of_a_key_come_back_in_their_order
             letters_that_are_redriven_one_by_one_keep_their_order
             a_letter_that_dies_again_keeps_its_place

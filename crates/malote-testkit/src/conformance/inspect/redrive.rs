@@ -27,7 +27,7 @@ async fn redrive<S: ServiceStore>(store: &S, id: i64, how: Redrive) -> (u64, boo
 
 /// An outage: the first message dies, the second waits for its next attempt, a third behind it. The first comes back,
 /// and is due at once.
-pub async fn ac_047_a_letter_comes_back_in_front_of_what_waits<S: ServiceStore>(store: S) {
+pub async fn a_letter_comes_back_in_front_of_what_waits<S: ServiceStore>(store: S) {
     let sent = ["k"; 3].map(envelope);
     dies(&store, &sent[0], "the bank is away").await;
     waits(&store, &sent[1], LONG).await;
@@ -38,7 +38,7 @@ pub async fn ac_047_a_letter_comes_back_in_front_of_what_waits<S: ServiceStore>(
 }
 
 /// A redrive needs confirmation while a newer message is being handled, but not after that attempt has failed.
-pub async fn ac_047_a_message_that_is_being_handled_counts_as_newer<S: ServiceStore>(store: S) {
+pub async fn a_message_that_is_being_handled_counts_as_newer<S: ServiceStore>(store: S) {
     let sent = ["k"; 2].map(envelope);
     dies(&store, &sent[0], "the bank is away").await;
     waits(&store, &sent[1], Duration::ZERO).await;

@@ -186,7 +186,7 @@ pub async fn a_saga_that_is_rolled_back_is_not_there<S: ServiceStore>(store: S) 
 
 /// All have read the same revision; half of them want to end it, the others to go on. One is written, the others
 /// are told, and the history has each transition once.
-pub async fn ac_053_of_all_that_read_a_revision_one_writes<S: ServiceStore>(store: S) {
+pub async fn of_all_that_read_a_revision_one_writes<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Running);
     assert!(insert(&store, &saga).await);
     let mut winners = Vec::new();
@@ -233,7 +233,7 @@ pub async fn those_who_change_a_saga_take_turns<S: ServiceStore>(store: S) {
 }
 
 /// The first one of several at once begins it; later ones meet it, and when it is gone its tombstone.
-pub async fn ac_056_a_late_start_meets_the_tombstone<S: ServiceStore>(store: S) {
+pub async fn a_late_start_meets_the_tombstone<S: ServiceStore>(store: S) {
     let saga = instance("buy", 1, Status::Running);
     let racers = (0..MANY).map(|n| {
         let (store, mine) = (store.clone(), Stored { state: n.to_string(), ..saga.clone() });

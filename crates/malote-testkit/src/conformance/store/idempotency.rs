@@ -57,7 +57,7 @@ async fn await_claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner
 }
 
 /// Of a hundred concurrent claims of one key, one wins.
-pub async fn ac_070_one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
+pub async fn one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
     let claimer =
         |store: S| async move { claim(&store, &request("alice", "POST /payment", "1"), Uuid::now_v7(), LONG).await };
     let claims = race((0..100).map(|_| claimer(store.clone()))).await;
@@ -70,7 +70,7 @@ pub async fn ac_070_one_of_many_claims_wins<S: IdempotencyStore>(store: S) {
 }
 
 /// A outlives its lease and B takes over: then A can neither answer nor free it, and C waits.
-pub async fn ac_071_a_late_owner_changes_nothing<S: IdempotencyStore>(store: S) {
+pub async fn a_late_owner_changes_nothing<S: IdempotencyStore>(store: S) {
     let (a, b, c) = (Uuid::now_v7(), Uuid::now_v7(), Uuid::now_v7());
     let request = request("alice", "POST /payment", "1");
     assert_eq!(claim(&store, &request, a, SHORT).await, RequestClaim::Won);
@@ -85,7 +85,7 @@ pub async fn ac_071_a_late_owner_changes_nothing<S: IdempotencyStore>(store: S) 
 }
 
 /// Callers, scopes and keys of any shape stay apart; long ones too.
-pub async fn ac_068_names_do_not_cross<S: IdempotencyStore>(store: S) {
+pub async fn names_do_not_cross<S: IdempotencyStore>(store: S) {
     let long = "x".repeat(20_000);
     let parts = ["", "a", "b", "a\u{1f}b", "a:b", "a/b", "a b", "'; DROP TABLE outbox", "\u{1f511}", &long];
     for caller in parts {

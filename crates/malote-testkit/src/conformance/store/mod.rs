@@ -11,6 +11,7 @@ mod outbox;
 mod relay;
 
 pub use self::{fairness::*, idempotency::*, identity::*, inbox::*, outbox::*, relay::*};
+pub use super::former_names::store::*;
 pub use super::{clock::*, crash_tracking::*, parking::*, release::*, retention::*, saga::*, timer::*};
 
 pub use crate::clock::WallClock;
@@ -31,12 +32,12 @@ macro_rules! store_conformance {
             what_was_left_half_done_is_not_committed
             a_window_is_gaps_and_tail_by_position
             large_rows_are_read_a_few_at_a_time
-            ac_018_nul_is_refused_alone_or_carried
-            ac_025_a_large_event_commits_and_wakes
+            nul_is_refused_alone_or_carried
+            a_large_event_commits_and_wakes
             commit_wakes_the_relay
             a_task_has_its_turn_however_many_wait
-            ac_001_a_lease_has_one_holder_and_fences_the_last
-            ac_006_the_same_name_is_another_incarnation
+            a_lease_has_one_holder_and_fences_the_last
+            the_same_name_is_another_incarnation
             a_lease_that_is_given_back_is_free_at_once
             a_cursor_survives
             a_relay_of_a_new_name_goes_on_where_the_last_has_come
@@ -53,9 +54,9 @@ macro_rules! store_conformance {
             an_event_that_comes_to_many_at_once_is_new_to_one
             an_id_that_two_sources_share_is_remembered_for_both
             whatever_is_set_aside_is_kept
-            ac_070_one_of_many_claims_wins
-            ac_071_a_late_owner_changes_nothing
-            ac_068_names_do_not_cross
+            one_of_many_claims_wins
+            a_late_owner_changes_nothing
+            names_do_not_cross
             a_claim_checks_in_order
             answers_are_kept_as_long_as_asked
             a_parked_key_is_busy_and_no_other
@@ -108,9 +109,9 @@ macro_rules! store_conformance {
             an_instance_survives_as_it_was
             several_instances_are_loaded_and_saved_at_once
             a_saga_that_is_rolled_back_is_not_there
-            ac_053_of_all_that_read_a_revision_one_writes
+            of_all_that_read_a_revision_one_writes
             those_who_change_a_saga_take_turns
-            ac_056_a_late_start_meets_the_tombstone
+            a_late_start_meets_the_tombstone
             old_sagas_go
             sagas_are_found
             a_list_says_why_a_saga_was_not_undone

@@ -38,7 +38,7 @@ pub async fn what_is_appended_is_read_in_order<S: Store>(store: S) {
     assert_eq!(ids, [first, second].concat());
 }
 
-/// AC-073, the store's half: nobody rewrites a number, a byte or an attribute.
+/// Nobody rewrites a number, a byte or an attribute.
 pub async fn an_envelope_survives_byte_for_byte<S: Store>(store: S) {
     let json = br#"{"b":9007199254740993, "a":0.123456789012345678901234567890,"b":1e3, "u":"\u0000\ud800"}"#;
     let every_byte: Vec<u8> = (0..=255).collect();
@@ -180,7 +180,7 @@ pub async fn large_rows_are_read_a_few_at_a_time<S: Store>(store: S) {
 
 /// A NUL where a database cannot hold it is refused with a reason, and takes nobody along; in the
 /// payload it is carried.
-pub async fn ac_018_nul_is_refused_alone_or_carried<S: Store>(store: S) {
+pub async fn nul_is_refused_alone_or_carried<S: Store>(store: S) {
     let in_key = message("a\0b");
     let in_kind = Message { kind: "a\0b".into(), ..message("kind") };
     for bad in [in_key, in_kind] {
@@ -209,7 +209,7 @@ pub async fn ac_018_nul_is_refused_alone_or_carried<S: Store>(store: S) {
 }
 
 /// Whatever its size, an event commits: the wake-up carries no data.
-pub async fn ac_025_a_large_event_commits_and_wakes<S: Store>(store: S) {
+pub async fn a_large_event_commits_and_wakes<S: Store>(store: S) {
     for unit in ["x", "\u{1f511}"] {
         for size in [7_999, 8_000, 500_000] {
             let large = Message { payload: unit.repeat(size / unit.len()).into(), ..message("large") };

@@ -33,9 +33,9 @@ async fn await_lease<S: Store>(store: &S, who: ProcessId) -> (Lease, Cursor) {
     poll("the end of the lease", || take(store, who, LONG)).await
 }
 
-/// AC-001, the store's half: an owner is a row with an end and a rising number, and each change of the
+/// An owner is a row with an end and a rising number, and each change of the
 /// cursor checks the number.
-pub async fn ac_001_a_lease_has_one_holder_and_fences_the_last<S: Store>(store: S) {
+pub async fn a_lease_has_one_holder_and_fences_the_last<S: Store>(store: S) {
     let (first, second) = (somebody(), somebody());
     let (old, empty) = take(&store, first, LONG).await.expect("a lease that nobody ever had");
     assert_eq!(empty, Cursor::default());
@@ -63,7 +63,7 @@ pub async fn ac_001_a_lease_has_one_holder_and_fences_the_last<S: Store>(store: 
 }
 
 /// A process that comes back under the same name is another, and waits like any other.
-pub async fn ac_006_the_same_name_is_another_incarnation<S: Store>(store: S) {
+pub async fn the_same_name_is_another_incarnation<S: Store>(store: S) {
     commit(&store, &["a"]).await;
     let (before, _) = take(&store, somebody(), LONG).await.unwrap();
     assert!(take(&store, somebody(), LONG).await.is_none(), "the lease is the incarnation's, not the name's");

@@ -8,6 +8,7 @@ mod groups;
 mod records;
 
 pub use self::{groups::*, records::*};
+pub use super::former_names::transport::*;
 
 use crate::clock::WallClock;
 use malote_core::{
@@ -29,7 +30,7 @@ macro_rules! transport_conformance {
         $crate::transport_conformance! { @each $open:
             order_is_kept_per_key_with_batches_under_way
             bytes_and_headers_come_out_as_they_went_in
-            ac_073_large_integers_keep_their_digits
+            large_integers_keep_their_digits
             a_record_that_is_too_large_is_refused_alone
             a_topic_is_not_made_by_publishing
             making_a_topic_twice_changes_nothing

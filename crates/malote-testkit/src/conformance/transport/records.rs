@@ -55,7 +55,7 @@ pub async fn bytes_and_headers_come_out_as_they_went_in(fixture: &impl Transport
 }
 
 /// Integers above 2^53 and long fractions are bytes on the way.
-pub async fn ac_073_large_integers_keep_their_digits(fixture: &impl TransportFixture) {
+pub async fn large_integers_keep_their_digits(fixture: &impl TransportFixture) {
     let (transport, features, topic) = with_topic(fixture).await;
     let payload = Bytes::from_static(br#"{"n":9007199254740993,  "d":0.123456789012345678901234567890,"s":"\u0000"}"#);
     publish(&transport, vec![envelope(&topic, "9007199254740993", payload.clone())]).await;
