@@ -60,7 +60,8 @@ pub(super) fn open_reader(path: &Path) -> Result<Connection, TransportError> {
     opened.map_err(|error| refused(path, error))
 }
 
-fn prepare(connection: Connection) -> rusqlite::Result<Connection> {
+#[allow(unused_mut, reason = "older releases of rusqlite take `&self`")]
+fn prepare(mut connection: Connection) -> rusqlite::Result<Connection> {
     if tracing::enabled!(target: STATEMENTS, tracing::Level::DEBUG) {
         connection.trace_v2(TraceEventCodes::SQLITE_TRACE_STMT, Some(trace_statement));
     }
