@@ -162,6 +162,15 @@ mod tests {
         }
     }
 
+    /// Any other client would warn that it ignores them.
+    #[test]
+    fn a_consumers_setting_reaches_only_consumers() {
+        for key in ["max.poll.interval.ms", "max.poll.records", "share.acknowledgement.mode"] {
+            let has_it = all(&Builder::new("h:1").set(key, "1")).map(|config| config.get(key).is_some());
+            assert_eq!(has_it, [false, false, false, true, true], "{key}");
+        }
+    }
+
     /// As librdkafka will have it, for every setting that has two names and can be set.
     #[test]
     fn a_value_counts_under_either_name() {

@@ -52,11 +52,12 @@ pub(super) const CONSUMER: &[&str] = &[
     "heartbeat.interval.ms",
     "isolation.level",
     "max.partition.fetch.bytes",
-    "max.poll.interval.ms",
+    "max.poll.",
     "offset.store.",
     "partition.assignment.strategy",
     "queued.",
     "session.timeout.ms",
+    "share.",
 ];
 
 /// Settings that only a producer knows, by the beginning of their name.

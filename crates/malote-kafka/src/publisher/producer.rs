@@ -20,9 +20,8 @@ use std::{
     time::Duration,
 };
 
-/// How often the thread looks at the clock and at whether it should end. The client sleeps for the whole milliseconds
-/// that are left when it is called and spins for the rest: with 50 ms even, an idle publisher would take 2 % of a core.
-const TICK: Duration = Duration::from_micros(50_030);
+/// How often the thread looks at the clock and at whether it should end.
+const TICK: Duration = Duration::from_millis(50);
 /// After this the client asks for its producer id by itself.
 const ID_TIMER: Duration = Duration::from_millis(500);
 /// How long the last reports may take after everything was given up.
