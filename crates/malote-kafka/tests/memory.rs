@@ -23,13 +23,14 @@ fn resident() -> usize {
 /// The same once it has not grown for a second: nobody says that enough was read ahead.
 async fn settled() -> usize {
     let (mut most, mut grew) = (0, Instant::now());
-    while grew.elapsed() < Duration::from_secs(1) {
+    let peak = async || {
         let now = resident();
         if now > most {
             (most, grew) = (now, Instant::now());
         }
-        tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
-    }
+        (most, grew.elapsed() > Duration::from_secs(1))
+    };
+    wait_until("the memory stops growing", peak, |(_, is_settled)| *is_settled).await;
     most
 }
 

@@ -4,29 +4,48 @@
 
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
-use malote_core::{Delivery, Envelope, Publisher, RecordOffset, Report, Reports, Subscription, Transport, wire};
+use malote_core::{
+    Delivery, Envelope, Publisher, RecordOffset, Report, Reports, Subscription, Transport, TransportError, wire,
+};
 use malote_kafka::{Builder, Kafka};
 use rdkafka::{
     ClientConfig,
     admin::{AdminClient, AdminOptions, NewTopic, TopicReplication},
     client::DefaultClientContext,
 };
-use std::{ops::Range, time::Duration};
+use std::{collections::BTreeSet, ops::Range, time::Duration};
+use tokio::net::TcpSocket;
 use uuid::Uuid;
 
-pub use malote_testkit::servers::unique;
+pub use malote_testkit::{
+    servers::unique,
+    wait::{STALL_LIMIT, wait_until},
+};
 
-/// Far more than anything here takes.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const HOUR: Duration = Duration::from_secs(3600);
 
-/// A transport with three partitions.
+/// A transport with three partitions. Members learn of a rebalance by their heartbeats, so those are frequent.
 pub fn builder(bootstrap: &str) -> Builder {
-    Kafka::builder(bootstrap).partitions(3)
+    Kafka::builder(bootstrap).partitions(3).set("heartbeat.interval.ms", "100")
 }
 
 /// Acknowledgements are committed only when partitions are revoked or the member leaves.
 pub fn lazy(bootstrap: &str) -> Builder {
-    builder(bootstrap).commit_every(Duration::from_secs(3600)).session(Duration::from_secs(6))
+    builder(bootstrap).commit_every(HOUR)
+}
+
+/// The address of a broker that is away: a port that this test holds, and does not listen on.
+pub struct Away {
+    pub address: String,
+    _socket: TcpSocket,
+}
+
+impl Away {
+    pub fn new() -> Self {
+        let socket = TcpSocket::new_v4().unwrap();
+        socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        Self { address: socket.local_addr().unwrap().to_string(), _socket: socket }
+    }
 }
 
 pub fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
@@ -36,8 +55,14 @@ pub fn admin(bootstrap: &str) -> AdminClient<DefaultClientContext> {
 /// Creates a topic with a name of its own.
 pub async fn new_topic(kafka: &Kafka) -> String {
     let topic = unique("topic");
-    kafka.ensure(std::slice::from_ref(&topic)).await.unwrap();
+    ensure(kafka, std::slice::from_ref(&topic)).await.unwrap();
     topic
+}
+
+/// Makes sure of topics as the runtime does: a transient error, such as a timeout, is no answer.
+pub async fn ensure(kafka: &Kafka, topics: &[String]) -> Result<(), TransportError> {
+    let is_answer = |ensured: &Result<(), TransportError>| !ensured.as_ref().is_err_and(|error| error.transient);
+    wait_until("the broker answers", async || kafka.ensure(topics).await, is_answer).await
 }
 
 pub async fn subscribe(kafka: &Kafka, group: &str, topic: &str) -> Box<dyn Subscription> {
@@ -56,7 +81,8 @@ pub fn envelopes(topic: &str, numbers: Range<usize>, keys: usize) -> Vec<Envelop
 
 /// An envelope with an uncompressible payload of about `size` bytes.
 pub fn sized(topic: &str, key: &str, number: usize, size: usize) -> Envelope {
-    let filler: String = (0..size).map(|_| fastrand::alphanumeric()).collect();
+    let mut random = fastrand::Rng::with_seed(number as u64);
+    let filler: String = (0..size).map(|_| random.alphanumeric()).collect();
     Envelope {
         id: Uuid::from_u128(number as u128 + 1),
         kind: "test.happened.v1".into(),
@@ -77,7 +103,7 @@ pub fn sized(topic: &str, key: &str, number: usize, size: usize) -> Envelope {
 
 /// Fails the test rather than wait for ever.
 pub async fn soon<T>(what: &str, future: impl Future<Output = T>) -> T {
-    tokio::time::timeout(PATIENCE, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
+    tokio::time::timeout(STALL_LIMIT, future).await.unwrap_or_else(|_| panic!("{what} does not happen"))
 }
 
 /// Sends a batch and waits for its reports.
@@ -117,41 +143,45 @@ pub async fn read(subscription: &mut Box<dyn Subscription>, count: usize) -> Vec
     read
 }
 
-/// Reads until nothing has come for two seconds.
-pub async fn rest(member: &mut Box<dyn Subscription>) -> Vec<Delivery> {
-    let mut read = Vec::new();
-    while let Ok(more) = tokio::time::timeout(Duration::from_secs(2), member.next(1000)).await {
-        read.extend(more.unwrap());
-    }
-    read
-}
-
-/// Reads whatever is on the topics now, in order per partition, as a member of a group of its own,
-/// until a marker sent to every partition of each topic has come.
-pub async fn whole_topic(kafka: &Kafka, topic: &str) -> Vec<Delivery> {
+/// Appends a marker to these partitions, and returns what the member gets until it has had every marker.
+pub async fn read_to_end(
+    kafka: &Kafka,
+    member: &mut Box<dyn Subscription>,
+    topic: &str,
+    partitions: impl IntoIterator<Item = i32>,
+) -> Vec<Delivery> {
     const MARKER: i64 = i64::MAX;
-    let mut publisher = kafka.publisher().await.expect("a publisher");
-    let own = Uuid::from_u128(fastrand::u128(..));
-    let mark = (0..kafka.partitions()).map(|partition| {
-        let key = key_of(partition, kafka.partitions());
+    let own = Uuid::now_v7();
+    let mut left: BTreeSet<i32> = partitions.into_iter().collect();
+    let markers = left.iter().map(|partition| {
+        let key = key_of(partition.cast_unsigned(), kafka.partitions());
         Envelope { id: own, sequence: Some(MARKER), ..envelope(topic, &key, 0) }
     });
-    let marks: Vec<_> = mark.collect();
-    let mut left = marks.len();
-    store(&mut publisher, marks).await;
-    let mut subscription = subscribe(kafka, &unique("reader"), topic).await;
+    store(&mut kafka.publisher().await.expect("a publisher"), markers.collect()).await;
     let mut read = Vec::new();
-    while left > 0 {
-        for delivery in soon("the rest of the topic", subscription.next(1000)).await.expect("records") {
+    while !left.is_empty() {
+        for delivery in soon("the rest of the topic", member.next(1000)).await.expect("records") {
             match wire::decode(topic, &delivery.record) {
-                Ok(envelope) if envelope.id == own => left -= 1,
+                Ok(envelope) if envelope.id == own => drop(left.remove(&delivery.place.partition)),
                 Ok(envelope) if envelope.sequence == Some(MARKER) => {} // of another reader
                 _ => read.push(delivery),
             }
         }
     }
-    subscription.close().await;
     read
+}
+
+/// Reads whatever is on the topic now, in order per partition, as a member of a group of its own.
+pub async fn whole_topic(kafka: &Kafka, topic: &str) -> Vec<Delivery> {
+    let mut member = subscribe(kafka, &unique("reader"), topic).await;
+    let read = read_to_end(kafka, &mut member, topic, 0..kafka.partitions().cast_signed()).await;
+    member.close().await;
+    read
+}
+
+/// The numbers on a topic, in order per partition.
+pub async fn numbers(kafka: &Kafka, topic: &str) -> Vec<usize> {
+    whole_topic(kafka, topic).await.iter().map(number).collect()
 }
 
 /// Some key of this partition.
@@ -176,10 +206,12 @@ pub async fn create(bootstrap: &str, topic: &str, settings: &[(&str, &str)]) {
     let results = admin.create_topics([&new], &AdminOptions::new()).await.expect("an answer");
     assert!(results.iter().all(Result::is_ok), "{results:?}");
     // the controller answers before the broker knows the topic
-    let metadata = || admin.inner().fetch_metadata(None, PATIENCE).expect("an answer");
-    while !metadata().topics().iter().any(|known| known.name() == topic) {
-        tokio::task::yield_now().await;
-    }
+    let led = async || {
+        let metadata = admin.inner().fetch_metadata(None, STALL_LIMIT).expect("an answer");
+        let known = metadata.topics().iter().filter(|known| known.name() == topic);
+        known.flat_map(|known| known.partitions()).filter(|partition| partition.leader() >= 0).count()
+    };
+    wait_until("the partitions have a leader", led, |led| *led == 3).await;
 }
 
 /// A new topic with so many records, of fifty keys.

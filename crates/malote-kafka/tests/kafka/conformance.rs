@@ -8,7 +8,8 @@ struct Broker(String);
 impl TransportFixture for Broker {
     type Transport = Kafka;
     async fn open(&self) -> Kafka {
-        Kafka::connect(&self.0).unwrap()
+        // members learn of a rebalance by their heartbeats
+        Kafka::builder(&self.0).set("heartbeat.interval.ms", "100").connect().unwrap()
     }
     fn features(&self) -> Features {
         Features::default()

@@ -7,6 +7,8 @@ mod common;
 
 mod conformance;
 mod offsets;
+mod own_broker;
 mod quick;
 mod receiving;
+mod relay;
 mod sending;

@@ -22,7 +22,7 @@ async fn committed(bootstrap: &str, group: &str, topic: &str) -> Vec<i64> {
             ClientConfig::new().set("bootstrap.servers", bootstrap).set("group.id", group).create().unwrap();
         let mut list = TopicPartitionList::new();
         list.add_partition_range(&topic, 0, 2);
-        consumer.committed_offsets(list, PATIENCE).unwrap()
+        consumer.committed_offsets(list, STALL_LIMIT).unwrap()
     });
     let list = asked.await.unwrap();
     let offset = |partition| list.elements().iter().find(|e| e.partition() == partition).map(|e| e.offset());
@@ -33,7 +33,7 @@ async fn committed(bootstrap: &str, group: &str, topic: &str) -> Vec<i64> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_group_without_a_position_starts_at_the_oldest_record() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let kafka = builder(&bootstrap).session(Duration::from_secs(6)).connect().unwrap();
+    let kafka = builder(&bootstrap).connect().unwrap();
     let (topic, group) = (filled(&kafka, 100).await, unique("new"));
     for again in 0..2 {
         let mut member = subscribe(&kafka, &group, &topic).await;
@@ -58,22 +58,16 @@ async fn a_former_owner_takes_no_offset_back() {
     let before = read(&mut first, 900).await;
     let mut second = subscribe(&kafka, &group, &topic).await;
     let mut theirs = soon("the second member's share", second.next(1000)).await.unwrap();
-    theirs.extend(rest(&mut second).await);
+    let moved: BTreeSet<i32> = theirs.iter().map(|delivery| delivery.place.partition).collect();
+    let unread = before.iter().filter(|delivery| moved.contains(&delivery.place.partition)).count() - theirs.len();
+    theirs.extend(read(&mut second, unread).await);
     second.acknowledge(&places(&theirs)).await.unwrap();
     second.close().await;
-    let moved: BTreeSet<i32> = theirs.iter().map(|delivery| delivery.place.partition).collect();
     let handled = committed(&bootstrap, &group, &topic).await;
     assert!(moved.iter().all(|partition| handled[*partition as usize] > 10), "{handled:?} of {moved:?}");
 
-    // a record of each partition shows that they have come back
-    let mut publisher = kafka.publisher().await.unwrap();
-    let rows = (0..3).map(|partition| envelope(&topic, &key_of(partition, 3), 900)).collect();
-    store(&mut publisher, rows).await;
-    let mut back = BTreeSet::new();
-    while !moved.is_subset(&back) {
-        let come = soon("the partitions come back", first.next(1000)).await.unwrap();
-        back.extend(come.iter().map(|delivery| delivery.place.partition));
-    }
+    // shows that they have come back
+    read_to_end(&kafka, &mut first, &topic, moved.iter().copied()).await;
     let late = before.iter().filter(|d| moved.contains(&d.place.partition) && d.place.offset < 10);
     first.acknowledge(&places(late)).await.unwrap();
     first.close().await;
@@ -85,7 +79,7 @@ async fn a_former_owner_takes_no_offset_back() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let kafka = builder(&bootstrap).session(Duration::from_secs(6)).connect().unwrap();
+    let kafka = builder(&bootstrap).connect().unwrap();
     let (topic, group) = (filled(&kafka, 600).await, unique("away"));
     let mut member = subscribe(&kafka, &group, &topic).await;
     let all = read(&mut member, 600).await;

@@ -3,7 +3,7 @@
 
 use crate::common::*;
 use malote_core::{Report, Transport, partition};
-use malote_kafka::{ConfigError, Kafka};
+use malote_kafka::{Builder, ConfigError, Kafka};
 use rdkafka::mocking::MockCluster;
 use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
 use std::time::Duration;
@@ -59,9 +59,8 @@ async fn librdkafkas_murmur2_agrees() {
     }
 }
 
-/// Requests of one topic go unanswered, or are answered with "not enough replicas", while another
-/// topic is fine. The client's queue is empty in the end all the same; the rows without a positive
-/// report of their own stay unsent, exactly those.
+/// Requests of one topic go unanswered, while another topic is fine. The client's queue is empty in the end all the same; the
+/// rows without a positive report of their own stay unsent, exactly those.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_row_counts_as_stored_only_by_its_own_report() {
     let mock = MockCluster::new(2).unwrap();
@@ -71,28 +70,43 @@ async fn a_row_counts_as_stored_only_by_its_own_report() {
             mock.partition_leader(topic, partition, Some(broker)).unwrap();
         }
     }
-    let kafka = builder(&mock.bootstrap_servers()).delivery_limit(Duration::from_secs(2)).connect().unwrap();
+    let kafka = builder(&mock.bootstrap_servers()).delivery_limit(HOUR).connect().unwrap();
     let mixed = || (0..200).map(|n| envelope(if n % 4 == 0 { "ill" } else { "well" }, &format!("k{n}"), n)).collect();
 
     let mut publisher = kafka.publisher().await.unwrap();
     store(&mut publisher, mixed()).await;
-    mock.broker_round_trip_time(2, Duration::from_secs(600)).unwrap(); // stored, and the answer never comes
-    let reports = send(&mut publisher, mixed()).await;
+    mock.broker_round_trip_time(2, HOUR).unwrap(); // stored, and the answer never comes
+    let reports = publisher.send(mixed()).await.unwrap();
+    // reports of a partition come in order: after these, the batch has all that it will get
+    store(&mut publisher, (0..3).map(|partition| envelope("well", &key_of(partition, 3), 200)).collect()).await;
+    drop(publisher);
+    let reports = soon("the reports", reports).await;
     for (at, report) in reports.iter().enumerate() {
         let positive = *report == Report::Stored;
         assert_eq!(positive, at % 4 != 0, "row {at}: {report:?}");
         assert!(!matches!(report, Report::Refused(_)), "row {at}: {report:?}");
     }
-    assert!(publisher.send(mixed()).await.is_err(), "the publisher has ended");
     mock.broker_round_trip_time(2, Duration::ZERO).unwrap();
+    store(&mut kafka.publisher().await.unwrap(), mixed()).await;
+}
 
-    let mut publisher = kafka.publisher().await.unwrap();
-    store(&mut publisher, mixed()).await;
-    mock.request_errors(RDKafkaApiKey::Produce, &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS; 10_000]);
-    assert_unknown(&send(&mut publisher, mixed()).await);
-    mock.clear_request_errors(RDKafkaApiKey::Produce);
-    let mut publisher = kafka.publisher().await.unwrap();
-    store(&mut publisher, mixed()).await;
+/// Requests go unanswered, or are answered with "not enough replicas", for longer than the limit.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_delivery_limit_ends_a_publisher() {
+    for is_silent in [true, false] {
+        let mock = MockCluster::new(1).unwrap();
+        mock.create_topic("t", 3, 1).unwrap();
+        let kafka = builder(&mock.bootstrap_servers()).delivery_limit(Duration::from_millis(300)).connect().unwrap();
+        ensure(&kafka, &["t".into()]).await.unwrap();
+        let errors = [RDKafkaRespErr::RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS; 10_000];
+        match is_silent {
+            true => mock.broker_round_trip_time(1, HOUR).unwrap(),
+            false => mock.request_errors(RDKafkaApiKey::Produce, &errors),
+        }
+        let mut publisher = kafka.publisher().await.unwrap();
+        assert_unknown(&send(&mut publisher, envelopes("t", 0..100, 100)).await);
+        assert!(publisher.send(envelopes("t", 0..1, 1)).await.is_err(), "the publisher has ended");
+    }
 }
 
 /// An error that passes is tried again within the limit.
@@ -127,7 +141,8 @@ async fn a_topic_that_may_not_be_written_to_refuses_no_record() {
 /// A batch without records has its reports at once.
 #[tokio::test]
 async fn an_empty_batch_has_no_reports() {
-    let kafka = builder("127.0.0.1:1").connect().unwrap();
+    let away = Away::new();
+    let kafka = builder(&away.address).connect().unwrap();
     let mut publisher = kafka.publisher().await.unwrap();
     assert_eq!(send(&mut publisher, Vec::new()).await, []);
 }
@@ -138,12 +153,13 @@ async fn a_topic_with_fewer_partitions_is_an_error() {
     let mock = MockCluster::new(1).unwrap();
     mock.create_topic("two", 2, 1).unwrap();
     let kafka = builder(&mock.bootstrap_servers()).connect().unwrap();
-    let error = kafka.ensure(&["two".to_owned()]).await.unwrap_err();
+    let error = ensure(&kafka, &["two".to_owned()]).await.unwrap_err();
     assert!(!error.transient && error.source.to_string().contains("it has 2 partitions and 3"), "{error:?}");
 }
 
 #[test]
 fn settings_that_break_a_promise_are_refused() {
+    let away = Away::new();
     for (key, value) in [
         ("acks", "1"),
         ("enable.idempotence", "false"),
@@ -157,18 +173,19 @@ fn settings_that_break_a_promise_are_refused() {
         ("delivery.timeout.ms", "1"),
         ("auto.commit.enable", "true"),
     ] {
-        let error = Kafka::builder("localhost").set(key, value).connect().unwrap_err();
+        let error = Kafka::builder(&away.address).set(key, value).connect().unwrap_err();
         assert!(matches!(&error, ConfigError::Fixed { key: k, .. } if k == key), "{error}");
     }
-    assert!(Kafka::builder("localhost").set("acks", "all").connect().is_ok(), "saying the same is no contradiction");
+    assert!(Kafka::builder(&away.address).set("acks", "all").connect().is_ok(), "saying the same is no contradiction");
 }
 
 /// The client would wait for a token for ever, without a word.
 #[test]
 fn a_mechanism_that_needs_tokens_is_refused() {
+    let away = Away::new();
     for name in ["sasl.mechanism", "sasl.mechanisms"] {
         for value in ["OAUTHBEARER", "oauthbearer"] {
-            let error = Kafka::builder("localhost").set(name, value).connect().unwrap_err().to_string();
+            let error = Kafka::builder(&away.address).set(name, value).connect().unwrap_err().to_string();
             assert!(error.contains(name) && error.contains("tokens"), "{error}");
         }
     }
@@ -176,7 +193,8 @@ fn a_mechanism_that_needs_tokens_is_refused() {
 
 #[test]
 fn secrets_are_not_shown() {
-    let kafka = Kafka::builder("localhost")
+    let away = Away::new();
+    let kafka = Kafka::builder(&away.address)
         .set("sasl.mechanism", "PLAIN")
         .set("sasl.username", "app")
         .set("sasl.password", "hunter2")
@@ -184,20 +202,22 @@ fn secrets_are_not_shown() {
         .unwrap();
     assert!(!format!("{kafka:?}").contains("hunter2") && format!("{kafka:?}").contains("sasl.password"));
     for key in ["no.such.setting", "socket.timeout.ms"] {
-        let error = Kafka::builder("localhost").set(key, "hunter2").connect().unwrap_err();
+        let error = Kafka::builder(&away.address).set(key, "hunter2").connect().unwrap_err();
         assert!(error.to_string().contains(key) && !error.to_string().contains("hunter2"), "{error}");
     }
-    let error = Kafka::connect("kafka://localhost?partitions=hunter2").unwrap_err();
+    let error = Kafka::connect(&format!("kafka://{}?partitions=hunter2", away.address)).unwrap_err();
     assert!(!error.to_string().contains("hunter2"), "{error}");
 }
 
 #[test]
 fn an_address_is_a_url_or_a_list_of_brokers() {
-    let kafka = Kafka::connect("kafka://a:1,b:2?partitions=12&replication=3&client.id=x%20y").unwrap();
+    let (one, other) = (Away::new(), Away::new());
+    let brokers = format!("{},{}", one.address, other.address);
+    let kafka = Kafka::connect(&format!("kafka://{brokers}?partitions=12&replication=3&client.id=x%20y")).unwrap();
     assert_eq!(kafka.partitions(), 12);
-    assert!(format!("{kafka:?}").contains("a:1,b:2"));
-    assert_eq!(Kafka::connect("a:1").unwrap().partitions(), 6);
+    assert!(format!("{kafka:?}").contains(&brokers));
+    assert_eq!(Kafka::connect(&one.address).unwrap().partitions(), 6);
     for wrong in ["", "kafka://", "http://a:1", "kafka://a/b", "a b", "a?x", "a?x=%zz", "a?partitions=0"] {
-        assert!(Kafka::connect(wrong).is_err(), "{wrong}");
+        assert!(Builder::from_url(wrong).is_err(), "{wrong}");
     }
 }

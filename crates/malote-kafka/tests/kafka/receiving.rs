@@ -15,31 +15,38 @@ use std::{
     collections::BTreeSet,
     sync::mpsc::{Receiver, SyncSender, sync_channel},
     thread,
-    time::{Duration, Instant},
+    time::Duration,
 };
+use tokio::runtime::Handle;
 
 fn partitions(deliveries: &[Delivery]) -> BTreeSet<i32> {
     deliveries.iter().map(|delivery| delivery.place.partition).collect()
 }
 
-/// A handler that takes longer than the client's limit between two polls keeps its partitions.
+/// A member serves its group while its buffer is full and its handler takes nothing: it takes part in a rebalance, and keeps
+/// the partitions that stay.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_slow_handler_loses_no_membership() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let kafka =
-        builder(&bootstrap).session(Duration::from_secs(2)).set("max.poll.interval.ms", "2000").connect().unwrap();
-    let topic = filled(&kafka, 20_000).await;
-    let mut member = subscribe(&kafka, &unique("slow"), &topic).await;
-    let mut read = read(&mut member, 10).await;
-    tokio::time::sleep(Duration::from_secs(5)).await; // what is tested: a handler at work for longer than every limit
-    while read.len() < 20_000 {
-        read.extend(soon("the rest", member.next(1000)).await.unwrap());
+    let kafka = builder(&bootstrap).connect().unwrap();
+    let (topic, group) = (filled(&kafka, 9_000).await, unique("slow"));
+    let mut slow = subscribe(&kafka, &group, &topic).await;
+    // more than the buffer holds is left; another group reads it all, which gives the buffer time to fill
+    let mut read = read(&mut slow, 10).await;
+    let all = whole_topic(&kafka, &topic).await;
+
+    let mut second = subscribe(&kafka, &group, &topic).await;
+    let moved = partitions(&soon("the second member's share", second.next(1000)).await.unwrap());
+    let kept = &partitions(&all) - &moved;
+    read.extend(read_to_end(&kafka, &mut slow, &topic, kept.iter().copied()).await);
+    for partition in kept {
+        let of = |deliveries: &[Delivery]| places(deliveries.iter().filter(|d| d.place.partition == partition));
+        let (read, all) = (of(&read), of(&all));
+        assert!(read.iter().map(|place| place.offset).eq(all.iter().map(|place| place.offset)), "each record once");
+        assert!(read.iter().all(|place| place.assignment == read[0].assignment), "it was not assigned twice");
     }
-    let numbers: BTreeSet<_> = read.iter().map(number).collect();
-    assert_eq!(numbers.len(), 20_000, "no record came twice");
-    let assignments: BTreeSet<_> = read.iter().map(|d| (d.place.partition, d.place.assignment)).collect();
-    assert_eq!(assignments.len(), 3, "no partition was assigned twice");
-    member.close().await;
+    slow.close().await;
+    second.close().await;
 }
 
 /// Partitions go to a second member and come back. What the first one read before is not acknowledged
@@ -58,7 +65,7 @@ async fn places_of_a_former_assignment_count_for_nothing() {
     // the second member gets at least one partition; the first has records of it in its buffer
     let mut second = subscribe(&kafka, &group, &topic).await;
     let moved = partitions(&soon("the second member's share", second.next(1000)).await.unwrap());
-    let late = rest(&mut first).await;
+    let late = read_to_end(&kafka, &mut first, &topic, &partitions(&before) - &moved).await;
     assert!(partitions(&late).is_disjoint(&moved), "{moved:?} is not the first member's any more");
     second.close().await;
     let back = soon("the partitions come back", first.next(1)).await.unwrap();
@@ -67,7 +74,7 @@ async fn places_of_a_former_assignment_count_for_nothing() {
     first.acknowledge(&places(&before)).await.unwrap();
     first.close().await;
     let mut third = subscribe(&kafka, &group, &topic).await;
-    let again = rest(&mut third).await;
+    let again = read_to_end(&kafka, &mut third, &topic, moved.iter().copied()).await;
     let of_moved = |d: &&Delivery| moved.contains(&d.place.partition);
     let lowest = again.iter().filter(of_moved).map(|d| d.place.offset).min();
     assert_eq!(lowest, Some(0), "nothing of {moved:?} was acknowledged under its last assignment");
@@ -86,16 +93,9 @@ async fn acknowledgements_are_committed_before_a_partition_leaves() {
     first.acknowledge(&places(&all)).await.unwrap();
     let mut second = subscribe(&kafka, &group, &topic).await;
     // a record for each partition shows which ones have moved
-    let mut publisher = kafka.publisher().await.unwrap();
-    let deadline = Instant::now() + PATIENCE;
-    let got = loop {
-        let rows = (0..3).map(|p| envelope(&topic, &key_of(p, 3), 900)).collect();
-        store(&mut publisher, rows).await;
-        if let Ok(got) = tokio::time::timeout(Duration::from_secs(1), second.next(10_000)).await {
-            break got.unwrap();
-        }
-        assert!(Instant::now() < deadline, "no partition moves");
-    };
+    let rows = (0..3).map(|p| envelope(&topic, &key_of(p, 3), 900)).collect();
+    store(&mut kafka.publisher().await.unwrap(), rows).await;
+    let got = soon("the second member's share", second.next(10_000)).await.unwrap();
     assert!(got.iter().all(|d| number(d) == 900), "acknowledged records came again");
     first.close().await;
     second.close().await;
@@ -118,13 +118,14 @@ async fn a_raised_partition_count_moves_no_key() {
     admin(&bootstrap).create_partitions([&NewPartitions::new(&topic, 6)], &AdminOptions::new()).await.unwrap();
     let mut publisher = kafka.publisher().await.unwrap();
     let mut sent = 50;
-    let deadline = Instant::now() + PATIENCE;
-    while kafka.outgrown().is_empty() {
-        assert!(Instant::now() < deadline, "the alarm is not raised");
-        store(&mut publisher, envelopes(&topic, sent..sent + 50, 50)).await;
-        sent += 50;
-    }
-    assert_eq!(kafka.outgrown(), [(topic.clone(), 6)]);
+    // a publisher looks at its topics when it sends
+    let send_one = async || {
+        store(&mut publisher, envelopes(&topic, sent..sent + 1, 50)).await;
+        sent += 1;
+        kafka.outgrown()
+    };
+    let outgrown = wait_until("the alarm is raised", send_one, |outgrown| !outgrown.is_empty()).await;
+    assert_eq!(outgrown, [(topic.clone(), 6)]);
     store(&mut publisher, envelopes(&topic, sent..sent + 50, 50)).await;
     sent += 50;
     // somebody else, who has adopted the new count, writes to a new partition before it is assigned
@@ -135,7 +136,7 @@ async fn a_raised_partition_count_moves_no_key() {
     });
     let record = BaseRecord::to(&topic).partition(5).key("new").payload("{}").headers(headers);
     other.send(record).map_err(|(error, _)| error).unwrap();
-    other.flush(PATIENCE).unwrap();
+    other.flush(STALL_LIMIT).unwrap();
 
     while read.len() < sent + 1 {
         read.extend(soon("every record", member.next(1000)).await.unwrap());
@@ -160,12 +161,12 @@ async fn aborted_records_are_not_delivered() {
     let written = tokio::task::spawn_blocking(move || {
         let producer: BaseProducer =
             ClientConfig::new().set("bootstrap.servers", at).set("transactional.id", &name).create()?;
-        producer.init_transactions(PATIENCE)?;
+        producer.init_transactions(STALL_LIMIT)?;
         producer.begin_transaction()?;
         let aborted = BaseRecord::to(&name).key("k").payload("aborted").partition(0);
         producer.send(aborted).map_err(|(e, _)| e)?;
-        producer.flush(PATIENCE)?;
-        producer.abort_transaction(PATIENCE)
+        producer.flush(STALL_LIMIT)?;
+        producer.abort_transaction(STALL_LIMIT)
     });
     written.await.unwrap().unwrap();
     let unread = kafka.unread(&unique("nobody"), std::slice::from_ref(&topic)).await.unwrap();
@@ -181,15 +182,15 @@ async fn topics_are_created_once_by_many() {
     let topics: Vec<_> = (0..5).map(|_| unique("many")).collect();
     let all = (0..6).map(|_| {
         let (kafka, topics) = (builder(&bootstrap).connect().unwrap(), topics.clone());
-        tokio::spawn(async move { kafka.ensure(&topics).await })
+        tokio::task::spawn_blocking(move || Handle::current().block_on(ensure(&kafka, &topics)))
     });
     for done in all.collect::<Vec<_>>() {
         soon("making sure", done).await.unwrap().unwrap();
     }
     let five = Kafka::builder(&bootstrap).partitions(5).connect().unwrap();
-    assert!(!five.ensure(&topics).await.unwrap_err().transient, "three partitions are too few for five");
+    assert!(!ensure(&five, &topics).await.unwrap_err().transient, "three partitions are too few for five");
     let replicated = builder(&bootstrap).replication(2).connect().unwrap();
-    assert!(!replicated.ensure(&[unique("two")]).await.unwrap_err().transient, "there is one broker");
+    assert!(!ensure(&replicated, &[unique("two")]).await.unwrap_err().transient, "there is one broker");
 }
 
 /// Tells that it has partitions, and that it is to give some up; then it stands still until its other end is dropped.
@@ -209,6 +210,7 @@ fn hanging(bootstrap: &str, group: &str, name: &str, topic: &str) -> Receiver<()
         .set("bootstrap.servers", bootstrap)
         .set("group.id", group)
         .set("group.instance.id", name)
+        .set("heartbeat.interval.ms", "100")
         .set("partition.assignment.strategy", "cooperative-sticky")
         .create_with_context(Hanging(signal))
         .unwrap();
@@ -225,9 +227,9 @@ async fn no_partition_is_left_over_when_a_member_comes_back_under_its_name() {
     let kafka = builder(&bootstrap).connect().unwrap();
     let (topic, group) = (filled(&kafka, 300).await, unique("named"));
     let hangs = hanging(&bootstrap, &group, "a", &topic);
-    hangs.recv_timeout(PATIENCE).unwrap();
+    hangs.recv_timeout(STALL_LIMIT).unwrap();
     let mut other = subscribe(&kafka, &group, &topic).await;
-    hangs.recv_timeout(PATIENCE).unwrap();
+    hangs.recv_timeout(STALL_LIMIT).unwrap();
     let named = builder(&bootstrap).instance("a").connect().unwrap();
     let mut back = subscribe(&named, &group, &topic).await;
     let mut read = BTreeSet::new();
@@ -247,7 +249,8 @@ async fn no_partition_is_left_over_when_a_member_comes_back_under_its_name() {
 async fn what_is_unread_is_told_beside_brokers_that_are_away() {
     let Some(bootstrap) = servers::kafka() else { return };
     let topics = [filled(&builder(&bootstrap).connect().unwrap(), 300).await];
-    let away: String = (1..10).map(|port| format!("127.0.0.1:{port},")).collect();
+    let away = [(); 9].map(|()| Away::new());
+    let away: String = away.iter().map(|broker| format!("{},", broker.address)).collect();
     let kafka = builder(&format!("{away}{bootstrap}")).connect().unwrap();
     for look in 0..10 {
         let unread = kafka.unread(&unique("nobody"), &topics).await;

@@ -1,62 +1,48 @@
-//! What the publisher promises when the broker refuses, is silent, or is away. Each test has a broker
-//! of its own where it mistreats it.
+//! What the publisher promises when the broker refuses, is silent, or is away. librdkafka's mock cluster plays the last two.
 
-use crate::common::*;
-use malote_core::{Envelope, Report, Transport, partition};
-use malote_kafka::Kafka;
+use crate::{common::*, relay::relay};
+use malote_core::{Report, Transport, partition};
 use malote_testkit::servers;
-use std::{
-    collections::{BTreeSet, VecDeque},
-    time::{Duration, Instant},
+use rdkafka::{
+    ClientConfig, Message, Offset, TopicPartitionList,
+    consumer::{Consumer, StreamConsumer},
+    message::Headers,
+    mocking::MockCluster,
 };
-use tokio::sync::watch;
+use std::time::Duration;
+use uuid::Uuid;
 
-/// Does what a relay does: sends in order with several batches under way, sets aside what is refused,
-/// and after any doubt takes a new publisher and sends again whatever has no report of its own.
-/// Gives the numbers of the refused, and how many publishers it took.
-async fn relay(kafka: &Kafka, rows: &[Envelope], batch: usize) -> (Vec<usize>, usize) {
-    relay_with_progress(kafka, rows, batch, &watch::Sender::new(0)).await
-}
+/// Reads a partition of the topic `t` from its start. It joins no group, which takes seconds on a mock cluster.
+struct Reader(StreamConsumer);
 
-/// The same; adds up in `stored` how many rows have been reported as stored.
-async fn relay_with_progress(
-    kafka: &Kafka,
-    rows: &[Envelope],
-    batch: usize,
-    stored: &watch::Sender<usize>,
-) -> (Vec<usize>, usize) {
-    let mut open: BTreeSet<usize> = (0..rows.len()).collect();
-    let (mut refused, mut publishers) = (Vec::new(), 0);
-    let deadline = Instant::now() + 2 * PATIENCE;
-    while !open.is_empty() {
-        assert!(Instant::now() < deadline, "{} rows never come through", open.len());
-        publishers += 1;
-        let mut publisher = kafka.publisher().await.unwrap();
-        let todo: Vec<usize> = open.iter().copied().collect();
-        let mut under_way = VecDeque::new();
-        for chunk in todo.chunks(batch) {
-            let Ok(reports) = publisher.send(chunk.iter().map(|at| rows[*at].clone()).collect()).await else { break };
-            under_way.push_back((chunk, reports));
-        }
-        for (chunk, reports) in under_way {
-            let reports = soon("the reports", reports).await;
-            assert_eq!(reports.len(), chunk.len(), "one report per row");
-            for (at, report) in chunk.iter().zip(reports) {
-                match report {
-                    Report::Stored => stored.send_modify(|stored| *stored += 1),
-                    Report::Refused(_) => refused.push(*at),
-                    Report::Unknown(_) => continue,
-                }
-                open.remove(at);
+impl Reader {
+    fn new(bootstrap: &str, partition: i32) -> Self {
+        let mut config = ClientConfig::new();
+        config.set("bootstrap.servers", bootstrap).set("group.id", "reader").set("enable.auto.commit", "false");
+        let consumer: StreamConsumer = config.set("fetch.wait.max.ms", "10").create().unwrap();
+        let mut list = TopicPartitionList::new();
+        list.add_partition_offset("t", partition, Offset::Offset(0)).unwrap();
+        consumer.assign(&list).unwrap();
+        Self(consumer)
+    }
+
+    /// The number of the next record, by its id.
+    async fn next(&self) -> usize {
+        let record = soon("a record", self.0.recv()).await.unwrap();
+        let id = record.headers().unwrap().iter().find(|header| header.key == "ce_id").unwrap();
+        Uuid::try_parse_ascii(id.value.unwrap()).unwrap().as_u128() as usize - 1
+    }
+
+    /// The numbers of all records before the one with this number.
+    async fn before(&self, marker: usize) -> Vec<usize> {
+        let mut numbers = Vec::new();
+        loop {
+            match self.next().await {
+                number if number == marker => return numbers,
+                number => numbers.push(number),
             }
         }
     }
-    (refused, publishers)
-}
-
-/// Numbers on the topic, in order, of one key.
-async fn numbers(kafka: &Kafka, topic: &str) -> Vec<usize> {
-    whole_topic(kafka, topic).await.iter().map(number).collect()
 }
 
 /// Rows behind one that the broker refuses do not overtake it: they are on the topic after its refusal
@@ -79,8 +65,7 @@ async fn nothing_of_a_key_counts_as_stored_behind_a_refused_record() {
     assert!(matches!(reports[0], Report::Refused(_)), "{:?}", reports[0]);
     assert_unknown(&reports[1..]);
 
-    let (refused, _) = relay(&kafka, &rows, 10).await;
-    assert_eq!(refused, [0]);
+    assert_eq!(relay(&kafka, &rows, 10).await, [0]);
     assert_eq!(first_occurrences(numbers(&kafka, &topic).await), (1..50).collect::<Vec<_>>());
 }
 
@@ -98,7 +83,7 @@ async fn the_first_failure_ends_the_stream() {
     assert_unknown(&reports[200..]);
     drop(publisher);
     assert_eq!(numbers(&kafka, &topic).await, (0..200).collect::<Vec<_>>());
-    assert_eq!(relay(&kafka, &rows[200..], 50).await.0, [0], "the first of the rest");
+    assert_eq!(relay(&kafka, &rows[200..], 50).await, [0], "the first of the rest");
     let all = first_occurrences(numbers(&kafka, &topic).await);
     assert!(all.iter().copied().eq((0..400).filter(|n| *n != 200)), "{all:?}");
 }
@@ -115,114 +100,79 @@ async fn a_request_refused_as_a_whole_condemns_no_innocent_record() {
     let rows: Vec<_> =
         (0..100).map(|n| sized(&topic, "k", n, if guilty.contains(&n) { 20_000 } else { 700 })).collect();
 
-    let (mut refused, publishers) = relay(&kafka, &rows, 25).await;
+    let mut refused = relay(&kafka, &rows, 25).await;
     refused.sort_unstable();
-    assert_eq!(refused, guilty, "after {publishers} publishers");
+    assert_eq!(refused, guilty);
     let innocent: Vec<_> = (0..100).filter(|n| !guilty.contains(n)).collect();
     assert_eq!(first_occurrences(numbers(&kafka, &topic).await), innocent);
 }
 
-/// The broker gets the request and answers too late. The rows are unknown, not refused and not stored;
-/// sent again under the same ids they are there, in order, some of them twice.
+/// The broker stores the rows and does not answer. They are unknown, not refused and not stored; sent again under the same
+/// ids they are there, in order, some of them twice.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_without_an_answer_is_unknown_and_sent_again_under_its_id() {
-    let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let kafka = builder(broker.bootstrap()).delivery_limit(Duration::from_secs(3)).connect().unwrap();
-    let patient = builder(broker.bootstrap()).connect().unwrap();
-    let topic = new_topic(&kafka).await;
-    let mut sent = 0;
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        let mut publisher = kafka.publisher().await.unwrap();
-        store(&mut publisher, vec![envelope(&topic, "k", sent)]).await;
-        broker.sigstop().unwrap();
-        let rows: Vec<_> = (sent + 1..sent + 100).map(|n| envelope(&topic, "k", n)).collect();
-        let reports = send(&mut publisher, rows.clone()).await;
-        broker.sigcont().unwrap();
-        assert_unknown(&reports);
-        sent += 100;
-        assert_eq!(relay(&kafka, &rows, 50).await.0, [] as [usize; 0]);
-        let read = whole_topic(&patient, &topic).await;
-        let on_topic: Vec<_> = read.iter().map(number).collect();
-        assert_eq!(first_occurrences(on_topic.iter().copied()), (0..sent).collect::<Vec<_>>());
-        if on_topic.len() > sent {
-            break; // it was in the log all the same
-        }
-        assert!(Instant::now() < deadline, "the late answer never happened");
-    }
+    let (mock, key) = (MockCluster::new(2).unwrap(), key_of(0, 3));
+    mock.create_topic("t", 3, 2).unwrap();
+    mock.partition_leader("t", 0, Some(1)).unwrap();
+    // the follower shows what the leader has stored while that is silent
+    mock.partition_follower("t", 0, 2).unwrap();
+    let reader = Reader::new(&mock.bootstrap_servers(), 0);
+    let connect = || builder(&mock.bootstrap_servers()).delivery_limit(HOUR).connect().unwrap();
+    let rows: Vec<_> = (0..=100).map(|n| envelope("t", &key, n)).collect();
+    let mut publisher = connect().publisher().await.unwrap();
+    store(&mut publisher, rows[..1].to_vec()).await;
+    assert_eq!(reader.next().await, 0);
+
+    mock.broker_round_trip_time(1, HOUR).unwrap();
+    let reports = publisher.send(rows[1..100].to_vec()).await.unwrap();
+    assert_eq!(reader.next().await, 1);
+    drop(publisher);
+    assert_unknown(&soon("the reports", reports).await);
+
+    mock.broker_round_trip_time(1, Duration::ZERO).unwrap();
+    assert_eq!(relay(&connect(), &rows[1..], 50).await, [] as [usize; 0]);
+    let later = reader.before(100).await;
+    assert!(later.contains(&1), "it is there twice");
+    assert_eq!(first_occurrences([1].into_iter().chain(later)), (1..100).collect::<Vec<_>>());
 }
 
 /// The broker is away for longer than the local buffer lasts: senders wait, nothing is dropped, and
 /// it goes on by itself.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_local_queue_means_wait() {
-    let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let kafka =
-        builder(broker.bootstrap()).buffer(100, 1024).delivery_limit(Duration::from_secs(120)).connect().unwrap();
-    let topic = new_topic(&kafka).await;
+    let mock = MockCluster::new(1).unwrap();
+    mock.create_topic("t", 3, 1).unwrap();
+    let kafka = builder(&mock.bootstrap_servers()).buffer(100, 1024).delivery_limit(HOUR).connect().unwrap();
     let mut publisher = kafka.publisher().await.unwrap();
-    store(&mut publisher, envelopes(&topic, 0..30, 30)).await;
+    store(&mut publisher, envelopes("t", 0..30, 30)).await;
 
-    broker.sigstop().unwrap();
-    let mut sending = publisher.send(envelopes(&topic, 30..2000, 30));
-    let early = tokio::time::timeout(Duration::from_secs(3), &mut sending).await;
+    mock.broker_down(1).unwrap();
+    let mut sending = publisher.send(envelopes("t", 30..2000, 30));
+    let early = tokio::time::timeout(Duration::from_millis(300), &mut sending).await;
     assert!(early.is_err(), "a hundred records fit, two thousand do not");
-    broker.sigcont().unwrap();
+    mock.broker_up(1).unwrap();
     let reports = soon("room", sending).await.unwrap();
     assert_stored(&soon("the reports", reports).await);
-    let mut on_topic = numbers(&kafka, &topic).await;
+
+    let mut on_topic = Vec::new();
+    for partition in 0..3 {
+        store(&mut publisher, vec![envelope("t", &key_of(partition, 3), 2000)]).await;
+        on_topic.extend(Reader::new(&mock.bootstrap_servers(), partition.cast_signed()).before(2000).await);
+    }
     on_topic.sort_unstable();
     assert_eq!(on_topic, (0..2000).collect::<Vec<_>>(), "no loss, and no duplicate without a doubt");
 }
 
-/// The broker is frozen for longer than the delivery limit and thawed, in a loop, under load. Whatever
-/// has no report is sent again by a new publisher: the set on the topic is the set sent, and the order
-/// of each key holds.
-#[tokio::test(flavor = "multi_thread")]
-async fn frozen_brokers_leave_no_gap() {
-    let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let kafka = builder(broker.bootstrap()).delivery_limit(Duration::from_secs(1)).connect().unwrap();
-    let patient = builder(broker.bootstrap()).connect().unwrap();
-    let topic = new_topic(&kafka).await;
-    let loops = std::env::var("MALOTE_FREEZES").ok().and_then(|n| n.parse().ok()).unwrap_or(4);
-    let rows = envelopes(&topic, 0..loops * 3_000, 7);
-    let (progress, mut stored) = watch::channel(0);
-    let sending = tokio::spawn({
-        let (kafka, rows) = (kafka.clone(), rows.clone());
-        async move {
-            let mut publishers = 0;
-            for part in rows.chunks(3_000) {
-                publishers += relay_with_progress(&kafka, part, 50, &progress).await.1;
-            }
-            publishers
-        }
-    });
-    for _ in 0..loops {
-        broker.sigstop().unwrap();
-        tokio::time::sleep(Duration::from_millis(1500)).await; // beyond the limit, as the case says
-        broker.sigcont().unwrap();
-        // it is in use again, so the next freeze meets work in flight; an error says that all is sent
-        let before = *stored.borrow();
-        let _ = soon("a record", stored.wait_for(|now| *now > before)).await;
-    }
-    let publishers = soon("sending", sending).await.unwrap();
-    assert!(publishers > rows.len() / 3_000, "no publisher was ever in doubt");
-    let on_topic = first_occurrences(numbers(&patient, &topic).await);
-    assert_eq!(on_topic.len(), rows.len(), "the set is complete");
-    for key in 0..7 {
-        let of_key: Vec<_> = on_topic.iter().filter(|n| **n % 7 == key).collect();
-        assert!(of_key.is_sorted(), "key {key}");
-    }
-}
-
-/// A publisher that is dropped stops: what it still had does not reach the broker when that wakes.
+/// A publisher that is dropped stops: what it still had does not reach the broker.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dropped_publisher_sends_no_more() {
-    let Some(broker) = servers::Kafka::start_or_skip() else { return };
-    let kafka = builder(broker.bootstrap()).set("linger.ms", "1000").connect().unwrap();
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = builder(&bootstrap).connect().unwrap();
     let topic = new_topic(&kafka).await;
-    let mut publisher = kafka.publisher().await.unwrap();
-    store(&mut publisher, vec![envelope(&topic, "k", 0)]).await;
+    // it sends only full requests: the first record fills one, and the others together do not
+    let lingering = builder(&bootstrap).set("linger.ms", "900000").set("batch.size", "100000").connect().unwrap();
+    let mut publisher = lingering.publisher().await.unwrap();
+    store(&mut publisher, vec![sized(&topic, "k", 0, 100_000)]).await;
     let late = (1..100).map(|n| envelope(&topic, "k", n)).collect();
     let reports = publisher.send(late).await.unwrap();
     drop(publisher);
@@ -259,7 +209,7 @@ async fn a_missing_topic_stays_missing_for_its_publisher() {
             matches!(&reports[..], [Report::Unknown(why), Report::Stored] if why.contains(&missing)),
             "{reports:?}"
         );
-        kafka.ensure(std::slice::from_ref(&missing)).await.unwrap();
+        ensure(&kafka, std::slice::from_ref(&missing)).await.unwrap();
     }
     store(&mut kafka.publisher().await.unwrap(), both()).await;
 }
