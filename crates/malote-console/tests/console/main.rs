@@ -9,4 +9,5 @@ mod flows;
 mod hostile;
 mod index;
 mod pages;
+mod released;
 mod shop;

@@ -1,78 +1,152 @@
 //! Opens what a released version left, and brings it to its end.
 
-use crate::{common::*, service::*, write};
+use crate::{common::*, release::*, service::*, write};
 use malote::{
     Event, IdempotencyStore, Runtime, Transport,
-    inspect::{AuditInfo, Filter, Redrive, Replay},
+    inspect::{AuditInfo, Filter, Inspect, Redrive, Replay},
     postgres::Postgres,
     saga::Status,
     sqlite::{Embedded, Sqlite},
 };
 use malote_core::RequestClaim;
-use sqlx::{AssertSqlSafe, Connection, SqliteConnection};
-use std::{path::Path, sync::Arc, time::Duration};
+use std::{ops::Range, sync::Arc, time::Duration};
 use uuid::Uuid;
 
-/// What a version left.
-pub fn released(version: &str, name: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(version).join(name);
-    std::fs::read_to_string(path).unwrap()
-}
-
-/// A SQLite file from its text; its path.
-pub async fn file(name: &str, text: String) -> String {
-    let path = temp_path(name);
-    let mut connection = SqliteConnection::connect(&format!("sqlite:{path}?mode=rwc")).await.unwrap();
-    sqlx::raw_sql(AssertSqlSafe(text)).execute(&mut connection).await.unwrap();
-    connection.close().await.unwrap();
-    path
-}
-
-async fn log_of(text: String) -> Arc<dyn Transport> {
-    Arc::new(Embedded::builder().partitions(2).keep(YEARS).open(&file("log.db", text).await).await.unwrap())
-}
+const LEASE: Duration = Duration::from_secs(3600);
+const REDRIVE: Redrive = Redrive { dry: false, per_second: 0, although_newer: true };
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sqlite_store_of_0_1_0_is_brought_to_its_end() {
-    let path = file("desk.db", released("0.1.0", "sqlite.sql")).await;
-    let store = Sqlite::builder().keep_outbox(YEARS).open(&path).await.unwrap();
-    in_time(brought_to_its_end(store, log_of(released("0.1.0", "log.sql")).await)).await;
+    open_sqlite(V0_1_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sqlite_store_of_94dd2109_is_brought_to_its_end() {
+    open_sqlite(COMMIT_94DD2109).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_postgresql_store_of_0_1_0_is_brought_to_its_end() {
-    let Some(url) = malote_testkit::servers::fresh_database("desk") else { return };
+    open_postgres(V0_1_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_postgresql_store_of_94dd2109_is_brought_to_its_end() {
+    open_postgres(COMMIT_94DD2109).await;
+}
+
+async fn open_sqlite(release: Release) {
+    let store = Sqlite::builder().keep_outbox(YEARS).open(&release.sqlite_file("sqlite.sql").await).await.unwrap();
+    let (found, known) = store.tables().await.unwrap();
+    assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.tables, known - found));
+    Box::pin(bring_to_its_end(release, store, log_of(release, "log.sql").await)).await;
+}
+
+async fn open_postgres(release: Release) {
+    let Some(url) = release.postgres_database().await else { return };
     let store = Postgres::builder(&url).keep_outbox(YEARS).connect().await.unwrap();
-    sqlx::raw_sql(AssertSqlSafe(released("0.1.0", "postgres.sql"))).execute(store.pool()).await.unwrap();
-    in_time(brought_to_its_end(store, log_of(released("0.1.0", "log-of-postgres.sql")).await)).await;
+    let (found, known) = store.tables().await.unwrap();
+    assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.tables, known - found));
+    let log = log_of(release, "log-of-postgres.sql").await;
+    if release.tables >= 8 {
+        publish_the_skipped_row(&store, &log).await;
+    }
+    Box::pin(bring_to_its_end(release, store, log)).await;
+}
+
+async fn log_of(release: Release, dump: &str) -> Arc<dyn Transport> {
+    let builder = Embedded::builder().partitions(2).keep(YEARS).lease(LEASE);
+    Arc::new(builder.open(&release.sqlite_file(dump).await).await.unwrap())
+}
+
+fn act() -> AuditInfo {
+    AuditInfo { actor: "rui".into(), reason: "the shelf is open".into() }
+}
+
+/// The row of an adopted table that became a dead letter stays unpublished until it is redriven.
+async fn publish_the_skipped_row(store: &Postgres, log: &Arc<dyn Transport>) {
+    let is_published =
+        |key: &str| format!("SELECT count(published_at) FROM public.outbox WHERE aggregate_id = '{key}'");
+    let relay = adopted_relay(store, log).await;
+    store.execute("INSERT INTO public.outbox VALUES (md5('new')::uuid, 'file', 'new', 'file.archived.v1', '1')").await;
+    store.until_count(&is_published("new"), 1).await;
+    assert_eq!(store.count(&is_published("large")).await, 0);
+    let letter = Filter { by: Some("relay public.outbox".into()), ..Filter::default() };
+    assert_eq!(store.redrive(&act(), &letter, REDRIVE).await.unwrap().done, 1);
+    store.until_count(&is_published("large"), 1).await;
+    relay.stop().await;
+}
+
+/// Reads what tables 6 to 11 added, and redrives the row that the log refused.
+async fn check_later_tables<S: TestStore>(store: &S) {
+    let unhandled = store.unhandled().await.unwrap();
+    assert_eq!(unhandled.iter().map(|waiting| &*waiting.kind).collect::<Vec<_>>(), [Postcard::TYPE]);
+    let stuck = store.stuck_flows(9).await.unwrap();
+    assert_eq!(stuck.iter().map(|flow| &*flow.key).collect::<Vec<_>>(), ["overdue"]);
+
+    let of_key = |key: &str| Filter { key: Some(key.into()), ..Filter::default() };
+    let id = store.outbox(&of_key("recovers"), 1).await.unwrap()[0].id.clone();
+    let recovered = store.recovered(&[id]).await.unwrap();
+    assert!(format!("{:?}", recovered[0].history).contains("the scales are busy"), "{recovered:?}");
+
+    let position = store.outbox(&of_key("too large"), 1).await.unwrap()[0].seq;
+    assert_eq!(store.refused(&[position - 1, position]).await.unwrap(), [position]);
+    assert_eq!(store.redrive(&act(), &of_key("too large"), REDRIVE).await.unwrap().done, 1);
+}
+
+/// What the handlers have yet to do, sorted.
+fn left_to_do(release: Release) -> Vec<String> {
+    let mut left: Vec<(&str, Range<i64>)> = vec![
+        ("parcel hangs", 40..41),
+        ("parcel given up", 20..21),
+        ("parcel scheduled", 50..51),
+        ("parcel unread", 60..66),
+        ("parcel unsent", 70..76),
+        ("parcel waits", 10..13),
+        ("letter held", 30..32),
+        ("book waits", 1..2),
+        ("pay waits", 1..2),
+        ("free unpaid", 1..2),
+    ];
+    if release.tables >= 11 {
+        left.extend([("parcel too large", 82..83), ("postcard unhandled", 85..86), ("parcel foreign", 86..87)]);
+    }
+    let mut left: Vec<_> =
+        left.into_iter().flat_map(|(what, numbers)| numbers.map(move |n| format!("{what} {n}"))).collect();
+    left.sort();
+    left
 }
 
 /// What had not been done is done, once, and nothing else is.
-async fn brought_to_its_end<S: Released>(store: S, log: Arc<dyn Transport>) {
-    assert!(store.migrate_tables().await > 0, "its tables are older");
-    let status = store.status().await.unwrap();
-    assert_eq!(
-        (status.consumers[0].parked_messages, status.consumers[0].held_keys, status.consumers[0].dead),
-        (5, 1, 3)
-    );
+async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, store: S, log: Arc<dyn Transport>) {
+    let has_later_tables = release.tables >= 11;
+    let consumer = &store.status().await.unwrap().consumers[0];
+    let parked = if has_later_tables { 6 } else { 5 };
+    assert_eq!((consumer.parked_messages, consumer.held_keys, consumer.dead), (parked, 1, 3));
+    if has_later_tables {
+        check_later_tables(&store).await;
+        // known by source and id: only the last one is new
+        for (source, n) in [("till", 80), ("kiosk", 81), ("stall", 86)] {
+            deliver_from(&log, source, n).await;
+        }
+    }
 
-    let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap();
+    let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), LEASE).await.unwrap();
     assert_eq!(answered, RequestClaim::Done(write::answer()));
-    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LONG).await.unwrap(), RequestClaim::Won);
+    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LEASE).await.unwrap(), RequestClaim::Won);
 
-    let act = AuditInfo { actor: "rui".into(), reason: "the shelf is open".into() };
-    let all = Filter::default();
-    let redrive = Redrive { dry: false, per_second: 0, although_newer: true };
+    let (act, all) = (act(), Filter::default());
     for event in [Parcel::TYPE, Letter::TYPE] {
         let those = Filter { kind: Some(event.into()), ..Filter::default() };
-        assert_eq!(store.redrive(&act, &those, redrive).await.unwrap().done, 1);
+        assert_eq!(store.redrive(&act, &those, REDRIVE).await.unwrap().done, 1);
     }
     // the saga asks again, as a person wanted
     assert_eq!(store.discard(&act, &all, false).await.unwrap().done, 1);
     store.retry_now(&act, &all, false).await.unwrap();
 
     let desk = Desk::default();
-    let running = start(Runtime::new().with(service(&store, &log, &desk))).await;
+    let running = start(Runtime::new().with(with_postcards(service(&store, &log, &desk), &desk).lease(LEASE))).await;
+    send(&store, [Delivered { key: "overdue".into(), n: 83 }]).await;
     for (key, status) in [
         ("completed", Status::Completed),
         ("waits", Status::Completed),
@@ -86,60 +160,20 @@ async fn brought_to_its_end<S: Released>(store: S, log: Arc<dyn Transport>) {
         );
         store.until_count(&query, 1).await;
     }
-    let expected = [
-        ("parcel hangs", 40..41),
-        ("parcel given up", 20..21),
-        ("parcel scheduled", 50..51),
-        ("parcel unread", 60..66),
-        ("parcel unsent", 70..76),
-        ("parcel waits", 10..13),
-        ("letter held", 30..32),
-        ("book waits", 1..2),
-        ("pay waits", 1..2),
-        ("free unpaid", 1..2),
-    ];
-    let mut expected: Vec<String> =
-        expected.into_iter().flat_map(|(what, numbers)| numbers.map(move |n| format!("{what} {n}"))).collect();
-    expected.sort();
+    let expected = left_to_do(release);
     desk.done.until(|done| done.len() >= expected.len()).await;
+    store.until_count("SELECT count(*) FROM malote.parked", 0).await;
 
     // all that it still keeps is sent again: it is known
     let again = Replay { dry: false, topic: None, consumer: None, most: 10_000, although_forgotten: true };
     assert!(store.replay(&act, &all, again).await.unwrap().done > 20);
-    store.until_all_is_read(&log).await;
+    until_all_is_read(&store, &log).await;
     running.stop().await;
     let mut done = desk.done.all();
     done.sort();
     assert_eq!(done, expected);
     let status = store.status().await.unwrap();
-    assert_eq!((status.outbox.pending, status.consumers.len(), status.open_acts), (0, 0, 0), "{status:#?}");
-}
-
-/// A store that was released before.
-trait Released: TestStore + IdempotencyStore {
-    async fn migrate_tables(&self) -> u32;
-    /// Waits until all that was published has been handled.
-    async fn until_all_is_read(&self, log: &Arc<dyn Transport>) {
-        let topics = ["parcels", "letters", "trip.commands", "trip.replies"].map(str::to_owned);
-        loop {
-            let unsent = self.status().await.unwrap().outbox.pending;
-            let unread = log.unread("desk", &topics).await.unwrap().unwrap();
-            if unsent == 0 && unread.is_empty() {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-        }
-    }
-}
-
-impl Released for Sqlite {
-    async fn migrate_tables(&self) -> u32 {
-        self.migrate().await.unwrap()
-    }
-}
-
-impl Released for Postgres {
-    async fn migrate_tables(&self) -> u32 {
-        self.migrate().await.unwrap()
-    }
+    let open = (status.outbox.pending, status.consumers.len(), status.relay_dead, status.open_acts);
+    assert_eq!(open, (0, 0, 0, 0), "{status:#?}");
+    assert_eq!(store.count("SELECT count(*) FROM malote.flow WHERE ended_at IS NULL").await, 0);
 }

@@ -1,7 +1,7 @@
 //! While a service is upgraded, processes of the release before run on the tables of the new one: each statement of theirs is
 //! still understood, and what they do comes to the same on both.
 
-use crate::open::{file, released};
+use crate::release::*;
 use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection, Row, SqlSafeStr, SqliteConnection, raw_sql};
 use std::collections::HashMap;
 
@@ -13,16 +13,17 @@ fn statements(text: &str) -> HashMap<&str, &str> {
 /// Prepares all statements, then takes the steps: name, columns that are looked at, their rows, and what stands for `$1`, `$2`, ….
 /// Where there are no columns, it counts how many rows were changed.
 macro_rules! works {
-    ($connection:expr, $store:literal) => {{
-        let (mut connection, text) = ($connection, released("0.1.0", concat!($store, "-statements.sql")));
+    ($release:expr, $connection:expr, $store:literal) => {{
+        let (mut connection, text) = ($connection, $release.text(concat!($store, "-statements.sql")));
         let statements = statements(&text);
         assert!(statements.len() > 100);
-        // several at once cannot be prepared
-        for (name, sql) in statements.iter().filter(|(_, sql)| !sql.contains("; ")) {
+        let steps = $release.text(concat!($store, "-steps.tsv"));
+        let is_step = |name: &str| steps.lines().any(|step| step.split('\t').next() == Some(name));
+        // several at once cannot be prepared, nor one that learns its types from its arguments, which is among the steps
+        for (name, sql) in statements.iter().filter(|(name, sql)| !sql.contains("; ") && !is_step(name)) {
             let prepared = connection.prepare(AssertSqlSafe(*sql).into_sql_str()).await;
             prepared.unwrap_or_else(|error| panic!("{name}: {error}"));
         }
-        let steps = released("0.1.0", concat!($store, "-steps.tsv"));
         for step in steps.lines().filter(|line| !line.starts_with('#')) {
             let words: Vec<&str> = step.split('\t').collect();
             let mut sql = statements[words[0]].to_owned();
@@ -49,29 +50,50 @@ macro_rules! works {
     }};
 }
 
-#[tokio::test]
-async fn a_process_of_0_1_0_works_on_todays_sqlite_tables() {
+async fn works_on_sqlite(release: Release) {
     for migrate in [false, true] {
-        let path = file("old.db", released("0.1.0", "sqlite.sql")).await;
+        let path = release.sqlite_file("sqlite.sql").await;
         if migrate {
             let store = malote::sqlite::Sqlite::open(&path).await.unwrap();
-            assert!(store.migrate().await.unwrap() > 0);
+            store.migrate().await.unwrap();
             store.close().await;
         }
-        works!(SqliteConnection::connect(&format!("sqlite:{path}")).await.unwrap(), "sqlite");
+        // each step is a commit
+        let mut connection = SqliteConnection::connect(&format!("sqlite:{path}")).await.unwrap();
+        connection.execute("PRAGMA synchronous = OFF").await.unwrap();
+        works!(release, connection, "sqlite");
+    }
+}
+
+async fn works_on_postgres(release: Release) {
+    for migrate in [false, true] {
+        let Some(url) = release.postgres_database().await else { return };
+        if migrate {
+            malote::postgres::Postgres::connect(&url).await.unwrap().migrate().await.unwrap();
+        }
+        // malote marks its transactions so, and its statements write in no other
+        let mut connection = PgConnection::connect(&url).await.unwrap();
+        connection.execute("SET default_transaction_deferrable = on").await.unwrap();
+        works!(release, connection, "postgres");
     }
 }
 
 #[tokio::test]
+async fn a_process_of_0_1_0_works_on_todays_sqlite_tables() {
+    works_on_sqlite(V0_1_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_94dd2109_works_on_todays_sqlite_tables() {
+    works_on_sqlite(COMMIT_94DD2109).await;
+}
+
+#[tokio::test]
 async fn a_process_of_0_1_0_works_on_todays_postgresql_tables() {
-    for migrate in [false, true] {
-        let Some(url) = malote_testkit::servers::fresh_database("old") else { return };
-        let mut connection = PgConnection::connect(&url).await.unwrap();
-        connection.execute(AssertSqlSafe(released("0.1.0", "postgres.sql"))).await.unwrap();
-        if migrate {
-            let store = malote::postgres::Postgres::connect(&url).await.unwrap();
-            assert!(store.migrate().await.unwrap() > 0);
-        }
-        works!(connection, "postgres");
-    }
+    works_on_postgres(V0_1_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_94dd2109_works_on_todays_postgresql_tables() {
+    works_on_postgres(COMMIT_94DD2109).await;
 }

@@ -2,12 +2,16 @@
 
 use crate::common::*;
 use malote::{
-    Event, Failure, Outcome, Retention, Service, Transaction, Transport,
-    retry::Policy,
+    AdoptedRelay, Envelope, Event, Failure, Message, Outbox, Outcome, Retention, Service, SystemClock, Transaction,
+    Transport,
+    postgres::{Adoption, Layout, Postgres},
+    retry::{Backoff, Policy},
     retrying,
     saga::{Answer, Command, Never, Saga, Sagas, compensation, step},
     with,
 };
+use malote_core::{Report, Sealer};
+use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
 use std::{
     fmt,
@@ -45,6 +49,9 @@ macro_rules! messages {
 messages!(
     Parcel = "parcel.sent.v1" on "parcels",
     Letter = "letter.sent.v1" on "letters",
+    Postcard = "postcard.sent.v1" on "letters",
+    Ordered = "parcel.ordered.v1" on "letters",
+    Delivered = "parcel.delivered.v1" on "letters",
     Book = "trip.book.v1" on "trip.commands",
     Booked = "trip.booked.v1" on "trip.replies",
     Full = "trip.full.v1" on "trip.replies",
@@ -81,6 +88,10 @@ impl Desk {
             _ if !self.trouble => {}
             (_, "waits") => return Err(Failure::retry("the shelf is locked")),
             (_, "given up" | "held") if n % 10 == 0 => return Err(Failure::reject("nobody can read it")),
+            (_, "recovers") if !self.done.all().contains(&"failed once".into()) => {
+                self.done.add("failed once".into());
+                return Err(Failure::retry("the scales are busy"));
+            }
             (_, "hangs") => {
                 self.done.add("hangs".into());
                 std::future::pending::<()>().await;
@@ -100,6 +111,10 @@ async fn parcel<T: Transaction>(parcel: Parcel, _: &mut T, desk: &Desk) -> Outco
 
 async fn letter<T: Transaction>(letter: Letter, _: &mut T, desk: &Desk) -> Outcome {
     desk.take("letter", &letter.key, letter.n).await.map(drop)
+}
+
+async fn postcard<T: Transaction>(postcard: Postcard, _: &mut T, desk: &Desk) -> Outcome {
+    desk.take("postcard", &postcard.key, postcard.n).await.map(drop)
 }
 
 async fn book<T: Transaction>(Book { key, n }: Book, _: &mut T, desk: &Desk) -> Outcome<Answer<Book>> {
@@ -142,6 +157,9 @@ pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -
         .command(with(desk.clone(), pay::<S::Tx>))
         .command(with(desk.clone(), free::<S::Tx>))
         .sagas(sagas(store))
+        .emits::<Ordered>()
+        .emits::<Delivered>()
+        .must_lead_to::<Ordered, Delivered>(Duration::from_millis(1))
         .retry(patient)
         .retention(Retention {
             inbox: 4 * YEARS,
@@ -151,4 +169,43 @@ pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -
             tombstones: 4 * YEARS,
             ..Retention::default()
         })
+}
+
+/// The next release of the service, which handles one more type.
+pub fn with_postcards<S: TestStore>(service: Service<S>, desk: &Desk) -> Service<S> {
+    service.on(with(desk.clone(), postcard::<S::Tx>))
+}
+
+/// Publishes messages in one transaction.
+pub async fn send_messages<S: TestStore>(store: &S, messages: impl IntoIterator<Item = Message>) {
+    let mut tx = Outbox::new("desk", store.clone()).begin().await.unwrap();
+    let sealed = messages.into_iter().map(|message| tx.sealer().seal(message).unwrap()).collect();
+    tx.append(sealed).await.unwrap();
+    tx.commit().await.unwrap();
+}
+
+pub async fn send<S: TestStore, E: Event>(store: &S, events: impl IntoIterator<Item = E>) {
+    send_messages(store, events.into_iter().map(|event| Message::of(&event).unwrap())).await;
+}
+
+/// Puts a parcel from another source into the log. All such parcels have the same id, which has no date in it.
+pub async fn deliver_from(log: &Arc<dyn Transport>, source: &str, n: i64) {
+    let message = Message::of(&Parcel { key: "foreign".into(), n }).unwrap();
+    let sealed = Sealer::new(source, Arc::new(SystemClock)).seal(message).unwrap();
+    let envelope = Envelope { id: Uuid::new_v5(&Uuid::NAMESPACE_OID, b"foreign"), ..sealed };
+    assert_eq!(log.publisher().await.unwrap().send(vec![envelope]).await.unwrap().await, [Report::Stored]);
+}
+
+/// Waits until all that was published has been handled.
+pub async fn until_all_is_read<S: TestStore>(store: &S, log: &Arc<dyn Transport>) {
+    let topics = ["parcels", "letters", "trip.commands", "trip.replies"].map(str::to_owned);
+    let open = async || (store.status().await.unwrap().outbox.pending, log.unread("desk", &topics).await.unwrap());
+    wait_until("all is sent and read", open, |open| *open == (0, Some(vec![]))).await;
+}
+
+/// The relay of `public.outbox`, an outbox table that malote did not make.
+pub async fn adopted_relay(store: &Postgres, log: &Arc<dyn Transport>) -> Running {
+    let table = Adoption::of(Layout::published_at("outbox")).source("archive").open(store).await.unwrap();
+    let relay = AdoptedRelay::new(table, log.clone()).refused(Backoff::default(), 1);
+    Running::task(|stopped| relay.idle_poll(Duration::from_millis(20)).run_until(stopped))
 }

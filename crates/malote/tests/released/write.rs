@@ -2,30 +2,34 @@
 
 use crate::{common::*, service::*};
 use malote::{
-    Event, IdempotencyStore, Message, Outbox, Runtime, Service, Transaction, Transport,
-    inspect::{Act, Inspect},
+    IdempotencyStore, Message, Outbox, Runtime, Service, Transaction, Transport,
+    inspect::{AuditInfo, Filter, Inspect},
     postgres::Postgres,
     saga::{SagaAction, Status},
     sqlite::{Embedded, Sqlite},
 };
-use malote_core::{Answer, RequestKey};
-use std::{fs, path::Path, process::Command, sync::Arc, time::Duration};
+use malote_core::{RequestKey, StoredResponse};
+use malote_testkit::wait::wait_until;
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+    sync::Arc,
+    time::Duration,
+};
 use uuid::Uuid;
+
+/// In bytes; the logs refuse what is larger.
+const LARGEST_RECORD: usize = 2_000;
 
 /// A request at the edge, by its key.
 pub fn request(key: &str) -> RequestKey {
     RequestKey { caller: "ana".into(), scope: "POST /parcels".into(), key: key.into() }
 }
 
-pub fn answer() -> Answer {
-    Answer { status: 202, headers: vec![("location".into(), "/parcels/1".into())], body: "sent".into() }
-}
-
-async fn send<S: TestStore, E: Event>(store: &S, events: impl IntoIterator<Item = E>) {
-    let mut tx = Outbox::new("desk", store.clone()).begin().await.unwrap();
-    let sealed = events.into_iter().map(|event| tx.sealer().seal(Message::of(&event).unwrap()).unwrap()).collect();
-    tx.append(sealed).await.unwrap();
-    tx.commit().await.unwrap();
+pub fn answer() -> StoredResponse {
+    StoredResponse { status: 202, headers: vec![("location".into(), "/parcels/1".into())], body: "sent".into() }
 }
 
 fn parcels(key: &str, numbers: std::ops::Range<i64>) -> Vec<Parcel> {
@@ -52,6 +56,7 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     }
     store.until_count("SELECT count(*) FROM malote.parked", 5).await;
     store.until_count("SELECT count(*) FROM malote.dead", 3).await;
+    fill_later_tables(store, log).await;
     running.stop().await;
 
     // it dies over a message, twice
@@ -68,9 +73,7 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     let sender = Service::new("desk", store.clone(), log.clone()).emits::<Parcel>();
     let sending = start(Runtime::new().with(sender)).await;
     send(store, parcels("unread", 60..66)).await;
-    while store.status().await.unwrap().outbox.pending > 0 {
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
+    wait_until("all is sent", async || store.status().await.unwrap().outbox.pending, |pending| *pending == 0).await;
     sending.stop().await;
 
     send(store, parcels("unsent", 70..76)).await;
@@ -78,7 +81,7 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     let due = tx.sealer().seal(Message::of(&parcels("scheduled", 50..51)[0]).unwrap()).unwrap();
     tx.schedule(Duration::from_secs(1).into(), due).await.unwrap();
     tx.commit().await.unwrap();
-    let act = Act { actor: "ana".into(), reason: "she has paid".into() };
+    let act = AuditInfo { actor: "ana".into(), reason: "she has paid".into() };
     Inspect::ask_deed(store, &act, trip_of("unpaid"), &SagaAction::Retry { step: None }).await.unwrap();
 
     let (owner, lease) = (Uuid::now_v7(), Duration::from_secs(1));
@@ -90,14 +93,61 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     tx.commit().await.unwrap();
 }
 
+/// What tables 6 to 11 added, while the service runs.
+async fn fill_later_tables<S: TestStore>(store: &S, log: &Arc<dyn Transport>) {
+    deliver_from(log, "till", 80).await;
+    deliver_from(log, "kiosk", 81).await;
+
+    let large = Message::of(&Parcel { key: "too large".into(), n: 82 }).unwrap();
+    let payload = [&large.payload[..], &[b' '; LARGEST_RECORD]].concat().into();
+    send_messages(store, [Message { payload, ..large }]).await;
+    store.until_count("SELECT count(*) FROM malote.outbox WHERE refused", 1).await;
+
+    send(store, ["overdue", "late"].map(|key| Ordered { key: key.into(), n: 83 })).await;
+    store.until_count("SELECT count(*) FROM malote.stuck_flow", 2).await;
+    send(store, [Delivered { key: "late".into(), n: 83 }]).await;
+
+    send(store, parcels("recovers", 84..85)).await;
+    store.until_count("SELECT count(*) FROM malote.parked WHERE key = 'recovers'", 1).await;
+    let act = AuditInfo { actor: "ana".into(), reason: "the scales are free".into() };
+    store.retry_now(&act, &Filter { key: Some("recovers".into()), ..Filter::default() }, false).await.unwrap();
+    store.until_count("SELECT count(*) FROM malote.recovered", 1).await;
+
+    // only the next release handles it, and that was rolled back
+    let next = with_postcards(service(store, log, &Desk::default()), &Desk::default());
+    start(Runtime::new().with(next)).await.stop().await;
+    store.until_count("SELECT count(*) FROM malote.release", 2).await;
+    send(store, [Postcard { key: "unhandled".into(), n: 85 }]).await;
+    store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 1).await;
+    until_all_is_read(store, log).await;
+}
+
+/// An outbox table that malote did not make, with a published row and one that the log refuses.
+async fn fill_adopted(store: &Postgres, log: &Arc<dyn Transport>) {
+    let table = "CREATE TABLE public.outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, \
+                 event_type text, payload jsonb, created_at timestamptz DEFAULT now(), published_at timestamptz)";
+    store.execute(table).await;
+    for (key, size) in [("small", 1), ("large", LARGEST_RECORD)] {
+        let row = format!("md5('{key}')::uuid, 'file', '{key}', 'file.archived.v1', to_jsonb(repeat('x', {size}))");
+        store.execute(&format!("INSERT INTO public.outbox VALUES ({row})")).await;
+    }
+    let relay = adopted_relay(store, log).await;
+    store.until_count("SELECT count(*) FROM malote.skipped", 1).await;
+    store.until_count("SELECT count(published_at) FROM public.outbox", 1).await;
+    relay.stop().await;
+}
+
 fn dump(program: &str, args: &[&str], to: &Path) {
     let output = Command::new(program).args(args).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let text = String::from_utf8(output.stdout).unwrap();
+    // processes store their names as PID@HOST
+    let text = String::from_utf8(output.stdout).unwrap().replace(&format!("@{}", whoami::hostname().unwrap()), "@host");
     // what is only for the program that reads it, and what is the server's own
-    let own =
-        |line: &&str| !["--", "\\", "SET ", "SELECT pg_catalog.set_config"].iter().any(|own| line.starts_with(own));
-    let lines = text.lines().filter(own).filter(|line| !line.is_empty()).map(|line| format!("{line}\n"));
+    let is_kept = |line: &&str| {
+        line.starts_with("SET check_function_bodies")
+            || !["--", "\\", "SET ", "SELECT pg_catalog.set_config"].iter().any(|own| line.starts_with(own))
+    };
+    let lines = text.lines().filter(is_kept).filter(|line| !line.is_empty()).map(|line| format!("{line}\n"));
     fs::write(to, lines.collect::<String>()).unwrap();
 }
 
@@ -107,18 +157,81 @@ fn dump_file(path: &str, to: &Path) {
     dump("sqlite3", &[path, ".dump", &number("application_id"), &number("user_version")], to);
 }
 
-/// No test unless it is asked for: `MALOTE_RELEASED=FOLDER cargo test -p malote --test released writes`
+/// The statements of a store by name, each on one line.
+fn statements(store: &str) -> BTreeMap<String, String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../malote-{store}/sql"));
+    let files = folder.read_dir().unwrap().map(|file| file.unwrap().path()).filter(|path| path.is_file());
+    let statement = |path: PathBuf| {
+        let text = fs::read_to_string(&path).unwrap();
+        let words = text.lines().flat_map(|line| line.split("--").next().unwrap().split_whitespace());
+        (path.file_stem().unwrap().to_str().unwrap().to_owned(), words.collect::<Vec<_>>().join(" "))
+    };
+    files.map(statement).collect()
+}
+
+/// With `$1`, `$2`, … for each `?`.
+fn sqlite_statements() -> BTreeMap<String, String> {
+    let mut all = statements("sqlite");
+    for sql in all.values_mut() {
+        for n in 1..=sql.matches('?').count() {
+            *sql = sql.replacen('?', &format!("${n}"), 1);
+        }
+    }
+    all
+}
+
+/// With fragments and names filled in, and without the statements on adopted tables.
+fn postgres_statements() -> BTreeMap<String, String> {
+    let mut all = statements("postgres");
+    all.retain(|_, sql| !sql.contains("{TABLE}"));
+    let rows = all.remove("read_gaps").unwrap().replace("{tail}", &all.remove("read_tail").unwrap());
+    all.insert("read_bounded".into(), all["read_outbox"].replace("{rows}", &all["read_bounded"]));
+    for (name, sql) in &mut all {
+        let (partition, first, beyond) = match name.contains("inbox") {
+            true => ("inbox_20990101", "20990101", "20990102"),
+            false => ("outbox_9000001", "9000001", "9100001"),
+        };
+        // statements that are only prepared need a partition that exists
+        let existing = if name.contains("inbox") { "inbox_rest" } else { "outbox_1" };
+        let is_executed = sql.contains("TRUNCATE");
+        let words = [
+            ("{rows}", rows.as_str()),
+            ("NAMES", "malote.outbox_9000001"),
+            ("NAME", if is_executed { partition } else { existing }),
+            ("PARENT", "outbox"),
+            ("BEYOND", beyond),
+            ("MARGIN", "1000"),
+            ("KEEP", "1"),
+        ];
+        *sql = words.iter().fold(sql.clone(), |sql, (word, by)| sql.replace(word, by));
+        if name.starts_with("create_") {
+            *sql = sql.replace("FIRST", first);
+        }
+    }
+    all
+}
+
+fn write_statements(all: &BTreeMap<String, String>, to: &Path) {
+    fs::write(to, all.iter().map(|(name, sql)| format!("-- {name}\n{sql}\n")).collect::<String>()).unwrap();
+}
+
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "run at a release: see README.md"]
 async fn writes_what_this_version_stores() {
-    let Some(to) = std::env::var_os("MALOTE_RELEASED").map(std::path::PathBuf::from) else { return };
+    let to = PathBuf::from(std::env::var_os("MALOTE_RELEASED").expect("MALOTE_RELEASED names a folder"));
     fs::create_dir_all(&to).unwrap();
+    write_statements(&sqlite_statements(), &to.join("sqlite-statements.sql"));
+    write_statements(&postgres_statements(), &to.join("postgres-statements.sql"));
     let places = folder();
     let path = |name: &str| places.join(name).to_str().unwrap().to_owned();
-    let logs = async |name: &str| Embedded::builder().partitions(2).open(&path(name)).await.unwrap();
+    let logs = async |name: &str| {
+        let log = Embedded::builder().partitions(2).largest_record(LARGEST_RECORD).open(&path(name)).await.unwrap();
+        Arc::new(log) as Arc<dyn Transport>
+    };
 
     let (store, log) = (Sqlite::open(&path("desk.db")).await.unwrap(), logs("log.db").await);
     store.migrate().await.unwrap();
-    fill(&store, &(Arc::new(log) as Arc<dyn Transport>)).await;
+    fill(&store, &log).await;
     store.close().await;
     dump_file(&path("desk.db"), &to.join("sqlite.sql"));
     dump_file(&path("log.db"), &to.join("log.sql"));
@@ -129,10 +242,9 @@ async fn writes_what_this_version_stores() {
     // a position is taken by a transaction that never ends well: a gap in the relay's cursor
     let mut gap = Outbox::new("desk", store.clone()).begin().await.unwrap();
     gap.publish(parcels("never", 99..100).remove(0)).await.unwrap();
-    fill(&store, &(Arc::new(log) as Arc<dyn Transport>)).await;
-    let installed = std::fs::read_dir("/usr/lib/postgresql").unwrap().flatten();
-    let newest = installed.map(|version| version.path().join("bin/pg_dump")).max().unwrap();
+    fill(&store, &log).await;
+    fill_adopted(&store, &log).await;
     let args = ["--inserts", "--rows-per-insert=100", "--no-owner", "--no-privileges", &url];
-    dump(newest.to_str().unwrap(), &args, &to.join("postgres.sql"));
+    dump("pg_dump", &args, &to.join("postgres.sql"));
     dump_file(&path("log-of-postgres.db"), &to.join("log-of-postgres.sql"));
 }
