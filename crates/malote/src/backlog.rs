@@ -3,7 +3,7 @@
 //! It queries the transport rather than this process, because a partition may belong to a stalled member or to none. If
 //! the oldest unacknowledged record of a partition stays the same, no process of the service is ready.
 
-use crate::{consumer, service::Service};
+use crate::{consumer, service::Service, supervise::sleep_in_steps};
 use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore};
 use std::{
     collections::HashMap,
@@ -12,8 +12,9 @@ use std::{
 };
 use tokio_util::sync::CancellationToken;
 
-/// The check interval, unless the limit is short.
-const CHECK_INTERVAL: Duration = Duration::from_secs(15);
+/// The longest check interval is this multiple of the shortest.
+const INTERVAL_RANGE: u32 = 15;
+/// The longest time between two heartbeats.
 const TICK: Duration = Duration::from_secs(1);
 
 /// Monitors the backlog of one service.
@@ -55,19 +56,20 @@ fn oldest(waiting: &[PartitionBacklog], heads: &PartitionHeads) -> Duration {
 /// check.
 struct CheckIntervals {
     next: Duration,
+    shortest: Duration,
     every: Duration,
     had_backlog: bool,
 }
 
 impl CheckIntervals {
-    fn new(every: Duration) -> Self {
-        Self { next: every, every, had_backlog: false }
+    fn new(shortest: Duration, every: Duration) -> Self {
+        Self { next: every, shortest, every, had_backlog: false }
     }
 
     fn update(&mut self, has_backlog: bool) {
         self.next = match (has_backlog, self.had_backlog) {
             (true, true) => (self.next * 2).min(self.every),
-            (true, false) => TICK,
+            (true, false) => self.shortest,
             (false, _) => self.every,
         };
         self.had_backlog = has_backlog;
@@ -87,9 +89,10 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         let limit = settings.retention.lag.saturating_add(self.service.longest() * 2);
         let limit = |unread: &[PartitionLag]| limit.saturating_add(self.effect_queue_time(unread));
         let topics = self.service.topology().topics();
-        let every = (limit(&[]) / 4).clamp(TICK, CHECK_INTERVAL);
+        let (shortest, longest) = (settings.timing.backlog_poll / INTERVAL_RANGE, settings.timing.backlog_poll);
+        let every = (limit(&[]) / 4).clamp(shortest, longest);
         let (mut heads, mut was_unavailable, mut last_check) = (PartitionHeads::new(), false, Instant::now());
-        let mut intervals = CheckIntervals::new(every);
+        let mut intervals = CheckIntervals::new(shortest, every);
         // a killed process may have left any value in the store
         let mut last_backlog = u64::MAX;
         while !self.stop.is_cancelled() {
@@ -117,11 +120,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
                 Err(_) => {}
             }
             was_unavailable = result.is_err();
-            let end = Instant::now() + intervals.next;
-            while Instant::now() < end && !self.stop.is_cancelled() {
-                self.stop.run_until_cancelled(tokio::time::sleep(TICK)).await;
-                heartbeat();
-            }
+            self.stop.run_until_cancelled(sleep_in_steps(intervals.next, TICK, &heartbeat)).await;
         }
     }
 
@@ -177,9 +176,11 @@ impl<S: ServiceStore> BacklogMonitor<S> {
 mod tests {
     use super::*;
 
+    const CHECK_INTERVAL: Duration = Duration::from_secs(15);
+
     #[test]
     fn what_waits_at_the_start_is_looked_at_again_soon() {
-        let mut intervals = CheckIntervals::new(CHECK_INTERVAL);
+        let mut intervals = CheckIntervals::new(CHECK_INTERVAL / INTERVAL_RANGE, CHECK_INTERVAL);
         let seconds = [true, true, true, true, true, true, false, false, true].map(|backlog| {
             intervals.update(backlog);
             intervals.next.as_secs()

@@ -8,14 +8,13 @@
 //! between steps. The relay deletes published outbox rows and creates upcoming partitions; the janitor creates
 //! partitions only for a service whose relay runs elsewhere and so does not know about the inbox's.
 
-use crate::service::Service;
+use crate::{service::Service, supervise::sleep_in_steps};
 use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, ServiceStore, StoreError, relay::Cursor};
 use std::{sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
-/// The interval between rounds. It doubles, up to a maximum, while nothing is deleted.
-const MIN_INTERVAL: Duration = Duration::from_secs(60);
-const MAX_INTERVAL: Duration = Duration::from_secs(600);
+/// The interval between rounds doubles while nothing is deleted, up to this multiple of the shortest.
+const MAX_SLOWDOWN: u32 = 10;
 const ROWS_PER_STEP: u32 = 1_000;
 /// Per kind of row, in one round.
 const MAX_STEPS: u32 = 200;
@@ -38,7 +37,8 @@ impl<S: ServiceStore> Janitor<S> {
     /// Runs until stopped, or until the store fails. Calls `heartbeat` between steps, and `refused` once a round: with
     /// the reason, if the inbox must not be pruned.
     pub(crate) async fn run(&self, heartbeat: impl Fn(), refused: impl Fn(Option<&str>)) -> Result<(), StoreError> {
-        let (name, mut interval) = (format!("janitor {}", self.service.name), MIN_INTERVAL);
+        let shortest = self.service.settings.timing.janitor_interval;
+        let (name, mut interval) = (format!("janitor {}", self.service.name), shortest);
         while !self.stop.is_cancelled() {
             heartbeat();
             let replayable = self.replayable().await;
@@ -52,16 +52,10 @@ impl<S: ServiceStore> Janitor<S> {
                 self.service.store.release_lease(&lease).await?;
                 removed += done?;
             }
-            interval = if removed > 0 { MIN_INTERVAL } else { (interval * 2).min(MAX_INTERVAL) };
+            interval = if removed > 0 { shortest } else { (interval * 2).min(shortest * MAX_SLOWDOWN) };
             // jitter, so that the processes of a service do not all come at once
             let wait = interval.mul_f64(0.75 + fastrand::f64() / 2.0);
-            let pause = async {
-                for _ in 0..wait.as_secs() {
-                    tokio::time::sleep(Duration::from_secs(1)).await;
-                    heartbeat();
-                }
-            };
-            self.stop.run_until_cancelled(pause).await;
+            self.stop.run_until_cancelled(sleep_in_steps(wait, Duration::from_secs(1), &heartbeat)).await;
         }
         Ok(())
     }

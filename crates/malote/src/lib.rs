@@ -61,6 +61,7 @@ mod tasks;
 pub mod telemetry;
 mod timeout;
 mod timer;
+mod timing;
 
 pub use clock::SystemClock;
 pub use health::{Health, State};
@@ -81,6 +82,8 @@ pub use retention::Retention;
 pub use runtime::{Runtime, RuntimeError};
 pub use service::Service;
 pub use shutdown::shutdown_signal;
+#[doc(hidden)]
+pub use timing::Timing;
 
 #[cfg(feature = "kafka")]
 pub use malote_kafka as kafka;

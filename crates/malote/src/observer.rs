@@ -2,7 +2,7 @@
 //!
 //! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
-use crate::{Health, State, service::Service, telemetry};
+use crate::{Health, State, service::Service, supervise::sleep_in_steps, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{Inspect, Status, UnhandledType},
@@ -14,8 +14,6 @@ use std::{
     time::Duration,
 };
 use tokio_util::sync::CancellationToken;
-
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Watches one service's store in one process.
 pub(crate) struct Observer<S: Store> {
@@ -46,12 +44,8 @@ impl<S: ServiceStore> Observer<S> {
             self.record_flows().await?;
             health.set(&format!("{} outbox", self.service.name), self.outbox_state(&status));
             // the stall limit may be as short as a second
-            let pause = async {
-                for _ in 0..10 {
-                    tokio::time::sleep(POLL_INTERVAL / 10).await;
-                    heartbeat();
-                }
-            };
+            let pause =
+                sleep_in_steps(self.service.settings.timing.observer_poll, Duration::from_millis(500), &heartbeat);
             self.stop.run_until_cancelled(pause).await;
         }
         Ok(())

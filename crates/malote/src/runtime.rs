@@ -1,7 +1,7 @@
 //! The [`Runtime`]: checks the definitions of its services, starts their background tasks, and stops them gracefully.
 
 use crate::{
-    AdoptedRelay, Health,
+    AdoptedRelay, Health, Timing,
     service::Service,
     supervise::Supervisor,
     tasks::{TaskContext, start, start_claims},
@@ -21,24 +21,23 @@ use std::{
 use uuid::Uuid;
 
 type Start = Box<dyn FnOnce(&mut Supervisor, &TaskContext) + Send>;
+/// Takes the retry interval. The future resolves if the service's database is read-only.
+type ReadOnlyCheck = Box<dyn FnOnce(Duration) -> BoxFuture<'static, RuntimeError> + Send>;
 
 /// A task without a heartbeat for this long is restarted.
 const DEFAULT_STALL: Duration = Duration::from_secs(30);
-const DEFAULT_GRACE: Duration = Duration::from_secs(5);
-/// The retry interval for a database that is unreachable at startup.
-const STARTUP_RETRY: Duration = Duration::from_secs(1);
 
 /// Runs any number of services in one process. They may use different stores.
 #[derive(Default)]
 pub struct Runtime {
     starts: Vec<Start>,
-    /// Each resolves if its service's database is read-only.
-    read_only_checks: FuturesUnordered<BoxFuture<'static, RuntimeError>>,
+    read_only_checks: Vec<ReadOnlyCheck>,
     map: Map,
     faults: Vec<String>,
     health: Health,
     grace: Option<Duration>,
     stall: Option<Duration>,
+    timing: Timing,
 }
 
 /// Why the runtime did not start.
@@ -71,11 +70,15 @@ impl Runtime {
     }
 
     /// Adds a service.
-    pub fn with<S: ServiceStore>(mut self, service: Service<S>) -> Self {
+    pub fn with<S: ServiceStore>(mut self, mut service: Service<S>) -> Self {
         self.map.add(service.topology().clone(), service.contracts.clone());
         self.faults.extend(service.mistakes());
-        self.read_only_checks.push(Box::pin(fail_if_read_only(service.name.clone(), service.store.clone())));
-        self.starts.push(Box::new(move |tasks, context| start(&Arc::new(service), tasks, *context)));
+        let (name, store) = (service.name.clone(), service.store.clone());
+        self.read_only_checks.push(Box::new(move |retry| Box::pin(fail_if_read_only(name, store, retry))));
+        self.starts.push(Box::new(move |tasks, context| {
+            service.settings.set_timing(context.timing);
+            start(&Arc::new(service), tasks, *context);
+        }));
         self
     }
 
@@ -100,6 +103,13 @@ impl Runtime {
     /// Tasks that run handlers get twice the longest handler deadline in addition.
     pub fn stalled_after(mut self, limit: Duration) -> Self {
         self.stall = Some(limit.max(Duration::from_secs(1)));
+        self
+    }
+
+    /// Sets the polling intervals and internal time limits of all services. For malote's own tests only.
+    #[doc(hidden)]
+    pub fn timing(mut self, timing: Timing) -> Self {
+        self.timing = timing;
         self
     }
 
@@ -147,7 +157,7 @@ impl Runtime {
     /// # Errors
     /// Fails if a service's definition contradicts itself or another service, or if its database is a standby. An event
     /// without a consumer is not an error, because another process may consume it; see [`Topology::check`].
-    pub async fn run_until(mut self, stop: impl Future) -> Result<(), RuntimeError> {
+    pub async fn run_until(self, stop: impl Future) -> Result<(), RuntimeError> {
         let contradicts =
             |fault: &TopologyError| matches!(fault, TopologyError::TwoServices(_) | TopologyError::TwoTopics { .. });
         let contradictions = self.map.flow.check().into_iter().filter(contradicts).map(|fault| fault.to_string());
@@ -159,15 +169,18 @@ impl Runtime {
             tracing::warn!(service = %service.name, "a service's name is the source of its events, and with a blank in it \
                 CloudEvents' libraries for Java refuse them");
         }
-        let grace = self.grace.unwrap_or(DEFAULT_GRACE);
-        let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall: self.stall.unwrap_or(DEFAULT_STALL) };
+        let (timing, stall) = (self.timing, self.stall.unwrap_or(DEFAULT_STALL));
+        let grace = self.grace.unwrap_or(timing.grace);
+        let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall, timing };
         let mut tasks = Supervisor::new(self.health, grace);
         for start in self.starts {
             start(&mut tasks, &context);
         }
+        let mut read_only_checks: FuturesUnordered<_> =
+            self.read_only_checks.into_iter().map(|check| check(timing.startup_retry)).collect();
         let ended = tokio::select! {
             _ = stop => Ok(()),
-            Some(error) = self.read_only_checks.next() => Err(error),
+            Some(error) = read_only_checks.next() => Err(error),
         };
         if !tasks.stop().await {
             tracing::warn!("not everything was finished within {grace:?}; the rest is done again at the next start");
@@ -177,7 +190,7 @@ impl Runtime {
 }
 
 /// Resolves if the database turns out to be read-only when it is first reached.
-async fn fail_if_read_only<S: Store>(service: Arc<str>, store: S) -> RuntimeError {
+async fn fail_if_read_only<S: Store>(service: Arc<str>, store: S, retry: Duration) -> RuntimeError {
     loop {
         match store.takes_writes().await {
             Err(error) if error.class == Class::Final => {
@@ -185,7 +198,7 @@ async fn fail_if_read_only<S: Store>(service: Arc<str>, store: S) -> RuntimeErro
             }
             Ok(()) => return std::future::pending().await,
             // unavailable; the service's tasks report that
-            Err(_) => tokio::time::sleep(STARTUP_RETRY).await,
+            Err(_) => tokio::time::sleep(retry).await,
         }
     }
 }

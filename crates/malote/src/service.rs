@@ -1,7 +1,7 @@
 //! The builder of a [`Service`]: its handlers, its declarations and its settings. It only describes; a runtime runs it.
 
 use crate::{
-    Outbox, Retention,
+    Outbox, Retention, Timing,
     any_handler::{self, AnyHandler},
     saga::{
         self, CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type,
@@ -48,7 +48,7 @@ pub(crate) struct Registration<S: Store> {
 }
 
 /// How a service is run.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub(crate) struct Settings {
     /// How long a relay's lease lasts without being renewed.
     pub lease: Duration,
@@ -72,14 +72,30 @@ pub(crate) struct Settings {
     pub only_relay: bool,
     /// The relay's settings.
     pub sending: crate::relay::RelaySettings,
+    /// Polling intervals and internal time limits.
+    pub timing: Timing,
+}
+
+impl Settings {
+    /// Replaces the timing, and the settings that still have their value from it.
+    pub(crate) fn set_timing(&mut self, timing: Timing) {
+        if self.lease == self.timing.lease {
+            self.lease = timing.lease;
+        }
+        if self.idle_poll == self.timing.outbox_poll {
+            self.idle_poll = timing.outbox_poll;
+        }
+        self.timing = timing;
+    }
 }
 
 impl Default for Settings {
     fn default() -> Self {
+        let timing = Timing::default();
         Self {
-            lease: Duration::from_secs(5),
+            lease: timing.lease,
             batch: 500,
-            idle_poll: Duration::from_millis(2500),
+            idle_poll: timing.outbox_poll,
             backoff: Backoff::default(),
             retry: Policy::default(),
             budget: Budget::default(),
@@ -88,6 +104,7 @@ impl Default for Settings {
             relay: true,
             only_relay: false,
             sending: crate::relay::RelaySettings::default(),
+            timing,
         }
     }
 }

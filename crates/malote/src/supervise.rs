@@ -153,6 +153,16 @@ fn exit_reason(ended: Result<Ended, JoinError>) -> String {
     }
 }
 
+/// Sleeps for `total`, and calls `heartbeat` after each `step` of it.
+pub(crate) async fn sleep_in_steps(total: Duration, step: Duration, heartbeat: impl Fn()) {
+    let mut left = total;
+    while !left.is_zero() {
+        sleep(left.min(step)).await;
+        left = left.saturating_sub(step);
+        heartbeat();
+    }
+}
+
 /// A task's handle for reporting progress and observing shutdown. Clones share state.
 #[derive(Clone)]
 pub(crate) struct Heartbeat(Arc<HeartbeatState>);

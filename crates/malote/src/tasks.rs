@@ -2,7 +2,7 @@
 //! retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
 
 use crate::{
-    AdoptedRelay,
+    AdoptedRelay, Timing,
     backlog::BacklogMonitor,
     consumer::{Consumer, Retrier},
     janitor::Janitor,
@@ -22,6 +22,7 @@ use tokio::sync::Notify;
 pub(crate) struct TaskContext {
     pub process_id: ProcessId,
     pub stall: Duration,
+    pub timing: Timing,
 }
 
 // These compile all tasks for each store in this crate, or every program would at each of its builds (decision 29).
@@ -33,7 +34,7 @@ static _POSTGRES: fn(&Arc<Service<crate::postgres::Postgres>>, &mut Supervisor, 
 /// Starts the tasks of a service. Never inlined, so that other crates can link to the precompiled copies.
 #[inline(never)]
 pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
-    let TaskContext { process_id, stall } = context;
+    let TaskContext { process_id, stall, timing } = context;
     // an attempt may use its whole deadline, and then wait as long again to finish
     let attempt = service.longest().saturating_mul(2).saturating_add(stall);
     // so may a step of the janitor, which works through many rows
@@ -65,7 +66,7 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     if let Some(sagas) = &service.sagas {
         let (coordinator, limit) = (sagas.coordinator().clone(), service.settings.retry.deadline);
         tasks.keep(part("sagas", stall.max(limit.saturating_mul(2))), move |heartbeat| {
-            let worker = ActionWorker::new(coordinator.clone(), limit, heartbeat);
+            let worker = ActionWorker::new(coordinator.clone(), limit, timing.saga_poll, heartbeat);
             async move { Ok(worker.run().await?) }
         });
     }

@@ -20,27 +20,27 @@ use std::{
 
 /// The most envelopes that one transaction moves.
 const MAX_BATCH: u32 = 500;
-/// The maximum poll interval, since timers set elsewhere do not wake this task.
-const IDLE_POLL: Duration = Duration::from_secs(1);
-/// The poll interval while a due envelope is held back.
-const HELD_POLL: Duration = Duration::from_millis(200);
 
 /// Fires one service's timers in one process.
 pub(crate) struct TimerTask<S: Store> {
     service: Arc<Service<S>>,
     topics: Vec<String>,
     heartbeat: Heartbeat,
+    idle_poll: Duration,
+    /// The poll interval while a due envelope is held back.
+    held_poll: Duration,
 }
 
 impl<S: TimerStore> TimerTask<S> {
     pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
         let topics = if service.routes.is_empty() { Vec::new() } else { service.topology().topics() };
-        Self { service, topics, heartbeat }
+        let idle_poll = service.settings.timing.timer_poll;
+        Self { service, topics, heartbeat, idle_poll, held_poll: idle_poll / 5 }
     }
 
     /// Runs until stopped. Its state survives store errors, each of which would otherwise postpone all deadlines again.
     pub(crate) async fn run(&self) {
-        let (mut deadlines, mut errors) = (Deadlines::default(), 0);
+        let (mut deadlines, mut errors) = (Deadlines::with_grace(self.service.settings.timing.outage_grace), 0);
         while !self.heartbeat.stop().is_cancelled() {
             let wait = match self.poll(&mut deadlines).await {
                 Ok(wait) => {
@@ -73,17 +73,19 @@ impl<S: TimerStore> TimerTask<S> {
                 }
             }
         };
-        let Some(unread) = self.heartbeat.stop().run_until_cancelled(lag_query).await else { return Ok(IDLE_POLL) };
+        let Some(unread) = self.heartbeat.stop().run_until_cancelled(lag_query).await else {
+            return Ok(self.idle_poll);
+        };
         let at = Instant::now();
         deadlines.look(at, &schedule, unread.is_ok() && self.heartbeat.health().is_ready());
         if schedule.due == 0 {
-            return Ok(schedule.next.unwrap_or(IDLE_POLL).clamp(Duration::from_millis(1), IDLE_POLL));
+            return Ok(schedule.next.unwrap_or(self.idle_poll).clamp(Duration::from_millis(1), self.idle_poll));
         }
         // unknown lag does not delay timers
         let unread = unread.ok().flatten().unwrap_or_default();
         match deadlines.firing(at, &schedule, &unread) {
             Some(firing) => self.fire(firing).await,
-            None => Ok(HELD_POLL),
+            None => Ok(self.held_poll),
         }
     }
 
@@ -96,12 +98,12 @@ impl<S: TimerStore> TimerTask<S> {
             metrics::counter!("malote_scheduled_fired_total", "service" => self.service.name.to_string())
                 .increment(fired.moved.into());
             if fired.moved < most {
-                let next = fired.next.unwrap_or(IDLE_POLL);
-                return Ok(if next.is_zero() { HELD_POLL } else { next.min(IDLE_POLL) });
+                let next = fired.next.unwrap_or(self.idle_poll);
+                return Ok(if next.is_zero() { self.held_poll } else { next.min(self.idle_poll) });
             }
             left -= u64::from(fired.moved);
         }
-        Ok(IDLE_POLL)
+        Ok(self.idle_poll)
     }
 }
 
@@ -132,7 +134,7 @@ mod tests {
         for (most, left) in [(Some(3), 1197), (Some(700), 497), (None, 0)] {
             let wait = timer.fire(Firing { until: chrono::Utc::now(), most }).await.expect("fired");
             assert_eq!(store.scheduled(2000).await.expect("listed").len(), left);
-            assert_eq!(wait, IDLE_POLL);
+            assert_eq!(wait, Duration::from_secs(1));
         }
     }
 }

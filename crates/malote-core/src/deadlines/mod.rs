@@ -34,6 +34,8 @@ const WATERMARK_INTERVAL: Duration = Duration::from_secs(1);
 /// One process's view of a service's outages and lag, from which it decides when deadlines fire.
 #[derive(Debug, Default)]
 pub struct Deadlines {
+    /// Replaces [`SETTLED`].
+    grace: Option<Duration>,
     /// The database's clock at the last poll.
     last_poll: Option<DateTime<Utc>>,
     /// Whether the service has worked since this process started, or was found to have been down.
@@ -62,8 +64,8 @@ struct Outage {
 
 impl Outage {
     /// When deadlines may fire again.
-    fn ends(&self) -> Instant {
-        (self.last + SETTLED).min(self.first + OUTAGE)
+    fn ends(&self, grace: Duration) -> Instant {
+        (self.last + grace).min(self.first + OUTAGE)
     }
 }
 
@@ -76,16 +78,30 @@ struct Watermark {
 }
 
 impl Deadlines {
+    /// Uses another grace period than [`SETTLED`], and scales [`SPREAD`] with it. For malote's own tests only.
+    #[doc(hidden)]
+    pub fn with_grace(grace: Duration) -> Self {
+        Self { grace: Some(grace), ..Self::default() }
+    }
+
+    fn grace(&self) -> Duration {
+        self.grace.unwrap_or(SETTLED)
+    }
+
+    fn spread(&self) -> Duration {
+        self.grace().mul_f64(SPREAD.div_duration_f64(SETTLED))
+    }
+
     /// Records whether the service is working. Call it at each poll of the schedule.
     pub fn look(&mut self, at: Instant, schedule: &Schedule, works: bool) {
         let was_down = match self.last_poll.replace(schedule.now) {
             // if no deadline is near at the start, none was missed
-            None => schedule.next.is_some_and(|next| next < SETTLED),
+            None => schedule.next.is_some_and(|next| next < self.grace()),
             Some(last) => (schedule.now - last).to_std().is_ok_and(|since| since > MAX_GAP) || self.began && !works,
         };
         self.began |= works || was_down;
         if was_down {
-            let same = self.outage.filter(|outage| at < outage.last + SETTLED + SPREAD);
+            let same = self.outage.filter(|outage| at < outage.last + self.grace() + self.spread());
             self.outage = Some(Outage { first: same.map_or(at, |outage| outage.first), last: at });
         }
     }
@@ -94,11 +110,11 @@ impl Deadlines {
     pub fn firing(&mut self, at: Instant, schedule: &Schedule, unread: &[PartitionLag]) -> Option<Firing> {
         let advanced = self.mark(at, schedule.now, unread);
         let until = self.handled?;
-        let ends = self.outage.map_or(at, |outage| outage.ends());
+        let ends = self.outage.map_or(at, |outage| outage.ends(self.grace()));
         if at < ends {
             return None;
         }
-        let left = (ends + SPREAD).saturating_duration_since(at).as_secs();
+        let left = (ends + self.spread()).saturating_duration_since(at).as_secs();
         let spread = self.outage.is_some() && left > 0;
         match spread {
             true => Some(Firing { until, most: Some(schedule.due.div_ceil(left)) }),

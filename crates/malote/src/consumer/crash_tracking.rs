@@ -19,11 +19,7 @@ use malote_core::{Delivery, Envelope, RecordOffset, ServiceStore};
 use std::{
     collections::{BTreeMap, HashMap},
     ops::ControlFlow,
-    time::Duration,
 };
-
-/// How often a record that another transaction has locked is checked.
-const LOCK_POLL: Duration = Duration::from_millis(500);
 
 /// The partitions from which records have come, by topic and number.
 #[derive(Default)]
@@ -136,7 +132,7 @@ impl<S: ServiceStore> Consumer<S> {
         while self.locked(&event).await? == [true] {
             self.heartbeat.advanced();
             // jitter, so that many do not ask at once
-            let wait = LOCK_POLL.mul_f64(0.5 + fastrand::f64());
+            let wait = self.timing().lock_poll.mul_f64(0.5 + fastrand::f64());
             if self.stop.run_until_cancelled(tokio::time::sleep(wait)).await.is_none() {
                 return ControlFlow::Break(());
             }

@@ -1,7 +1,7 @@
 //! Calls user code with a deadline and a trace. A panic is a failure like any other.
 
 use super::{
-    Consumer, MIN_STATEMENT_TIMEOUT,
+    Consumer,
     failure::HandlerError,
     route::{RoutedMessage, Target},
     sequence::BatchMember,
@@ -72,7 +72,7 @@ impl<S: ServiceStore> Consumer<S> {
         let record = message.call_result().take();
         let record = record.ok_or_else(|| HandlerError::new(Class::Conflict, "its call is still to be made"))?;
         // not the effect's own deadline: missing a short one here would repeat the call
-        let recorded = with_timeout(self.service.longest().max(MIN_STATEMENT_TIMEOUT), record(tx)).await;
+        let recorded = with_timeout(self.service.longest().max(self.timing().min_statement_timeout), record(tx)).await;
         recorded.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))
     }
 

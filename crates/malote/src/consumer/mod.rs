@@ -45,19 +45,16 @@ mod transaction;
 pub(crate) use in_flight::BATCHES;
 pub(crate) use retry::Retrier;
 
-use crate::{Outbox, service::Service, supervise::Heartbeat};
+use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
 use malote_core::{Causation, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize};
 use releases::Releases;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
-
-/// A statement for a whole batch may take longer than the shortest handler deadline.
-const MIN_STATEMENT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The consumer of one service in one process.
 pub(crate) struct Consumer<S: Store> {
@@ -124,7 +121,16 @@ impl<S: ServiceStore> Consumer<S> {
     /// Resolves when the grace period of a shutdown is over.
     async fn shutdown_deadline(&self) {
         self.stop.cancelled().await;
-        tokio::time::sleep(self.heartbeat.time_to_finish()).await;
+        tokio::time::sleep(self.heartbeat.time_to_finish().min(self.timing().handler_grace)).await;
+    }
+
+    fn timing(&self) -> &Timing {
+        &self.service.settings.timing
+    }
+
+    /// The time, for measuring how long a transaction takes.
+    fn tx_time(&self) -> Instant {
+        (self.timing().tx_clock)()
     }
 
     fn transaction_size(&self) -> MutexGuard<'_, TransactionSize> {
@@ -137,7 +143,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
     async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
-        let limit = self.service.longest().max(MIN_STATEMENT_TIMEOUT).min(limit);
+        let limit = self.service.longest().max(self.timing().min_statement_timeout).min(limit);
         let begun = self.service.store.begin_bounded(self.outbox.sealer(Causation::default()), limit);
         // waiting for SQLite's write lock is no stall
         self.heartbeat.idle(begun).await

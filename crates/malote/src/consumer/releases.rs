@@ -27,14 +27,8 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// How long the cached releases are valid.
-const CACHE_TTL: Duration = Duration::from_millis(500);
-/// How long it takes until all processes know of a release.
-const PROPAGATION_TIME: Duration = Duration::from_secs(1);
 /// How often this process announces its types.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
-/// How often this process looks for messages that others had no handler for.
-const CLAIM_INTERVAL: Duration = Duration::from_secs(3);
 /// When a message that waits for another release is checked again: that release may be gone by then.
 pub(super) const RECHECK_AFTER: Duration = Duration::from_secs(600);
 
@@ -59,8 +53,8 @@ impl Releases {
 }
 
 impl ReleaseCache {
-    fn is_fresh(&self) -> bool {
-        self.fetched.is_some_and(|fetched| fetched.elapsed() < CACHE_TTL)
+    fn is_fresh(&self, ttl: Duration) -> bool {
+        self.fetched.is_some_and(|fetched| fetched.elapsed() < ttl)
     }
 }
 
@@ -79,15 +73,17 @@ impl<S: ServiceStore> Consumer<S> {
         self.retry_store(|| Box::pin(self.record_release())).await?;
         self.retry_store(|| Box::pin(self.refresh_releases())).await?;
         self.record_retry_limits().await;
-        let (own, mut age, mut others) = (Release::id(&self.service.types()), PROPAGATION_TIME, false);
+        // after this time, all processes know of a release
+        let propagation = self.timing().release_cache * 2;
+        let (own, mut age, mut others) = (Release::id(&self.service.types()), propagation, false);
         for release in &self.releases.known().releases {
             match Release::id(&release.types) == own {
                 true => age = release.age,
                 false => others |= release.silent < Release::AT_WORK,
             }
         }
-        if others && age < PROPAGATION_TIME {
-            let known = self.stop.run_until_cancelled(tokio::time::sleep(PROPAGATION_TIME - age)).await;
+        if others && age < propagation {
+            let known = self.stop.run_until_cancelled(tokio::time::sleep(propagation - age)).await;
             return known.map_or(ControlFlow::Break(()), ControlFlow::Continue);
         }
         ControlFlow::Continue(())
@@ -124,7 +120,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Reloads the releases, unless the cache is fresh.
     pub(super) async fn refresh_releases(&self) -> Result<(), ExecutionError> {
-        if self.releases.known().is_fresh() {
+        if self.releases.known().is_fresh(self.timing().release_cache) {
             return Ok(());
         }
         let fetched = Some(Instant::now());
@@ -145,7 +141,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) fn lacks_handler(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         let kind = message.unhandled()?;
         let known = self.releases.known();
-        let given_up = known.is_fresh() && !Release::handle(&known.releases, kind);
+        let given_up = known.is_fresh(self.timing().release_cache) && !Release::handle(&known.releases, kind);
         Some(match given_up {
             true => HandlerError::new(Class::Final, &format!("{} has no handler for {kind}", self.service.name)),
             false => HandlerError::unhandled(kind),
@@ -156,7 +152,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn claim_unhandled(&self, ask: &ClaimDue) -> Result<Option<Due>, ExecutionError> {
         let (claim, announce) = {
             let mut known = self.releases.known();
-            (is_due(&mut known.claimed, CLAIM_INTERVAL), is_due(&mut known.announced, ANNOUNCE_INTERVAL))
+            (is_due(&mut known.claimed, self.timing().retry_poll), is_due(&mut known.announced, ANNOUNCE_INTERVAL))
         };
         if announce {
             self.record_release().await?;

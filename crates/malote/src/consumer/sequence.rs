@@ -82,7 +82,7 @@ impl<S: ServiceStore> Consumer<S> {
         while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
             let n = outcomes.len();
             let known = failed.take_if(|(at, _)| *at == n).map(|(_, error)| error);
-            if n > 0 && known.is_none() && failed.is_none() && until.is_some_and(|until| Instant::now() > until) {
+            if n > 0 && known.is_none() && failed.is_none() && until.is_some_and(|until| self.tx_time() > until) {
                 break;
             }
             let waits = |message: &RoutedMessage<'_, S>| {

@@ -21,12 +21,8 @@ use malote_core::{
 };
 use std::{
     collections::{BTreeSet, HashMap},
-    time::{Duration, Instant},
+    time::Duration,
 };
-
-/// A shared transaction is rolled back after this, and the next ones are small: it holds its locks until it ends, on SQLite
-/// the whole store.
-const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What a transaction writes once its handlers have run.
 #[derive(Default)]
@@ -58,11 +54,11 @@ impl<S: ServiceStore> Consumer<S> {
             self.call_effect(message).await?;
         }
         let alone = messages.len() == 1;
-        let timeout = if alone { Duration::MAX } else { SHARED_TX_TIMEOUT };
+        let timeout = if alone { Duration::MAX } else { self.timing().shared_tx_timeout };
         // the server's timeout is a second longer, and also covers a frozen process
         let mut tx = self.begin_within(timeout.saturating_add(Duration::from_secs(1))).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
-        let begun = Instant::now();
+        let begun = self.tx_time();
         let work = async {
             let members = self.admit(&mut tx, messages).await?;
             let duplicates = (messages.len() - members.len()) as u64;
@@ -95,7 +91,7 @@ impl<S: ServiceStore> Consumer<S> {
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.service.store, error))?;
         if !messages.iter().any(RoutedMessage::is_effect) {
             let size = *self.transaction_size();
-            *self.transaction_size() = size.after(messages.len(), begun.elapsed());
+            *self.transaction_size() = size.after(messages.len(), self.tx_time() - begun);
         }
         self.count_committed(written.handled, written.duplicates);
         if !written.park.is_empty() {

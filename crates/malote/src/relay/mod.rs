@@ -93,7 +93,8 @@ impl<S: Store> Relay<S> {
                 LeaseOutcome::Theirs(left) => {
                     self.heartbeat.standby();
                     self.counters.leads(false);
-                    self.pause(left.clamp(Duration::from_millis(50), settings.lease / 2)).await;
+                    let wait = left.clamp(Duration::from_millis(50), settings.lease / 2);
+                    self.pause(wait.min(settings.timing.standby_poll)).await;
                 }
                 LeaseOutcome::Mine { cursor, last, .. } if last < cursor.high => {
                     return Err(RelayError::PositionsWentBack { last, high: cursor.high });

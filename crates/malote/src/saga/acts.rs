@@ -20,9 +20,8 @@ use std::{
 };
 use uuid::Uuid;
 
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// How often unfinished sagas are checked for versions without code.
-const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// How often unfinished sagas are checked for versions without code, in poll intervals.
+const VERSION_CHECK_POLLS: u32 = 5;
 /// How often this process announces its versions.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
 /// How often an action is tried at once after transaction conflicts.
@@ -122,17 +121,18 @@ pub(crate) struct ActionWorker<S: Store> {
     coordinator: Arc<Coordinator<S>>,
     /// How long an act may take.
     limit: Duration,
+    poll: Duration,
     heartbeat: Heartbeat,
 }
 
 impl<S: ServiceStore> ActionWorker<S> {
-    pub(crate) fn new(coordinator: Arc<Coordinator<S>>, limit: Duration, heartbeat: Heartbeat) -> Self {
-        Self { coordinator, limit, heartbeat }
+    pub(crate) fn new(coordinator: Arc<Coordinator<S>>, limit: Duration, poll: Duration, heartbeat: Heartbeat) -> Self {
+        Self { coordinator, limit, poll, heartbeat }
     }
 
     /// Runs until stopped; an error of the store ends it, and its supervisor starts it again.
     pub(crate) async fn run(&self) -> Result<(), StoreError> {
-        let Self { coordinator, limit, heartbeat } = self;
+        let Self { coordinator, limit, poll, heartbeat } = self;
         let store = coordinator.outbox.store();
         let part = format!("{} saga versions", coordinator.service);
         let (mut checked, mut announced): (Option<Instant>, Option<Instant>) = (None, None);
@@ -155,7 +155,7 @@ impl<S: ServiceStore> ActionWorker<S> {
                 }
                 heartbeat.advanced();
             }
-            if checked.is_none_or(|at| at.elapsed() > VERSION_CHECK_INTERVAL) {
+            if checked.is_none_or(|at| at.elapsed() > *poll * VERSION_CHECK_POLLS) {
                 checked = Some(Instant::now());
                 let (behind, ahead) = coordinator.missing_versions().await?;
                 if !ahead.is_empty() {
@@ -170,7 +170,7 @@ impl<S: ServiceStore> ActionWorker<S> {
                 };
                 heartbeat.health().set(&part, state);
             }
-            heartbeat.stop().run_until_cancelled(tokio::time::sleep(POLL_INTERVAL)).await;
+            heartbeat.stop().run_until_cancelled(tokio::time::sleep(*poll)).await;
         }
         Ok(())
     }

@@ -2,15 +2,16 @@
 #![allow(missing_docs, dead_code)]
 
 use malote::{
-    Envelope, Health, Message, Outcome, Runtime, Service, ServiceStore, SystemClock, Transaction, Transport,
+    Envelope, Health, Message, Outcome, Runtime, Service, ServiceStore, SystemClock, Timing, Transaction, Transport,
     sqlite::{Embedded, Sqlite},
 };
 use malote_core::Sealer;
 use malote_testkit::{
     conformance::transport::{self, Features},
-    servers, soak,
+    servers,
 };
 use serde::{Deserialize, Serialize};
+use sqlx::Connection as _;
 use std::{
     collections::BTreeMap,
     fmt::Debug,
@@ -22,35 +23,29 @@ use tokio::{
     task::JoinHandle,
 };
 
-/// Longer than anything here takes; a test that waits so long has failed.
+pub use malote_testkit::wait::{STALL_LIMIT, wait_until};
+
+/// For a lease or a timeout that must not run out by itself.
+pub const HOUR: Duration = Duration::from_secs(3600);
+
+/// Awaits one event, such as a message on a channel. Fails after [`STALL_LIMIT`].
+pub async fn signal<T>(what: &str, event: impl Future<Output = T>) -> T {
+    let result = tokio::time::timeout(STALL_LIMIT, event).await;
+    result.unwrap_or_else(|_| panic!("timed out after {STALL_LIMIT:?} while waiting until {what}"))
+}
+
 pub const LONG: Duration = Duration::from_secs(60);
 
-/// Polls a condition until it holds.
 pub async fn eventually(what: &str, is: impl Fn() -> bool) {
-    let end = Instant::now() + LONG;
-    while !is() {
-        assert!(Instant::now() < end, "not in time: {what}");
-        tokio::time::sleep(Duration::from_millis(5)).await; // between two looks
-    }
+    wait_until(what, async || is(), |is| *is).await;
 }
 
-/// A limit for much work on a loaded machine. It is shorter for mutants, whose tests are expected to time out.
-fn patience() -> Duration {
-    let planted = std::env::var("MALOTE_PLANTED").is_ok_and(|switch| !switch.is_empty());
-    if planted { LONG } else { 4 * LONG }
-}
-
-/// Polls a value until it is as expected, and returns it.
 pub async fn wait_for<T: Debug, F: Future<Output = T>>(read: impl Fn() -> F, is_expected: impl Fn(&T) -> bool) -> T {
-    let end = Instant::now() + patience();
-    loop {
-        let value = read().await;
-        if is_expected(&value) {
-            return value;
-        }
-        assert!(Instant::now() < end, "timed out; the last value was {value:#?}");
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
+    wait_until("the value is as expected", async || read().await, is_expected).await
+}
+
+pub async fn in_time(test: impl Future<Output = ()>) {
+    test.await;
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
@@ -90,21 +85,20 @@ impl<T: Clone + Debug> Log<T> {
     pub fn all(&self) -> Vec<T> {
         self.0.lock().unwrap().clone()
     }
-    /// Waits until something is true of all that happened.
-    pub async fn until(&self, what: impl Fn(&[T]) -> bool) -> Vec<T> {
-        self.within(patience(), what).await
-    }
-    /// The same, with another time limit.
-    pub async fn within(&self, time: Duration, what: impl Fn(&[T]) -> bool) -> Vec<T> {
+    /// Waits until `is_done` accepts the entries. Fails if none is added for [`STALL_LIMIT`].
+    pub async fn until(&self, is_done: impl Fn(&[T]) -> bool) -> Vec<T> {
         let mut changes = self.1.subscribe();
-        let waited = tokio::time::timeout(time, async {
-            while !what(&self.0.lock().unwrap()) {
-                changes.changed().await.unwrap();
+        while !is_done(&self.0.lock().unwrap()) {
+            if tokio::time::timeout(STALL_LIMIT, changes.changed()).await.is_err() {
+                let all = self.all();
+                let last = &all[all.len().saturating_sub(50)..];
+                panic!("no progress for {STALL_LIMIT:?}: {} entries, the last are {last:?}", all.len());
             }
-        });
-        let (came, all) = (waited.await.is_ok(), self.all());
-        assert!(came, "did not come to it: {} in all, the last {:?}", all.len(), &all[all.len().saturating_sub(50)..]);
-        all
+        }
+        self.all()
+    }
+    pub async fn within(&self, _: Duration, is_done: impl Fn(&[T]) -> bool) -> Vec<T> {
+        self.until(is_done).await
     }
 }
 
@@ -190,10 +184,12 @@ pub trait TestStore: ServiceStore<Tx: RawSql> {
     }
     async fn count(&self, query: &str) -> i64;
     async fn execute(&self, query: &str);
+    /// Moves the database's clock forward; it keeps running. On SQLite this waits for the write lock.
+    async fn advance_clock(&self, by: Duration);
     /// Polls a count until it is as expected.
     async fn until_count(&self, query: &str, expected: i64) {
-        // the query is part of the value, so that a timeout names it
-        wait_for(|| async { (query, self.count(query).await) }, |found| found.1 == expected).await;
+        let what = format!("`{query}` returns {expected}");
+        wait_until(&what, async || self.count(query).await, |count| *count == expected).await;
     }
 }
 
@@ -235,6 +231,12 @@ impl TestStore for Sqlite {
         sqlx::query(sqlx::AssertSqlSafe(query.replace("malote.", "malote_"))).execute(&mut *tx).await.unwrap();
         tx.commit().await.unwrap();
     }
+    async fn advance_clock(&self, by: Duration) {
+        let real = "CAST(unixepoch('subsec') * 1000 AS INTEGER)";
+        let ahead = self.count(&format!("SELECT now - {real} FROM malote_clock")).await;
+        let now = format!("{real} + {ahead} + {}", by.as_millis());
+        self.execute(&format!("DROP VIEW malote_clock; CREATE VIEW malote_clock AS SELECT {now} AS now")).await;
+    }
 }
 
 impl TestStore for malote::postgres::Postgres {
@@ -250,6 +252,15 @@ impl TestStore for malote::postgres::Postgres {
     async fn execute(&self, query: &str) {
         sqlx::query(sqlx::AssertSqlSafe(query.to_owned())).execute(self.pool()).await.unwrap();
     }
+    async fn advance_clock(&self, by: Duration) {
+        let ahead = self.count("SELECT (extract(epoch FROM malote.clock() - clock_timestamp()) * 1000)::int8").await;
+        self.execute(&format!(
+            "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE \
+             AS $$SELECT clock_timestamp() + ({ahead} + {}) * interval '1 millisecond'$$",
+            by.as_millis()
+        ))
+        .await;
+    }
 }
 
 /// A folder of this test's own; `scripts/test` removes it after the run.
@@ -263,17 +274,62 @@ pub fn temp_path(name: &str) -> String {
 }
 
 pub async fn log() -> Arc<dyn Transport> {
-    Arc::new(Embedded::open(temp_path("log.db")).await.unwrap())
+    log_with_partitions(4).await
 }
 
 pub async fn log_with_partitions(count: u32) -> Arc<dyn Transport> {
-    Arc::new(Embedded::builder().partitions(count).open(temp_path("log.db")).await.unwrap())
+    Arc::new(Embedded::builder().partitions(count).lease(HOUR).handover(HOUR).open(temp_path("log.db")).await.unwrap())
 }
 
-/// A log that several processes share. Its short lease soon reassigns the partitions of one that dies.
+/// A log that several processes share. Its clock stands still, so a member expires only after [`advance_log_clock`].
 pub async fn log_at(path: &str) -> Arc<dyn Transport> {
-    Arc::new(Embedded::builder().lease(Duration::from_millis(500)).open(path).await.unwrap())
+    // the lease only sets the interval of heartbeats, with which members notice that another has expired
+    let log = Embedded::builder().lease(Duration::from_millis(300)).handover(HOUR).open(path).await.unwrap();
+    advance_log_clock(path, Duration::ZERO).await;
+    Arc::new(log)
 }
+
+/// A connection to the file of an embedded log.
+pub async fn connect_to_log(path: &str) -> sqlx::SqliteConnection {
+    let options = sqlx::sqlite::SqliteConnectOptions::new().filename(path).busy_timeout(STALL_LIMIT);
+    sqlx::SqliteConnection::connect_with(&options).await.unwrap()
+}
+
+/// Moves the clock of the log at `path` forward, and stops it there. Live members may expire too; they join again.
+pub async fn advance_log_clock(path: &str, by: Duration) {
+    let mut connection = connect_to_log(path).await;
+    let mut tx = connection.begin_with("BEGIN IMMEDIATE").await.unwrap();
+    let now: i64 = sqlx::query_scalar("SELECT now FROM log_clock").fetch_one(&mut *tx).await.unwrap();
+    let set = format!("DROP VIEW log_clock; CREATE VIEW log_clock AS SELECT {now} + {} AS now", by.as_millis());
+    sqlx::query(sqlx::AssertSqlSafe(set)).execute(&mut *tx).await.unwrap();
+    tx.commit().await.unwrap();
+    connection.close().await.unwrap();
+}
+
+/// A clock for the duration of transactions that only the test moves. A handler moves it to be slow.
+#[derive(Clone)]
+pub struct TxClock(Arc<Mutex<Instant>>);
+
+impl Default for TxClock {
+    fn default() -> Self {
+        Self(Arc::new(Mutex::new(Instant::now())))
+    }
+}
+
+impl TxClock {
+    pub fn advance(&self, by: Duration) {
+        *self.0.lock().unwrap() += by;
+    }
+
+    /// [`Timing::QUICK`] with this clock.
+    pub fn timing(&self) -> Timing {
+        let now = self.0.clone();
+        Timing { tx_clock: Box::leak(Box::new(move || *now.lock().unwrap())), ..Timing::QUICK }
+    }
+}
+
+/// For a runtime that is stopped while a handler or an effect blocks: the shutdown cancels it at once.
+pub const CANCEL_AT_STOP: Timing = Timing { handler_grace: Duration::ZERO, ..Timing::QUICK };
 
 /// A runtime that runs until it is stopped.
 pub struct Running {
@@ -282,11 +338,15 @@ pub struct Running {
     task: JoinHandle<()>,
 }
 
-/// Starts a runtime and waits until it is ready.
+/// Starts a runtime with [`Timing::QUICK`] and waits until it is ready.
 pub async fn start(runtime: Runtime) -> Running {
-    let running = Running::spawn(runtime);
-    let ready = tokio::time::timeout(LONG, running.health.ready()).await;
-    ready.unwrap_or_else(|_| panic!("not ready: {:?}", running.health.parts()));
+    start_with(Timing::QUICK, runtime).await
+}
+
+/// The same with another timing.
+pub async fn start_with(timing: Timing, runtime: Runtime) -> Running {
+    let running = Running::spawn_with(timing, runtime);
+    running.until_ready().await;
     running
 }
 
@@ -295,9 +355,20 @@ pub fn serve<S: TestStore>(service: Service<S>) -> impl Future<Output = Running>
     start(Runtime::new().with(service))
 }
 
+/// The same with another timing.
+pub fn serve_with<S: TestStore>(timing: Timing, service: Service<S>) -> impl Future<Output = Running> + use<S> {
+    start_with(timing, Runtime::new().with(service))
+}
+
 impl Running {
-    /// Does not wait until it is ready.
+    /// Starts a runtime with [`Timing::QUICK`]. Does not wait until it is ready.
     pub fn spawn(runtime: Runtime) -> Self {
+        Self::spawn_with(Timing::QUICK, runtime)
+    }
+
+    /// The same with another timing.
+    pub fn spawn_with(timing: Timing, runtime: Runtime) -> Self {
+        let runtime = runtime.timing(timing);
         let health = runtime.health();
         Self { health, ..Self::task(|stopped| async move { runtime.run_until(stopped).await.unwrap() }) }
     }
@@ -308,10 +379,16 @@ impl Running {
         Self { health: Health::default(), stop, task: tokio::spawn(run(stopped)) }
     }
 
+    pub async fn until_ready(&self) {
+        let state = async || (self.health.is_ready(), self.health.parts());
+        wait_until("the runtime is ready", state, |(is_ready, _)| *is_ready).await;
+    }
+
     /// Waits until a part of the runtime fails with a reason that contains `text`.
     pub async fn until_failing(&self, part: &str, text: &str) {
-        let state = || async { self.health.parts().remove(part) };
-        wait_for(state, |state| matches!(state, Some(malote::State::Failing(why)) if why.contains(text))).await;
+        let (what, state) = (format!("{part} fails with {text:?}"), async || self.health.parts().remove(part));
+        wait_until(&what, state, |state| matches!(state, Some(malote::State::Failing(why)) if why.contains(text)))
+            .await;
     }
 
     pub async fn stop(self) {
@@ -326,16 +403,45 @@ impl Running {
     }
 }
 
+/// The body of a child process: runs the service until the parent kills the process. Returns if the parent has died.
+pub async fn serve_until_killed<S: TestStore>(service: Service<S>) {
+    let (parent, running) = (std::os::unix::process::parent_id(), Running::spawn(Runtime::new().with(service)));
+    let mut poll = tokio::time::interval(Duration::from_secs(1));
+    while std::os::unix::process::parent_id() == parent {
+        poll.tick().await;
+    }
+    running.kill();
+}
+
+/// Lines that a child process writes and its parent polls.
+#[derive(Clone)]
+pub struct Notes(pub String);
+
+impl Notes {
+    pub fn new() -> Self {
+        Self(temp_path("notes"))
+    }
+
+    pub fn add(&self, line: impl std::fmt::Display) {
+        let mut file = std::fs::OpenOptions::new().create(true).append(true).open(&self.0).unwrap();
+        std::io::Write::write_all(&mut file, format!("{line}\n").as_bytes()).unwrap();
+    }
+
+    pub fn all(&self) -> Vec<String> {
+        let text = std::fs::read_to_string(&self.0).unwrap_or_default();
+        text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n')).map(str::to_owned).collect()
+    }
+
+    /// Waits for the first line.
+    pub async fn first(&self, what: &str) -> String {
+        wait_until(what, async || self.all(), |lines| !lines.is_empty()).await.remove(0)
+    }
+}
+
 pub async fn stop_all(all: impl IntoIterator<Item = Running>) {
     for running in all {
         running.stop().await;
     }
-}
-
-/// Fails a test that hangs.
-pub async fn in_time(test: impl Future<Output = ()>) {
-    let limit = 2 * patience() + soak::duration(Duration::ZERO);
-    tokio::time::timeout(limit, test).await.expect("the test hangs");
 }
 
 /// What a test can take as an argument, such as an empty store.
@@ -397,7 +503,7 @@ macro_rules! tests_in {
     ($module:ident: $($name:ident = $test:expr),+) => {
         mod $module {
             $(#[tokio::test(flavor = "multi_thread")] async fn $name() {
-                $crate::common::in_time($crate::common::Test::run($test)).await
+                $crate::common::Test::run($test).await
             })+
         }
     };

@@ -26,9 +26,7 @@ use std::{
 };
 
 /// A transaction begins no further attempt after this.
-pub(super) const ROUND_BUDGET: Duration = Duration::from_millis(100);
-/// The timeout of a transaction that several lanes share, so that one slow handler does not hold up the others.
-const SHARED_TX_TIMEOUT: Duration = Duration::from_secs(1);
+const ROUND_BUDGET: Duration = Duration::from_millis(100);
 /// The most queued messages that one round claims.
 const MAX_FOLLOWING: usize = 1024;
 /// The factor by which a lane's round grows after a success.
@@ -100,10 +98,10 @@ impl<S: ServiceStore> Retrier<S> {
             self.consumer.call_effect(&lane.messages[0]).await?;
         }
         let is_bounded = matches!(scope, Scope::Shared);
-        let timeout = if is_bounded { SHARED_TX_TIMEOUT } else { Duration::MAX };
+        let timeout = if is_bounded { self.consumer.timing().retry_tx_timeout } else { Duration::MAX };
         // the server needs the timeout too: a dropped transaction keeps its connection until its statement ends
         let mut tx = self.consumer.begin_within(timeout).await?;
-        let begun = Instant::now();
+        let begun = self.consumer.tx_time();
         let Ok(ran) = tokio::time::timeout(timeout, self.run_rounds(&mut tx, lanes, &scope)).await else {
             return Err(ExecutionError::Store(Class::Conflict, "one of them is slow".into()));
         };
@@ -114,7 +112,7 @@ impl<S: ServiceStore> Retrier<S> {
         };
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.consumer.service.store, error))?;
         self.consumer.count_committed(tried.handled, 0);
-        Ok(Some(RetryOutcome { took: begun.elapsed(), ..tried }))
+        Ok(Some(RetryOutcome { took: self.consumer.tx_time() - begun, ..tried }))
     }
 
     /// Runs the claimed messages, then those queued behind them while time remains: a drained lane needs the retrier no more.
@@ -126,7 +124,7 @@ impl<S: ServiceStore> Retrier<S> {
         scope: &Scope,
     ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let continues = matches!(scope, Scope::Shared) && !lanes.iter().any(|lane| lane.head().is_suspect());
-        let mut rounds = Rounds { begun: Instant::now(), continues };
+        let mut rounds = Rounds { begun: self.consumer.tx_time(), continues };
         let Some(mut tried) = self.run_round(tx, lanes, scope, &mut rounds).await? else { return Ok(None) };
         while rounds.continues {
             let following =
@@ -186,7 +184,7 @@ impl<S: ServiceStore> Retrier<S> {
             endings.push(of_lane);
         }
         self.consumer.publish(tx, &ended, events).await?;
-        rounds.continues &= rounds.begun.elapsed() < ROUND_BUDGET / 2;
+        rounds.continues &= self.consumer.tx_time() - rounds.begun < ROUND_BUDGET / 2;
         let attempted = lanes.iter().zip(&endings).map(|(lane, endings)| {
             // what is claimed for the next transaction is suspect after a crash, so claim little
             let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.continues;

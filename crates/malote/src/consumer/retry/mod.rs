@@ -20,7 +20,6 @@ mod lanes;
 
 use super::{Consumer, failure::ExecutionError};
 use crate::{service::Service, supervise::Heartbeat};
-use attempt::ROUND_BUDGET;
 use futures::stream::FuturesUnordered;
 use lanes::LaneTasks;
 use malote_core::{BoxFuture, ClaimDue, Due, ProcessId, ServiceStore, Store};
@@ -39,8 +38,8 @@ const MAX_CALLS: usize = 16;
 const MAX_ISOLATED_LANES: usize = 4;
 /// Lanes that come due this close together are claimed in one go: each claim is a commit.
 const CLAIM_LINGER: Duration = Duration::from_millis(20);
-/// The longest wait between two claims. Parking in this process wakes the retrier sooner.
-const IDLE_POLL: Duration = Duration::from_secs(3);
+/// The shortest wait between two claims while a crash suspect runs.
+const SUSPECT_LINGER: Duration = Duration::from_millis(100);
 const HEARTBEAT: Duration = Duration::from_millis(500);
 /// A claim outlasts an attempt by this.
 const CLAIM_MARGIN: Duration = Duration::from_secs(30);
@@ -103,8 +102,8 @@ impl<S: ServiceStore> Retrier<S> {
                     + match due.heads.len() {
                         // what is due may be suspects that wait for the end of another
                         0 if lanes.is_empty() => {
-                            let least = if alone.is_some() { CLAIM_LINGER } else { ROUND_BUDGET };
-                            due.next.unwrap_or(IDLE_POLL).clamp(least, IDLE_POLL)
+                            let least = if alone.is_some() { CLAIM_LINGER } else { SUSPECT_LINGER };
+                            due.next.unwrap_or(Duration::MAX).max(least).min(service.settings.timing.retry_poll)
                         }
                         claimed if claimed == most => Duration::ZERO,
                         _ => CLAIM_LINGER,

@@ -1,0 +1,112 @@
+//! The runtime's polling intervals and internal time limits. Only malote's own tests change them.
+
+use std::{
+    sync::LazyLock,
+    time::{Duration, Instant},
+};
+
+const HOUR: Duration = Duration::from_secs(3600);
+
+/// How often background tasks poll, and how long the runtime's own work may take.
+///
+/// For malote's own tests only: not covered by the compatibility promise.
+#[doc(hidden)]
+#[derive(Clone, Copy)]
+pub struct Timing {
+    /// The interval between reads of the store's status.
+    pub observer_poll: Duration,
+    /// The longest interval between checks of consumer lag.
+    pub backlog_poll: Duration,
+    /// The longest interval between polls for scheduled messages. Timers set elsewhere send no wake-up.
+    pub timer_poll: Duration,
+    /// The interval between polls for operators' actions on sagas.
+    pub saga_poll: Duration,
+    /// The longest interval between claims of parked messages. Parking in this process wakes the retrier sooner.
+    pub retry_poll: Duration,
+    /// The interval between checks of a record that another transaction has locked.
+    pub lock_poll: Duration,
+    /// The longest interval between polls of an idle outbox.
+    pub outbox_poll: Duration,
+    /// The longest interval between a standby relay's attempts to take the lease. At most half of the lease.
+    pub standby_poll: Duration,
+    /// The retry interval for a database that is unreachable at startup.
+    pub startup_retry: Duration,
+    /// The shortest interval between the janitor's rounds.
+    pub janitor_interval: Duration,
+    /// How long deadlines wait after an outage.
+    pub outage_grace: Duration,
+    /// How long the list of a service's releases is cached. A new release waits twice as long before it consumes.
+    pub release_cache: Duration,
+    /// The default of [`Service::lease`](crate::Service::lease).
+    pub lease: Duration,
+    /// The default of [`Runtime::grace`](crate::Runtime::grace).
+    pub grace: Duration,
+    /// How long handlers and effects may run after a shutdown begins. At most half of the grace period.
+    pub handler_grace: Duration,
+    /// The timeout of a transaction that several messages share. It holds its locks until it ends, on SQLite the whole
+    /// store.
+    pub shared_tx_timeout: Duration,
+    /// The timeout of a transaction that several retried lanes share, so that one slow handler does not hold up the
+    /// others.
+    pub retry_tx_timeout: Duration,
+    /// The shortest statement timeout. A statement for a whole batch may take longer than any handler's deadline.
+    pub min_statement_timeout: Duration,
+    /// The clock that measures how long transactions take, which decides how many messages share one.
+    pub tx_clock: &'static (dyn Fn() -> Instant + Sync),
+}
+
+impl Timing {
+    /// Short intervals and long limits: a test waits little, and nothing times out on a slow machine.
+    pub const QUICK: Self = Self {
+        observer_poll: Duration::from_millis(400),
+        backlog_poll: Duration::from_millis(750),
+        timer_poll: Duration::from_millis(100),
+        saga_poll: Duration::from_millis(100),
+        retry_poll: Duration::from_millis(200),
+        lock_poll: Duration::from_millis(50),
+        outbox_poll: Duration::from_millis(200),
+        standby_poll: Duration::from_millis(100),
+        startup_retry: Duration::from_millis(50),
+        janitor_interval: HOUR,
+        outage_grace: Duration::from_millis(200),
+        release_cache: Duration::from_millis(100),
+        lease: HOUR,
+        grace: Duration::from_secs(60),
+        handler_grace: Duration::MAX,
+        shared_tx_timeout: HOUR,
+        retry_tx_timeout: HOUR,
+        min_statement_timeout: HOUR,
+        tx_clock: &stopped_clock,
+    };
+}
+
+fn stopped_clock() -> Instant {
+    static NOW: LazyLock<Instant> = LazyLock::new(Instant::now);
+    *NOW
+}
+
+impl Default for Timing {
+    fn default() -> Self {
+        Self {
+            observer_poll: Duration::from_secs(5),
+            backlog_poll: Duration::from_secs(15),
+            timer_poll: Duration::from_secs(1),
+            saga_poll: Duration::from_secs(1),
+            retry_poll: Duration::from_secs(3),
+            lock_poll: Duration::from_millis(500),
+            outbox_poll: Duration::from_millis(2500),
+            standby_poll: Duration::MAX,
+            startup_retry: Duration::from_secs(1),
+            janitor_interval: Duration::from_secs(60),
+            outage_grace: malote_core::deadlines::SETTLED,
+            release_cache: Duration::from_millis(500),
+            lease: Duration::from_secs(5),
+            grace: Duration::from_secs(5),
+            handler_grace: Duration::MAX,
+            shared_tx_timeout: Duration::from_secs(10),
+            retry_tx_timeout: Duration::from_secs(1),
+            min_statement_timeout: Duration::from_secs(5),
+            tx_clock: &Instant::now,
+        }
+    }
+}
