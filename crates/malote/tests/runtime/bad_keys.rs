@@ -1,63 +1,45 @@
-//! Keys that fail cost the others little: measured side by side in one run, printed as a ratio.
+//! Keys that fail cost the others little work. `bench` measures the throughput; `consumer/sequence.rs` tests the rule.
 
 use crate::common::*;
-use malote::{Budget, Failure, Outcome, Service, Transaction, inspect::Filter, retry::Policy, with};
-use malote_testkit::soak;
+use malote::{Failure, Outcome, Service, Transaction, inspect::Filter, retry::Policy, with};
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
-on_each_store!(soak_bad_keys_cost_the_good_ones_little);
+on_each_store!(bad_keys_cost_the_good_ones_little);
 
-const KEYS: i64 = 1_000;
-/// Keys whose first message fails always, and those of which it fails three times.
-const ALWAYS: i64 = 10;
-const THRICE: i64 = 50;
+const KEYS: i64 = 200;
+/// Keys whose first message always fails, and keys whose first message fails in its first four runs.
+const ALWAYS: i64 = 2;
+const AT_FIRST: i64 = 10;
+/// Messages per key.
+const EACH: i64 = 3;
 
-/// Messages of each key, in the short form.
-const EACH: i64 = 4;
+/// How often each message has run, by the numbers of its key and of itself.
+type Runs = Arc<Mutex<HashMap<(i64, i64), u32>>>;
 
-/// How often the first message of each key has failed; `None` in a run without bad keys.
-type Failures = Option<Arc<Mutex<HashMap<String, u32>>>>;
-
-/// Answers every message, so that the answers show which are through, and in which order.
-async fn work<T: Transaction>(ping: Ping, _: &mut T, failures: &Failures) -> Outcome<Pong> {
-    let number: i64 = ping.key[1..].parse()?;
-    if let Some(failures) = failures.as_ref().filter(|_| ping.n == 0 && number < ALWAYS + THRICE) {
-        let mut failures = failures.lock().unwrap();
-        let count = failures.entry(ping.key.clone()).or_default();
-        *count += 1;
-        // the first run may be made twice: with its neighbours, and alone
-        if number < ALWAYS || *count <= 4 {
-            return Err(Failure::retry("one of the bad ones"));
-        }
+async fn work<T: Transaction>(ping: Ping, _: &mut T, runs: &Runs) -> Outcome<Pong> {
+    let key: i64 = ping.key[1..].parse()?;
+    let run = *runs.lock().unwrap().entry((key, ping.n)).and_modify(|runs| *runs += 1).or_insert(1);
+    if ping.n == 0 && (key < ALWAYS || key < ALWAYS + AT_FIRST && run <= 4) {
+        return Err(Failure::retry("one of the bad ones"));
     }
     Ok(Pong { key: ping.key, n: ping.n })
 }
 
-/// Fills a log, then handles it; returns how long the good keys took.
-async fn run<S: TestStore>(bad: bool) -> Option<Duration> {
-    let (store, log) = (S::fresh("worker").await?, log().await);
+async fn bad_keys_cost_the_good_ones_little<S: TestStore>(store: S) {
+    let (log, runs) = (log().await, Runs::default());
     for n in 0..EACH {
-        deliver(&log, (0..KEYS).map(|key| ping(&format!("k{key}"), n))).await;
+        deliver(&log, (0..KEYS).map(|key| ping(&format!("k{}", key * 17 % KEYS), n))).await;
     }
-    let policy = Policy::default().attempts(5).backoff(Duration::from_millis(20), Duration::from_millis(200));
-    let worker = Service::new("worker", store.clone(), log.clone())
-        .on(with(bad.then(Arc::default), work::<S::Tx>))
-        .retry(policy)
-        .retry_budget(Budget { per_second: 1_000.0, burst: 1_000.0 });
-    let good = "select count(*) from malote.outbox where type = 'pong.v1'";
-    let began = Instant::now();
-    let running = serve(worker).await;
-    // as many as the good keys have; the bad ones lag behind
-    wait_for(|| store.count(good), |count| *count >= (KEYS - ALWAYS - THRICE) * EACH).await;
-    let took = began.elapsed();
-    let given_up = if bad { ALWAYS } else { 0 };
-    store.until_count(good, KEYS * EACH - given_up).await;
-    store.until_count("select count(*) from malote.dead", given_up).await;
-    for (key, heard) in read_pongs(&log, (KEYS * EACH - given_up) as usize).await {
+    let policy = Policy::default().attempts(5).backoff(Duration::from_millis(5), Duration::from_millis(20));
+    let worker = Service::new("worker", store.clone(), log.clone()).on(with(runs.clone(), work::<S::Tx>));
+    let running = serve(worker.retry(policy)).await;
+    store.until_count("select count(*) from malote.outbox", KEYS * EACH - ALWAYS).await;
+    store.until_count("select count(*) from malote.dead", ALWAYS).await;
+    for (key, heard) in read_pongs(&log, (KEYS * EACH - ALWAYS) as usize).await {
         // only a first message is ever given up
         assert!(heard[0] <= 1 && heard.iter().copied().eq(heard[0]..EACH), "{key}: {heard:?}");
     }
@@ -66,19 +48,8 @@ async fn run<S: TestStore>(bad: bool) -> Option<Duration> {
     for letter in store.dead(&Filter::default(), 100).await.unwrap() {
         assert_eq!((letter.attempts, letter.history.entries().len()), (5, 5), "{letter:?}");
     }
-    Some(took)
-}
-
-async fn soak_bad_keys_cost_the_good_ones_little<S: TestStore>() {
-    let (end, mut without, mut with, mut rounds) =
-        (Instant::now() + soak::duration(Duration::ZERO), Duration::ZERO, Duration::ZERO, 0);
-    while rounds < 1 || Instant::now() < end {
-        let (Some(plain), Some(bad)) = (run::<S>(false).await, run::<S>(true).await) else { return };
-        (without, with, rounds) = (without + plain, with + bad, rounds + 1);
-    }
-    let ratio = without.as_secs_f64() / with.as_secs_f64();
-    println!(
-        "{KEYS} keys, {ALWAYS} failing always, {THRICE} three times, {rounds} rounds: the good keys' throughput is \
-         {ratio:.2} of that without bad ones"
-    );
+    // without savepoints, with them, and after a rollback to one
+    let runs = runs.lock().unwrap();
+    let most = runs.iter().filter(|((key, _), _)| *key >= ALWAYS + AT_FIRST).max_by_key(|(_, runs)| **runs);
+    assert!(most.is_some_and(|(_, runs)| *runs <= 3), "{most:?}");
 }

@@ -17,9 +17,6 @@ use std::{
     time::Duration,
 };
 
-/// Longer than a transaction of the consumer's is to take.
-const HELD: Duration = Duration::from_millis(600);
-
 const DONE: &str = "SELECT count(*) FROM malote.inbox WHERE state = 'done'";
 
 /// Messages of as many keys.
@@ -31,6 +28,7 @@ struct Work {
     store: Sqlite,
     before: Log<i64>,
     works: Arc<AtomicBool>,
+    clock: TxClock,
 }
 
 /// Notes how many were committed before: of one transaction all say the same.
@@ -43,69 +41,54 @@ async fn counts(_: Ping, _: &mut Tx, work: &Work) -> Outcome {
 }
 
 impl Work {
-    /// A service that has got all messages by now or gets them at once.
-    async fn begin(works: bool) -> (Self, Running, Arc<dyn Transport>) {
-        let store = Sqlite::fresh("worker").await.unwrap();
-        let (log, hour) = (log().await, Duration::from_secs(3600));
-        let work = Self { store: store.clone(), before: Log::default(), works: Arc::new(AtomicBool::new(works)) };
+    async fn start(works: bool) -> (Self, Running, Arc<dyn Transport>) {
+        let (store, log) = (Sqlite::fresh("worker").await.unwrap(), log_with_partitions(1).await);
+        let (before, clock) = Default::default();
+        let work = Self { store: store.clone(), before, works: Arc::new(AtomicBool::new(works)), clock };
         let worker = Service::new("worker", store, log.clone()).on(with(work.clone(), counts));
-        let running = serve(worker.retry(Policy::default().backoff(hour, hour))).await;
+        let running = serve_with(work.clock.timing(), worker.retry(Policy::default().backoff(HOUR, HOUR))).await;
         (work, running, log)
     }
 
-    /// Somebody has the store nearly all the time from now on, until all is handled; how many shared each transaction.
-    async fn batches(&self, begin: impl AsyncFnOnce()) -> Vec<usize> {
+    /// Another writer takes every second turn until the first handler runs, and each of its turns takes an hour. No
+    /// other time passes. Returns how many messages shared each transaction.
+    async fn batches(&self, begin: impl Future) -> Vec<usize> {
         let client = Outbox::new("client", self.store.clone());
         let mut tx = client.begin().await.unwrap();
-        let busy = tokio::spawn(async move {
-            loop {
-                tokio::time::sleep(HELD).await; // what it does meanwhile
+        let busy = async {
+            while self.before.all().is_empty() {
+                // lets the service queue for the lock; if it is late, it waits behind the next turn
+                tokio::time::sleep(Duration::from_millis(20)).await;
+                self.clock.advance(HOUR);
                 drop(tx);
                 tx = client.begin().await.unwrap();
             }
-        });
-        begin().await;
+            drop(tx);
+        };
+        signal("the first handler runs", async { tokio::join!(busy, begin) }).await;
         let before = self.before.until(|all| all.len() as i64 == ALL).await;
-        busy.abort();
         before.chunk_by(|one, next| one == next).map(<[i64]>::len).collect()
     }
 }
 
-/// A slow machine may rightly make a batch smaller in one round. Counting the wait as work does so in every round.
-async fn some_round_has_full_batches(round: impl AsyncFn() -> Vec<usize>) {
-    let mut rounds = Vec::new();
-    while rounds.len() < 5 {
-        let batches = round().await;
-        if batches.iter().all(|batch| *batch >= 8) {
-            return;
-        }
-        rounds.push(batches);
-    }
-    panic!("{rounds:?}");
+fn pings() -> impl Iterator<Item = Ping> {
+    (0..ALL).map(|n| ping(&n.to_string(), n))
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_for_a_turn_makes_no_batch_smaller() {
-    some_round_has_full_batches(async || {
-        let (work, running, log) = Work::begin(true).await;
-        let batches = work.batches(async || deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await).await;
-        running.stop().await;
-        batches
-    })
-    .await;
+    let (work, running, log) = Work::start(true).await;
+    assert_eq!(work.batches(deliver(&log, pings())).await, [8, 16]);
+    running.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn waiting_for_a_turn_has_no_fewer_tried_again_together() {
-    some_round_has_full_batches(async || {
-        let (work, running, log) = Work::begin(false).await;
-        deliver(&log, (0..ALL).map(|n| ping(&n.to_string(), n))).await;
-        work.store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 1", ALL).await;
-        work.works.store(true, SeqCst);
-        let batches =
-            work.batches(async || drop(work.store.retry_now(&act(), &Filter::default(), false).await.unwrap())).await;
-        running.stop().await;
-        batches
-    })
-    .await;
+    let (work, running, log) = Work::start(false).await;
+    deliver(&log, pings()).await;
+    work.store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 1", ALL).await;
+    work.works.store(true, SeqCst);
+    let retry = async { work.store.retry_now(&act(), &Filter::default(), false).await.unwrap() };
+    assert_eq!(work.batches(retry).await, [8, 16]);
+    running.stop().await;
 }

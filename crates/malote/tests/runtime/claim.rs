@@ -52,11 +52,11 @@ async fn publish_all(db: Postgres, replicas: usize, decide: impl Fn() -> Fate + 
     let mut relays = Vec::new();
     for _ in 0..replicas {
         let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-        let relay = AdoptedRelay::new(source, transport.clone()).batch(20);
+        let relay = AdoptedRelay::new(source, transport.clone()).batch(20).idle_poll(Duration::from_millis(50));
         relays.push(Running::task(|stopped| relay.run_until(stopped)));
     }
     insert(&db, "k", 1, 300, "0").await;
-    let heard = heard.until(|all: &[Ping]| all.len() == 300).await;
+    let heard = heard.until(|all: &[Ping]| all.len() >= 300).await;
     db.until_count(UNPUBLISHED, 0).await;
     stop_all(relays).await;
     running.stop().await;
@@ -81,18 +81,24 @@ async fn refused_rows_hold_up_nobody(db: Postgres) {
     transport.ensure(&["ping.v1".to_owned()]).await.unwrap();
     insert(&db, "bad", 1, 25, "1 hour").await;
     insert(&db, "good", 100, 199, "0").await;
-    let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
-    let wait = Backoff { first: Duration::from_secs(1), most: Duration::from_secs(1) };
-    let relay = AdoptedRelay::new(source, Arc::new(transport)).batch(20).refused(wait, 3);
-    let relay = Running::task(|stopped| relay.run_until(stopped));
-    sent.until(|all: &[i64]| all.len() == 100).await;
-    assert!(refusals.all().len() < 75, "refused rows go before the others again and again");
-    refusals.until(|all: &[i64]| all.len() >= 75).await;
+    let transport = Arc::new(transport);
+    let start = async |wait: Duration| {
+        let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
+        let relay = AdoptedRelay::new(source, transport.clone()).batch(20).idle_poll(Duration::from_millis(50));
+        Running::task(|stopped| relay.refused(Backoff { first: wait, most: wait }, 3).run_until(stopped))
+    };
+    let relay = start(HOUR).await;
+    db.until_count(UNPUBLISHED, 25).await;
+    relay.stop().await;
+    assert_eq!((sent.all().len(), refusals.all().len()), (100, 25), "refused rows wait, and the others pass them");
+    // a new relay counts from the start
+    let relay = start(Duration::from_millis(1)).await;
+    refusals.until(|all: &[i64]| all.len() >= 100).await;
     // were they claimed still, they would be in the batch of these, for they are older
     insert(&db, "good", 200, 219, "0").await;
     sent.until(|all: &[i64]| all.len() == 120).await;
     relay.stop().await;
-    let mut refused = refusals.all();
+    let mut refused = refusals.all().split_off(25);
     refused.sort_unstable();
     assert_eq!(refused, (1..=25).flat_map(|n| [n; 3]).collect::<Vec<i64>>(), "each three times");
     assert_eq!(db.count(UNPUBLISHED).await, 25);

@@ -1,12 +1,9 @@
 //! Each message takes effect once and in order, and a bad one does not affect the others.
 
 use crate::common::*;
-use malote::{
-    Failure, Outcome, Received, Runtime, Service, Transaction, Transport, retry::Policy, sqlite::Embedded, with,
-};
+use malote::{Failure, Outcome, Received, Runtime, Service, Timing, Transaction, Transport, retry::Policy, with};
 use malote_core::{Admission, Lane, ToPark, inspect::Filter, wire};
 use malote_testkit::conformance::messages::act;
-use sqlx::Connection;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Semaphore;
 
@@ -25,7 +22,7 @@ on_each_store!(
 const DEAD: &str = "select count(*) from malote.dead where \"by\" = 'consumer listener'";
 
 fn quick() -> Policy {
-    Policy { attempts: 1000, ..Policy::default() }.backoff(Duration::from_millis(5), Duration::from_millis(50))
+    Policy { attempts: u32::MAX, ..Policy::default() }.backoff(Duration::from_millis(5), Duration::from_millis(50))
 }
 
 async fn answer_received<T: Transaction>(ping: Received<Ping>, _: &mut T, log: &Log<Received<Ping>>) -> Outcome<Pong> {
@@ -116,7 +113,7 @@ async fn what_was_under_way_when_it_was_cut_off_comes_again<S: TestStore>(store:
     let (log, begun) = (log().await, Log::default());
     for runs in 1..=2 {
         let slow = Service::new("slow", store.clone(), log.clone()).on(with(begun.clone(), hangs_once::<S::Tx>));
-        let running = start(Runtime::new().grace(Duration::from_millis(100)).with(slow.retry(quick()))).await;
+        let running = serve_with(CANCEL_AT_STOP, slow.retry(quick())).await;
         if runs == 1 {
             deliver(&log, [ping("k", 1)]).await;
         }
@@ -138,7 +135,8 @@ async fn a_slow_handler_keeps_no_whole_batch_open<S: TestStore>(b: S) {
     let (log, begun, go) = (log().await, Log::default(), Arc::new(Semaphore::new(0)));
     deliver(&log, (1..=20).map(|n| ping("k", n))).await;
     let slow = Service::new("slow", b.clone(), log).on(with((begun.clone(), go.clone()), halts::<S::Tx>));
-    let running = serve(slow).await;
+    // not ready yet, perhaps: on SQLite the blocked handler holds the write lock
+    let running = Running::spawn(Runtime::new().with(slow));
     begun.until(|all| all.len() == 10).await;
     let done = "select count(*) from malote.inbox where state = 'done'";
     assert_eq!(b.count(done).await, 8, "what came first is through");
@@ -147,27 +145,27 @@ async fn a_slow_handler_keeps_no_whole_batch_open<S: TestStore>(b: S) {
     running.stop().await;
 }
 
-/// Those from 1000 on are slow.
-async fn slows_down<T: Transaction>(ping: Ping, _: &mut T, begun: &Log<i64>) -> Outcome {
-    begun.add(ping.n);
-    if ping.n >= 1000 {
-        tokio::time::sleep(Duration::from_millis(150)).await; // as a slow handler does
+/// Blocks from the tenth on, until the gate opens.
+async fn slows_down<T: Transaction>(ping: Ping, _: &mut T, gate: &Arc<Semaphore>) -> Outcome {
+    if ping.n >= 10 {
+        drop(gate.acquire().await?);
     }
     Ok(())
 }
 
-async fn quick_ones_that_become_slow_share_no_long_transaction<S: TestStore>(a: S, b: S) {
-    let (log, begun) = (log().await, Log::default());
-    let worker = Service::new("worker", b.clone(), log.clone()).on(with(begun.clone(), slows_down::<S::Tx>));
-    let running = start(Runtime::new().with(asker(&a, &log)).with(worker)).await;
-    ask(&a, (0..1000).map(|n| ping("k", n))).await;
-    b.until_count("select count(*) from malote.inbox where state = 'done'", 1000).await;
-    ask(&a, (1000..1200).map(|n| ping("k", n))).await;
-    wait_for(|| b.count("select count(*) from malote.inbox where state = 'done'"), |done| *done > 1000).await;
-    // the rest of a batch may have come apart
-    let slow = begun.all().into_iter().filter(|n| *n >= 1000).max().unwrap() - 1000;
+/// The ninth shares a transaction with the tenth, and commits only because that transaction times out.
+async fn quick_ones_that_become_slow_share_no_long_transaction<S: TestStore>(store: S) {
+    let (log, gate) = (log().await, Arc::new(Semaphore::new(0)));
+    deliver(&log, (1..=24).map(|n| ping("k", n))).await;
+    let worker = Service::new("worker", store.clone(), log).on(with(gate.clone(), slows_down::<S::Tx>));
+    let timing = Timing { shared_tx_timeout: Duration::from_millis(100), ..Timing::QUICK };
+    // not ready yet, perhaps: on SQLite the blocked handler holds the write lock
+    let running = Running::spawn_with(timing, Runtime::new().with(worker.retry(quick().deadline(HOUR))));
+    let done = "select count(*) from malote.inbox where state = 'done'";
+    store.until_count(done, 9).await;
+    gate.add_permits(1);
+    store.until_count(done, 24).await;
     running.stop().await;
-    assert!(slow < 100, "{slow} of them shared a transaction");
 }
 
 async fn records_that_are_no_events_are_set_aside<S: TestStore>(store: S) {
@@ -232,11 +230,11 @@ async fn what_was_parked_under_a_blank_key_leaves_nothing_behind<S: TestStore>(b
 
 /// As another program writes them: CloudEvents in structured mode, in a log whose records have no key.
 async fn events_without_a_key_do_not_wait_for_each_other<S: TestStore>(b: S) {
-    let path = folder().join("log.db");
-    let log: Arc<dyn Transport> = Arc::new(Embedded::open(path.to_str().unwrap()).await.unwrap());
+    let path = temp_path("log.db");
+    let log = log_at(&path).await;
     let events = [structured("1", &ping("bad", 1)), structured("2", &ping("good", 2))];
     deliver_envelopes(&log, events.map(|event| malote::Envelope { key: "one partition".into(), ..event })).await;
-    let mut file = sqlx::SqliteConnection::connect(&format!("sqlite://{}", path.display())).await.unwrap();
+    let mut file = connect_to_log(&path).await;
     sqlx::query("UPDATE record SET key = NULL").execute(&mut file).await.unwrap();
 
     let done = Log::default();

@@ -2,11 +2,11 @@
 
 use crate::common::*;
 use malote::{
-    Failure, IdempotencyKey, Outcome, Service, Transaction, Transport, inspect::Filter, postgres::Postgres,
+    Failure, IdempotencyKey, Message, Outcome, Service, Transaction, Transport, inspect::Filter, postgres::Postgres,
     retry::Policy, sqlite::Sqlite, with,
 };
 use malote_testkit::{
-    child::{ChildProcess, say, told},
+    child::{ChildProcess, told},
     faults::Faulty,
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -23,15 +23,19 @@ on_each_store!(
 
 /// The ping that crashes a worker.
 const POISON: i64 = 13;
-const MANY: i64 = 3_000;
+const MANY: i64 = 500;
 
 /// Answers each ping with one pong, or with many where so many are asked for.
-async fn handle<T: Transaction>(ping: Ping, _: &mut T, plan: &String) -> Outcome<Vec<Pong>> {
+async fn handle<T: Transaction>(ping: Ping, tx: &mut T, (plan, notes): &(String, Notes)) -> Outcome<Vec<Pong>> {
+    let many = || (0..MANY).map(|n| Pong { key: ping.key.clone(), n });
     match &**plan {
         plan if plan.starts_with("abort") && ping.n == POISON => std::process::abort(),
-        "many" => {
-            say("begun");
-            Ok((0..MANY).map(|n| Pong { key: ping.key.clone(), n }).collect())
+        "many" => Ok(many().collect()),
+        "many, hang" => {
+            let sealed = many().map(|pong| tx.sealer().seal(Message::of(&pong).unwrap()).unwrap()).collect();
+            tx.append(sealed).await?;
+            notes.add("written");
+            std::future::pending().await
         }
         _ => Ok(vec![Pong { key: ping.key, n: ping.n }]),
     }
@@ -53,34 +57,32 @@ fn policy() -> Policy {
     Policy::default().attempts(3).backoff(Duration::from_millis(1), Duration::from_millis(10))
 }
 
-async fn worker<S: TestStore>(store: S, log: Arc<dyn Transport>, plan: String) {
-    let service = Service::new("worker", store, log).terminal::<Pong>().lease(Duration::from_millis(500));
+async fn worker<S: TestStore>(store: S, log: Arc<dyn Transport>, plan: String, notes: Notes) {
+    let service = Service::new("worker", store, log).terminal::<Pong>();
     let service = service.retry(if plan.ends_with("hold") { policy().hold() } else { policy() });
     let service = match plan.starts_with("call") {
         true => service.effect(calls, answers::<S::Tx>),
-        false => service.on(with(plan, handle::<S::Tx>)),
+        false => service.on(with((plan, notes), handle::<S::Tx>)),
     };
-    let running = serve(service).await;
-    say("ready");
-    // ends with its parent, which kills it
-    tokio::time::sleep(Duration::from_secs(600)).await;
-    running.stop().await;
+    serve_until_killed(service).await;
 }
 
 /// The entry point of a worker process.
 #[tokio::test(flavor = "multi_thread")]
 async fn child() {
     let Some(words) = told() else { return };
-    let [plan, store, log] = &words[..] else { panic!("a plan, a store and a log are expected: {words:?}") };
+    let [plan, store, log, notes] = &words[..] else {
+        panic!("a plan, a store, a log and notes are expected: {words:?}")
+    };
     let log = log_at(log).await;
     let log: Arc<dyn Transport> = match plan.ends_with("gaps") {
         true => Arc::new(Faulty::none(log).apart(1_000)),
         false => log,
     };
     if store.starts_with("postgres") {
-        worker(Postgres::connect(store).await.unwrap(), log, plan.clone()).await;
+        worker(Postgres::connect(store).await.unwrap(), log, plan.clone(), Notes(notes.clone())).await;
     } else {
-        worker(Sqlite::open(store).await.unwrap(), log, plan.clone()).await;
+        worker(Sqlite::open(store).await.unwrap(), log, plan.clone(), Notes(notes.clone())).await;
     }
 }
 
@@ -90,6 +92,7 @@ struct Client {
     heard: Log<Pong>,
     running: Running,
     log: String,
+    notes: Notes,
 }
 
 impl Client {
@@ -97,42 +100,33 @@ impl Client {
         let (log, store, heard) = (temp_path("log.db"), Sqlite::fresh("asker").await.unwrap(), Log::default());
         let running =
             serve(asker(&store, &log_at(&log).await).on(with(heard.clone(), hear::<malote::sqlite::Tx>))).await;
-        Self { store, heard, running, log }
+        Self { store, heard, running, log, notes: Notes::new() }
+    }
+
+    /// Starts a worker after every lease, claim and backoff of earlier ones has run out.
+    async fn start_worker<S: TestStore>(&self, plan: &str, (store, url): &(S, String)) -> ChildProcess {
+        store.advance_clock(2 * HOUR).await;
+        advance_log_clock(&self.log, Duration::from_secs(1)).await;
+        ChildProcess::start_with(&[plan, url, &self.log, &self.notes.0])
     }
 }
 
-/// Starts workers until one lives; returns how many died. What they had claimed is due at once.
+/// Starts workers until one lives to see `done`; returns how many died.
 async fn until_one_lives<S: TestStore>(
     plan: &str,
-    (store, url): &(S, String),
-    log: &str,
+    shared: &(S, String),
+    client: &Client,
     done: impl AsyncFn() -> bool,
 ) -> (u32, ChildProcess) {
-    let mut deaths = 0;
-    loop {
-        all_are_due(store).await;
-        let mut process = ChildProcess::start_with(&[plan, url, log]);
-        let lives = loop {
-            if process.has_ended() {
-                break false;
-            }
-            if done().await {
-                break true;
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-        };
-        if lives {
+    for deaths in 0..8 {
+        let mut process = client.start_worker(plan, shared).await;
+        let state = async || (process.has_ended(), done().await);
+        let (has_ended, _) = wait_until("the worker dies or is done", state, |(ended, done)| *ended || *done).await;
+        if !has_ended {
             return (deaths, process);
         }
-        deaths += 1;
-        assert!(deaths < 8, "a crash loop");
     }
-}
-
-/// Whatever is parked may be tried now: its wait is over, and so is the claim of whoever died.
-async fn all_are_due<S: TestStore>(store: &S) {
-    let due = "(select min(parked_at) from malote.parked)";
-    store.execute(&format!("update malote.lane set due_at = {due} where due_at is not null")).await;
+    panic!("a crash loop");
 }
 
 async fn a_record_that_kills_is_set_aside<S: TestStore>(plan: &str) {
@@ -141,7 +135,7 @@ async fn a_record_that_kills_is_set_aside<S: TestStore>(plan: &str) {
     let client = Client::open().await;
     ask(&client.store, (0..20).map(|n| ping(&format!("k{}", n % 5), n))).await;
     let dead = "select count(*) from malote.dead";
-    let (deaths, process) = until_one_lives(plan, &shared, &client.log, async || store.count(dead).await == 1).await;
+    let (deaths, process) = until_one_lives(plan, &shared, &client, async || store.count(dead).await == 1).await;
     let heard = client.heard.until(|all: &[Pong]| all.len() == 19).await;
     // what was suspect, known or not, has come to its end
     store.until_count("select count(*) from malote.run", 0).await;
@@ -161,7 +155,7 @@ async fn a_record_that_kills_its_process_is_set_aside<S: TestStore>() {
 /// More offsets lie between its records than a batch may hold records.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_kills_its_process_is_set_aside_where_the_log_has_gaps() {
-    in_time(a_record_that_kills_is_set_aside::<Sqlite>("abort, gaps")).await;
+    a_record_that_kills_is_set_aside::<Sqlite>("abort, gaps").await;
 }
 
 async fn a_record_that_kills_holds_its_key<S: TestStore>(plan: &str) {
@@ -170,7 +164,7 @@ async fn a_record_that_kills_holds_its_key<S: TestStore>(plan: &str) {
     // two more of the same key, one of another
     ask(&client.store, [ping("k", POISON), ping("k", 14), ping("k", 15), ping("other", 16)]).await;
     let parked = "select count(*) from malote.parked";
-    let (_, process) = until_one_lives(plan, &shared, &client.log, async || store.count(parked).await == 2).await;
+    let (_, process) = until_one_lives(plan, &shared, &client, async || store.count(parked).await == 2).await;
     let heard = client.heard.until(|all: &[Pong]| !all.is_empty()).await;
     drop(process);
     client.running.stop().await;
@@ -198,15 +192,14 @@ async fn a_parked_message_that_kills_goes_alone<S: TestStore>(plan: &str, lanes:
     let Some(shared) = S::shared("worker").await else { return };
     let (store, client) = (&shared.0, Client::open().await);
     let log = log_at(&client.log).await;
-    let hour = Duration::from_secs(3600);
     let refusing = Service::new("worker", store.clone(), log).on(refuses::<S::Tx>).terminal::<Pong>();
-    let running = serve(refusing.retry(policy().backoff(hour, hour))).await;
+    let running = serve(refusing.retry(policy().backoff(HOUR, HOUR))).await;
     ask(&client.store, (7..19).map(|n| ping(&format!("k{}", n % lanes), n))).await;
     store.until_count("select count(*) from malote.parked", 12).await;
     running.stop().await;
 
     let over = async || store.count("select count(*) from malote.parked").await == 0;
-    let (deaths, process) = until_one_lives(plan, &shared, &client.log, over).await;
+    let (deaths, process) = until_one_lives(plan, &shared, &client, over).await;
     let dead = store.dead(&Filter::default(), 20).await.unwrap();
     assert!(dead.len() == 1 && dead[0].reason.contains("died 3 times"), "{dead:#?}");
     let heard = client.heard.until(|all: &[Pong]| all.len() == 11).await;
@@ -232,38 +225,28 @@ async fn a_parked_message_that_kills_takes_no_other_along_in_a_call<S: TestStore
 }
 
 async fn what_a_handler_says_is_written_once_whenever_it_dies<S: TestStore>() {
-    let Some((store, url)) = S::shared("worker").await else { return };
-    let client = Client::open().await;
+    let Some(shared) = S::shared("worker").await else { return };
+    let (store, client) = (&shared.0, Client::open().await);
+    let outbox = "select count(*) from malote.outbox";
     ask(&client.store, [ping("k", 0)]).await;
-    let inbox = "select count(*) from malote.inbox";
-    for death in 0..3 {
-        if store.count(inbox).await > 0 {
-            break;
-        }
-        let mut process = ChildProcess::start_with(&["many", &url, &client.log]);
-        let mut process = tokio::task::spawn_blocking(move || {
-            while process.hear().is_some_and(|line| line != "begun") {}
-            process
-        })
-        .await
-        .unwrap();
-        // in the middle of writing or of sending them; the last time when the first one can be seen
-        tokio::time::sleep(Duration::from_millis(fastrand::u64(..30))).await;
-        while death == 2 && store.count("select count(*) from malote.outbox").await == 0 {
-            tokio::task::yield_now().await;
-        }
-        process.kill();
-    }
-    let process = ChildProcess::start_with(&["plain", &url, &client.log]);
-    store.until_count(inbox, 1).await;
-    let written = usize::try_from(store.count("select count(*) from malote.outbox").await).unwrap();
-    client.heard.until(|all: &[Pong]| all.len() >= written).await;
+
+    // killed before the commit
+    let mut process = client.start_worker("many, hang", &shared).await;
+    client.notes.first("the handler has written its events").await;
+    process.kill();
+    assert_eq!(store.count(outbox).await, 0);
+
+    // killed as soon as the first event is visible: in the middle of sending, or before the acknowledgement
+    let mut process = client.start_worker("many", &shared).await;
+    wait_until("an event is committed", async || store.count(outbox).await, |count| *count > 0).await;
+    process.kill();
+
+    // the answer to the next ping of the key comes last
+    let process = client.start_worker("plain", &shared).await;
+    ask(&client.store, [ping("k", MANY)]).await;
+    let heard = client.heard.until(|all: &[Pong]| all.last().is_some_and(|pong| pong.n == MANY)).await;
     drop(process);
     client.running.stop().await;
-    let heard = client.heard.all();
-    let different: BTreeSet<i64> = heard.iter().map(|pong| pong.n).collect();
-    assert_eq!(heard.len(), different.len(), "each once");
-    let ids = store.count("select count(distinct id) from malote.outbox").await;
-    assert_eq!(ids, store.count("select count(*) from malote.outbox").await);
-    assert!(ids == MANY || ids == 1, "{ids}");
+    assert_eq!(numbers(&heard), (0..=MANY).collect::<Vec<_>>(), "each once");
+    assert_eq!(store.count(outbox).await, MANY + 1);
 }

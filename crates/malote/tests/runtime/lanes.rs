@@ -76,16 +76,15 @@ async fn race_with_batch(known: &[&str], [first, second]: [String; 2]) {
     deliver(&log, [ping("a", 0), ping("b", 1), ping("Z", 2)]).await;
 
     let gate = Gate::default();
-    let later = Duration::from_secs(600);
     let worker = Service::new("worker", store.clone(), log)
         .on(with(gate.clone(), work))
-        .retry(Policy::default().attempts(3).backoff(later, later).deadline(LONG));
+        .retry(Policy::default().attempts(3).backoff(HOUR, HOUR).deadline(HOUR));
     let running = serve(worker).await;
     gate.0.until(|begun| begun.len() == 1).await;
     let mut other = store.pool().begin().await.unwrap();
     sqlx::query(sqlx::AssertSqlSafe(first)).execute(&mut *other).await.unwrap();
     gate.1.notify_one();
-    store.until_count("SELECT count(*) FROM pg_locks WHERE NOT granted", 1).await;
+    store.until_count(WAITING, 1).await;
     sqlx::query(sqlx::AssertSqlSafe(second)).execute(&mut *other).await.unwrap();
     other.commit().await.unwrap();
     // where the batch was the one that had to give way, it runs once more
@@ -99,7 +98,7 @@ async fn race_with_batch(known: &[&str], [first, second]: [String; 2]) {
 }
 
 fn retry_soon() -> Policy {
-    Policy::default().attempts(1_000).backoff(Duration::from_millis(50), Duration::from_millis(50))
+    Policy::default().attempts(u32::MAX).backoff(Duration::from_millis(50), Duration::from_millis(50)).deadline(HOUR)
 }
 
 /// Sessions that wait for a lock.
@@ -108,14 +107,14 @@ const WAITING: &str =
 
 /// Fails until it is parked; then the first of its key takes too long for the next one to share its transaction, and
 /// the answer to its COMMIT is lost.
-async fn loses_commit_ack(ping: Ping, tx: &mut Tx, proxy: &Proxy) -> Outcome {
+async fn loses_commit_ack(ping: Ping, tx: &mut Tx, (proxy, clock): &(Proxy, TxClock)) -> Outcome {
     let parked = sqlx::query_scalar("SELECT count(*) FROM malote.parked WHERE key = $1").bind(&ping.key);
     let parked: i64 = parked.fetch_one(&mut **tx).await?;
     if parked < 3 && ping.n == 0 {
         return Err(Failure::retry("the others are not there yet"));
     }
     if ping.n == 0 {
-        tokio::time::sleep(Duration::from_millis(150)).await; // it is slow
+        clock.advance(Duration::from_millis(150));
         proxy.breaks(Break::BehindCommit);
     }
     sqlx::query("INSERT INTO effect VALUES ($1)").bind(ping.n).execute(&mut **tx).await?;
@@ -125,9 +124,9 @@ async fn loses_commit_ack(ping: Ping, tx: &mut Tx, proxy: &Proxy) -> Outcome {
 /// What followed was claimed in the same COMMIT: it does not wait until that claim ends.
 async fn a_lane_goes_on_after_a_commit_of_which_nobody_heard(db: Proxied) {
     db.direct.execute("CREATE TABLE effect (n bigint UNIQUE)").await;
-    let log = log().await;
-    let worker = Service::new("worker", db.proxied, log.clone()).on(with(db.proxy, loses_commit_ack));
-    let running = serve(worker.retry(retry_soon())).await;
+    let (log, clock) = (log().await, TxClock::default());
+    let worker = Service::new("worker", db.proxied, log.clone()).on(with((db.proxy, clock.clone()), loses_commit_ack));
+    let running = serve_with(clock.timing(), worker.retry(retry_soon())).await;
     deliver(&log, (0..3).map(|n| ping("k", n))).await;
     db.direct.until_count("SELECT count(*) FROM effect", 3).await;
     running.stop().await;

@@ -38,11 +38,16 @@ macro_rules! raw {
             const ABORTS_ON_ERROR: bool = $server;
 
             async fn abandon_attempt(&mut self, statement: String) {
+                let (written, half_way) = tokio::sync::oneshot::channel();
                 let attempt = self.attempt(async |tx| {
                     sqlx::query(sqlx::AssertSqlSafe(statement)).execute(&mut **tx).await?;
+                    let _ = written.send(());
                     std::future::pending::<Result<(), sqlx::Error>>().await
                 });
-                let _ = tokio::time::timeout(Duration::from_millis(30), attempt).await;
+                tokio::select! {
+                    _ = attempt => {}
+                    _ = half_way => {}
+                }
             }
             async fn panic(&mut self, statement: String) {
                 let _ = self
@@ -102,10 +107,7 @@ async fn work<T: Misuse>(ping: Ping, tx: &mut T, script: &Script) -> Outcome<Pon
 }
 
 fn quick() -> Policy {
-    Policy::default()
-        .attempts(3)
-        .backoff(Duration::from_millis(5), Duration::from_millis(40))
-        .deadline(Duration::from_secs(1))
+    Policy::default().attempts(3).backoff(Duration::from_millis(5), Duration::from_millis(40))
 }
 
 /// Handles `all` in one batch, of which some do something else: the `bad` ones are dead letters then and have left

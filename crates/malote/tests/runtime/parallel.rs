@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    Outcome, Runtime, Service, Transaction,
+    Outcome, Service, Transaction,
     postgres::{Postgres, Tx},
     with,
 };
@@ -14,50 +14,71 @@ use std::{
     },
     time::Duration,
 };
+use tokio::sync::watch;
 
 on_each_store!(several_transactions_keep_the_order_of_each_key);
+
+/// A batch of this size without a conflict lets the next one run in two transactions, where the store allows it.
+const FIRST: i64 = 96;
+
+const DONE: &str = "SELECT count(*) FROM malote.inbox WHERE state = 'done'";
 
 #[derive(Clone, Default)]
 struct Seen {
     handled: Log<Ping>,
     active: Arc<AtomicUsize>,
-    peak: Arc<AtomicUsize>,
+    peak: watch::Sender<usize>,
 }
 
-async fn see<T: Transaction>(ping: Ping, _: &mut T, seen: &Seen) -> Outcome {
+/// After the first batch, waits until `together` handlers have run at once.
+async fn see<T: Transaction>(ping: Ping, _: &mut T, (seen, together): &(Seen, usize)) -> Outcome {
     let active = seen.active.fetch_add(1, Ordering::SeqCst) + 1;
-    seen.peak.fetch_max(active, Ordering::SeqCst);
+    seen.peak.send_modify(|peak| *peak = active.max(*peak));
+    seen.peak.subscribe().wait_for(|peak| ping.n < FIRST || peak >= together).await?;
     tokio::task::yield_now().await;
     seen.active.fetch_sub(1, Ordering::SeqCst);
     seen.handled.add(ping);
     Ok(())
 }
 
-async fn several_transactions_keep_the_order_of_each_key<S: TestStore>(a: S, b: S) {
+async fn several_transactions_keep_the_order_of_each_key<S: TestStore>(b: S) {
     let (log, seen) = (log().await, Seen::default());
-    ask(&a, (0..10_000).map(|n| ping(&format!("k{}", n % 97), n))).await;
-    let seer = Service::new("seer", b.clone(), log.clone()).on(with(seen.clone(), see::<S::Tx>));
-    let running = start(Runtime::new().with(asker(&a, &log)).with(seer)).await;
-    b.until_count("SELECT count(*) FROM malote.inbox WHERE state = 'done'", 10_000).await;
+    let seer = Service::new("seer", b.clone(), log.clone()).on(with((seen.clone(), b.parallel().min(2)), see::<S::Tx>));
+    let running = serve(seer).await;
+    for numbers in [0..FIRST, FIRST..300, 300..2_000] {
+        deliver(&log, numbers.clone().map(|n| ping(&format!("k{}", n % 47), n))).await;
+        b.until_count(DONE, numbers.end).await;
+    }
     running.stop().await;
     let mut last: HashMap<String, i64> = HashMap::new();
     for ping in seen.handled.all() {
         let before = last.insert(ping.key.clone(), ping.n);
         assert!(before.is_none_or(|before| before < ping.n), "{ping:?} after {before:?}");
     }
-    let peak = seen.peak.load(Ordering::SeqCst);
+    let peak = *seen.peak.borrow();
     assert!((1..=b.parallel()).contains(&peak) && (peak > 1) == (b.parallel() > 1), "{peak} at once");
 }
 
-/// Notes the transactions that run beside another. The first of them is ended as if by a deadlock.
-async fn deadlocks_once(_: Ping, tx: &mut Tx, (active, concurrent): &(Arc<AtomicUsize>, Log<i64>)) -> Outcome {
-    let id = sqlx::query_scalar("SELECT txid_current()").fetch_one(&mut **tx).await?;
+#[derive(Clone, Default)]
+struct Conflict {
+    active: Arc<AtomicUsize>,
+    /// The transactions that ran beside another.
+    concurrent: Log<i64>,
+    clock: TxClock,
+}
+
+/// The first two transactions after the first batch meet, and one of them ends as if by a deadlock.
+async fn deadlocks_once(ping: Ping, tx: &mut Tx, Conflict { active, concurrent, clock }: &Conflict) -> Outcome {
+    // keeps transactions small, so that a batch takes several
+    clock.advance(Duration::from_millis(40));
     let is_concurrent = active.fetch_add(1, Ordering::SeqCst) > 0;
-    tokio::time::sleep(Duration::from_millis(10)).await; // what is tested: a batch takes several transactions
-    active.fetch_sub(1, Ordering::SeqCst);
+    let id = sqlx::query_scalar("SELECT txid_current()").fetch_one(&mut **tx).await?;
     if is_concurrent {
         concurrent.add(id);
+    } else if ping.n >= FIRST {
+        concurrent.until(|all| !all.is_empty()).await;
     }
+    active.fetch_sub(1, Ordering::SeqCst);
     if is_concurrent && concurrent.all().len() == 1 {
         sqlx::query("DO $$BEGIN RAISE deadlock_detected; END$$").execute(&mut **tx).await?;
     }
@@ -67,15 +88,15 @@ async fn deadlocks_once(_: Ping, tx: &mut Tx, (active, concurrent): &(Arc<Atomic
 #[tokio::test]
 async fn batches_that_have_conflicted_take_turns() {
     let Some(store) = Postgres::fresh("seer").await else { return };
-    let (log, concurrent) = (log().await, Log::default());
-    deliver(&log, (0..600).map(|n| ping(&format!("k{n}"), n))).await;
-    let seer = Service::new("seer", store.clone(), log)
-        .batch(200)
-        .on(with((Arc::default(), concurrent.clone()), deadlocks_once));
-    let running = serve(seer).await;
-    store.until_count("SELECT count(*) FROM malote.inbox", 600).await;
+    let (log, conflict) = (log().await, Conflict::default());
+    let seer = Service::new("seer", store.clone(), log.clone()).on(with(conflict.clone(), deadlocks_once));
+    let running = serve_with(conflict.clock.timing(), seer).await;
+    for numbers in [0..FIRST, FIRST..300] {
+        deliver(&log, numbers.clone().map(|n| ping(&format!("k{n}"), n))).await;
+        store.until_count(DONE, numbers.end).await;
+    }
     running.stop().await;
     // the two that met, the one in which the loser ran again, and one that began just before
-    let transactions: HashSet<i64> = concurrent.all().into_iter().collect();
+    let transactions: HashSet<i64> = conflict.concurrent.all().into_iter().collect();
     assert!((1..=4).contains(&transactions.len()), "{} transactions ran beside another", transactions.len());
 }

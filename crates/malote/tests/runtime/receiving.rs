@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    Event as _, Outcome, Service, Transport, TransportError,
+    Event as _, Outcome, Runtime, Service, Transport, TransportError,
     sqlite::{Sqlite, Tx},
     with,
 };
@@ -91,28 +91,28 @@ async fn a_stop_finishes_what_runs_and_begins_nothing_that_waits() {
     };
     let worker =
         worker(Sqlite::fresh("worker").await.unwrap(), script).on(with((handled.clone(), stopped), until_stopped));
-    let running = serve(worker).await;
-    in_time(received.cancelled()).await;
+    // not ready yet, perhaps: the blocked handler holds the write lock
+    let running = Running::spawn(Runtime::new().with(worker));
+    signal("two records are received", received.cancelled()).await;
     running.stop().await;
     assert_eq!(handled.all(), [ping("k", 0)]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn records_for_others_do_not_keep_a_handler_waiting() {
-    const FLOOD: i64 = 200_000;
-    let (handled, flooded) = (Log::default(), Log::default());
-    let seen = (handled.clone(), flooded.clone());
+    let flood_ends = CancellationToken::new();
+    // also on a failure: a consumer that never yields would keep the test from ending
+    let _ends = flood_ends.clone().drop_guard();
+    let handled = Log::default();
+    let seen = handled.clone();
     let script = move |n| match n {
         1 => at(0, n),
-        _ if n < FLOOD && seen.0.all().is_empty() => at(1, n),
-        _ => {
-            seen.1.add(n);
-            Box::pin(pending())
-        }
+        _ if seen.all().is_empty() && !flood_ends.is_cancelled() => at(1, n),
+        _ => Box::pin(pending()),
     };
-    let worker = worker(Sqlite::fresh("worker").await.unwrap(), script).on(with(handled, note::<Tx>));
-    let running = serve(worker).await;
-    assert!(flooded.until(|ends| !ends.is_empty()).await[0] < FLOOD, "it ran only when no more records came");
+    let worker = worker(Sqlite::fresh("worker").await.unwrap(), script).on(with(handled.clone(), note::<Tx>));
+    let running = Running::spawn(Runtime::new().with(worker));
+    handled.until(|all| !all.is_empty()).await;
     running.stop().await;
 }
 

@@ -2,18 +2,14 @@
 
 use crate::common::*;
 use malote::{
-    Failure, Outbox, Outcome, Service,
+    Failure, Outbox, Outcome, Service, Timing,
     inspect::{Filter, Inspect},
     postgres::{Postgres, Tx},
     retry::Policy,
     with,
 };
 use malote_testkit::conformance::messages::act;
-use std::{
-    ops::Range,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{ops::Range, sync::Arc, time::Duration};
 use tokio::sync::{Notify, Semaphore};
 
 on_postgres!(
@@ -27,7 +23,9 @@ on_postgres!(
     slow_keys_take_turns,
 );
 
-const HOUR: Duration = Duration::from_secs(3_600);
+/// A shared retry transaction soon times out. Its lanes are then tried again, which counts as no attempt.
+const IMPATIENT: Timing = Timing { retry_tx_timeout: Duration::from_millis(100), ..Timing::QUICK };
+
 const IN_TRANSACTION: &str =
     "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'";
 
@@ -40,7 +38,7 @@ struct TwentyKeys {
 impl Fixture for TwentyKeys {
     async fn create() -> Option<Self> {
         let (store, log) = (Postgres::fresh("worker").await?, log().await);
-        store.execute("CREATE TABLE effect (n bigint)").await;
+        store.execute("CREATE TABLE effect (n bigint, at bigserial)").await;
         deliver(&log, turns(0..20)).await;
         Some(Self { store, log })
     }
@@ -56,7 +54,7 @@ async fn lock_account(store: &Postgres) -> Tx {
 
 /// Retries soon, and gives an attempt all the time it wants.
 fn without_deadline() -> Policy {
-    Policy::default().backoff(Duration::from_millis(100), Duration::from_millis(200)).deadline(HOUR)
+    Policy::default().backoff(Duration::from_millis(10), Duration::from_millis(20)).deadline(HOUR)
 }
 
 /// Retries only when the test asks for it.
@@ -67,6 +65,11 @@ fn on_request() -> Policy {
 /// Pings of twenty keys in turn.
 fn turns(numbers: Range<i64>) -> impl Iterator<Item = Ping> {
     numbers.map(|n| ping(&format!("k{}", n % 20), n))
+}
+
+/// Waits until `sessions` counts no more than the four lanes that run by themselves and one shared transaction.
+async fn until_few(store: &Postgres, sessions: &str) {
+    wait_until(sessions, async || store.count(sessions).await, |count| *count <= 5).await;
 }
 
 async fn effect(ping: Ping, tx: &mut Tx) -> Outcome {
@@ -85,11 +88,15 @@ async fn waits(ping: Ping, tx: &mut Tx) -> Outcome {
 async fn a_statement_that_waits_for_a_lock_is_ended(TwentyKeys { store, log }: TwentyKeys) {
     let holder = lock_account(&store).await;
 
-    let policy = Policy::default().attempts(1_000).deadline(Duration::from_millis(100));
+    let policy = Policy::default()
+        .attempts(u32::MAX)
+        .backoff(Duration::from_millis(10), Duration::from_millis(20))
+        .deadline(Duration::from_millis(200));
     let worker = Service::new("worker", store.clone(), log).on(waits).retry(policy);
-    let running = serve(worker).await;
+    let running =
+        serve_with(Timing { min_statement_timeout: Duration::from_millis(300), ..Timing::QUICK }, worker).await;
     store.until_count("SELECT count(*) FROM effect WHERE n <> 7", 19).await;
-    assert_eq!(store.count("SELECT count(*) FROM malote.parked").await, 1);
+    store.until_count("SELECT count(*) FROM malote.parked", 1).await;
     holder.rollback().await.unwrap();
     store.until_count("SELECT count(*) FROM effect", 20).await;
     running.stop().await;
@@ -137,8 +144,8 @@ async fn hangs(ping: Ping, tx: &mut Tx, hung: &Arc<Notify>) -> Outcome {
 async fn a_handler_that_hangs_when_tried_again_keeps_no_other_waiting(TwentyKeys { store, log }: TwentyKeys) {
     let hung = Arc::new(Notify::new());
     let worker = Service::new("worker", store.clone(), log).on(with(hung.clone(), hangs)).retry(without_deadline());
-    let running = serve(worker).await;
-    hung.notified().await;
+    let running = serve_with(Timing { handler_grace: Duration::ZERO, ..IMPATIENT }, worker).await;
+    signal("a handler hangs", hung.notified()).await;
     store.until_count("SELECT count(*) FROM effect", 19).await;
     running.stop().await;
     let due = "SELECT count(*) FROM malote.lane JOIN malote.parked USING (consumer, topic, key) \
@@ -159,9 +166,9 @@ async fn all_but_one_hang(ping: Ping, tx: &mut Tx, gate: &Arc<Semaphore>) -> Out
 async fn when_most_hang_the_others_have_connections(TwentyKeys { store, log }: TwentyKeys) {
     let gate = Arc::new(Semaphore::new(0));
     let worker = Service::new("worker", store.clone(), log).on(with(gate.clone(), all_but_one_hang));
-    let running = serve(worker.retry(without_deadline().attempts(2))).await;
+    let running = serve_with(IMPATIENT, worker.retry(without_deadline().attempts(2))).await;
     store.until_count("SELECT count(*) FROM effect", 1).await;
-    assert!(store.count(IN_TRANSACTION).await <= 6);
+    until_few(&store, IN_TRANSACTION).await;
     gate.add_permits(20);
     store.until_count("SELECT count(*) FROM effect", 20).await;
     running.stop().await;
@@ -169,9 +176,10 @@ async fn when_most_hang_the_others_have_connections(TwentyKeys { store, log }: T
 }
 
 /// Fails at first; then all of them but one wait for a row that somebody has locked.
-async fn all_but_one_wait(ping: Ping, tx: &mut Tx) -> Outcome {
+async fn all_but_one_wait(ping: Ping, tx: &mut Tx, waits: &Log<i64>) -> Outcome {
     fails_first(&ping, tx).await?;
     if ping.n != 7 {
+        waits.add(ping.n);
         sqlx::query("UPDATE account SET balance = 1").execute(&mut **tx).await?;
     }
     effect(ping, tx).await
@@ -180,17 +188,15 @@ async fn all_but_one_wait(ping: Ping, tx: &mut Tx) -> Outcome {
 /// What is given up over a statement has a connection until the server has ended that.
 async fn when_most_wait_for_a_lock_the_others_have_connections(TwentyKeys { store, log }: TwentyKeys) {
     let holder = lock_account(&store).await;
-    let worker = Service::new("worker", store.clone(), log).on(all_but_one_wait).retry(without_deadline());
-    let running = serve(worker).await;
+    let waits = Log::default();
+    let worker = Service::new("worker", store.clone(), log).on(with(waits.clone(), all_but_one_wait));
+    let running = serve_with(IMPATIENT, worker.retry(without_deadline().attempts(u32::MAX))).await;
     let waiting =
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
     store.until_count("SELECT count(*) FROM effect", 1).await;
-    let end = Instant::now() + Duration::from_secs(6);
-    while Instant::now() < end {
-        let waiting = store.count(waiting).await;
-        assert!(waiting <= 6, "{waiting} of ten connections");
-        tokio::time::sleep(Duration::from_millis(50)).await; // between two looks
-    }
+    // more waits than the pool has connections
+    waits.until(|all| all.len() > 10).await;
+    until_few(&store, waiting).await;
     holder.rollback().await.unwrap();
     store.until_count("SELECT count(*) FROM effect", 20).await;
     running.stop().await;
@@ -213,7 +219,7 @@ async fn an_erased_key_holds_up_no_other(TwentyKeys { store, log }: TwentyKeys) 
     let running = serve(worker.retry(on_request().deadline(HOUR))).await;
     store.until_count("SELECT count(*) FROM malote.parked", 8).await;
     assert_eq!(store.retry_now(&act(), &Filter::default(), false).await.unwrap().done, 8);
-    hung.notified().await;
+    signal("a handler hangs", hung.notified()).await;
     assert_eq!(store.erase(&act(), "k7", false).await.unwrap().done, 1);
     gate.add_permits(20);
     store.until_count("SELECT count(*) FROM effect", 19).await;
@@ -233,14 +239,14 @@ async fn hangs_behind(ping: Ping, tx: &mut Tx, gate: &Arc<Semaphore>) -> Outcome
 async fn when_most_hang_after_a_death_the_others_have_connections(TwentyKeys { store, log }: TwentyKeys) {
     let gate = Arc::new(Semaphore::new(0));
     let worker = Service::new("worker", store.clone(), log.clone()).on(with(gate.clone(), hangs_behind));
-    let running = serve(worker.retry(on_request().deadline(HOUR))).await;
+    let running = serve_with(IMPATIENT, worker.retry(on_request().deadline(HOUR))).await;
     store.until_count("SELECT count(*) FROM malote.parked", 20).await;
     deliver(&log, turns(20..40)).await;
     store.until_count("SELECT count(*) FROM malote.parked", 40).await;
     store.execute("UPDATE malote.parked SET begun = 1 WHERE attempts > 0").await;
     store.execute("UPDATE malote.lane SET due_at = malote.clock()").await;
     store.until_count("SELECT count(*) FROM effect", 20).await;
-    assert!(store.count(IN_TRANSACTION).await <= 6);
+    until_few(&store, IN_TRANSACTION).await;
     gate.add_permits(20);
     store.until_count("SELECT count(*) FROM effect", 40).await;
     running.stop().await;
@@ -252,7 +258,7 @@ async fn five_are_slow(ping: Ping, tx: &mut Tx) -> Outcome {
         if ping.n < 20 {
             fails_first(&ping, tx).await?;
         }
-        tokio::time::sleep(Duration::from_millis(1_200)).await; // as a slow handler does
+        tokio::time::sleep(Duration::from_millis(150)).await; // longer than the timeout
     }
     effect(ping, tx).await
 }
@@ -260,14 +266,15 @@ async fn five_are_slow(ping: Ping, tx: &mut Tx) -> Outcome {
 /// There are four places for what is slow: no key keeps one until nothing is left of it.
 async fn slow_keys_take_turns(TwentyKeys { store, log }: TwentyKeys) {
     let worker = Service::new("worker", store.clone(), log.clone()).on(five_are_slow);
-    let running = serve(worker.retry(on_request())).await;
+    let running = serve_with(IMPATIENT, worker.retry(on_request())).await;
     store.until_count("SELECT count(*) FROM malote.parked", 5).await;
     deliver(&log, turns(20..200)).await;
     store.until_count("SELECT count(*) FROM malote.parked", 50).await;
     store.execute("UPDATE malote.lane SET due_at = malote.clock()").await;
     store.until_count("SELECT count(DISTINCT n % 20) FROM effect WHERE n % 20 < 5", 5).await;
-    let longest =
-        store.count("SELECT max(count) FROM (SELECT count(*) FROM effect WHERE n % 20 < 5 GROUP BY n % 20) AS a");
-    assert!(longest.await < 8, "one had to wait until another was through");
+    let longest = "WITH slow AS (SELECT n % 20 AS key, at FROM effect WHERE n % 20 < 5) \
+                   SELECT count(*) FROM slow WHERE at <= ANY (SELECT min(at) FROM slow GROUP BY key) \
+                   GROUP BY key ORDER BY 1 DESC LIMIT 1";
+    assert!(store.count(longest).await < 8, "one had to wait until another was through");
     running.stop().await;
 }

@@ -30,10 +30,11 @@ use tower::ServiceExt;
 const STACK: usize = 512 << 10;
 
 /// Runs a test on threads with small stacks, and nothing of it on this one.
-fn on_small_stacks(test: impl Future<Output = ()> + Send + 'static) {
+fn on_small_stacks<F: Future<Output = ()> + 'static>(test: fn() -> F) {
     let mut threads = tokio::runtime::Builder::new_multi_thread();
     let runtime = threads.worker_threads(2).thread_stack_size(STACK).enable_all().build().unwrap();
-    runtime.block_on(runtime.spawn(in_time(Box::pin(test)))).unwrap();
+    let thread = std::thread::Builder::new().stack_size(STACK).spawn(move || runtime.block_on(Box::pin(test())));
+    thread.unwrap().join().unwrap();
 }
 
 /// Commands to handlers and to the outside, timers, and what fails, is tried again, is refused, and undone.
@@ -110,14 +111,14 @@ async fn requests<S: TestStore + IdempotencyStore>() {
 
 #[test]
 fn a_service_needs_little_stack_on_sqlite() {
-    on_small_stacks(purchases::<Sqlite>());
-    on_small_stacks(conversations::<Sqlite>());
-    on_small_stacks(requests::<Sqlite>());
+    on_small_stacks(purchases::<Sqlite>);
+    on_small_stacks(conversations::<Sqlite>);
+    on_small_stacks(requests::<Sqlite>);
 }
 
 #[test]
 fn a_service_needs_little_stack_on_postgres() {
-    on_small_stacks(purchases::<Postgres>());
-    on_small_stacks(conversations::<Postgres>());
-    on_small_stacks(requests::<Postgres>());
+    on_small_stacks(purchases::<Postgres>);
+    on_small_stacks(conversations::<Postgres>);
+    on_small_stacks(requests::<Postgres>);
 }

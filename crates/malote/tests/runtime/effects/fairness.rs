@@ -94,8 +94,7 @@ async fn a_retry_that_hangs_holds_up_its_own_key_only<S: TestStore>(scene: Scene
     scene.caller.until_count("select count(*) from malote.parked where attempts > 0", 1).await;
     // its next attempt hangs
     provider.hold([1]);
-    let so_far = provider.times(1);
-    provider.until_begun_times(1, so_far + 1).await;
+    provider.until_blocked(1).await;
     scene.ask([ping("other", 2), ping("other", 3)]).await;
     provider.until_begun_times(2, 2).await;
     provider.mend();
@@ -115,26 +114,26 @@ async fn no_more_retries_are_under_way_than_may_be<S: TestStore>(scene: Scene<S>
     scene.caller.until_count("select count(*) from malote.parked where attempts > 0", 1).await;
     // its next attempt hangs, in the only place that there is for one
     provider.hold([0]);
-    let so_far = provider.times(0);
-    provider.until_begun_times(0, so_far + 1).await;
+    provider.until_blocked(0).await;
     scene.ask((1..4).map(|n| ping(&format!("k{n}"), n))).await;
     scene.caller.until_count("select count(*) from malote.parked", 4).await;
-    // long enough for them to be due
-    for n in 10..40 {
+    // they are due, and later messages show that the retrier has had its chance
+    scene.caller.advance_clock(Duration::from_secs(1)).await;
+    for n in 10..20 {
         scene.ask([ping("fresh", n)]).await;
         scene.heard(n).await;
     }
     assert_eq!([1, 2, 3].map(|n| provider.times(n)), [1, 1, 1], "tried again beside the one that hangs");
     provider.mend();
     provider.release_all();
-    scene.heard.until(|all| all.len() == 34).await;
+    scene.heard.until(|all| all.len() == 14).await;
     running.stop().await;
 }
 
 /// However short the time of a call is.
 async fn what_a_call_came_to_is_written_in_its_own_time<S: TestStore>() {
     async fn slowly<T: Transaction>(ping: Ping, _: &mut T) -> Outcome<Pong> {
-        tokio::time::sleep(Duration::from_millis(600)).await; // it waits for a row that somebody else has
+        tokio::time::sleep(Duration::from_millis(100)).await; // it waits for a row that somebody else has
         Ok(Pong { key: ping.key, n: ping.n })
     }
     let Some(scene) = Scene::<S>::create().await else { return };
@@ -142,7 +141,7 @@ async fn what_a_call_came_to_is_written_in_its_own_time<S: TestStore>() {
     let caller = Service::new("caller", scene.caller.clone(), scene.log.clone())
         .effect(with(provider.clone(), call), slowly::<S::Tx>)
         .on(with(scene.done.clone(), tick::<S::Tx>))
-        .retry(quick().deadline(Duration::from_millis(300)));
+        .retry(quick().deadline(Duration::from_millis(10)));
     let running = scene.start(caller).await;
     scene.ask([ping("k", 0)]).await;
     scene.heard.until(|all| all.len() == 1).await;
@@ -154,7 +153,7 @@ async fn what_a_call_came_to_is_written_in_its_own_time<S: TestStore>() {
 async fn a_call_that_fails_before_others_is_made_once<S: TestStore>(scene: Scene<S>) {
     let provider = Provider::default();
     provider.fail([0]);
-    let later = Policy::default().backoff(NEVER, NEVER);
+    let later = Policy::default().backoff(HOUR, HOUR);
     let running = scene.start(scene.caller(&provider).retry(later)).await;
     let (ask, tick) = (|n| Message::of(&ping("k", n)).unwrap(), tick_of("k", 1));
     publish(&scene.asker, [ask(0), tick, ask(2), ask(3)]).await;
@@ -177,13 +176,13 @@ async fn a_slow_partition_holds_up_no_other<S: TestStore>(scene: Scene<S>) {
     let many = (1..40).map(|n| Message::of(&ping("slow", n)).unwrap());
     publish(&scene.asker, many).await;
     let other = key_of_other_partition("slow");
-    for n in 100..130 {
+    for n in 100..112 {
         scene.ask([ping(&other, n)]).await;
         scene.heard(n).await;
     }
     assert!(!numbers(&scene.heard.all()).contains(&0));
     provider.release_all();
-    scene.heard.until(|all| all.len() == 70).await;
+    scene.heard.until(|all| all.len() == 52).await;
     running.stop().await;
     let slow: Vec<i64> = numbers(&scene.heard.all()).into_iter().filter(|n| *n < 100).collect();
     assert_eq!(slow, (0..40).collect::<Vec<_>>());

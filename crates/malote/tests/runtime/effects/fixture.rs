@@ -16,15 +16,14 @@ use std::{
 };
 use tokio::sync::watch;
 
-/// Longer than a test waits for anything: what is held stays held.
-pub const NEVER: Duration = Duration::from_secs(3600);
-
 /// Answers at once, but for the numbers that are held; refuses those that fail.
 #[derive(Clone, Default)]
 pub struct Provider {
     pub begun: Log<i64>,
     /// The idempotency key of each call.
     pub keys: Log<(i64, String)>,
+    /// The calls that found their number held.
+    blocked: Log<i64>,
     held: watch::Sender<BTreeSet<i64>>,
     failing: watch::Sender<BTreeSet<i64>>,
     active: Arc<AtomicUsize>,
@@ -59,6 +58,10 @@ impl Provider {
     pub fn peak(&self) -> usize {
         self.peak.load(SeqCst)
     }
+    /// Waits until a call is held.
+    pub async fn until_blocked(&self, n: i64) {
+        self.blocked.until(|all| all.contains(&n)).await;
+    }
     pub async fn until_begun(&self, n: i64) {
         self.until_begun_times(n, 1).await;
     }
@@ -71,7 +74,13 @@ pub async fn call(ping: Ping, key: IdempotencyKey, provider: &Provider) -> Outco
     provider.peak.fetch_max(provider.active.fetch_add(1, SeqCst) + 1, SeqCst);
     provider.keys.add((ping.n, key.0));
     provider.begun.add(ping.n);
-    let released = provider.held.subscribe().wait_for(|held| !held.contains(&ping.n)).await.map(drop);
+    let is_free = |held: &BTreeSet<i64>| {
+        if held.contains(&ping.n) {
+            provider.blocked.add(ping.n);
+        }
+        !held.contains(&ping.n)
+    };
+    let released = provider.held.subscribe().wait_for(is_free).await.map(drop);
     provider.active.fetch_sub(1, SeqCst);
     released.map_err(|gone| Failure::retry(gone.to_string()))?;
     match provider.failing.borrow().contains(&ping.n) {
@@ -186,7 +195,7 @@ impl<S: TestStore> Scene<S> {
 
 /// Tried again soon, given time without end.
 pub fn quick() -> Policy {
-    Policy::default().attempts(100).backoff(Duration::from_millis(20), Duration::from_millis(40)).deadline(NEVER)
+    Policy::default().attempts(u32::MAX).backoff(Duration::from_millis(20), Duration::from_millis(40)).deadline(HOUR)
 }
 
 pub fn partition_of(key: &str) -> u32 {

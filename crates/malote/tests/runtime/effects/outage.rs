@@ -7,7 +7,7 @@ use malote::{
     retry::{Backoff, Policy},
     sqlite::Sqlite,
 };
-use malote_testkit::servers;
+use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::time::Duration;
 
 on_each_store!(an_outcome_outlasts_a_store_that_is_away, a_stop_hands_back_what_it_cuts_off,);
@@ -40,19 +40,24 @@ impl Outage for Postgres {
 
 /// All connections that are there end; new ones are so.
 async fn read_only(store: &Postgres, is: &str) {
-    let name: String = sqlx::query_scalar("select current_database()").fetch_one(store.pool()).await.unwrap();
-    let admin = servers::postgres().expect("it is there");
-    let sql = format!(
-        "set default_transaction_read_only = off; alter database \"{name}\" set default_transaction_read_only = {is};
-         select pg_terminate_backend(pid) from pg_stat_activity where datname = '{name}' and pid <> pg_backend_pid()"
-    );
-    tokio::task::spawn_blocking(move || admin.psql("postgres", &sql)).await.unwrap().unwrap();
+    let mut admin = PgConnection::connect_with(&store.pool().connect_options()).await.unwrap();
+    let name: String = sqlx::query_scalar("select current_database()").fetch_one(&mut admin).await.unwrap();
+    let alter = format!("alter database \"{name}\" set default_transaction_read_only = {is}");
+    sqlx::query("set default_transaction_read_only = off").execute(&mut admin).await.unwrap();
+    sqlx::query(AssertSqlSafe(alter)).execute(&mut admin).await.unwrap();
+    // a session that is still starting has a lock on its database, and is not yet in pg_stat_activity
+    let end = "select pg_terminate_backend(pid) from (
+                   select pid from pg_locks where classid = 'pg_database'::regclass
+                      and objid = (select oid from pg_database where datname = current_database())
+                   union select pid from pg_stat_activity where datname = current_database()
+               ) as session where pid <> pg_backend_pid()";
+    sqlx::query(end).execute(&mut admin).await.unwrap();
 }
 
 async fn an_outcome_outlasts_a_store_that_is_away<S: Outage>(scene: Scene<S>) {
     let provider = Provider::holding(0..3);
     let backoff = Backoff { first: Duration::from_millis(10), most: Duration::from_millis(50) };
-    let running = scene.start(scene.caller(&provider).retry(Policy::default()).backoff(backoff)).await;
+    let running = scene.start(scene.caller(&provider).retry(Policy::default().deadline(HOUR)).backoff(backoff)).await;
     ask(&scene.asker, (0..3).map(|n| ping(&format!("k{n}"), n))).await;
     for n in 0..3 {
         provider.until_begun(n).await;
@@ -60,7 +65,7 @@ async fn an_outcome_outlasts_a_store_that_is_away<S: Outage>(scene: Scene<S>) {
     scene.caller.refuse_writes().await;
     provider.release_all();
     running.until_failing("caller consumer", "").await;
-    tokio::time::sleep(Duration::from_secs(1)).await; // the outage
+    tokio::time::sleep(Duration::from_millis(300)).await; // the outage: several backoffs long
     scene.caller.accept_writes().await;
     scene.heard.until(|all| all.len() == 3).await;
     running.stop().await;
@@ -71,10 +76,10 @@ async fn an_outcome_outlasts_a_store_that_is_away<S: Outage>(scene: Scene<S>) {
 
 async fn a_stop_hands_back_what_it_cuts_off<S: TestStore>(scene: Scene<S>) {
     let provider = Provider::holding([0]);
-    let runtime = || scene.runtime(scene.caller(&provider)).grace(Duration::from_secs(2));
+    let runtime = || scene.runtime(scene.caller(&provider));
     ask(&scene.asker, [ping("k", 0)]).await;
     for times in 1..=2 {
-        let running = start(runtime()).await;
+        let running = start_with(CANCEL_AT_STOP, runtime()).await;
         provider.until_begun_times(0, times).await;
         running.stop().await;
         assert_eq!(scene.caller.count("select count(*) from malote.custody").await, 0, "given back");

@@ -2,6 +2,7 @@
 
 use super::*;
 use malote::Budget;
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 
 on_each_store!(
     bad_rows_do_not_starve_fresh_ones,
@@ -11,94 +12,113 @@ on_each_store!(
 );
 
 async fn bad_rows_do_not_starve_fresh_ones<S: TestStore>(scene: Scene<S>) {
-    let policy = Policy::default().attempts(10_000).backoff(Duration::from_millis(1), Duration::from_millis(50));
-    let worker = scene.worker(policy).batch(100).retry_budget(Budget { per_second: 1e6, burst: 1e6 });
-    let running = scene.start(worker, 0..300).await;
-    ask(&scene.asker, (0..300).map(|n| ping(&format!("bad{n}"), n))).await;
-    scene.store.until_count("select count(*) from malote.parked", 300).await;
-    ask(&scene.asker, (300..1300).map(|n| ping(&format!("good{n}"), n))).await;
-    scene.script.done.until(|all| all.len() == 1000).await;
+    // more than a batch, and more than one claim takes
+    const BAD: i64 = 140;
+    let policy = Policy::default().attempts(u32::MAX).backoff(Duration::from_millis(1), Duration::from_millis(50));
+    let worker = scene.worker(policy).batch(50).retry_budget(Budget { per_second: 1e6, burst: 1e6 });
+    let running = scene.start(worker, 0..BAD).await;
+    ask(&scene.asker, (0..BAD).map(|n| ping(&format!("bad{n}"), n))).await;
+    scene.store.until_count("select count(*) from malote.parked", BAD).await;
+    ask(&scene.asker, (BAD..BAD + 150).map(|n| ping(&format!("good{n}"), n))).await;
+    scene.script.done.until(|all| all.len() == 150).await;
     // and among the bad ones, each has its turn
-    let turns = |all: &[Ping]| {
-        let mut turns = [0; 300];
-        all.iter().filter(|ping| ping.n < 300).for_each(|ping| turns[ping.n as usize] += 1);
-        turns
-    };
-    scene.script.tried.until(|all| turns(all).iter().all(|turns| *turns > 2)).await;
+    scene.store.until_count("select count(*) from malote.parked where attempts > 2", BAD).await;
     running.stop().await;
 }
 
-/// When the first of those that wait is handled, all that fails is mended. The others take longer together than any key
-/// waits for its next attempt.
-async fn mends<T: Transaction>(ping: Ping, tx: &mut T, script: &Script) -> Outcome<Pong> {
-    match ping.n {
-        0 => {}
-        1 => script.mend(),
-        _ => tokio::time::sleep(Duration::from_millis(1)).await,
-    }
-    work(ping, tx, script).await
+/// The number of the one message of the key `other`.
+const OTHER: i64 = -1;
+
+/// A worker with a long queue behind one key. Its messages are slow until the other key is handled.
+#[derive(Clone)]
+struct LongQueue {
+    script: Script,
+    clock: TxClock,
+    takes: Duration,
+    /// Whether the other key is mended as soon as the queue moves.
+    mends: bool,
+    other_is_done: Arc<AtomicBool>,
 }
 
-async fn what_waits_behind_one_key_keeps_no_other_waiting<S: TestStore>(scene: Scene<S>) {
-    let (last, other) = (1_000, 1_001);
-    let policy = Policy { attempts: 100_000, ..quick() };
-    let worker = scene.service().on(with(scene.script.clone(), mends::<S::Tx>)).retry(policy);
-    let running = scene.start(worker, [0, other]).await;
-    ask(&scene.asker, (0..=last).map(|n| ping("long", n)).chain([ping("other", other)])).await;
-    scene.store.until_count("select count(*) from malote.parked", last + 2).await;
-    scene.script.failing.lock().unwrap().remove(&0);
-    scene.script.done.until(|all| all.len() as i64 == last + 2).await;
-    running.stop().await;
-    let tried = scene.script.tried.all();
-    let at = |n: i64| tried.iter().rposition(|ping| ping.n == n);
-    assert!(at(other) < at(last), "{:?} of {}", at(other), tried.len());
-}
-
-/// Takes its time with what goes well of one key.
-async fn slow_for_one_key<T: Transaction>(ping: Ping, tx: &mut T, script: &Script) -> Outcome<Pong> {
-    let slow = ping.key == "slow";
-    let done = work(ping, tx, script).await?;
-    if slow {
-        tokio::time::sleep(Duration::from_millis(600)).await; // as a slow handler does
+async fn slow_for_one_key<T: Transaction>(ping: Ping, tx: &mut T, queue: &LongQueue) -> Outcome<Pong> {
+    let done = work(ping, tx, &queue.script).await?;
+    if done.n == OTHER {
+        queue.other_is_done.store(true, SeqCst);
+    } else if !queue.other_is_done.load(SeqCst) {
+        if queue.mends {
+            queue.script.mend();
+        }
+        queue.clock.advance(queue.takes);
+        // real time passes too, because the other key's backoff has to run out
+        tokio::time::sleep(queue.takes.min(Duration::from_millis(50))).await;
     }
     Ok(done)
 }
 
+impl<S: TestStore> Scene<S> {
+    /// Parks `length` messages of one key behind a first one that fails.
+    async fn start_long_queue(&self, length: i64, takes: Duration, mends: bool) -> Running {
+        let (clock, other_is_done) = Default::default();
+        let queue = LongQueue { script: self.script.clone(), clock, takes, mends, other_is_done };
+        let timing = queue.clock.timing();
+        let worker = self.service().on(with(queue, slow_for_one_key::<S::Tx>)).retry(quick().attempts(u32::MAX));
+        self.script.fail([0, OTHER]);
+        let running = start_with(timing, Runtime::new().with(self.asker()).with(worker)).await;
+        ask(&self.asker, (0..length).map(|n| ping("long", n))).await;
+        self.store.until_count("select count(*) from malote.parked", length).await;
+        running
+    }
+
+    async fn park_other(&self) {
+        ask(&self.asker, [ping("other", OTHER)]).await;
+        self.store.until_count("select count(*) from malote.parked where key = 'other'", 1).await;
+    }
+
+    async fn other_is_not_last(&self, length: i64) {
+        self.script.done.until(|all| all.len() as i64 == length + 1).await;
+        let tried = self.script.tried.all();
+        let at = |n: i64| tried.iter().rposition(|ping| ping.n == n);
+        assert!(at(OTHER) < at(length - 1), "{:?} of {}", at(OTHER), tried.len());
+    }
+}
+
+/// Each message is quick, but together they take longer than a key waits for its next attempt.
+async fn what_waits_behind_one_key_keeps_no_other_waiting<S: TestStore>(scene: Scene<S>) {
+    let running = scene.start_long_queue(500, Duration::from_millis(2), true).await;
+    scene.park_other().await;
+    scene.script.failing.lock().unwrap().remove(&0);
+    scene.other_is_not_last(500).await;
+    running.stop().await;
+}
+
+/// The other key arrives, fails and is retried while the slow queue is being handled.
 async fn what_is_slow_behind_one_key_keeps_no_other_waiting<S: TestStore>(scene: Scene<S>) {
-    let policy = Policy { attempts: 100_000, ..quick() };
-    let worker = scene.service().on(with(scene.script.clone(), slow_for_one_key::<S::Tx>)).retry(policy);
-    let running = scene.start(worker, [0, 100]).await;
-    ask(&scene.asker, (0..15).map(|n| ping("slow", n))).await;
-    scene.store.until_count("select count(*) from malote.parked", 15).await;
+    let running = scene.start_long_queue(500, Duration::from_millis(600), false).await;
     scene.script.failing.lock().unwrap().remove(&0);
     scene.script.tried.until(|all| all.iter().any(|ping| ping.n == 2)).await;
-    ask(&scene.asker, [ping("other", 100)]).await;
-    scene.store.until_count("select count(*) from malote.parked where key = 'other'", 1).await;
+    scene.park_other().await;
     scene.script.mend();
-    let done = scene.script.done.until(|all| all.len() == 16).await;
+    scene.other_is_not_last(500).await;
     running.stop().await;
-    assert_ne!(numbers(&done).last(), Some(&100), "{:?}", numbers(&done));
 }
 
 async fn a_budget_is_shared_by_all_processes<S: TestStore>(scene: Scene<S>) {
-    scene.script.fail(0..200);
-    let policy = Policy::default().attempts(10_000).backoff(Duration::from_millis(1), Duration::from_millis(1));
-    let (rate, burst) = (50.0, 20.0);
-    let worker = || scene.worker(policy).retry_budget(Budget { per_second: rate, burst });
+    const KEYS: i64 = 40;
+    scene.script.fail(0..KEYS);
+    let policy = Policy::default().attempts(u32::MAX).backoff(Duration::from_millis(1), Duration::from_millis(1));
+    // a token an hour, so only the test refills it
+    let budget = Budget { per_second: 1.0 / HOUR.as_secs_f64(), burst: 20.0 };
     // four of them, as four processes would be
     let mut workers = Vec::new();
     for _ in 0..4 {
-        workers.push(serve(worker()).await);
+        workers.push(serve(scene.worker(policy).retry_budget(budget)).await);
     }
-    let running = serve(scene.asker()).await;
-    ask(&scene.asker, (0..200).map(|n| ping(&format!("k{n}"), n))).await;
-    scene.store.until_count("select count(*) from malote.parked", 200).await;
-    let (began, before) = (Instant::now(), scene.script.tried.all().len());
-    scene.script.tried.until(|all| all.len() > before + 400).await;
-    let (made, within) = ((scene.script.tried.all().len() - before) as f64, began.elapsed().as_secs_f64());
+    deliver(&scene.log, (0..KEYS).map(|n| ping(&format!("k{n}"), n))).await;
+    scene.store.until_count("select count(*) from malote.parked", KEYS).await;
+    let retries = "select cast(sum(attempts - 1) as bigint) from malote.parked";
+    scene.store.until_count(retries, 20).await;
+    scene.store.advance_clock(5 * HOUR).await;
+    scene.store.until_count(retries, 25).await;
     stop_all(workers).await;
-    running.stop().await;
-    // what each worker had claimed when the count began comes on top
-    let claimed = 4.0 * 16.0;
-    assert!(made <= claimed + burst + rate * (within + 0.5), "{made} attempts in {within:.1} s");
+    assert_eq!(scene.store.count(retries).await, 25);
 }

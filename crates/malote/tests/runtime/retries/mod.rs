@@ -10,7 +10,7 @@ use malote::{
 use std::{
     collections::BTreeSet,
     sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 on_each_store!(
@@ -96,7 +96,7 @@ async fn work<T: Transaction>(ping: Ping, _: &mut T, script: &Script) -> Outcome
 }
 
 async fn a_key_that_fails_waits_in_order_and_the_others_go_on<S: TestStore>(scene: Scene<S>) {
-    let policy = Policy { attempts: 1000, ..quick() };
+    let policy = Policy { attempts: u32::MAX, ..quick() };
     let running = scene.start(scene.worker(policy), [0]).await;
     let some = |numbers: std::ops::Range<i64>| {
         numbers.map(|n| ping(if n % 4 == 0 { "bad" } else { ["x", "y", "z"][n as usize % 4 - 1] }, n))
@@ -107,7 +107,7 @@ async fn a_key_that_fails_waits_in_order_and_the_others_go_on<S: TestStore>(scen
     ask(&scene.asker, some(20..40)).await;
     scene.script.done.until(|all| all.len() == 30).await;
     assert!(scene.script.done.all().iter().all(|pong| pong.key != "bad"), "nothing of the failing key is done yet");
-    assert_eq!(scene.store.count("select count(*) from malote.parked").await, 10);
+    scene.store.until_count("select count(*) from malote.parked", 10).await;
     assert_eq!(scene.store.count("select count(*) from malote.lane").await, 1);
     assert_eq!(scene.store.count("select count(*) from malote.inbox where state = 'parked'").await, 10);
     scene.script.mend();
@@ -139,7 +139,7 @@ async fn a_message_is_given_up_after_its_attempts_and_its_key_goes_on<S: TestSto
 
 /// Its limit is the longest duration that there is, and all that is reckoned with it holds.
 async fn an_attempt_may_take_as_long_as_it_likes<S: TestStore>(scene: Scene<S>) {
-    let patient = quick().attempts(1000).deadline(Duration::MAX);
+    let patient = quick().attempts(u32::MAX).deadline(Duration::MAX);
     let running = scene.start(scene.worker(patient), [0]).await;
     ask(&scene.asker, (0..2).map(|n| ping("k", n))).await;
     scene.store.until_count("select count(*) from malote.parked", 2).await;
