@@ -90,9 +90,9 @@ impl RecentActs {
 
 impl ActRecord {
     /// How it ended, once it has; none if that takes longer than a page waits.
-    async fn ended(&self) -> Option<Result<Done, String>> {
+    async fn ended(&self, console: &Console) -> Option<Result<Done, String>> {
         let mut ended = self.ended.subscribe();
-        let waited = timeout(TIMEOUT, ended.wait_for(Option::is_some)).await;
+        let waited = timeout(console.timeout.unwrap_or(TIMEOUT), ended.wait_for(Option::is_some)).await;
         waited.ok().and_then(Result::ok).and_then(|ended| ended.clone())
     }
 }
@@ -200,7 +200,7 @@ pub(super) async fn submit(visit: Visit, Query(task): Query<ActRequest>, Form(wh
         let done = doing.await.unwrap_or_else(|error| Err(error.to_string()));
         what.ended.send_replace(Some(done));
     });
-    let n = match record.ended().await {
+    let n = match record.ended(&visit.console).await {
         Some(Err(why)) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &broken_off(&why)),
         Some(Ok(done)) if done.count == 0 => visit.console.latest.earlier_attempt(&record),
         _ => record.n,
@@ -241,7 +241,7 @@ pub(super) async fn done(visit: Visit, Query(Number { n }): Query<Number>) -> Re
     };
     let ActRecord { task, act, at, .. } = &*record;
     let facts = html! { p.facts { (time(*at)) ", by " (sanitize(&act.actor)) ": " (sanitize(&act.reason)) } };
-    let done = match record.ended().await {
+    let done = match record.ended(&visit.console).await {
         Some(Ok(done)) => done,
         Some(Err(why)) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &broken_off(&why)),
         None => return visit.page("", "Under way", "", &under_way(task, &facts, n)),
@@ -304,7 +304,7 @@ fn outcome_item(outcome: &Outcome) -> Markup {
 /// How it stands once nothing more comes of it, or after a while.
 async fn settled(console: &Console, task: &ActRequest, done: &Done) -> Result<Vec<Outcome>, String> {
     let (store, mut watched) = (service(console, task)?.store().await?, done.watched.clone());
-    watched.settle(store, Instant::now() + TIMEOUT).await.map_err(|error| chain(&error))?;
+    watched.settle(store, Instant::now() + console.timeout.unwrap_or(TIMEOUT)).await.map_err(|error| chain(&error))?;
     Ok(watched.into_outcomes())
 }
 

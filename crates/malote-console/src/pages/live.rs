@@ -106,7 +106,8 @@ pub(super) async fn each<T>(
     console: &Console,
     question: impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
 ) -> (Vec<T>, Unreachable) {
-    let answers = join_all(console.services.iter().map(|service| answer(service, &question))).await;
+    let timeout = console.timeout.unwrap_or(TIMEOUT);
+    let answers = join_all(console.services.iter().map(|service| answer(service, timeout, &question))).await;
     let (mut answered, mut silent) = (Vec::new(), Unreachable::new());
     for (service, answer) in console.services.iter().zip(answers) {
         match answer {
@@ -119,9 +120,10 @@ pub(super) async fn each<T>(
 
 async fn answer<T>(
     service: &Service,
+    timeout: Duration,
     question: &impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
 ) -> Result<T, String> {
     let answer = async { question(&service.name, service.store().await?).await.map_err(|error| chain(&error)) };
-    let answer = tokio::time::timeout(TIMEOUT, answer).await;
-    answer.unwrap_or_else(|_| Err(format!("no answer within {TIMEOUT:?}")))
+    let answer = tokio::time::timeout(timeout, answer).await;
+    answer.unwrap_or_else(|_| Err(format!("no answer within {timeout:?}")))
 }

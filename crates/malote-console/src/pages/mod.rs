@@ -43,7 +43,7 @@ use axum::{
 };
 use malote::{inspect::Permission, topology::Topology};
 use maud::Markup;
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// Writes a command for a shell; see [`story::Command`](crate::story::Command).
 pub type Command = Box<dyn Fn(&str, Option<&str>) -> String + Send + Sync>;
@@ -58,13 +58,15 @@ pub struct Console {
     masks: Masks,
     trace_url: Option<TraceUrl>,
     latest: act::RecentActs,
+    /// Replaces the time for which a page waits for a service or an act.
+    timeout: Option<Duration>,
 }
 
 impl Console {
     /// A console for these services, with their index of events and their topology.
     pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
         let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
-        Self { services, index, topology, access, command, masks, trace_url: None, latest }
+        Self { services, index, topology, access, command, masks, trace_url: None, latest, timeout: None }
     }
 
     /// Sets how suggested commands are written.
@@ -83,6 +85,13 @@ impl Console {
     #[must_use]
     pub fn with_trace_url(self, trace_url: Option<TraceUrl>) -> Self {
         Self { trace_url, ..self }
+    }
+
+    /// For malote's own tests: how long a page waits for a service or an act.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_timeout(self, timeout: Duration) -> Self {
+        Self { timeout: Some(timeout), ..self }
     }
 }
 

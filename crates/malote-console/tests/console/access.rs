@@ -1,11 +1,14 @@
 //! Each page is for those who have the right that it needs, and a form from elsewhere changes nothing.
 
-use crate::{browser::Browser, shop::Shop};
+use crate::{
+    browser::{Browser, console},
+    shop::Shop,
+};
 use axum::{Router, http::StatusCode};
 use malote::{inspect::Inspect as _, topology::Topology};
 use malote_console::{
     access::{Access, User},
-    pages::{Console, paths, router},
+    pages::{paths, router},
 };
 
 const VIEWER: &str = "the-token-of-a-viewer";
@@ -38,7 +41,7 @@ async fn pages() -> (Router, Shop) {
     let shop = Shop::new().await;
     let users = format!("vic view {VIEWER}; ana payload,act,administer {FULL}; otto act the-token-of-an-operator");
     let access = Access::listed(User::read(&users).unwrap(), None);
-    (router(Console::new(vec![shop.service()], None, Topology::default(), access)), shop)
+    (router(console(vec![shop.service()], None, Topology::default(), access)), shop)
 }
 
 async fn ask(browser: &Browser, method: &str, path: &str) -> StatusCode {
@@ -102,7 +105,7 @@ async fn a_link_from_elsewhere_leads_on() {
 #[tokio::test]
 async fn whom_only_a_proxy_knows_is_asked_for_no_token() {
     let access = Access::listed(User::read("* view").unwrap(), None);
-    let page = Browser::new(&router(Console::new(Vec::new(), None, Topology::default(), access))).get("/").await;
+    let page = Browser::new(&router(console(Vec::new(), None, Topology::default(), access))).get("/").await;
     assert!(
         page.status == 401 && page.text.contains("reverse proxy") && !page.text.contains("password"),
         "{}",

@@ -1,21 +1,18 @@
 //! Acts from the button to the outcome, with a service at work.
 
-use crate::browser::{Browser, Page, service};
+use crate::browser::{Browser, Page, console, service};
 use axum::http::header;
 use futures::FutureExt as _;
 use malote::{
-    Failure, Outbox, Outcome, Runtime, Service,
+    Failure, Outbox, Outcome, Runtime, Service, Timing,
     inspect::{Filter, Inspect as _},
     retry::Policy,
     topology::Topology,
     with,
 };
-use malote_console::{
-    access::Access,
-    pages::{Console, router},
-};
+use malote_console::{access::Access, pages::router};
 use malote_sqlite::{Embedded, Sqlite, Tx};
-use malote_testkit::faults::Faulty;
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use serde::{Deserialize, Serialize};
 use std::{
     ops::RangeInclusive,
@@ -24,7 +21,8 @@ use std::{
 };
 use tokio::{sync::oneshot, task::JoinHandle, time::timeout};
 
-const LONG: Duration = Duration::from_secs(60);
+/// For leases and backoffs that must not end during a test.
+const HOUR: Duration = Duration::from_secs(3600);
 
 #[derive(Serialize, Deserialize)]
 struct Paid {
@@ -66,7 +64,7 @@ fn others(numbers: RangeInclusive<u32>) -> String {
 
 struct Ledger {
     store: Sqlite,
-    log: Faulty,
+    log: Arc<Embedded>,
     bank: Bank,
     browser: Browser,
     stop: oneshot::Sender<()>,
@@ -81,21 +79,21 @@ impl Ledger {
         let at = |name: &str| folder.path().join(name).to_str().unwrap().to_owned();
         let store = Sqlite::open(&at("ledger.db")).await.unwrap();
         store.migrate().await.unwrap();
-        let log = Faulty::none(Arc::new(Embedded::open(at("log.db")).await.unwrap()));
+        let log = Arc::new(Embedded::builder().lease(HOUR).open(at("log.db")).await.unwrap());
         let bank: Bank = Arc::new(Mutex::new(Some(why)));
-        let consumer = Service::new("ledger", store.clone(), Arc::new(log.clone()))
+        let consumer = Service::new("ledger", store.clone(), log.clone())
             .emits::<Paid>()
             .on(with(bank.clone(), book))
-            .retry(Policy::default().attempts(9).backoff(LONG * 60, LONG * 60));
+            .retry(Policy::default().attempts(9).backoff(HOUR, HOUR));
         let (stop, stopped) = oneshot::channel::<()>();
-        let runtime = Runtime::new().with(consumer);
+        let runtime = Runtime::new().timing(Timing::QUICK).with(consumer);
         let health = runtime.health();
         let runs = tokio::spawn(async move { runtime.run_until(stopped).await.unwrap() });
-        timeout(LONG, health.ready()).await.unwrap();
+        timeout(STALL_LIMIT, health.ready()).await.unwrap();
         pay(&store, 1..=3).await;
         let (access, token) = Access::inviting("ana");
         let services = vec![service("ledger", Arc::new(store.clone()))];
-        let browser = Browser::of(&router(Console::new(services, None, Topology::default(), access)), &token).await;
+        let browser = Browser::of(&router(console(services, None, Topology::default(), access)), &token).await;
         Self { store, log, bank, browser, stop, runs, folder }
     }
 
@@ -103,12 +101,17 @@ impl Ledger {
     async fn button(&self, act: &str, count: u32) -> String {
         let look = async || {
             let link = self.browser.get("/failures").await.links(&format!("/act?service=ledger&act={act}&")).pop()?;
-            self.browser.get(&link).await.text.contains(&format!(" {count} ")).then_some(link)
+            let page = self.browser.get(&link).await.text;
+            let heading = page.split_once("<h1>")?.1.split_once("</h1>")?.0.to_owned();
+            Some((heading, link))
         };
-        self.log.gate.until(look).await.expect("it comes")
+        let is_for_all = |found: &Option<(String, String)>| {
+            found.as_ref().is_some_and(|(heading, _)| heading.contains(&format!(" {count} ")))
+        };
+        wait_until(&format!("there is a button to {act} {count}"), look, is_for_all).await.unwrap().1
     }
 
-    /// Does it, and looks until nothing waits.
+    /// Does it, and waits for the outcome.
     async fn press(&self, button: &str) -> Page {
         self.settled(&self.act(button).await).await
     }
@@ -121,22 +124,17 @@ impl Ledger {
         done.headers[header::LOCATION].to_str().unwrap().to_owned()
     }
 
+    /// The page itself waits for the outcome.
     async fn settled(&self, outcome: &str) -> Page {
-        let settled = async {
-            loop {
-                let page = self.browser.get(outcome).await;
-                if !page.text.contains("not done yet") {
-                    return page;
-                }
-            }
-        };
-        timeout(LONG, settled).await.unwrap()
+        let page = self.browser.get(outcome).await;
+        assert!(!page.text.contains("not done yet"), "{}", page.text);
+        page
     }
 
     /// Changes what the service has stored. It may be about to write, and goes on meanwhile.
     async fn change(&self, statements: String) {
         let file = rusqlite::Connection::open(self.folder.path().join("ledger.db")).unwrap();
-        file.busy_timeout(LONG).unwrap();
+        file.busy_timeout(STALL_LIMIT).unwrap();
         tokio::task::spawn_blocking(move || file.execute_batch(&statements).unwrap()).await.unwrap();
     }
 
@@ -209,10 +207,21 @@ async fn a_group_is_acted_on_whole_however_many_others_there_are() {
 
 #[tokio::test]
 async fn what_has_failed_again_is_told_however_much_is_given_up_after_it() {
+    is_told_after_others(1_000).await;
+}
+
+/// With more than the console reads at once.
+#[tokio::test]
+#[ignore = "make soak"]
+async fn soak_what_has_failed_again_is_told_however_much_is_given_up_after_it() {
+    is_told_after_others(100_000).await;
+}
+
+async fn is_told_after_others(count: u32) {
     let ledger = Ledger::open(bank_is_closed).await;
     let outcome = ledger.act(&ledger.button("redrive", 3).await).await;
     ledger.settled(&outcome).await;
-    ledger.change(others(1_000..=101_000)).await;
+    ledger.change(others(1_000..=1_000 + count)).await;
     let told = ledger.browser.get(&outcome).await.text;
     assert!(told.contains("<strong>3</strong>") && told.contains("needs a person"), "{told}");
     ledger.close().await;
@@ -225,8 +234,7 @@ async fn whoever_leaves_does_not_stop_an_act() {
     let form = ledger.browser.form_token().await;
     let sent = ledger.browser.post(&plan.action(), &[("form", &form), ("reason", "refunded by hand")]).now_or_never();
     assert!(sent.is_none(), "it takes longer than one look");
-    let done = async { while ledger.store.audit(10).await.unwrap().len() < 3 {} };
-    timeout(LONG, done).await.unwrap();
+    wait_until("all are discarded", async || ledger.store.audit(10).await.unwrap().len(), |acts| *acts == 3).await;
     ledger.close().await;
 }
 
@@ -260,11 +268,10 @@ async fn every_process_of_a_consumer_is_listed_until_it_is_long_silent() {
     let others = "('consumer:1@pod-1;', 0), ('consumer:1@pod-12;', unixepoch())";
     ledger.change(format!("INSERT INTO malote_setting (name, value) VALUES {others}")).await;
     assert!(ledger.browser.get("/relays").await.text.contains("pod-1 pid 1"));
-    let replica =
-        Service::new("ledger", ledger.store.clone(), Arc::new(ledger.log.clone())).on(with(ledger.bank.clone(), book));
-    let replica = Runtime::new().with(replica.without_relay());
+    let replica = Service::new("ledger", ledger.store.clone(), ledger.log.clone()).on(with(ledger.bank.clone(), book));
+    let replica = Runtime::new().timing(Timing::QUICK).with(replica.without_relay());
     let health = replica.health();
-    timeout(LONG, replica.run_until(async move { health.ready().await })).await.unwrap().unwrap();
+    timeout(STALL_LIMIT, replica.run_until(async move { health.ready().await })).await.unwrap().unwrap();
     let page = ledger.browser.get("/relays").await.text;
     assert!(page.contains("pod-12 pid 1") && !page.contains("pod-1 pid 1"), "{page}");
     assert_eq!(page.matches(&format!(" pid {}", std::process::id())).count(), 2, "as relay and as consumer: {page}");

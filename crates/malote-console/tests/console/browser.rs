@@ -7,8 +7,9 @@ use axum::{
 };
 use html5gum::{Token, Tokenizer};
 use http_body_util::BodyExt as _;
-use malote::inspect::Inspect;
-use malote_console::facts::Service;
+use malote::{inspect::Inspect, topology::Topology};
+use malote_console::{access::Access, facts::Service, index::Index, pages::Console};
+use malote_testkit::wait::STALL_LIMIT;
 use std::{collections::BTreeMap, sync::Arc};
 use tower::ServiceExt as _;
 
@@ -103,6 +104,11 @@ impl Page {
         let links = self.elements().into_iter().filter_map(|(_, mut of)| of.remove("href"));
         links.filter(|link| link.starts_with(beginning)).collect()
     }
+}
+
+/// A console whose pages wait for a slow machine.
+pub fn console(services: Vec<Service>, index: Option<Index>, flow: Topology, access: Access) -> Console {
+    Console::new(services, index, flow, access).with_timeout(STALL_LIMIT)
 }
 
 /// A service whose database is open.

@@ -1,17 +1,16 @@
 //! The list of flows with its filters, and the page of one flow.
 
-use crate::{browser::Browser, shop::*};
+use crate::{
+    browser::{Browser, console},
+    shop::*,
+};
 use malote::{
     EventType,
     inspect::{AuditInfo, Inspect as _, hidden_key},
     saga::Status,
     topology::{Reaction, Route, ServiceTopology, Topology},
 };
-use malote_console::{
-    access::Access,
-    facts::Service,
-    pages::{Console, router},
-};
+use malote_console::{access::Access, facts::Service, pages::router};
 use malote_core::{DeadLetter, Envelope, LeaseOutcome, ParkingStore as _, ProcessId, Store as _, Transaction as _};
 use std::{
     sync::{
@@ -58,7 +57,7 @@ async fn a_flow_shows_who_acted_on_it_and_no_other_act() {
 #[tokio::test]
 async fn a_flow_shows_that_it_waits_for_a_service_that_does_not_run() {
     let shop = Shop::new().await;
-    let taken = shop.store.take_lease("shop", ProcessId(Uuid::now_v7()), Duration::from_secs(60)).await.unwrap();
+    let taken = shop.store.take_lease("shop", ProcessId(Uuid::now_v7()), Duration::from_secs(3600)).await.unwrap();
     let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
     let envelope = envelope("order-17");
     let consumes = EventType { name: envelope.kind.clone(), topic: envelope.topic.clone() };
@@ -85,7 +84,7 @@ async fn a_flow_shows_why_something_was_refused_without_masked_fields() {
     tx.append(vec![Envelope { source: "shop".into(), payload, ..envelope("order-17") }]).await.unwrap();
     tx.commit().await.unwrap();
     let (access, token) = Access::inviting("ana");
-    let pages = router(Console::new(vec![shop.service()], None, Topology::default(), access));
+    let pages = router(console(vec![shop.service()], None, Topology::default(), access));
     let page = Browser::of(&pages, &token).await.get("/flow?id=order-17").await.text;
     assert!(page.contains("expired") && !page.contains("canary"), "{page}");
 }
@@ -102,7 +101,8 @@ async fn a_silent_service_is_not_waited_for_once_more_for_each_flow() {
         Box::pin(std::future::pending()) as malote_core::BoxFuture<'static, _>
     };
     let silent = vec![Service::new("shop", Box::new(never))];
-    let pages = router(Console::new(silent, Some(shop.index), Topology::default(), Access::open()));
+    let console = console(silent, Some(shop.index), Topology::default(), Access::open());
+    let pages = router(console.with_timeout(Duration::from_millis(10)));
     let page = Browser::new(&pages).get("/flows").await.text;
     assert!(page.contains("order-19") && page.contains("no answer within"), "{page}");
     assert!(asked.load(Ordering::Relaxed) <= 2, "once for what stands still, once for what waits: {asked:?}");
@@ -160,7 +160,7 @@ async fn a_flow_links_to_its_trace_and_to_no_other_place() {
         Envelope { trace: Some(trace), ..envelope("order-17") }
     };
     shop.publish([traced(&"/../".repeat(8)), traced(&id), traced(&id)]).await;
-    let console = Console::new(Vec::new(), Some(shop.index), Topology::default(), Access::open());
+    let console = console(Vec::new(), Some(shop.index), Topology::default(), Access::open());
     let pages = router(console.with_trace_url("http://localhost/trace/{trace}".parse().ok()));
     let links = Browser::new(&pages).get("/flow?id=order-17").await.links("http");
     assert_eq!(links, [format!("http://localhost/trace/{id}")]);

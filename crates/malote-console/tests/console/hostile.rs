@@ -4,48 +4,13 @@
 
 use crate::{
     browser::{Browser, Element},
+    markup,
     shop::troubled_shop,
 };
 use axum::http::header;
 use futures::{StreamExt as _, stream};
 use malote_console::access::Access;
 use uuid::Uuid;
-
-/// What ends the place in which a text stands, and what would run then.
-const ENDS: [&str; 20] = [
-    "",
-    "\">",
-    "'>",
-    "\" ",
-    "' ",
-    "-->",
-    "]]>",
-    "</title>",
-    "</textarea>",
-    "</script>",
-    "</style>",
-    "</code></pre>",
-    "</svg>",
-    "</p></main>",
-    "\u{1}<",
-    "\u{202e}\"",
-    "&quot;>",
-    "\n>",
-    "%22%3E",
-    "`>",
-];
-const RUNS: [&str; 10] = [
-    "<script>alert(1)</script>",
-    "<img src=x onerror=alert(1)>",
-    "<svg/onload=alert(1)>",
-    "onmouseover=alert(1) autofocus onfocus=alert(1) x=",
-    "<iframe srcdoc='<script>alert(1)</script>'>",
-    "javascript:alert(1)//",
-    "<a href=javascript:alert(1)>here</a>",
-    "<form action=//evil.example><button formaction=javascript:alert(1)>",
-    "<base href=//evil.example><link rel=stylesheet href=//evil.example>",
-    "<meta http-equiv=refresh content='0;url=javascript:alert(1)'>{{7*7}}${7*7}\u{1b}[2J\u{7}",
-];
 
 /// Elements and attributes that the pages are made of.
 const ELEMENTS: &str = "a article body button circle code dd details div dl dt footer form h1 h2 h3 head header html input kbd \
@@ -55,10 +20,6 @@ const ATTRIBUTES: &str = "action aria-current aria-hidden aria-label autocomplet
                           datetime defer for height href id lang maxlength method name placeholder preserveaspectratio r \
                           rel required role rows scope spellcheck src tabindex title type value viewbox width x x1 x2 y y1 \
                           y2 pathlength rx selected stroke-dasharray";
-
-pub fn hostile() -> impl Iterator<Item = String> {
-    ENDS.iter().flat_map(|ends| RUNS.iter().map(move |runs| format!("{ends}{runs}")))
-}
 
 fn is_harmless((name, attributes): &Element) -> bool {
     let is_one_of = |names: &str, name: &str| names.split_whitespace().any(|known| known == name);
@@ -88,9 +49,17 @@ async fn is_text(browser: &Browser, path: &str) {
 
 #[tokio::test]
 async fn whatever_comes_from_outside_is_text() {
+    all_pages_show_as_text(markup::sample()).await;
+}
+
+#[tokio::test]
+#[ignore = "make soak"]
+async fn soak_whatever_comes_from_outside_is_text() {
+    all_pages_show_as_text(markup::all()).await;
+}
+
+async fn all_pages_show_as_text(texts: Vec<String>) {
     let (access, token) = Access::inviting("<b>ana</b>");
-    let texts: Vec<String> = hostile().collect();
-    assert_eq!(texts.len(), 200);
     let (_shop, pages) = troubled_shop(&texts, access).await;
     let browser = Browser::of(&pages, &token).await;
     let mut paths: Vec<String> =

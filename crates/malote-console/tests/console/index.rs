@@ -4,11 +4,11 @@ use malote::{Clock as _, SystemClock, Transport as _};
 use malote_console::index::{Index, Published, follow};
 use malote_core::{Causation, Envelope, Message, Report, Sealer};
 use malote_sqlite::Embedded;
-use malote_testkit::faults::Faulty;
+use malote_testkit::wait::wait_until;
 use std::{path::Path, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
-const LONG: Duration = Duration::from_secs(60);
+const HOUR: Duration = Duration::from_secs(3600);
 
 fn envelope(key: &str, cause: Causation) -> Envelope {
     let message = Message {
@@ -129,7 +129,7 @@ fn a_file_of_something_else_is_refused() {
 #[tokio::test]
 async fn the_topics_are_followed() {
     let folder = tempfile::tempdir().unwrap();
-    let log = Faulty::none(Arc::new(Embedded::open(folder.path().join("log.db")).await.unwrap()));
+    let log = Arc::new(Embedded::builder().lease(HOUR).open(folder.path().join("log.db")).await.unwrap());
     log.ensure(&["things".into()]).await.unwrap();
     let mut publisher = log.publisher().await.unwrap();
     let index = Index::open(&folder.path().join("index.db")).unwrap();
@@ -138,10 +138,10 @@ async fn the_topics_are_followed() {
         let reports = publisher.send(events).await.unwrap().await;
         assert!(reports.iter().all(|report| *report == Report::Stored));
         let stop = CancellationToken::new();
-        let reads = follow(index.clone(), Arc::new(log.clone()), vec!["things".into()], LONG, stop.clone());
+        let reads = follow(index.clone(), log.clone(), vec!["things".into()], HOUR, stop.clone());
         let reads = tokio::spawn(reads);
-        let all = async || (index.latest(1_000).await.unwrap().len() == round * 50).then_some(());
-        log.gate.until(all).await.expect("it follows");
+        let indexed = async || index.latest(1_000).await.unwrap().len();
+        wait_until("all events are in the index", indexed, |count| *count == round * 50).await;
         stop.cancel();
         reads.await.unwrap();
     }

@@ -4,10 +4,10 @@
 mod access;
 mod acts;
 mod browser;
-mod chromium;
 mod flows;
 mod hostile;
 mod index;
+mod markup;
 mod pages;
 mod released;
 mod shop;

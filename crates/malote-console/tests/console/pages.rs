@@ -40,10 +40,10 @@ async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
 
 #[tokio::test]
 async fn what_is_cut_is_said_to_be() {
-    let texts: Vec<_> = (0..201).map(|n| format!("order {n}")).collect();
-    for (some, is_cut) in [(&texts[..9], false), (&texts[..], true)] {
-        let (_shop, pages) = troubled_shop(some, Access::open()).await;
-        let browser = Browser::new(&pages);
+    let shop = Shop::new().await;
+    let browser = shop.browser(Topology { services: sends("till", "paid", "shop").into() });
+    for (more, is_cut) in [(0..9, false), (9..201, true)] {
+        shop.give_up(more.map(|n| letter(&envelope(&format!("order {n}"))))).await;
         for path in ["/", "/failures", "/map"] {
             let page = browser.get(path).await.text;
             assert_eq!(page.contains("There are more"), is_cut, "{path}");

@@ -1,6 +1,6 @@
 //! A shop's database and index, filled with what a test needs to see.
 
-use crate::browser::{Browser, service};
+use super::browser::{Browser, console, service};
 use axum::Router;
 use malote::{
     Clock as _, EventType, SystemClock,
@@ -12,14 +12,15 @@ use malote_console::{
     access::Access,
     facts::Service,
     index::{Index, Published},
-    pages::{Console, router},
+    pages::router,
 };
 use malote_core::{
     Causation, Class, DeadLetter, Envelope, FailureRecord, GivenUpBy, History, Message, Sealer, Store as _,
     saga::SagaStore as _, wire,
 };
 use malote_sqlite::Sqlite;
-use std::{sync::Arc, time::Duration};
+use malote_testkit::wait::STALL_LIMIT;
+use std::sync::Arc;
 use tempfile::TempDir;
 use uuid::Uuid;
 
@@ -101,7 +102,7 @@ impl Shop {
     /// A connection to the database's file.
     pub fn file(&self) -> rusqlite::Connection {
         let file = rusqlite::Connection::open(self.folder.path().join("shop.db")).unwrap();
-        file.busy_timeout(Duration::from_secs(60)).unwrap();
+        file.busy_timeout(STALL_LIMIT).unwrap();
         file
     }
 
@@ -111,7 +112,7 @@ impl Shop {
 
     /// A browser at a console that everybody may look at.
     pub fn browser(&self, flow: Topology) -> Browser {
-        Browser::new(&router(Console::new(vec![self.service()], Some(self.index.clone()), flow, Access::open())))
+        Browser::new(&router(console(vec![self.service()], Some(self.index.clone()), flow, Access::open())))
     }
 }
 
@@ -141,7 +142,7 @@ pub async fn troubled_shop(texts: &[String], access: Access) -> (Shop, Router) {
     let away =
         || Box::pin(async { Err("postgres://app:canary@db/x <b>".to_owned()) }) as malote_core::BoxFuture<'static, _>;
     let services = vec![shop.service(), Service::new("<i>away</i>", Box::new(away))];
-    let pages = router(Console::new(services, Some(shop.index.clone()), flow, access));
+    let pages = router(console(services, Some(shop.index.clone()), flow, access));
     (shop, pages)
 }
 

@@ -1,6 +1,6 @@
 //! What a real browser makes of the pages.
 
-use crate::{hostile::hostile, shop::troubled_shop};
+use crate::fixtures::{markup, shop::troubled_shop};
 use axum::{Router, response::Html, routing::get};
 use malote_console::access::Access;
 use malote_testkit::servers::Chromium;
@@ -15,14 +15,17 @@ async fn serve(pages: Router) -> String {
 }
 
 /// Where pictures are asked for, nobody is in a hurry: then every text is looked at.
-fn step() -> usize {
-    if std::env::var_os("MALOTE_PICTURES").is_some() { 1 } else { 20 }
+fn is_thorough() -> bool {
+    std::env::var_os("MALOTE_PICTURES").is_some()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_runs_nothing_that_comes_from_outside() {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
-    let texts = hostile().collect::<Vec<_>>();
+    // a page that did load something would find only this test's own server
+    let other = serve(Router::new()).await;
+    let texts = if is_thorough() { markup::all() } else { markup::sample() };
+    let texts: Vec<_> = texts.iter().map(|text| text.replace("//evil.example", &other["http:".len()..])).collect();
     let (access, token) = Access::inviting("<script>alert(1)</script>");
     let (_shop, pages) = troubled_shop(&texts, access).await;
     let console = serve(pages).await;
@@ -32,7 +35,7 @@ async fn a_browser_runs_nothing_that_comes_from_outside() {
         browser.open(&format!("{console}{page}")).await.unwrap();
         assert_eq!(browser.faults(), [""; 0], "{page}");
     }
-    for (n, text) in texts.iter().enumerate().step_by(step()) {
+    for (n, text) in texts.iter().enumerate().take(if is_thorough() { texts.len() } else { 10 }) {
         let of = |name: &str| serde_urlencoded::to_string([(name, text)]).unwrap();
         let letter = texts.len() + n + 1;
         for page in [
@@ -64,15 +67,16 @@ async fn a_browser_searches_by_a_slash_and_keeps_its_page_fresh() {
     // a click on the page's background gives it the focus
     let is_replaced = "(async (old) => { old.focus(); await refresh(); return !old.isConnected })(window.main)";
     assert_eq!(browser.eval(is_replaced).await.unwrap(), true);
-    browser.eval("history.replaceState(null, '', '/gone'); refresh()").await.unwrap();
-    assert!(browser.text().await.unwrap().contains("could not be updated"));
+    // in one step, because the page also refreshes by itself
+    let stale = "history.replaceState(null, '', '/gone'); refresh().then(() => document.body.innerText)";
+    assert!(browser.eval(stale).await.unwrap().as_str().unwrap().contains("could not be updated"));
 }
 
 /// Another port of the same machine is another origin, but the same site: the browser sends the session along.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_browser_lets_no_other_site_act() {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
-    let texts = hostile().take(1).collect::<Vec<_>>();
+    let texts = [markup::sample().remove(0)];
     let (access, token) = Access::inviting("ana");
     let (_shop, pages) = troubled_shop(&texts, access).await;
     let console = serve(pages).await;
