@@ -15,6 +15,7 @@
 
 mod audit;
 mod causes;
+mod clock;
 mod completions;
 mod confirm;
 mod console;

@@ -3,10 +3,10 @@
 //! Keys and errors come from outside. On a terminal a control character could move the cursor, hide a
 //! line or paint a false one, so none is printed as it is, in tables and in JSON alike.
 
-use crate::{CommandError, database::DatabaseArgs, secrets::redacted};
+use crate::{CommandError, clock, database::DatabaseArgs, secrets::redacted};
 use chrono::{DateTime, SecondsFormat, Utc};
 use comfy_table::presets;
-use malote::{Clock as _, SystemClock, inspect::Status};
+use malote::inspect::Status;
 use malote_console::text::unseen;
 use serde::Serialize;
 use std::{
@@ -204,12 +204,12 @@ pub fn time(at: DateTime<Utc>) -> String {
 
 /// How long ago it was, by the clock of this machine; zero for the future.
 pub fn ago(at: DateTime<Utc>) -> String {
-    age((SystemClock.now() - at).as_seconds_f64())
+    age((clock::now() - at).as_seconds_f64())
 }
 
 /// How long it is until then; zero for the past.
 pub fn until(at: DateTime<Utc>) -> String {
-    age((at - SystemClock.now()).as_seconds_f64())
+    age((at - clock::now()).as_seconds_f64())
 }
 
 /// Prints a document. What a terminal might take for a command is escaped, which changes no value.

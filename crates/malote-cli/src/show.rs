@@ -1,13 +1,13 @@
 //! `malote show`: the story of one id over all services.
 
 use crate::{
-    CommandError, Exit,
+    CommandError, Exit, clock,
     database::DatabaseArgs,
     out::{self, Cell, Color, count, json, optional, plain, print, say, tell, text, time},
     sources::{self, IndexArgs, Services},
     watch::Watch,
 };
-use malote::{Clock as _, SystemClock, store_url::bare};
+use malote::store_url::bare;
 use malote_console::{
     facts::{FlowLookup, gather, read_payloads, read_reasons},
     story::{self, Deadline, FlowState, Moment, MomentOutcome, Pending, Story},
@@ -39,7 +39,7 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (index, topology) = (self.index.find()?, sources::topology()?);
         let services = Services::of(&self.database).await?;
-        let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &topology, SystemClock.now()).await;
+        let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &topology, clock::now()).await;
         if let Ok(FlowLookup::One(facts)) = &mut asked {
             match self.payload {
                 true => read_payloads(facts, &services.list).await,
@@ -94,7 +94,7 @@ fn render(story: &Story) -> String {
 }
 
 fn pending(one: &Pending) -> Vec<String> {
-    let mut lines = vec![one.says(SystemClock.now())];
+    let mut lines = vec![one.says(clock::now())];
     let first = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first));
     lines.extend(first.map(|first| format!("  first: {first}")));
     if !one.behind.is_empty() {

@@ -1,6 +1,6 @@
 //! A service's database, of either kind.
 
-use crate::demo;
+use crate::{clock, demo};
 #[cfg(not(files_only))]
 use malote::postgres::{Builder, Postgres, Problem};
 use malote::{
@@ -129,13 +129,14 @@ impl Url {
 
     /// Opens a database that may have no tables yet; creates a missing SQLite file.
     pub async fn open_or_make(&self) -> Result<Store, StoreError> {
+        let timeout = clock::timeout(WAIT_TIMEOUT);
         match self {
-            Self::Sqlite(path) => Ok(Store::Sqlite(Sqlite::builder().lock_wait(WAIT_TIMEOUT).open(path).await?)),
+            Self::Sqlite(path) => Ok(Store::Sqlite(Sqlite::builder().lock_wait(timeout).open(path).await?)),
             #[cfg(files_only)]
             Self::Postgres(_) => Err(without_postgres()),
             #[cfg(not(files_only))]
             Self::Postgres(server) => server
-                .connect(|builder| builder.connections(2).acquire_timeout(WAIT_TIMEOUT).at_once(true))
+                .connect(|builder| builder.connections(2).acquire_timeout(timeout).at_once(true))
                 .await
                 .map(Store::Postgres),
         }

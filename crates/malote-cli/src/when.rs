@@ -2,8 +2,9 @@
 //!
 //! A time without an offset is in UTC, like all that is printed.
 
+use crate::clock::now;
 use chrono::{DateTime, NaiveDate, NaiveDateTime, SecondsFormat, Utc};
-use malote::{Clock as _, SystemClock, store_url::bare};
+use malote::store_url::bare;
 use std::time::Duration;
 
 /// The longest age that means anything.
@@ -43,12 +44,12 @@ pub struct Moment {
 
 /// A time, or the beginning of a day.
 pub fn since(text: &str) -> Result<Moment, String> {
-    span(text).map(|(begin, _)| begin)
+    span(text, now()).map(|(begin, _)| begin)
 }
 
 /// A time, or the end of a day.
 pub fn until(text: &str) -> Result<Moment, String> {
-    span(text).map(|(_, end)| end)
+    span(text, now()).map(|(_, end)| end)
 }
 
 /// As precisely as it was typed.
@@ -57,8 +58,8 @@ pub fn exact(at: DateTime<Utc>) -> String {
 }
 
 /// When it begins and ends: a day is long, all else is one instant.
-fn span(text: &str) -> Result<(Moment, Moment), String> {
-    let (now, typed) = (SystemClock.now(), bare(text));
+fn span(text: &str, now: DateTime<Utc>) -> Result<(Moment, Moment), String> {
+    let typed = bare(text);
     let past = age(typed.strip_suffix(" ago").unwrap_or(typed));
     let instant = |at: DateTime<Utc>, is_assumed: bool| (Moment { at, is_assumed }, Moment { at, is_assumed });
     let day = |day: NaiveDate| {
@@ -136,8 +137,9 @@ mod tests {
     #[test]
     fn times_are_read_as_people_write_them() {
         let at = |text: &str| DateTime::parse_from_rfc3339(text).expect("RFC 3339").to_utc();
-        let since = |text: &str| since(text).map(|time| time.at);
-        let until = |text: &str| until(text).map(|time| time.at);
+        let now = at("2026-12-31T23:59:59Z");
+        let since = |text: &str| span(text, now).map(|(begin, _)| begin.at);
+        let until = |text: &str| span(text, now).map(|(_, end)| end.at);
         for (text, begin) in [
             ("2026-12-21T07:00:00Z", "2026-12-21T07:00:00Z"),
             ("2026-12-21T07:00:00.416685879Z", "2026-12-21T07:00:00.416685879Z"),
@@ -152,11 +154,10 @@ mod tests {
         }
         assert_eq!(since("2026-12-21"), Ok(at("2026-12-21T00:00:00Z")));
         assert_eq!(until(" '2026-12-21' "), Ok(at("2026-12-22T00:00:00Z")), "a day is a whole day");
-        let now = SystemClock.now();
-        for (text, ago) in [("now", 0), ("1h", 60), ("53m 59s ago", 54), ("in 1h 30m", -90)] {
-            let off = now - TimeDelta::minutes(ago) - since(text).expect(text);
-            assert!(off.abs() < TimeDelta::seconds(30), "{text}: {off}");
+        for (text, seconds_ago) in [("now", 0), ("1h", 3_600), ("53m 59s ago", 3_239), ("in 1h 30m", -5_400)] {
+            assert_eq!(since(text), Ok(now - TimeDelta::seconds(seconds_ago)), "{text}");
         }
+        assert_eq!(since("today"), Ok(at("2026-12-31T00:00:00Z")));
         assert_eq!(until("yesterday"), since("today"));
         assert_eq!(until("today"), since("tomorrow"));
         for text in ["", "soon", "2026-13-01", "21.12.2026", "2026-12-21 25:00", "-3d", "2026-12-21 07:00 CET", "1M"] {

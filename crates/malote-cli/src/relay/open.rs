@@ -91,7 +91,7 @@ pub async fn service(
             (Url::Postgres(_), _) => Err(crate::store::without_postgres().into()),
             #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
-                let timeout = Duration::from_secs(5);
+                let timeout = crate::clock::timeout(Duration::from_secs(5));
                 let store = server.connect(|builder| builder.keep_outbox(keep).acquire_timeout(timeout)).await?;
                 let Some(table) = table else { return outbox(name, store, transport, health).await };
                 // the runtime checks this for a service, but not for an adopted table

@@ -1,7 +1,7 @@
 //! `malote relay ready`: for health checks of containers, which hold no other program that could ask.
 
 use super::run::HTTP;
-use crate::{CommandError, Exit, out::say, settings};
+use crate::{CommandError, Exit, clock, out::say, settings};
 use std::{io, time::Duration};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
@@ -23,7 +23,7 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let configured = settings::relay()?.http;
         let address = self.http.clone().filter(|http| !http.is_empty()).or(configured).unwrap_or_else(|| HTTP.into());
-        let asked = tokio::time::timeout(Duration::from_secs(5), get_ready(&address)).await;
+        let asked = tokio::time::timeout(clock::timeout(Duration::from_secs(5)), get_ready(&address)).await;
         let answer = asked.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         let why = match answer {
             Ok(answer) if answer.starts_with("HTTP/1.1 200 ") => return Ok(Exit::Fine),

@@ -2,7 +2,7 @@
 
 use super::ServiceStatus;
 use crate::{
-    CommandError,
+    CommandError, clock,
     out::{ServiceRow, say},
     relay, sources,
 };
@@ -37,7 +37,7 @@ async fn try_refresh(named: Option<&str>, answers: &mut [ServiceRow<ServiceStatu
         }
         Ok::<_, String>(())
     });
-    let limit = if named.is_some() { NAMED_TIMEOUT } else { DEFAULT_TIMEOUT };
+    let limit = clock::timeout(if named.is_some() { NAMED_TIMEOUT } else { DEFAULT_TIMEOUT });
     let done = tokio::time::timeout(limit, try_join_all(queries)).await;
     done.map_err(|_| format!("{} does not answer", transport.system()))?.map(drop)
 }

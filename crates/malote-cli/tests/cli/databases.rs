@@ -1,7 +1,7 @@
 //! Which databases a command applies to, what it says if that is not clear, and how acts are confirmed.
 
-use crate::common::*;
-use std::{fs, io::Write as _, process::Stdio};
+use crate::{common::*, terminal::Terminal};
+use std::{fs, time::Duration};
 
 /// The services that `status` shows with these options.
 fn services(cli: &Cli, options: &str) -> Vec<String> {
@@ -75,7 +75,8 @@ fn an_act_that_has_to_wait_for_a_lock_says_who_knows_whose() {
     holder.execute_batch("BEGIN IMMEDIATE").expect("locked");
     cli.ends(0, "status --store a.db");
     let act = "prune audit --older-than 9d --reason x --yes --store a.db";
-    cli.complains(2, act, &["database is locked; `malote doctor --store a.db` says which process holds it"]);
+    let impatient = cli.timeout(Duration::from_millis(500));
+    impatient.complains(2, act, &["database is locked; `malote doctor --store a.db` says which process holds it"]);
 }
 
 #[test]
@@ -93,7 +94,7 @@ fn looking_changes_no_file_of_somebody_else() {
 
 #[test]
 fn bad_input_is_explained_and_no_secret_is_told() {
-    let cli = Cli::on_file();
+    let (cli, closed) = (Cli::on_file(), ClosedPort::new());
     for (arguments, expected) in [
         ("dead redrive --all --yes", "--reason"),
         ("dead redrive --all --yes --reason '  '", "empty"),
@@ -123,49 +124,47 @@ fn bad_input_is_explained_and_no_secret_is_told() {
         ("prune operations --older-than 1d --dry-run", "--although-short"),
         ("replay --all --most 0 --reason x", "--most"),
         ("demo break a", "--class"),
-        ("status postgres://u:canary@h/d", "unexpected argument"),
+        ("status postgres://u:canary@ADDRESS/d", "unexpected argument"),
         ("dead", "redrive"),
     ] {
-        cli.rejects(arguments, expected);
+        cli.rejects(&closed.fill(arguments), expected);
     }
     for (store, expected) in [
-        ("mysql://u:canary@h/d", "mysql"),
+        ("mysql://u:canary@ADDRESS/d", "mysql"),
         ("postgres://u:canary@[/d", "postgres://user:password@host"),
-        ("postgres://u:canary/{service}@h/d", "--service"),
+        ("postgres://u:canary/{service}@ADDRESS/d", "--service"),
     ] {
         for command in ["status", "dead list --json", "doctor", "migrate"] {
-            let all = cli.both(2, &format!("{command} --store {store}"));
+            let all = cli.both(2, &closed.fill(&format!("{command} --store {store}")));
             assert!(all.contains(expected) && !all.contains("canary"), "{store} {command:?}: {all}");
         }
     }
-    // one that refuses is asked for some seconds
-    let asked = |command: &str, store: &str| {
-        let all = cli.both(2, &format!("{command} --store {store}"));
-        assert!(all.contains("PostgreSQL at 127.0.0.1:1, database ") && all.contains("Connection refused"), "{all}");
-        assert!(!all.contains("canary"), "{store}: {all}");
-    };
-    std::thread::scope(|scope| {
-        scope.spawn(|| asked("status", "postgres://u:canary@127.0.0.1:1/d"));
-        scope.spawn(|| asked("doctor", "postgres://u:canary@127.0.0.1:1/d?password=canary"));
-        scope.spawn(|| asked("migrate", "postgres://u:canary@127.0.0.1:1"));
-    });
+    for line in [
+        "status --store postgres://u:canary@ADDRESS/d",
+        "doctor --store postgres://u:canary@ADDRESS/d?password=canary",
+        "migrate --store postgres://u:canary@ADDRESS",
+    ] {
+        let all = cli.both(2, &closed.fill(line));
+        let place = closed.fill("PostgreSQL at ADDRESS, database ");
+        assert!(all.contains(&place) && all.contains("Connection refused") && !all.contains("canary"), "{line}: {all}");
+    }
     for (settings, expected) in [
-        ("[services.a]\nstore = 'postgres://u:canary@h/d", "line 2, column "),
-        ("[services.a]\nstore = 'postgres://u:canary@h/d", "literal string"),
-        ("flows = []\n\n[services.a\nstore = 'postgres://u:canary@h/d'", "line 3, column "),
-        ("[services.a]\nstore = postgres://u:canary@h/d", "invalid string"),
-        ("[services.a]\nstore = 'x'\nstore = 'postgres://u:canary@h/d'", "duplicate key"),
-        ("[services]\na = 'postgres://u:canary@h/d'", "services.a"),
+        ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/d", "line 2, column "),
+        ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/d", "literal string"),
+        ("flows = []\n\n[services.a\nstore = 'postgres://u:canary@ADDRESS/d'", "line 3, column "),
+        ("[services.a]\nstore = postgres://u:canary@ADDRESS/d", "invalid string"),
+        ("[services.a]\nstore = 'x'\nstore = 'postgres://u:canary@ADDRESS/d'", "duplicate key"),
+        ("[services]\na = 'postgres://u:canary@ADDRESS/d'", "services.a"),
         ("[services.a]\nstore = 'postgres://u:canary@[/d'", "postgres://user:password@host"),
-        ("[services.a]\nstore = 'postgres://u:canary@h/d", "malote.toml"),
-        ("[services.a]\nstore = ['postgres://u:canary@h/d']", "services.a.store"),
-        ("[services.a]\nstores = 'postgres://u:canary@h/d'", "`stores`"),
+        ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/d", "malote.toml"),
+        ("[services.a]\nstore = ['postgres://u:canary@ADDRESS/d']", "services.a.store"),
+        ("[services.a]\nstores = 'postgres://u:canary@ADDRESS/d'", "`stores`"),
         ("[services.a]\nschema = 'canary'", "`store`"),
-        ("[services.a]\nstore = 'postgres://u:canary@h/${D'", "services.a.store"),
-        ("[services.a]\nstore = 'redis://u:canary@h/'", "redis"),
+        ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/${D'", "services.a.store"),
+        ("[services.a]\nstore = 'redis://u:canary@ADDRESS/'", "redis"),
         ("services = 'canary'", "services"),
     ] {
-        Cli::new(&[("malote.toml", settings)]).rejects("status", expected);
+        Cli::new(&[("malote.toml", &closed.fill(settings))]).rejects("status", expected);
     }
 }
 
@@ -182,10 +181,11 @@ fn help_wraps_and_shells_and_man_know_the_commands() {
 
 #[test]
 fn help_says_how_commands_end() {
-    let cli = Cli::new(&[]);
+    let (cli, closed) = (Cli::new(&[]), ClosedPort::new());
     cli.prints(0, "--help", &["Exit codes", "  3  an act that was refused"]);
     for command in ["status", "outbox", "parked", "dead", "retry", "relay", "scheduled", "audit", "replay", "erase"] {
-        let help = cli.env("MALOTE_STORE", "postgres://u:canary@h").text(&format!("{command} --help"));
+        let help =
+            cli.env("MALOTE_STORE", closed.fill("postgres://u:canary@ADDRESS")).text(&format!("{command} --help"));
         assert!(!help.contains("canary"), "{help}");
     }
     assert!(cli.text("--version").starts_with("malote "));
@@ -231,25 +231,24 @@ fn a_demonstration_is_broken_and_mended() {
     assert!(!cli.path("other/faults").exists());
 }
 
-/// A terminal is made by `script`, which every Linux has.
 #[test]
 fn on_a_terminal_an_act_is_asked_for_first() {
     let cli = Cli::on_file();
     cli.add_dead_letter("a.db", "k");
     cli.sql("a.db", "UPDATE malote_dead SET key = NULL"); // a record need not have one
-    let answered = |answer: &str| {
-        let mut script = cli.program("script");
-        script.args(["--quiet", "--return", "--command", "malote dead discard --all --reason x", "/dev/null"]);
-        let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("starts");
-        script.stdin.take().expect("piped").write_all(answer.as_bytes()).expect("written");
-        script.wait_with_output().expect("ends")
+    let answered = |answer: &str, code| {
+        let (mut terminal, mut child) = Terminal::run(cli.command("dead discard --all --reason x"));
+        terminal.type_in(answer);
+        let out = terminal.read_to_end();
+        assert_eq!(exit_code(&mut child), Some(code), "{out}");
+        out
     };
-    let (out, _) = ended(&answered("n\n"), 3);
+    let out = answered("n\n", 3);
     assert!(out.contains("1 dead letter would be discarded") && out.contains("[y/N]"), "{out}");
     assert!(out.contains("nothing was done"), "{out}");
-    let (out, _) = ended(&answered("y\n"), 0);
+    let out = answered("y\n", 0);
     assert!(out.contains("1 dead letter discarded"), "{out}");
-    let (out, _) = ended(&answered(""), 0);
+    let out = answered("", 0);
     assert!(out.contains("no dead letters discarded") && !out.contains("[y/N]"), "{out}");
 }
 

@@ -1,6 +1,7 @@
 //! Commands, stores and settings as people type them.
 
 use crate::common::*;
+use malote::{Clock as _, SystemClock};
 use std::fs;
 
 #[test]
@@ -30,22 +31,22 @@ fn a_path_is_the_file_that_was_typed() {
 
 #[test]
 fn what_may_hold_a_password_makes_no_file_and_is_not_shown() {
-    let cli = Cli::new(&[]);
+    let (cli, closed) = (Cli::new(&[]), ClosedPort::new());
     for store in [
-        "host=127.0.0.1 port=1 user=app password=can99ary dbname=ledger",
-        "host = 127.0.0.1 port = 1 user = app password = 'can9 9ary' dbname = ledger",
-        "Host=127.0.0.1;Port=1;Username=app;Password=can99ary;Database=ledger",
-        "jdbc:postgresql://127.0.0.1:1/ledger?user=app&password=can99ary",
-        "postgres://app:can9/9ary@127.0.0.1:1/ledger",
-        "postgres://app:can9 9ary@127.0.0.1:1/ledger",
-        "app:can99ary@127.0.0.1:1/ledger",
-        "MALOTE_STORE=postgres://app:can99ary@127.0.0.1:1/ledger",
+        "host=127.0.0.1 port=PORT user=app password=can99ary dbname=ledger",
+        "host = 127.0.0.1 port = PORT user = app password = 'can9 9ary' dbname = ledger",
+        "Host=127.0.0.1;Port=PORT;Username=app;Password=can99ary;Database=ledger",
+        "jdbc:postgresql://ADDRESS/ledger?user=app&password=can99ary",
+        "postgres://app:can9/9ary@ADDRESS/ledger",
+        "postgres://app:can9 9ary@ADDRESS/ledger",
+        "app:can99ary@ADDRESS/ledger",
+        "MALOTE_STORE=postgres://app:can99ary@ADDRESS/ledger",
         "\"driver=pg;password=can99ary\"",
     ] {
         for command in ["status", "migrate", "doctor --json", "dead list --service x"] {
             // as an argument that nobody knows, too
             for option in ["--store", ""] {
-                let shown = cli.both(2, &format!("{command} {option} {}", quoted(store)));
+                let shown = cli.both(2, &format!("{command} {option} {}", quoted(&closed.fill(store))));
                 assert!(!["can9", "9ary"].iter().any(|part| shown.contains(part)), "{store}: {shown}");
             }
         }
@@ -57,6 +58,7 @@ fn what_may_hold_a_password_makes_no_file_and_is_not_shown() {
 fn a_store_that_cannot_be_used_says_why_and_what_to_do() {
     let cli = Cli::new(&[("data/readme", ""), ("text.db", "no database, whatever its name says"), ("empty.db", "")]);
     cli.ends(0, "migrate --store data/ledger.db");
+    let closed = ClosedPort::new();
     for (store, expected) in [
         ("gone.db", "there is no such file"),
         ("gone.db", "`malote migrate --store gone.db` makes it"),
@@ -65,12 +67,12 @@ fn a_store_that_cannot_be_used_says_why_and_what_to_do() {
         ("data", "data/ledger.db"),
         ("text.db", "not a database"),
         ("empty.db", "`malote migrate --store empty.db` makes them"),
-        ("postgres://app@127.0.0.1:1/ledger", "Connection refused"),
+        ("postgres://app@ADDRESS/ledger", "Connection refused"),
         ("postgres://app@::1/ledger", "[::1]"),
-        ("postgres://app@127.0.0.1:1,127.0.0.1:2/ledger?target_session_attrs=read-write", "Connection refused"),
-        ("redis://h", "\"redis\" is none of these"),
+        ("postgres://app@ADDRESS,ADDRESS/ledger?target_session_attrs=read-write", "Connection refused"),
+        ("redis://ADDRESS", "\"redis\" is none of these"),
     ] {
-        let err = cli.rejects(&format!("status --store {store}"), expected);
+        let err = cli.rejects(&format!("status --store {}", closed.fill(store)), expected);
         assert_eq!(err.lines().count(), 1, "{store}: {err}");
     }
 }
@@ -134,17 +136,18 @@ fn a_slip_is_led_to_the_right_word_and_never_to_one_that_destroys() {
 
 #[test]
 fn a_day_is_a_whole_day_and_its_time_zone_is_told() {
-    let cli = Cli::on_file();
+    // 14 hours ahead of UTC, where the letter is of the next day
+    let cli = Cli::on_file().env("TZ", "UTC-14");
     cli.add_dead_letter("a.db", "k");
     let list = |times: &str| {
         let (out, err) = cli.ends(0, &format!("dead list --json {times}"));
         (rows(&serde_json::from_str(&out).expect("JSON")), err)
     };
-    // a test at midnight is of the letter's day, whichever day it is by now
-    let day = &column(&cli.json("dead list"), "last_at")[0][..10];
+    assert_eq!(list("--since '1h 30m' --until now"), (1, String::new()), "an age is the same everywhere");
+    let day = "2026-11-30";
+    cli.sql("a.db", &format!("UPDATE malote_dead SET last_at = unixepoch('{day} 23:59:59') * 1000"));
     let (found, err) = list(&format!("--since {day} --until {day}"));
     assert!(found == 1 && err.contains(&format!("from {day}T00:00:00Z, before ")) && err.contains("(UTC)"), "{err}");
-    assert_eq!(list("--since '1h 30m' --until now"), (1, String::new()), "an age is the same everywhere");
     assert_eq!(list(&format!("--until '{day} 00:00'")).0, 0);
     cli.rejects("dead list --since 1h --until 2h", "no time between the two");
 }
@@ -233,6 +236,7 @@ fn a_row_that_was_refused_comes_after_those_that_wait() {
 #[test]
 fn what_waits_without_a_process_is_no_matter_of_the_broker() {
     let cli = Cli::on_file();
+    cli.sql("a.db", &sqlite_clock_at(SystemClock.now().timestamp_millis()));
     let write = "INSERT INTO malote_outbox (type, key, payload, created_at)
                  VALUES ('x.v1', 'a', '', (SELECT now - 300000 FROM malote_clock))";
     let lead = "INSERT INTO malote_relay (name, incarnation, epoch, expires_at)
@@ -298,8 +302,12 @@ fn a_variable_holds_the_password_as_it_is() {
     let sql = |sql: &str| server.psql("postgres", sql).expect("done");
     let rules = sql("SHOW hba_file");
     let rules = rules.trim();
-    sql(&format!("COPY (VALUES ('host all postgres all trust'), ('host all all all scram-sha-256')) TO '{rules}'"));
+    // not SCRAM, whose key derivation is slow in a debug build
+    sql(&format!("COPY (VALUES ('host all postgres all trust'), ('host all all all password')) TO '{rules}'"));
+    let loaded = || sql("SELECT pg_conf_load_time()");
+    let before = loaded();
     sql("SELECT pg_reload_conf()");
+    malote_testkit::wait::blocking::wait_until("the rules are loaded", loaded, |at| *at != before);
     sql("CREATE ROLE app LOGIN SUPERUSER");
     let cli = Cli::new(&[]);
     let place = format!("127.0.0.1:{}", server.port());

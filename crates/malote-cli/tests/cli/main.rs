@@ -16,6 +16,12 @@ mod relay_page;
 mod relay_run;
 mod sagas;
 mod show;
+mod terminal;
 mod versions;
 mod viewer;
 mod watch;
+
+/// The program under test.
+fn malote_path() -> std::path::PathBuf {
+    env!("CARGO_BIN_EXE_malote").into()
+}

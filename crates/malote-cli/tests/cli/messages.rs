@@ -32,7 +32,7 @@ async fn a_message_that_fails_is_seen_retried_given_up_redriven_and_handled<S: T
     // parked: the first with its error, the second behind it; another key goes on
     let parked = cli.until_rows("parked", 2).await;
     ledger.publish(&[moved("other", 3)]).await;
-    ledger.books.until(&[moved("other", 3)]).await;
+    ledger.until_handled(&[moved("other", 3)]).await;
     assert_eq!(parked[0]["attempts"], 1, "{parked:#}");
     assert_eq!([&parked[0]["class"], &parked[0]["error"]], ["transient", "the bank is away"]);
     assert_eq!([&parked[0]["key"], &parked[0]["type"], &parked[0]["consumer"]], ["k", "moved.v1", "ledger"]);
@@ -64,7 +64,7 @@ async fn a_message_that_fails_is_seen_retried_given_up_redriven_and_handled<S: T
     let dry = cli.json("dead redrive --all --dry-run");
     assert_eq!([&dry["done"], &dry["dry_run"]], [&json!(2), &json!(true)]);
     assert_eq!(cli.text("dead redrive --all --reason 'the bank is back' --yes"), "2 dead letters redriven\n");
-    ledger.books.until(&[moved("other", 3), moved("k", 1), moved("k", 2)]).await;
+    ledger.until_handled(&[moved("k", 1), moved("k", 2), moved("other", 3)]).await;
     cli.until_rows("parked", 0).await;
     assert_eq!(rows(&cli.json("dead list")), 0);
     let audit = cli.json("audit");
@@ -78,11 +78,11 @@ async fn a_redrive_of_what_is_stale_is_refused_until_it_is_confirmed<S: TestStor
     let running = ledger.start(Policy::default()).await;
     ledger.books.fail(|moved| moved.n == 2, no_such_account);
     ledger.publish(&[moved("k", 1)]).await;
-    ledger.books.until(&[moved("k", 1)]).await;
+    ledger.until_handled(&[moved("k", 1)]).await;
     ledger.publish(&[moved("k", 2)]).await;
     cli.until_rows("dead list", 1).await;
     ledger.publish(&[moved("k", 3)]).await;
-    ledger.books.until(&[moved("k", 1), moved("k", 3)]).await;
+    ledger.until_handled(&[moved("k", 1), moved("k", 3)]).await;
     ledger.books.mend();
 
     let redrive = "dead redrive --all --reason mended --yes";
@@ -90,12 +90,12 @@ async fn a_redrive_of_what_is_stale_is_refused_until_it_is_confirmed<S: TestStor
     assert_eq!([&refused["done"], &refused["refused"][0]["stale"]], [&json!(0), &json!(true)], "{refused:#}");
     cli.prints(3, redrive, &["no dead letters redriven", "NOT DONE BECAUSE", "--although-newer"]);
     assert_eq!(cli.json("dead list")[0]["newer"], 1);
-    assert_eq!(ledger.books.handled(), [moved("k", 1), moved("k", 3)]);
+    assert_eq!(ledger.handled().await, [moved("k", 1), moved("k", 3)]);
     let audit = cli.json("audit");
     assert!(audit[0]["outcome"].as_str().is_some_and(|outcome| !outcome.is_empty()), "{audit:#}");
 
     assert_eq!(cli.text(&format!("{redrive} --although-newer")), "1 dead letter redriven\n");
-    ledger.books.until(&[moved("k", 1), moved("k", 3), moved("k", 2)]).await;
+    ledger.until_handled(&[moved("k", 1), moved("k", 3), moved("k", 2)]).await;
     running.stop().await;
 }
 
@@ -111,7 +111,7 @@ async fn what_is_discarded_is_gone_and_written_down<S: TestStore>(cli: Cli, ledg
     let id = dead[0]["id"].to_string();
     let discard = format!("dead discard {id} --actor maria --reason 'a test account' --yes");
     assert_eq!(cli.text(&discard), "1 dead letter discarded\n");
-    ledger.books.until(&[moved("k", 2)]).await;
+    ledger.until_handled(&[moved("k", 2)]).await;
     let audit = cli.json("audit");
     let act = [&audit[0]["actor"], &audit[0]["act"], &audit[0]["reason"]];
     assert_eq!(act, ["maria", "discard", "a test account"]);
@@ -122,12 +122,14 @@ async fn what_is_discarded_is_gone_and_written_down<S: TestStore>(cli: Cli, ledg
 }
 
 async fn what_waits_to_be_handled_is_told<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    ledger.store.stop_clock().await;
     ledger.store.keep_backlog("ledger", 12, Duration::from_secs(120)).await.unwrap();
     assert_eq!(cli.json("status")[0]["backlogs"][0]["messages"], 12);
     cli.prints(0, "status", &["12 messages wait to be handled by ledger, the first for 2m"]);
 }
 
 async fn a_flow_that_stands_still_is_told<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    ledger.store.stop_clock().await;
     let within = Duration::ZERO;
     ledger.store.expect(Expectation { consumer: "ledger".into(), begins: "moved.v1".into(), ends: Vec::new(), within });
     ledger.publish(&[moved("order 7", 1), moved("k", 2)]).await;
@@ -153,12 +155,7 @@ async fn what_has_come_for_a_service_that_does_not_run_is_told() {
     let service = Service::new("payment", payment.clone(), log.clone()).emits::<Moved>();
     let running = start(Runtime::new().with(service)).await;
     publish(&payment, "payment", &[moved("a", 1), moved("b", 2)]).await;
-    let mut reader = log.subscribe("another", &[Moved::topic().into()]).await.expect("subscribed");
-    let mut come = 0;
-    while come < 2 {
-        let more = tokio::time::timeout(LONG, reader.next(2)).await.expect("both events come");
-        come += more.expect("read").len();
-    }
+    relay::events(&*log, &[Moved::topic().into()], 2).await;
     running.stop().await;
     let status = |arguments: &str| {
         let (out, err) = cli.ends(0, &format!("status --json --store ledger.db {arguments}"));
@@ -180,6 +177,7 @@ async fn everything_works_while_the_service_is_down<S: TestStore>(cli: Cli, ledg
     ledger.books.fail(|_| true, no_such_account);
     ledger.publish(&[moved("a", 1), moved("b", 2)]).await;
     cli.until_rows("dead list", 2).await;
+    cli.until_rows("outbox --pending", 0).await;
     running.stop().await;
     ledger.publish(&[moved("c", 3)]).await;
 
@@ -203,12 +201,11 @@ async fn everything_works_while_the_service_is_down<S: TestStore>(cli: Cli, ledg
 
     ledger.books.mend();
     let running = ledger.start(Policy::default()).await;
+    ledger.until_handled(&[moved("a", 1), moved("c", 3)]).await;
     cli.until_rows("parked", 0).await;
     cli.until_rows("outbox --pending", 0).await;
     running.stop().await;
-    let mut keys: Vec<_> = ledger.books.handled().into_iter().map(|moved| moved.key).collect();
-    keys.sort();
-    assert_eq!(keys, ["a", "c"]);
+    assert_eq!(ledger.handled().await, [moved("a", 1), moved("c", 3)]);
 }
 
 async fn acts_name_what_they_are_meant_for<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
@@ -260,7 +257,7 @@ async fn what_was_published_is_replayed_and_handled_once<S: TestStore>(cli: Cli,
     let all = cli.until("outbox", |found| rows(found) == 5 && are_published(found)).await;
     assert_eq!([&all[0]["id"], &all[1]["id"]], [&all[3]["id"], &all[4]["id"]], "under their own ids");
     ledger.publish(&[moved("a", 4)]).await;
-    ledger.books.until(&[&moves[..], &[moved("a", 4)]].concat()).await;
+    ledger.until_handled(&[moved("a", 1), moved("a", 2), moved("a", 4), moved("b", 3)]).await;
     running.stop().await;
 }
 
@@ -281,9 +278,12 @@ async fn a_key_is_erased<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
     cli.prints(3, &format!("dead redrive {id} --reason x --yes"), &["erased"]);
 }
 
-async fn the_doctor_finds_nothing_wrong_with_a_fresh_database<S: TestStore>(cli: Cli, _: Ledger<S>) {
-    // a PostgreSQL that is thrown away after its tests does not wait for the disk, and is told so
-    let (code, fault) = if cli.store().starts_with("postgres:") { (1, Some("durability")) } else { (0, None) };
+async fn the_doctor_finds_nothing_wrong_with_a_fresh_database<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    // a PostgreSQL for tests usually does not wait for the disk, and is told so
+    let unsafe_settings = "SELECT name, 0::int8 FROM pg_settings
+                            WHERE name IN ('fsync', 'full_page_writes', 'synchronous_commit') AND setting = 'off'";
+    let is_unsafe = cli.store().starts_with("postgres") && !ledger.store.pairs(unsafe_settings).await.is_empty();
+    let (code, fault) = if is_unsafe { (1, Some("durability")) } else { (0, None) };
     let findings = cli.json_of(code, "doctor");
     let faults = items(&findings).filter(|finding| finding["grade"] == "fault");
     assert_eq!(faults.map(|finding| finding["what"].as_str()).collect::<Vec<_>>(), Vec::from_iter(fault.map(Some)));

@@ -37,13 +37,14 @@ fn it_makes_the_tables_of_a_database() {
 #[test]
 fn it_says_what_is_wrong_without_the_password() {
     let cli = Cli::new(&[("text.db", "this is no database, whatever its name says, and long enough to be looked at")]);
+    let closed = ClosedPort::new();
     for (store, expected) in [
-        ("mysql://u:canary@h/d", "postgres://"),
+        ("mysql://u:canary@ADDRESS/d", "postgres://"),
         ("postgres://u:canary@[/d", "postgres://user:password@host"),
-        ("postgres://u:canary@127.0.0.1:1/d", "connecting to PostgreSQL"),
+        ("postgres://u:canary@ADDRESS/d", "connecting to PostgreSQL"),
         ("no/such/folder/x.db", "no/such/folder/x.db"),
         ("text.db", "text.db"),
     ] {
-        cli.rejects(&format!("migrate --store {store}"), expected);
+        cli.rejects(&format!("migrate --store {}", closed.fill(store)), expected);
     }
 }

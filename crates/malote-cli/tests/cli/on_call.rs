@@ -4,6 +4,7 @@ use crate::common::{
     saga::{Orders, Release},
     *,
 };
+use chrono::{DateTime, TimeDelta, Utc};
 use malote::{Event as _, Failure, Runtime};
 use serde_json::{Value, json};
 use std::{
@@ -46,7 +47,8 @@ async fn the_first_and_the_last_failure_are_told_and_what_is_left<S: TestStore>(
     assert!(parked[1]["given_up_at"].is_null(), "it only waits: {parked:#}");
     let reasons = "    the bank is closed\n    at first: the bank is away\n";
     let rest = "2 of 9 attempts made, given up in 23h 59m at the latest, 1 message behind it\n";
-    cli.prints(0, "parked", &[reasons, rest]);
+    let first_at = parked[0]["first_at"].as_str().and_then(|at| at.parse::<DateTime<Utc>>().ok()).expect("a time");
+    cli.at(&(first_at + TimeDelta::seconds(30)).to_rfc3339()).prints(0, "parked", &[reasons, rest]);
     running.stop().await;
 }
 
@@ -128,7 +130,7 @@ async fn an_act_is_told_although_the_wait_for_it_breaks_off() {
 async fn a_saga_is_followed_to_its_end<S: TestStore>(cli: Cli, orders: Orders<S>) {
     let id = Uuid::from_u128(0x7b3e << 112);
     orders.stuck(id).await;
-    let retry = format!("saga retry 7b3e --follow {WHY}");
+    let retry = format!("saga retry 7b3e --wait 60 --follow {WHY}");
     cli.prints(5, &retry, &[", then stuck again: "]);
     orders.refusals.accept(Release::TYPE, id);
     let done = cli.json(&retry);

@@ -1,168 +1,12 @@
 //! `malote relay run`: a relay as a process of its own, as an operator meets it.
 
-use crate::common::*;
-use malote::{Envelope, Runtime, Service, Transport, sqlite::Embedded};
-use malote_core::wire;
-use malote_testkit::servers;
-use sqlx::{AssertSqlSafe, Executor, PgPool};
-use std::{
-    collections::BTreeMap,
-    io::{BufRead, BufReader, Read as _, Write as _},
-    net::TcpStream,
-    process::{Child, Command, Stdio},
-    sync::{Arc, Condvar, Mutex},
-    time::Instant,
-};
+use crate::common::{relay::*, *};
+use malote::{Runtime, Service, postgres::Postgres, sqlite::Embedded};
+use malote_testkit::{servers, wait::blocking::wait_until};
+use std::time::Duration;
 
-/// The relay as a process; killed when it is dropped.
-struct Relay {
-    child: Child,
-    logged: Arc<(Mutex<Vec<String>>, Condvar)>,
-}
-
-impl Relay {
-    fn start(cli: &Cli, options: &str) -> Self {
-        Self::spawn(&mut cli.command(&format!("relay run --http 127.0.0.1:0 {options}")))
-    }
-
-    fn spawn(command: &mut Command) -> Self {
-        let mut child = command.stderr(Stdio::piped()).env_remove("RUST_LOG").spawn().expect("starts");
-        let lines = BufReader::new(child.stderr.take().expect("piped")).lines();
-        let logged = Arc::new((Mutex::new(Vec::new()), Condvar::new()));
-        let writer = logged.clone();
-        std::thread::spawn(move || {
-            for line in lines.map_while(Result::ok) {
-                writer.0.lock().expect("whole").push(line);
-                writer.1.notify_all();
-            }
-        });
-        Self { child, logged }
-    }
-
-    /// Waits for a line of its log, and returns it.
-    #[track_caller]
-    fn logs(&self, what: &str) -> String {
-        let end = Instant::now() + LONG;
-        let mut logged = self.logged.0.lock().expect("whole");
-        loop {
-            if let Some(line) = logged.iter().find(|line| line.contains(what)) {
-                return line.clone();
-            }
-            let left = end.saturating_duration_since(Instant::now());
-            assert!(!left.is_zero(), "not logged: {what}\n{}", logged.join("\n"));
-            logged = self.logged.1.wait_timeout(logged, left).expect("whole").0;
-        }
-    }
-
-    /// Where it serves HTTP.
-    fn address(&self) -> String {
-        self.logs("are served at http://").rsplit_once("http://").expect("said").1.to_owned()
-    }
-
-    /// What it answers to a GET.
-    fn get(&self, path: &str) -> String {
-        let mut stream = TcpStream::connect(self.address()).expect("listens");
-        write!(stream, "GET {path} HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n").expect("asked");
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer).expect("answers");
-        answer
-    }
-
-    /// Sends SIGTERM, checks that it ends with 0, and returns its log.
-    fn stop(mut self) -> String {
-        assert!(Command::new("kill").arg(self.child.id().to_string()).status().expect("starts").success());
-        let (status, log) = (self.child.wait().expect("ends"), self.logged.0.lock().expect("whole").join("\n"));
-        assert!(status.success(), "{status}: {log}");
-        log
-    }
-}
-
-impl Drop for Relay {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
-/// All events of some topics, until there are so many; a member of a group of its own.
-async fn events(transport: &dyn Transport, topics: &[String], many: usize) -> Vec<Envelope> {
-    let mut subscription = transport.subscribe(&servers::unique("look"), topics).await.expect("joined");
-    let mut found: BTreeMap<_, Envelope> = BTreeMap::new();
-    let all = async {
-        while found.len() < many {
-            for delivery in subscription.next(1000).await.expect("read") {
-                let envelope = wire::decode(&delivery.place.topic, &delivery.record).expect("an event");
-                found.entry((envelope.source.clone(), envelope.id)).or_insert(envelope);
-            }
-        }
-    };
-    let came = tokio::time::timeout(LONG, all).await.is_ok();
-    assert!(came, "{} of {many} came", found.len());
-    subscription.close().await;
-    found.into_values().collect()
-}
-
-const TABLE: &str = "CREATE TABLE outbox (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), aggregate_type text NOT NULL,
-    aggregate_id uuid NOT NULL, event_type text NOT NULL, payload jsonb NOT NULL,
-    created_at timestamptz NOT NULL DEFAULT clock_timestamp(), published_at timestamptz);
-    CREATE INDEX ON outbox (created_at) WHERE published_at IS NULL";
-
-/// A pool, after these statements.
-async fn connect(url: &str, sql: &str) -> PgPool {
-    let db = PgPool::connect(url).await.expect("connected");
-    run(&db, sql).await;
-    db
-}
-
-async fn run(db: &PgPool, sql: &str) {
-    db.execute(AssertSqlSafe(sql.to_owned())).await.expect("run");
-}
-
-async fn insert(db: &PgPool, kind: &str, from: i64, to: i64) {
-    let insert = format!(
-        "INSERT INTO outbox (aggregate_type, aggregate_id, event_type, payload)
-         SELECT 'payment', ('00000000-0000-4000-8000-00000000000' || n % 5)::uuid, '{kind}', jsonb_build_object('n', n)
-           FROM generate_series({from}, {to}) n"
-    );
-    run(db, &insert).await;
-}
-
-fn n(envelope: &Envelope) -> i64 {
+fn n(envelope: &malote::Envelope) -> i64 {
     serde_json::from_slice::<serde_json::Value>(&envelope.payload).expect("JSON")["n"].as_i64().expect("a number")
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn two_relays_bring_a_table_to_kafka_in_order_though_one_is_killed() {
-    let (Some(url), Some(kafka)) = (servers::fresh_database("shop"), servers::kafka()) else { return };
-    let (cli, kind) = (Cli::new(&[]), servers::unique("payment.received"));
-    let db = connect(&url, TABLE).await;
-    insert(&db, &kind, 1, 300).await;
-    let transport = format!("kafka://{kafka}?partitions=2");
-    let arguments = format!("--store {url} --table outbox --transport {transport} --batch 20");
-    let relays = [0; 2].map(|_| Relay::start(&cli, &arguments));
-    for relay in &relays {
-        let asked = format!("relay ready --http {}", relay.address());
-        relay.logs("publishes the rows of outbox");
-        let end = Instant::now() + LONG;
-        while !cli.output(&asked).status.success() {
-            assert!(Instant::now() < end, "{}", relay.logged.0.lock().expect("whole").join("\n"));
-        }
-    }
-    let [mut one, other] = relays;
-    one.child.kill().expect("killed");
-    insert(&db, &kind, 301, 600).await;
-    let reader = malote::kafka::Kafka::connect(&transport).expect("fine");
-    let found = events(&reader, &[kind], 600).await;
-    assert!(
-        found.iter().all(|event| event.content_type == "application/json" && event.source.ends_with("/public/outbox"))
-    );
-    let end = Instant::now() + LONG;
-    let unmarked = "SELECT count(*) FROM outbox WHERE published_at IS NULL";
-    while sqlx::query_scalar::<_, i64>(unmarked).fetch_one(&db).await.expect("asked") > 0 {
-        assert!(Instant::now() < end, "not all are marked");
-    }
-    let logged = other.stop();
-    assert!(logged.contains("stopped") && !logged.contains("ERROR"), "{logged}");
 }
 
 /// Rows of other programs, whose topics nobody has declared.
@@ -181,20 +25,16 @@ async fn malotes_own_outbox_is_served<S: TestStore>(cli: Cli, ledger: Ledger<S>)
 async fn is_named_after_its_service<S: TestStore>(cli: Cli, Ledger { store, log, .. }: Ledger<S>, service_leads: bool) {
     let relay = Relay::start(&cli, "--transport embedded:log.db");
     relay.logs("waits for the first event");
-    assert!(relay.get("/ready").starts_with("HTTP/1.1 200 "), "{}", relay.get("/ready"));
+    let (status, body) = relay.get("/ready");
+    assert!(status.starts_with("HTTP/1.1 200 "), "{status}: {body}");
     let bank = Service::new("bank", store.clone(), log);
     let running = start(Runtime::new().with(if service_leads { bank } else { bank.without_relay() })).await;
     if !service_leads {
         publish(&store, "bank", &[moved("k", 1)]).await;
     }
-    let end = Instant::now() + LONG;
-    let metrics = loop {
-        let metrics = relay.get("/metrics");
-        if metrics.contains("malote_relay_leader{service=\"bank\"}") {
-            break metrics;
-        }
-        assert!(Instant::now() < end, "{metrics}");
-    };
+    let is_named = |line: &String| line.starts_with("malote_relay_leader{service=\"bank\"}");
+    wait_until("the relay has a name", || relay.metrics(&["malote_relay_leader"]), |lines| lines.iter().any(is_named));
+    let (_, metrics) = relay.get("/metrics");
     assert!(!metrics.contains("service=\"ledger"), "{metrics}");
     cli.until("relay", |relays| rows(relays) == 1 && relays[0]["name"] == "bank").await;
     running.stop().await;
@@ -224,9 +64,13 @@ async fn a_database_that_is_not_there_yet_is_waited_for() {
     insert(&db, "payment.received.v1", 1, 3).await;
     db.close().await;
     server.kill9().expect("killed");
-    let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport embedded:log.db"));
+    // a connection is tried for so long before the failure is reported; the relay then tries again
+    let impatient = cli.timeout(Duration::from_millis(500));
+    let relay = Relay::start(&impatient, &format!("--store {url} --table outbox --transport embedded:log.db"));
     relay.logs("waiting for shop database");
-    cli.complains(1, &format!("relay ready --http {}", relay.address()), &["shop database", "failing"]);
+    let ready = format!("relay ready --http {}", relay.address());
+    let is_reported = |(_, err): &(String, String)| err.contains("shop database") && err.contains("failing");
+    wait_until("the database is reported as failing", || cli.ends(1, &ready), is_reported);
     server.start_again().expect("started");
     let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
     events(&reader, &["payment.received.v1".to_owned()], 3).await;
@@ -237,12 +81,11 @@ async fn a_database_that_is_not_there_yet_is_waited_for() {
 async fn what_waiting_does_not_mend_ends_it() {
     let Some(url) = servers::fresh_database("shop") else { return };
     connect(&url, "CREATE TABLE outbox (id uuid PRIMARY KEY, kind text, payload jsonb, created_at timestamptz)").await;
-    let cli = Cli::new(&[]);
+    let (cli, closed) = (Cli::new(&[]), ClosedPort::new());
     let log = "--transport embedded:log.db";
     for (arguments, expected) in [
         ("", "where do events go? kafka://"),
-        ("--transport amqp://u:canary@h", "kafka://host:port"),
-        ("--transport kafka://127.0.0.1:1?sasl.passwort=canary", "sasl.passwort"),
+        (&closed.fill("--transport amqp://u:canary@ADDRESS"), "kafka://host:port"),
         (&format!("{log} --table outbox"), "has no column event_type"),
         (&format!("{log} --table outbox"), "it has id, kind, payload, created_at"),
         (&format!("{log} --table shop.outbox"), "no table shop.outbox"),
@@ -293,6 +136,8 @@ async fn who_publishes_a_table_is_named() {
     let Some(url) = servers::fresh_database("shop") else { return };
     let (cli, service) = (Cli::new(&[]).env("MALOTE_STORE", &url), url.rsplit_once('/').expect("a name").1);
     cli.text("migrate");
+    // otherwise the record of who leads would expire
+    Postgres::connect(&url).await.expect("connected").stop_clock().await;
     connect(&url, TABLE).await;
     let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport embedded:log.db"));
     let pid = relay.child.id();
@@ -310,64 +155,4 @@ fn without_run_it_lists_who_publishes() {
     let cli = Cli::on_file();
     assert_eq!(cli.text("relay"), "no relay has run yet\n");
     assert_eq!(cli.text("relay --json --most 3 --store a.db"), "[]\n");
-}
-
-/// The table, and what becomes of its rows, are those of Debezium's documentation of its outbox event router; the time is
-/// what its extension for Quarkus adds.
-#[tokio::test(flavor = "multi_thread")]
-async fn debeziums_table_is_published_as_debezium_does_it() {
-    let (Some(url), Some(kafka)) = (servers::fresh_database("orders"), servers::kafka()) else { return };
-    let (cli, aggregate) = (Cli::new(&[]), servers::unique("customers"));
-    let table = "CREATE TABLE outboxevent (id uuid NOT NULL PRIMARY KEY, aggregatetype varchar(255) NOT NULL,
-        aggregateid varchar(255) NOT NULL, type varchar(255) NOT NULL, timestamp timestamp NOT NULL, payload jsonb)";
-    let db = connect(&url, table).await;
-    let transport = format!("kafka://{kafka}?partitions=2");
-    let table = "--table outboxevent --layout debezium --column order=timestamp";
-    let relay = Relay::start(&cli, &format!("--store {url} --transport {transport} {table}"));
-    relay.logs("publishes the rows of outboxevent");
-
-    let insert = format!(
-        "INSERT INTO outboxevent SELECT ('00000000-0000-4000-8000-00000000000' || n)::uuid, '{aggregate}', 'c' || n % 2,
-         'CustomerMoved', clock_timestamp(), jsonb_build_object('n', n) FROM generate_series(1, 6) n"
-    );
-    // as the extension does it unless told otherwise; the server's figures follow at once
-    run(&db, &format!("BEGIN; {insert}; DELETE FROM outboxevent; COMMIT; SELECT pg_stat_force_next_flush()")).await;
-    let line = relay.logs("6 rows were written to public.outboxevent and deleted again");
-    assert!(line.contains("WARN") && line.contains("quarkus.debezium-outbox.remove-after-insert=false"), "{line}");
-
-    run(&db, &insert).await;
-    let service = url.rsplit_once('/').expect("a name").1;
-    let is = |answer: &str, metric: &str, value: &str| {
-        let mut of = answer.lines().filter(|line| line.starts_with(metric) && line.contains(service));
-        of.any(|line| line.ends_with(value))
-    };
-    let end = Instant::now() + LONG;
-    loop {
-        let (ready, metrics) = (relay.get("/ready"), relay.get("/metrics"));
-        let all = [("malote_published_total", " 6"), ("malote_outbox_pending", " 0"), ("malote_relay_leader", " 1")];
-        if ready.starts_with("HTTP/1.1 200 ") && all.iter().all(|(metric, value)| is(&metrics, metric, value)) {
-            break;
-        }
-        assert!(Instant::now() < end, "{ready}\n{metrics}");
-    }
-    let reader = malote::kafka::Kafka::connect(&transport).expect("fine");
-    let topics = [format!("outbox.event.{aggregate}")];
-    let mut subscription = reader.subscribe(&servers::unique("look"), &topics).await.expect("joined");
-    let mut found = BTreeMap::new();
-    while found.len() < 6 {
-        let more = tokio::time::timeout(LONG, subscription.next(1000)).await.expect("in time");
-        for delivery in more.expect("read") {
-            let record = delivery.record;
-            let id = record.headers.into_iter().find(|(name, _)| name == "id").expect("a header").1;
-            found.insert(id, (record.key.expect("a key"), record.payload.expect("a value")));
-        }
-    }
-    subscription.close().await;
-    for (n, (id, (key, value))) in (1..).zip(found) {
-        assert_eq!(id, format!("00000000-0000-4000-8000-00000000000{n}"));
-        assert_eq!((&key[..], &value[..]), (format!("c{}", n % 2).as_bytes(), format!("{{\"n\": {n}}}").as_bytes()));
-    }
-    let left: i64 = sqlx::query_scalar("SELECT count(*) FROM outboxevent").fetch_one(&db).await.expect("asked");
-    assert_eq!(left, 0);
-    relay.stop();
 }

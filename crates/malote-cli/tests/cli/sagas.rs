@@ -30,7 +30,7 @@ on_each_store!(
 const STUCK: Uuid = Uuid::from_u128(0x7b3e_0000_0000_7000_8000_0000_0000_0001);
 const OTHER: Uuid = Uuid::from_u128(0x7b3f_0000_0000_7000_8000_0000_0000_0002);
 
-const WHY: &str = "--reason 'the warehouse is open' --yes";
+const WHY: &str = "--reason 'the warehouse is open' --yes --wait 60";
 
 async fn a_stuck_saga_is_found_understood_and_mended<S: TestStore>(cli: Cli, orders: Orders<S>) {
     assert_eq!(cli.text("saga list"), "no such sagas\n");
@@ -101,7 +101,7 @@ async fn every_act_that_is_offered_is_possible_as_it_stands_there<S: TestStore>(
         let story = cli.json(&format!("saga show {id}"));
         let offered = items(&story["acts"]).find(|offered| offered["act"] == act);
         let line = offered.expect("offered")["command"].as_str().expect("a line").replace("TEXT", "'it is mended'");
-        let (out, _) = ended(&cli.shell(&format!("{line} --yes")), 0);
+        let (out, _) = ended(&cli.shell(&format!("{line} --yes --wait 60")), 0);
         assert!(out.contains(": done: it is "), "{out}");
     }
     orders.running.stop().await;
@@ -144,8 +144,8 @@ async fn what_is_denied_ends_with_3<S: TestStore>(cli: Cli, orders: Orders<S>) {
 async fn what_nobody_has_dealt_with_ends_with_4_and_is_done_later<S: TestStore>(cli: Cli, orders: Orders<S>) {
     orders.stuck(STUCK).await;
     orders.running.stop().await;
-    let abandon = format!("saga abandon 7b3e --wait 0 {WHY}");
-    cli.prints(4, &abandon, &["no process has carried it out", "purchase version 1"]);
+    let abandon = "saga abandon 7b3e --reason 'the warehouse is open' --yes --wait 0";
+    cli.prints(4, abandon, &["no process has carried it out", "purchase version 1"]);
     cli.prints(0, "status", &["1 act on sagas not carried out yet"]);
     assert_eq!(cli.json("saga list --stuck")[0]["id"], json!(STUCK), "it stands as it did");
     let story = cli.json("saga show 7b3e");

@@ -31,7 +31,7 @@ async fn what_does_not_move_is_told_with_the_command_that_helps<S: TestStore>(cl
     // what is proposed works as it stands there
     ledger.books.mend();
     ended(&cli.shell(&format!("{command} --yes")), 0);
-    ledger.books.until(&[moved("payment-7", 1), moved("payment-7", 2)]).await;
+    ledger.until_handled(&[moved("payment-7", 1), moved("payment-7", 2)]).await;
     cli.until_rows("parked", 0).await;
     let story = cli.json("show payment-7");
     assert_eq!((story["stands"].as_str(), rows(&story["pending"])), (Some("ended"), 0), "{story:#}");

@@ -2,7 +2,6 @@
 
 use crate::common::*;
 use malote::{postgres::Postgres, sqlite::Sqlite};
-use sqlx::{AssertSqlSafe, Executor};
 
 on_each_store!(tables_that_are_old_or_not_there_are_told_before_anything_is_asked, newer_tables_are_looked_at_and_told);
 
@@ -24,7 +23,6 @@ const COMMANDS: [&str; 12] = [
 
 /// A store whose tables can be made what they are not.
 trait Versions: TestStore {
-    async fn run(&self, statements: &str);
     /// How the tables of version 2 were made.
     const SECOND: &[&str];
     /// The version is what it is not yet, and something is not there any more.
@@ -32,11 +30,6 @@ trait Versions: TestStore {
 }
 
 impl Versions for Sqlite {
-    async fn run(&self, statements: &str) {
-        let mut tx = malote::Outbox::new("test", self.clone()).begin().await.expect("begun");
-        tx.execute(AssertSqlSafe(statements.to_owned())).await.expect("done");
-        tx.commit().await.expect("committed");
-    }
     const SECOND: &[&str] = &[
         include_str!("../../../malote-sqlite/sql/migrations.sql"),
         include_str!("../../../malote-sqlite/sql/migrations/0001_first.sql"),
@@ -48,9 +41,6 @@ impl Versions for Sqlite {
 }
 
 impl Versions for Postgres {
-    async fn run(&self, statements: &str) {
-        self.pool().execute(AssertSqlSafe(statements.to_owned())).await.expect("done");
-    }
     const SECOND: &[&str] = &[
         "CREATE SCHEMA malote; CREATE TABLE malote.migration \
          (version integer PRIMARY KEY, name text NOT NULL, applied_at timestamptz NOT NULL DEFAULT clock_timestamp())",

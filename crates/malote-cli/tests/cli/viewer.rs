@@ -3,7 +3,6 @@
 use crate::common::{saga::Orders, *};
 use malote::postgres::Postgres;
 use malote_testkit::servers::unique;
-use sqlx::{AssertSqlSafe, Executor};
 use std::fs;
 
 /// Something of everything.
@@ -58,9 +57,7 @@ fn rights(statement: &str) -> Vec<String> {
 async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     let Some((cli, Orders { store, running, .. })) = set_up::<Orders<Postgres>>().await else { return };
     let role = unique("viewer");
-    let run = async |statement: String| {
-        store.pool().execute(AssertSqlSafe(statement)).await.map(drop).expect("done");
-    };
+    let run = async |statement: String| store.run(&statement).await;
     // its definition is told by a process
     cli.until("status", |found| rows(&found[0]["saga_versions"]) == 1).await;
     running.stop().await;

@@ -1,14 +1,10 @@
 //! `--watch`.
 
-use crate::common::*;
+use crate::{common::*, terminal::Terminal};
+use malote_testkit::wait::blocking::wait_until;
+use rustix::process::Signal;
 use serde_json::{Deserializer, Value};
-use std::{
-    fs,
-    io::{BufRead as _, BufReader},
-    process::{Child, Command, Stdio},
-    sync::mpsc,
-    thread,
-};
+use std::process::{Child, Stdio};
 
 /// Starts a command that refreshes ten times a second, and reads the documents that it prints.
 fn watching(cli: &Cli, line: &str) -> (Child, impl Iterator<Item = Value> + use<>) {
@@ -25,9 +21,9 @@ async fn without_a_terminal_documents_follow_each_other_until_the_reader_leaves(
     let mut next = || documents.next().expect("there is another");
     assert_eq!(rows(&next()), 0);
     ledger.publish(&[moved("k", 1)]).await;
-    while rows(&next()) == 0 {}
+    wait_until("the row is shown", || rows(&next()), |rows| *rows == 1);
     drop(documents);
-    assert!(watching.wait().expect("ends").success(), "a reader that has left has seen enough");
+    assert_eq!(exit_code(&mut watching), Some(0), "a reader that has left has seen enough");
 }
 
 #[test]
@@ -35,8 +31,8 @@ fn whoever_ends_it_has_seen_enough() {
     let cli = Cli::on_file();
     let (mut watching, mut documents) = watching(&cli, "status");
     documents.next().expect("there is one");
-    let ended = Command::new("kill").args(["-s", "INT", &watching.id().to_string()]).status().expect("starts");
-    assert!(ended.success() && watching.wait().expect("ends").success());
+    signal(&watching, Signal::INT);
+    assert_eq!(exit_code(&mut watching), Some(0));
 }
 
 #[test]
@@ -50,18 +46,8 @@ fn what_cannot_be_looked_at_is_not_watched() {
 #[test]
 fn nobody_watches_when_the_terminal_is_gone() {
     let cli = Cli::on_file();
-    // whoever reads it waits until something is written
-    let ended = cli.path("ended");
-    assert!(Command::new("mkfifo").arg(&ended).status().expect("starts").success());
-    let line = "trap '' HUP; timeout 60 malote status --watch=100ms; echo $? > ended";
-    let mut terminal = cli.program("script");
-    terminal.args(["--quiet", "--command", line, "/dev/null"]);
-    let mut terminal = terminal.stdin(Stdio::null()).stdout(Stdio::piped()).spawn().expect("starts");
-    let mut seen = BufReader::new(terminal.stdout.take().expect("piped")).lines();
-    assert!(seen.any(|line| line.expect("text").contains("Nothing needs attention")));
-    terminal.kill().and_then(|()| terminal.wait()).expect("ended");
-    let (told, code) = mpsc::channel();
-    thread::spawn(move || told.send(fs::read_to_string(ended)));
-    let code = code.recv_timeout(2 * LONG).expect("it goes on without its terminal");
-    assert_eq!(code.expect("read"), "0\n");
+    let (mut terminal, mut watching) = Terminal::run(cli.command("status --watch=100ms"));
+    assert!(terminal.lines().any(|line| line.contains("Nothing needs attention")));
+    drop(terminal);
+    assert_eq!(exit_code(&mut watching), Some(0));
 }

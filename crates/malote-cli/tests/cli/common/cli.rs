@@ -1,21 +1,24 @@
 //! Runs the command as people and scripts do. Command lines are split into words by the rules of a shell.
 
-use super::LONG;
+use crate::malote_path;
+use malote_testkit::wait::{STALL_LIMIT, blocking, wait_until};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use std::{
     ffi::{OsStr, OsString},
     fs,
     path::{Path, PathBuf},
-    process::{Command, Output},
+    process::{Child, Command, Output, Stdio},
     sync::Arc,
-    time::{Duration, Instant},
+    time::Duration,
 };
 use tempfile::TempDir;
 
 pub use malote_console::text::quoted;
 
-/// The program under test.
-const MALOTE: &str = env!("CARGO_BIN_EXE_malote");
+/// Prefixes of the variables that change what the command does or prints.
+const NOT_INHERITED: [&str; 8] =
+    ["MALOTE_", "OTEL_", "RUST_LOG", "COLUMNS", "LINES", "NO_COLOR", "CLICOLOR", "FORCE_COLOR"];
 
 /// The command, with a temporary folder and environment variables.
 #[derive(Clone)]
@@ -54,6 +57,16 @@ impl Cli {
         cli
     }
 
+    /// With the command's own clock stopped at this time (RFC 3339).
+    pub fn at(&self, now: &str) -> Self {
+        self.env("MALOTE_TEST_NOW", now)
+    }
+
+    /// With this limit for a database to answer, for a test in which it has to fire. By default it is long.
+    pub fn timeout(&self, timeout: Duration) -> Self {
+        self.env("MALOTE_TEST_TIMEOUT_MS", timeout.as_millis().to_string())
+    }
+
     /// What `MALOTE_STORE` is set to.
     pub fn store(&self) -> &str {
         let store = self.variables.iter().rfind(|(name, _)| *name == "MALOTE_STORE");
@@ -80,7 +93,7 @@ impl Cli {
     /// Runs statements on a SQLite file.
     pub fn sql(&self, file: &str, statements: &str) {
         let file = rusqlite::Connection::open(self.path(file)).expect("opened");
-        file.busy_timeout(LONG).expect("set");
+        file.busy_timeout(STALL_LIMIT).expect("set");
         file.execute_batch(statements).expect("written");
     }
 
@@ -93,18 +106,23 @@ impl Cli {
         self.sql(file, &insert);
     }
 
-    /// A program that finds `malote`, and inherits nothing that could lead it elsewhere.
-    pub fn program(&self, program: &str) -> Command {
-        let bin = Path::new(MALOTE).parent().expect("a folder").display();
+    /// A program that finds `malote`, and inherits neither a terminal nor settings.
+    pub fn program(&self, program: impl AsRef<OsStr>) -> Command {
+        let bin = malote_path().parent().expect("a folder").display().to_string();
         let mut command = Command::new(program);
         command.current_dir(&self.current).env("PATH", format!("{bin}:{}", std::env::var("PATH").unwrap_or_default()));
-        command.env_remove("MALOTE_STORE").env_remove("MALOTE_DATA").env_remove("MALOTE_CONSOLE_USERS");
+        for (name, _) in std::env::vars_os() {
+            if NOT_INHERITED.iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+                command.env_remove(name);
+            }
+        }
+        command.stdin(Stdio::null()).env("MALOTE_TEST_TIMEOUT_MS", STALL_LIMIT.as_millis().to_string());
         command.envs(self.variables.iter().cloned());
         command
     }
 
     pub fn command(&self, line: &str) -> Command {
-        let mut command = self.program(MALOTE);
+        let mut command = self.program(malote_path());
         command.args(shlex::split(line).expect("a command line"));
         command
     }
@@ -170,23 +188,39 @@ impl Cli {
         serde_json::from_str(&out).unwrap_or_else(|error| panic!("{error}: {out}"))
     }
 
-    /// Polls until the document is as expected.
+    /// Polls until the document, without its ages, is as expected.
     pub async fn until(&self, line: &str, is: impl Fn(&Value) -> bool) -> Value {
-        let end = Instant::now() + LONG;
-        loop {
-            let found = self.json(line);
-            if is(&found) {
-                return found;
-            }
-            assert!(Instant::now() < end, "{line}: {found:#}");
-            tokio::time::sleep(Duration::from_millis(50)).await; // between two polls
-        }
+        let what = format!("`malote {line}` prints what is expected");
+        wait_until(&what, async || without_ages(self.json(line)), is).await
     }
 
     /// Polls until a listing has so many rows.
     pub async fn until_rows(&self, line: &str, count: usize) -> Value {
         self.until(line, |found| rows(found) == count).await
     }
+}
+
+/// Removes what changes by itself, which would count as progress.
+fn without_ages(document: Value) -> Value {
+    let is_stable = |name: &str| !name.ends_with("seconds") && !["wal_bytes", "oldest_transaction"].contains(&name);
+    match document {
+        Value::Array(items) => items.into_iter().map(without_ages).collect(),
+        Value::Object(fields) => {
+            let stable = fields.into_iter().filter(|(name, _)| is_stable(name));
+            stable.map(|(name, value)| (name, without_ages(value))).collect()
+        }
+        other => other,
+    }
+}
+
+pub fn signal(child: &Child, signal: Signal) {
+    kill_process(Pid::from_child(child), signal).expect("sent");
+}
+
+/// Waits until a process has ended, and returns its exit code.
+pub fn exit_code(child: &mut Child) -> Option<i32> {
+    let status = blocking::wait_until("the process has ended", || child.try_wait().expect("asked"), Option::is_some);
+    status.and_then(|status| status.code())
 }
 
 /// Standard output and standard error of a process that has to end with this code.

@@ -2,35 +2,55 @@
 #![allow(dead_code)]
 
 mod cli;
+pub mod relay;
 pub mod saga;
 
 pub use cli::*;
 
 use malote::{
-    Failure, Message, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
+    Clock as _, Failure, Message, Outbox, Outcome, Runtime, Service, ServiceStore, SystemClock, Timing, Transaction,
+    Transport,
     postgres::Postgres,
     retry::Policy,
     sqlite::{Embedded, Sqlite},
     with,
 };
-use malote_testkit::faults::{Faulty, Gate};
+use malote_core::BoxFuture;
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use serde::{Deserialize, Serialize};
+use sqlx::{AssertSqlSafe, Executor as _};
 use std::{
+    net::{TcpListener, TcpStream},
     path::{Path, PathBuf},
-    sync::{Arc, LazyLock, Mutex},
+    sync::{Arc, Mutex},
     time::Duration,
 };
-use tokio::{
-    sync::{Notify, oneshot},
-    task::JoinHandle,
-};
+use tokio::{sync::oneshot, task::JoinHandle};
 
-/// Longer than anything here takes; a test that waits so long has failed.
-pub const LONG: Duration = Duration::from_secs(60);
+/// For leases, deadlines and backoffs that must not end during a test.
+pub const HOUR: Duration = Duration::from_secs(3600);
 
 /// The repository's root.
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// A loopback port that refuses connections, and that nobody else gets while this lives.
+pub struct ClosedPort([TcpStream; 2]);
+
+impl ClosedPort {
+    pub fn new() -> Self {
+        // an accepted connection keeps the port after its listener is gone
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let client = TcpStream::connect(listener.local_addr().expect("bound")).expect("connected");
+        Self([listener.accept().expect("accepted").0, client])
+    }
+
+    /// Replaces `ADDRESS` and `PORT` in a text.
+    pub fn fill(&self, text: &str) -> String {
+        let address = self.0[0].local_addr().expect("bound");
+        text.replace("ADDRESS", &address.to_string()).replace("PORT", &address.port().to_string())
+    }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
@@ -45,52 +65,32 @@ pub fn moved(key: &str, n: i64) -> Moved {
     Moved { key: key.into(), n }
 }
 
-/// Fails when it is told to, and remembers what it handled.
+/// Makes the ledger's handler fail.
 #[derive(Clone, Default)]
-pub struct Books {
-    written: Arc<Mutex<Written>>,
-    more: Arc<Notify>,
-}
+pub struct Books(Arc<Mutex<Option<Fault>>>);
 
 /// Which ones fail, and how.
 type Fault = (fn(&Moved) -> bool, fn() -> Failure);
 
-#[derive(Default)]
-struct Written {
-    handled: Vec<Moved>,
-    fault: Option<Fault>,
-}
-
 impl Books {
     /// From now on, these fail.
     pub fn fail(&self, which: fn(&Moved) -> bool, how: fn() -> Failure) {
-        self.written.lock().expect("whole").fault = Some((which, how));
+        *self.0.lock().expect("whole") = Some((which, how));
     }
     pub fn mend(&self) {
-        self.written.lock().expect("whole").fault = None;
-    }
-    pub fn handled(&self) -> Vec<Moved> {
-        self.written.lock().expect("whole").handled.clone()
-    }
-    /// Waits until exactly these were handled.
-    pub async fn until(&self, what: &[Moved]) {
-        while self.handled() != what {
-            let more = tokio::time::timeout(LONG, self.more.notified()).await;
-            assert!(more.is_ok(), "{:?}", self.handled());
-        }
+        *self.0.lock().expect("whole") = None;
     }
 }
 
-async fn book<T: Transaction>(moved: Moved, _: &mut T, books: &Books) -> Outcome {
-    let mut written = books.written.lock().expect("whole");
-    match written.fault {
-        Some((which, how)) if which(&moved) => Err(how()),
-        _ => {
-            written.handled.push(moved);
-            books.more.notify_one();
-            Ok(())
-        }
+/// Writes in the handler's transaction, so that an attempt that is rolled back does not count.
+async fn book<S: TestStore>(moved: Moved, tx: &mut S::Tx, books: &Books) -> Outcome {
+    let fault = *books.0.lock().expect("whole");
+    if let Some((_, how)) = fault.filter(|(which, _)| which(&moved)) {
+        return Err(how());
     }
+    let Moved { key, n } = moved;
+    let insert = format!("INSERT INTO booked SELECT '{key}', {n}, count(*) FROM booked WHERE key = '{key}'");
+    Ok(S::run_in(tx, insert).await?)
 }
 
 /// A service `ledger` that consumes what it publishes itself. It runs once it is started.
@@ -105,13 +105,14 @@ impl<S: TestStore> Fixture for Ledger<S> {
 
     async fn new(store: S, folder: &Path) -> Self {
         store.create_tables().await;
+        store.run("CREATE TABLE booked (key text, n bigint, position bigint)").await;
         Self { store, log: log(folder).await, books: Books::default() }
     }
 }
 
-impl<S: ServiceStore> Ledger<S> {
+impl<S: TestStore> Ledger<S> {
     pub fn service(&self, retry: Policy) -> Service<S> {
-        let handler = with(self.books.clone(), book::<S::Tx>);
+        let handler = with(self.books.clone(), book::<S>);
         Service::new("ledger", self.store.clone(), self.log.clone()).emits::<Moved>().on(handler).retry(retry)
     }
 
@@ -122,11 +123,23 @@ impl<S: ServiceStore> Ledger<S> {
     pub async fn publish(&self, moves: &[Moved]) {
         publish(&self.store, "ledger", moves).await;
     }
+
+    /// What was handled, by key and then in the order of handling: different keys have no order.
+    pub async fn handled(&self) -> Vec<Moved> {
+        let rows = self.store.pairs("SELECT key, n FROM booked ORDER BY key, position").await;
+        rows.into_iter().map(|(key, n)| Moved { key, n }).collect()
+    }
+
+    /// Waits until exactly these were [handled](Self::handled).
+    pub async fn until_handled(&self, expected: &[Moved]) {
+        wait_until(&format!("{expected:?} are handled"), async || self.handled().await, |found| found == expected)
+            .await;
+    }
 }
 
 /// So many attempts, each after the first only when somebody asks for it.
 pub fn attempts(attempts: u32) -> Policy {
-    Policy::default().attempts(attempts).backoff(Duration::from_secs(3600), Duration::from_secs(3600))
+    Policy::default().attempts(attempts).backoff(HOUR, HOUR)
 }
 
 pub fn bank_is_away() -> Failure {
@@ -141,14 +154,8 @@ pub async fn publish<S: ServiceStore>(store: &S, source: &str, moves: &[Moved]) 
     tx.commit().await.expect("committed");
 }
 
-/// Notified whenever a service of these tests acknowledges a message.
-pub static ACKNOWLEDGED: LazyLock<Gate> = LazyLock::new(Gate::default);
-
 pub async fn log(folder: &Path) -> Arc<dyn Transport> {
-    let log = Embedded::open(folder.join("log.db")).await.expect("opened");
-    let mut log = Faulty::none(Arc::new(log));
-    log.gate = ACKNOWLEDGED.clone();
-    Arc::new(log)
+    Arc::new(Embedded::builder().lease(HOUR).open(folder.join("log.db")).await.expect("opened"))
 }
 
 /// A runtime at work, until it is stopped.
@@ -156,9 +163,12 @@ pub struct Running(oneshot::Sender<()>, JoinHandle<()>);
 
 pub async fn start(runtime: Runtime) -> Running {
     let (stop, stopped) = oneshot::channel::<()>();
+    let runtime = runtime.timing(Timing::QUICK);
     let health = runtime.health();
     let task = tokio::spawn(async move { runtime.run_until(stopped).await.expect("well defined") });
-    tokio::time::timeout(LONG, health.ready()).await.unwrap_or_else(|_| panic!("not ready: {:?}", health.parts()));
+    tokio::time::timeout(STALL_LIMIT, health.ready())
+        .await
+        .unwrap_or_else(|_| panic!("not ready: {:?}", health.parts()));
     Running(stop, task)
 }
 
@@ -174,6 +184,16 @@ pub trait TestStore: ServiceStore {
     /// One without tables, and its URL; none if its server is missing, which counts as skipped.
     async fn empty(folder: &Path) -> Option<(Self, String)>;
     async fn create_tables(&self);
+    fn run_in(tx: &mut Self::Tx, statements: String) -> BoxFuture<'_, Result<(), sqlx::Error>>;
+    async fn pairs(&self, query: &'static str) -> Vec<(String, i64)>;
+    /// Stops the database's clock.
+    async fn stop_clock(&self);
+
+    async fn run(&self, statements: &str) {
+        let mut tx = Outbox::new("test", self.clone()).begin().await.expect("begun");
+        Self::run_in(&mut tx, statements.to_owned()).await.expect("done");
+        tx.commit().await.expect("committed");
+    }
 }
 
 impl TestStore for Sqlite {
@@ -185,6 +205,23 @@ impl TestStore for Sqlite {
     async fn create_tables(&self) {
         self.migrate().await.expect("migrated");
     }
+
+    fn run_in(tx: &mut Self::Tx, statements: String) -> BoxFuture<'_, Result<(), sqlx::Error>> {
+        Box::pin(async move { tx.execute(AssertSqlSafe(statements)).await.map(drop) })
+    }
+
+    async fn pairs(&self, query: &'static str) -> Vec<(String, i64)> {
+        sqlx::query_as(query).fetch_all(self.pool()).await.expect("read")
+    }
+
+    async fn stop_clock(&self) {
+        self.run(&sqlite_clock_at(SystemClock.now().timestamp_millis())).await;
+    }
+}
+
+/// The statements that stop the clock of a SQLite file.
+pub fn sqlite_clock_at(milliseconds: i64) -> String {
+    format!("DROP VIEW malote_clock; CREATE VIEW malote_clock AS SELECT {milliseconds} AS now")
 }
 
 impl TestStore for Postgres {
@@ -195,6 +232,19 @@ impl TestStore for Postgres {
 
     async fn create_tables(&self) {
         self.migrate().await.expect("migrated");
+    }
+
+    fn run_in(tx: &mut Self::Tx, statements: String) -> BoxFuture<'_, Result<(), sqlx::Error>> {
+        Box::pin(async move { tx.execute(AssertSqlSafe(statements)).await.map(drop) })
+    }
+
+    async fn pairs(&self, query: &'static str) -> Vec<(String, i64)> {
+        sqlx::query_as(query).fetch_all(self.pool()).await.expect("read")
+    }
+
+    async fn stop_clock(&self) {
+        let function = "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql";
+        self.run(&format!("{function} AS $$SELECT timestamptz '{}'$$", SystemClock.now().to_rfc3339())).await;
     }
 }
 
@@ -232,10 +282,10 @@ pub async fn sqlite(file: PathBuf) -> Sqlite {
     store
 }
 
-/// Sets a test up and runs it; one that stands still fails.
+/// Sets a test up and runs it.
 pub async fn run_test<F: Fixture, T: Future<Output = ()>>(test: impl FnOnce(Cli, F) -> T) {
     let Some((cli, fixture)) = set_up().await else { return };
-    tokio::time::timeout(3 * LONG, test(cli, fixture)).await.expect("the test stands still");
+    Box::pin(test(cli, fixture)).await;
 }
 
 /// Runs each test on every store, with the fixture that it takes.

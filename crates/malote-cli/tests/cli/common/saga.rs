@@ -1,19 +1,19 @@
 //! A purchase saga in one service, which is its coordinator and all its participants.
 
-use super::{Fixture, Running, TestStore, log, start};
+use super::{Fixture, HOUR, Running, TestStore, log, start};
 use malote::{
     Event, Outbox, Outcome, Runtime, Service, ServiceStore, Transaction, Transport,
     retry::Policy,
     saga::{Answer, Never, Saga, Sagas, Status, compensation, step},
     with,
 };
+use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeSet,
     fmt,
     path::Path,
     sync::{Arc, Mutex},
-    time::Duration,
 };
 use uuid::Uuid;
 
@@ -67,16 +67,15 @@ macro_rules! ask {
 
 /// The first version; the second one begins with a command that nobody here handles.
 pub fn purchase(version: u32) -> Saga<Order> {
-    let hour = Duration::from_secs(3600);
     let once = Policy::default().attempts(1);
     let saga = Saga::named("purchase", version);
     let saga = match version {
         1 => saga,
-        _ => saga.step(step("look for fraud", ask!(Look)).within(hour).nothing_to_undo()),
+        _ => saga.step(step("look for fraud", ask!(Look)).within(HOUR).nothing_to_undo()),
     };
-    saga.step(step("reserve stock", ask!(Reserve)).within(hour).undone_by(compensation(ask!(Release)).retry(once)))
-        .step(step("charge card", ask!(Charge)).within(hour).pivot())
-        .step(step("send parcel", ask!(Send)).within(hour))
+    saga.step(step("reserve stock", ask!(Reserve)).within(HOUR).undone_by(compensation(ask!(Release)).retry(once)))
+        .step(step("charge card", ask!(Charge)).within(HOUR).pivot())
+        .step(step("send parcel", ask!(Send)).within(HOUR))
 }
 
 /// Which commands the participants refuse, by type and order.
@@ -180,6 +179,6 @@ pub async fn buy<S: ServiceStore>(store: &S, sagas: &Sagas<S>, id: Uuid) {
 /// Waits until a saga has this status.
 pub async fn until<S: ServiceStore>(sagas: &Sagas<S>, id: Uuid, status: Status) {
     let find = async || sagas.find(id).await.expect("read");
-    let came = super::ACKNOWLEDGED.until(async || find().await.filter(|saga| saga.status == status)).await;
-    assert!(came.is_some(), "did not come to be {}: {:#?}", status.as_str(), find().await);
+    let what = format!("the saga is {}", status.as_str());
+    wait_until(&what, find, |saga| saga.as_ref().is_some_and(|saga| saga.status == status)).await;
 }

@@ -1,0 +1,13 @@
+//! The `malote` command with Kafka.
+#![allow(missing_docs)]
+
+#[path = "../../../../crates/malote-cli/tests/cli/common/mod.rs"]
+mod common;
+
+mod own_broker;
+mod relay_run;
+
+/// The program under test.
+fn malote_path() -> std::path::PathBuf {
+    system_tests::program("malote")
+}
