@@ -244,7 +244,8 @@ impl TestStore for Postgres {
 
     async fn stop_clock(&self) {
         let function = "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql";
-        self.run(&format!("{function} AS $$SELECT timestamptz '{}'$$", SystemClock.now().to_rfc3339())).await;
+        // on a whole second: some times are stored rounded, and would be off by a fraction
+        self.run(&format!("{function} AS 'SELECT to_timestamp({})'", SystemClock.now().timestamp())).await;
     }
 }
 
