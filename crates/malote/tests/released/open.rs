@@ -9,10 +9,9 @@ use malote::{
     sqlite::{Embedded, Sqlite},
 };
 use malote_core::RequestClaim;
-use std::{ops::Range, sync::Arc, time::Duration};
+use std::{ops::Range, sync::Arc};
 use uuid::Uuid;
 
-const LEASE: Duration = Duration::from_secs(3600);
 const REDRIVE: Redrive = Redrive { dry: false, per_second: 0, although_newer: true };
 
 #[tokio::test(flavor = "multi_thread")]
@@ -55,7 +54,7 @@ async fn open_postgres(release: Release) {
 }
 
 async fn log_of(release: Release, dump: &str) -> Arc<dyn Transport> {
-    let builder = Embedded::builder().partitions(2).keep(YEARS).lease(LEASE);
+    let builder = Embedded::builder().partitions(2).keep(YEARS).lease(HOUR);
     Arc::new(builder.open(&release.sqlite_file(dump).await).await.unwrap())
 }
 
@@ -131,9 +130,9 @@ async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, sto
         }
     }
 
-    let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), LEASE).await.unwrap();
+    let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap();
     assert_eq!(answered, RequestClaim::Done(write::answer()));
-    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), LEASE).await.unwrap(), RequestClaim::Won);
+    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap(), RequestClaim::Won);
 
     let (act, all) = (act(), Filter::default());
     for event in [Parcel::TYPE, Letter::TYPE] {
@@ -145,7 +144,7 @@ async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, sto
     store.retry_now(&act, &all, false).await.unwrap();
 
     let desk = Desk::default();
-    let running = start(Runtime::new().with(with_postcards(service(&store, &log, &desk), &desk).lease(LEASE))).await;
+    let running = start(Runtime::new().with(with_postcards(service(&store, &log, &desk), &desk))).await;
     send(&store, [Delivered { key: "overdue".into(), n: 83 }]).await;
     for (key, status) in [
         ("completed", Status::Completed),

@@ -11,7 +11,6 @@ use malote::{
     with,
 };
 use malote_core::{Report, Sealer};
-use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
 use std::{
     fmt,
@@ -148,8 +147,7 @@ pub fn trip_of(key: &str) -> Uuid {
 }
 
 pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -> Service<S> {
-    let hour = Duration::from_secs(3600);
-    let patient = Policy::default().attempts(1000).within(YEARS).backoff(hour, hour);
+    let patient = Policy::default().attempts(1000).within(YEARS).backoff(HOUR, HOUR);
     Service::new("desk", store.clone(), log.clone())
         .on(with(desk.clone(), parcel::<S::Tx>))
         .on(retrying(patient.hold(), with(desk.clone(), letter::<S::Tx>)))

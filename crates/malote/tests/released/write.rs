@@ -9,7 +9,6 @@ use malote::{
     sqlite::{Embedded, Sqlite},
 };
 use malote_core::{RequestKey, StoredResponse};
-use malote_testkit::wait::wait_until;
 use std::{
     collections::BTreeMap,
     fs,
