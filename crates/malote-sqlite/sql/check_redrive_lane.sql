@@ -5,4 +5,4 @@ SELECT l.passed, coalesce(head.n > $4 AND head.begun > 0 AND l.due_at > (SELECT 
   FROM malote_lane AS l
   LEFT JOIN malote_parked AS head ON head.n = (
        SELECT n FROM malote_parked AS p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key ORDER BY n LIMIT 1)
- WHERE l.consumer = $1 AND l.topic = $2 AND l.key = $3
+ WHERE l.consumer = +$1 AND l.topic = +$2 AND l.key = +$3

@@ -11,12 +11,12 @@ UPDATE malote_parked
           FROM (SELECT p.n, p.attempts, p.begun, coalesce(length(p.record_payload), 0) AS bytes, each.value AS lane
                   FROM json_each($2) AS each CROSS JOIN malote_parked AS p
                  WHERE p.n IN (SELECT q.n FROM malote_parked AS q
-                                WHERE q.consumer = $1 AND q.topic = each.value ->> 0 AND q.key = each.value ->> 1
+                                WHERE q.consumer = +$1 AND q.topic = each.value ->> 0 AND q.key = each.value ->> 1
                                 ORDER BY q.n LIMIT +$3))
         WINDOW line AS (PARTITION BY lane ORDER BY n))
      WHERE CASE place WHEN 1 THEN (attempts = 0 OR lane ->> 3) AND (begun = 0 OR lane ->> 4)
                       ELSE place <= lane ->> 2 AND tried = 0 AND bytes <= $4 END)
 RETURNING n, topic, key,
           (SELECT epoch FROM malote_lane AS l
-            WHERE l.consumer = $1 AND l.topic = malote_parked.topic AND l.key = malote_parked.key) AS epoch, what, event_id, day, attempts + 1 AS attempts, begun,
+            WHERE l.consumer = +$1 AND l.topic = malote_parked.topic AND l.key = malote_parked.key) AS epoch, what, event_id, day, attempts + 1 AS attempts, begun,
           max((SELECT now FROM malote_clock) - first_at, 0) AS age, history, record_key, record_headers, record_payload

@@ -2,5 +2,5 @@
 -- $3 [[topic, partition], …].
 SELECT c.topic, c."partition" FROM json_each($3) AS each
  CROSS JOIN malote_custody AS c
-    ON c.consumer = $1 AND c.topic = each.value ->> 0 AND c."partition" = each.value ->> 1
+    ON c.consumer = +$1 AND c.topic = each.value ->> 0 AND c."partition" = each.value ->> 1
  WHERE c.incarnation <> $2

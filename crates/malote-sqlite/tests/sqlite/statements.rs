@@ -1,7 +1,8 @@
 //! Statements are compiled once.
 //!
-//! SQLite looks at the value of a parameter in some places while it compiles (`LIMIT ?` is one), and then compiles the
-//! statement anew for each value: ten times the work of running it. `LIMIT +?` is an expression, and left alone.
+//! SQLite looks at the value of a parameter in some places while it compiles (`LIMIT ?`, and in newer releases some
+//! `column = ?`), and then compiles the statement anew at each run: ten times the work of running it. `+?` is an
+//! expression, and left alone.
 
 use crate::common::store;
 use malote_sqlite::Embedded;
