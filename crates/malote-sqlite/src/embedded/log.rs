@@ -63,7 +63,8 @@ pub(super) fn open_reader(path: &Path) -> Result<Connection, TransportError> {
 #[allow(unused_mut, reason = "older releases of rusqlite take `&self`")]
 fn prepare(mut connection: Connection) -> rusqlite::Result<Connection> {
     if tracing::enabled!(target: STATEMENTS, tracing::Level::DEBUG) {
-        connection.trace_v2(TraceEventCodes::SQLITE_TRACE_STMT, Some(trace_statement));
+        // only newer releases of rusqlite return a result
+        let _ = connection.trace_v2(TraceEventCodes::SQLITE_TRACE_STMT, Some(trace_statement));
     }
     connection.busy_handler(Some(wait_for_lock))?;
     connection.pragma_update_and_check(None, "journal_mode", "wal", |_| Ok(()))?;

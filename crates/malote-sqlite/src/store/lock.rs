@@ -197,6 +197,10 @@ impl Locked {
 
     pub(super) async fn rollback(mut self, doing: &str) -> Result<(), StoreError> {
         log_statement!("ROLLBACK");
+        if !self.is_in_transaction() {
+            // see `drop`
+            return Ok(());
+        }
         SqliteTransactionManager::rollback(&mut self).await.map_err(failed(doing))?;
         self.open = false;
         Ok(())
@@ -206,8 +210,14 @@ impl Locked {
 impl Drop for Locked {
     /// Queues the rollback; the connection's next user waits for it.
     fn drop(&mut self) {
-        if self.open {
+        if !self.open {
+            return;
+        }
+        if self.is_in_transaction() {
             SqliteTransactionManager::start_rollback(self);
+        } else {
+            // sqlx has noticed an early end, and would not roll back what statements have begun since
+            *self.writer = None;
         }
     }
 }

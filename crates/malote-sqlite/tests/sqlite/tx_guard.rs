@@ -3,7 +3,7 @@
 use crate::common::{by_hand, envelope, sealer, store};
 use malote_core::{Class, Store, StoreError, Transaction};
 use malote_sqlite::{Sqlite, Tx};
-use sqlx::Executor;
+use sqlx::{Connection, Executor};
 use tempfile::TempDir;
 
 async fn prepared() -> (TempDir, Sqlite) {
@@ -58,8 +58,27 @@ async fn what_is_said_in_a_transaction_that_is_over_is_refused() {
     write_past_end(&mut tx, ENDS[0]).await;
     assert_ended(&tx.append(vec![envelope("k", "{}")]).await.unwrap_err());
     assert_ended(&tx.set_savepoint().await.unwrap_err());
-    tx.rollback().await.unwrap_err();
+    tx.rollback().await.unwrap();
     assert_eq!(made(&store).await, [0]);
     by_hand(&store, "INSERT INTO made VALUES (5)").await;
     assert_eq!(made(&store).await, [0, 5]);
+}
+
+/// After a nested transaction, sqlx no longer counts the one that was over, and so would not end what is begun next.
+#[tokio::test]
+async fn what_is_begun_in_a_transaction_that_is_over_is_rolled_back() {
+    for is_dropped in [true, false] {
+        let (_folder, store) = prepared().await;
+        let mut tx = store.begin(sealer()).await.unwrap();
+        tx.execute(ENDS[0]).await.unwrap_err();
+        Connection::begin(&mut *tx).await.unwrap().rollback().await.unwrap();
+        tx.execute("SAVEPOINT mine; INSERT INTO made VALUES (1)").await.unwrap();
+        if is_dropped {
+            drop(tx);
+        } else {
+            tx.rollback().await.unwrap();
+        }
+        by_hand(&store, "INSERT INTO made VALUES (5)").await;
+        assert_eq!(made(&store).await, [0, 5]);
+    }
 }
