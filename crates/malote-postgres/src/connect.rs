@@ -2,8 +2,8 @@
 //!
 //! Every returned connection is checked for two things:
 //!
-//! * It must not be inside a transaction. A `begin` that was given up half-way leaves one open that
-//!   nobody will ever commit (launchbadge/sqlx 4385), and the next borrower's writes would go into it.
+//! * It must not be inside a transaction. sqlx does not know of one that was begun by a statement,
+//!   so nobody will ever commit it, and the next borrower's writes would go into it.
 //!   The check is `BEGIN; ROLLBACK` in one message: it ends whatever was open, and warns of nothing
 //!   where nothing was. It costs the borrower no time; the connection comes back a little later.
 //! * It must be newer than the last sign that the server was down, stopping or demoted. One failed statement thus
@@ -190,7 +190,6 @@ impl Builder {
             PgConnectOptions::from_str(&without_key_password(url)).ok().filter(|_| known).ok_or(Problem::Url)?;
         let options =
             if options.get_application_name().is_none() { options.application_name("malote") } else { options };
-        let options = if self.behind_pooler { options.statement_cache_capacity(0) } else { options };
         // what a server of today does by itself, and what PgBouncer refuses
         Ok(options.extra_float_digits(None).disable_statement_logging())
     }
@@ -332,7 +331,9 @@ async fn backend(connection: &mut PgConnection) -> Result<i32, sqlx::Error> {
 async fn clean(connection: &mut PgConnection, behind_pooler: bool) -> Result<(), sqlx::Error> {
     let quiet = async {
         match behind_pooler {
-            true => connection.ping().await,
+            // The next transaction may get another server connection. The cache cannot be turned off instead: sqlx then
+            // uses unnamed statements, and loses one when it looks up a custom type.
+            true => connection.clear_cached_statements().await,
             // sends nothing from the second time on, and waits for what is in flight
             false => connection.prepare("SELECT".into_sql_str()).await.map(drop),
         }

@@ -230,6 +230,7 @@ pub(crate) fn blames_rows(error: &StoreError) -> bool {
 pub(crate) fn invalidates_connection(error: &(dyn Error + 'static)) -> bool {
     use sqlx::Error as E;
     let is_lost = |state: &str| state == "25006" || state.starts_with("57P") || state.starts_with("08");
+    // sqlx forgets a stale plan only where it has failed, which costs an attempt per statement and connection
     let refused =
         |refusal: &dyn DatabaseError| is_stale_plan(refusal) || refusal.code().is_some_and(|state| is_lost(&state));
     causes(error).any(|error| match error.downcast_ref::<E>() {
