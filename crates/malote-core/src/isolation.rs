@@ -156,7 +156,7 @@ pub use TransactionSize as Share;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
+    use proptest::{prelude::*, test_runner::RngSeed};
 
     #[test]
     fn after_a_failure_members_are_kept_apart() {
@@ -229,6 +229,7 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
         /// Whatever fails late, each member is dealt with once, in order, and the bad ones alone.
         #[test]
         fn every_member_is_dealt_with_once_in_order(bad in proptest::collection::vec(any::<bool>(), 0..60)) {

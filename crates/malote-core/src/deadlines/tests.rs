@@ -1,5 +1,5 @@
 use super::*;
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::RngSeed};
 
 /// A service whose schedule is polled every second.
 struct Simulation {
@@ -112,7 +112,7 @@ fn a_start_without_deadlines_is_no_outage() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
     /// Whatever the service does: it works or not, and its consumer gets on or not.
     #[test]
     fn no_deadline_waits_for_ever(changes in prop::collection::vec((1_u64..400, any::<bool>(), any::<bool>()), 1..12)) {

@@ -83,7 +83,7 @@ impl ResendBudget {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
+    use proptest::{prelude::*, test_runner::RngSeed};
 
     #[test]
     fn a_pace_begins_small_and_doubles() {
@@ -108,6 +108,7 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
         #[test]
         fn a_budget_is_kept_in_every_second(
             rate in 1u32..5_000,

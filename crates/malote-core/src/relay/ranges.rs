@@ -152,10 +152,11 @@ impl fmt::Debug for Ranges {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
+    use proptest::{prelude::*, test_runner::RngSeed};
     use std::collections::BTreeSet;
 
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
         #[test]
         fn coarsened_it_has_few_parts_and_all_its_members(
             members in proptest::collection::vec(0i64..500, 0..100), parts in 1usize..20, count in 0usize..50,

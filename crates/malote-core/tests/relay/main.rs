@@ -2,7 +2,7 @@
 #![allow(missing_docs)]
 
 use malote_core::relay::{Cursor, CursorTracker, Observation, Window};
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::RngSeed};
 use std::collections::BTreeSet;
 
 mod send_scheduler;
@@ -92,7 +92,7 @@ fn read(db: &mut Model, tracker: &mut CursorTracker, limit: usize, sent: &mut Ve
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3000))]
+    #![proptest_config(ProptestConfig { cases: 3000, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
     #[test]
     fn every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..120)) {
         let mut db = Model::default();

@@ -3,7 +3,7 @@
 
 use super::Model;
 use malote_core::relay::{Cursor, Ranges, SendScheduler, Window};
-use proptest::prelude::*;
+use proptest::{prelude::*, test_runner::RngSeed};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 const TOPICS: [&str; 3] = ["a", "b", "c"];
@@ -180,7 +180,7 @@ fn in_order(db: &Model, first: &BTreeMap<i64, usize>) -> Result<(), TestCaseErro
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1000))]
+    #![proptest_config(ProptestConfig { cases: 1000, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
     #[test]
     fn every_row_comes_in_the_order_of_its_topic(
         acts in proptest::collection::vec(act(), 0..150), max_senders in 1usize..4,

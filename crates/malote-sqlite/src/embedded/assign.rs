@@ -63,9 +63,10 @@ fn assign_topic(members: &[i64], shares: &mut [PartitionOwner], total: &HashMap<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
+    use proptest::{prelude::*, test_runner::RngSeed};
 
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
         #[test]
         fn fair_complete_and_still_when_nothing_changes(
             partitions in proptest::collection::vec(1usize..9, 1..4),
