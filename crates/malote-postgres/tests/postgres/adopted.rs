@@ -1,8 +1,9 @@
 //! Tables of somebody else's: what their rows become, in which order, and for whom.
 
-use crate::common::{execute, open, scalar, until};
+use crate::common::{execute, open, open_alone, open_alone_with, scalar};
 use malote_core::{ClaimExclusions, ClaimSource, ClaimedRow, ReadRow, wire};
 use malote_postgres::{Adopted, Adoption, Layout, Mark, Postgres, Topic};
+use malote_testkit::wait::wait_until;
 use uuid::Uuid;
 
 /// Creates the table `name` with Debezium's columns.
@@ -88,7 +89,7 @@ async fn rows_are_marked_by_ids_of_any_type() {
 /// Free space is used again, so where a row lies says nothing about when it was written.
 #[tokio::test]
 async fn rows_come_in_the_order_of_their_column() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     execute(
         &store,
         "CREATE TABLE outbox (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, aggregatetype text DEFAULT 'a', \
@@ -110,7 +111,8 @@ async fn rows_come_in_the_order_of_their_column() {
 /// One statement after the other fills a table, and a batch is read along the index, however many dead letters there are.
 #[tokio::test]
 async fn a_claim_reads_no_more_than_it_takes() {
-    let Some(store) = open().await else { return };
+    // one session, so that it can be told to report its statistics
+    let Some((_server, store)) = open_alone_with(|builder| builder.connections(1)).await else { return };
     execute(&store, "CREATE TABLE outbox (id bigint PRIMARY KEY, aggregate_id text, event_type text, payload text, \
                  created_at timestamptz, published_at timestamptz); \
                  INSERT INTO outbox SELECT n, 'a', 'b', 'c', now() + n * interval '1 ms' FROM generate_series(1, 50000) n; \
@@ -123,12 +125,12 @@ async fn a_claim_reads_no_more_than_it_takes() {
         let (claimed, rows) = source.claim(100, &[]).await.unwrap();
         source.mark(claimed, &(0..rows.len()).collect::<Vec<_>>()).await.unwrap();
     }
-    // the server counts a little later
+    execute(&store, "SELECT pg_stat_force_next_flush()").await;
     let count = async |what: &str| {
         let count = format!("SELECT coalesce(sum({what}), 0)::int8 FROM pg_stat_user_tables WHERE relname = 'outbox'");
         scalar::<i64>(&store, &count).await
     };
-    until("all is counted", async || count("n_tup_upd").await == 2_000).await;
+    wait_until("all is counted", || count("n_tup_upd"), |rows| *rows == 2_000).await;
     let read = count("idx_tup_fetch + seq_tup_read").await;
     assert!(read < 200_000, "{read} rows were read for 2,000");
 }
@@ -170,11 +172,9 @@ async fn a_table_that_only_shows_deletes_is_told() {
     let source = Adopted::open(&store, Layout::debezium("outbox")).await.unwrap();
     let warning = async || source.standing().await.unwrap().unwrap().warning;
     assert_eq!(warning().await, None);
-    execute(&store, "BEGIN; INSERT INTO outbox VALUES (1, 'a', 'b', 'c', '{}'); DELETE FROM outbox; COMMIT").await;
-    until("the server has counted it", async || {
-        warning().await.is_some_and(|warning| warning.contains("remove-after-insert"))
-    })
-    .await;
+    execute(&store, "BEGIN; INSERT INTO outbox VALUES (1, 'a', 'b', 'c', '{}'); DELETE FROM outbox; COMMIT; SELECT pg_stat_force_next_flush()").await;
+    let warning = wait_until("the server has counted it", warning, Option::is_some).await.unwrap();
+    assert!(warning.contains("remove-after-insert"), "{warning}");
 }
 
 /// Claimed by two at once without a row in common, marked, and not claimed again.
@@ -203,14 +203,12 @@ async fn a_table_that_exists_already_is_served() {
     // the second of four was not published; all six of the others were given up
     source.mark(first, &[0, 2, 3]).await.unwrap();
     drop(second);
-    let mut left = Vec::new();
-    until("given up rows are free", async || {
+    let free = async || {
         let (rest, envelopes) = source.claim(100, &[]).await.unwrap();
         source.mark(rest, &[]).await.unwrap();
-        left = ids(&envelopes);
-        left.len() == 7
-    })
-    .await;
+        ids(&envelopes)
+    };
+    let left = wait_until("given up rows are free", free, |free| free.len() == 7).await;
     assert_eq!(left, [2, 5, 6, 7, 8, 9, 0x10]);
     let (rest, envelopes) = source.claim(3, &[mine[1].0.clone(), theirs[1].0.clone()]).await.unwrap();
     source.mark(rest, &[]).await.unwrap();

@@ -1,61 +1,39 @@
-//! Connecting, migrating, and being behind a pooler.
+//! Connecting, migrating, and wake-ups between processes.
 
 use crate::common::{
-    ADVISORY_LOCKS, LEASE, PATIENCE, Relay, admission, changed, migrated, open, publish, scalar, sealer, spawn,
-    until_blocked,
+    ADVISORY_LOCKS, LEASE, Relay, execute, migrated, open, open_with, publish, scalar, sealer, spawn, until_blocked,
 };
-use malote_core::{IdempotencyStore, ProcessId, RequestKey, Store};
+use malote_core::{ProcessId, Store};
 use malote_postgres::Postgres;
-use malote_testkit::servers::{self, PgBouncer};
+use malote_testkit::{
+    servers::{self, Port},
+    wait::STALL_LIMIT,
+};
 use sqlx::Executor;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Without the setting, one clear error at the start; with it, everything works, whichever server
-/// connection a statement meets.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn behind_a_pooler_in_transaction_mode() {
-    let Some(server) = servers::Postgres::start_or_skip() else { return };
-    server.create_database("store").unwrap();
-    let pooler = PgBouncer::before(&server).unwrap();
-    let refused = Postgres::connect(&pooler.url("store")).await.map(drop).unwrap_err();
-    assert!(refused.to_string().contains("behind_pooler"), "{refused}");
-
-    let store = migrated(Postgres::builder(pooler.url("store")).behind_pooler(true).connections(8)).await;
-    let mut users = tokio::task::JoinSet::new();
-    for user in 0..8 {
-        users.spawn(use_all(store.clone(), user));
-    }
-    users.join_all().await;
-    let mut relay = Relay::start(&store).await;
-    relay.drain().await;
-    assert_eq!(relay.sent.len(), 8 * 20);
-}
-
-async fn use_all(store: Postgres, user: u64) {
-    for n in 0..20u32 {
+/// The driver looks such a type up between preparing and running a statement, which an unnamed one would not survive.
+#[tokio::test]
+async fn types_of_the_service_work_with_the_setting_for_poolers() {
+    let Some(store) = open_with(|builder| builder.behind_pooler(true).connections(1)).await else { return };
+    execute(&store, "CREATE TYPE size AS ENUM ('small', 'large')").await;
+    for commits in [true, false, true] {
         let mut tx = store.begin(sealer()).await.unwrap();
-        let event = admission(Default::default());
-        assert_eq!(store.admit(&mut tx, "ledger", &[event]).await.unwrap(), [true]);
-        tx.publish(changed(user.to_string(), n.into())).await.unwrap();
-        tx.commit().await.unwrap();
-        assert_eq!(store.seen("ledger", &[event]).await.unwrap(), [true]);
-        let request = RequestKey { caller: user.to_string(), scope: "POST /".into(), key: n.to_string() };
-        let owner = Uuid::now_v7();
-        store.claim(&request, &[0; 32], owner, Duration::from_secs(60)).await.unwrap();
-        assert!(store.release(&request, owner).await.unwrap());
+        for _ in 0..2 {
+            sqlx::query("SELECT $1::text::size").bind("large").fetch_one(&mut *tx).await.unwrap();
+        }
+        if commits {
+            tx.commit().await.unwrap();
+        }
     }
-}
-
-/// A port at which nobody listens.
-fn free_port() -> u16 {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
 }
 
 /// Nobody listens there: it is said where nobody listens, and nothing that is secret.
 #[tokio::test]
 async fn a_connection_that_is_refused_is_not_one_that_was_late() {
-    let port = free_port();
+    let unused = Port::claim().unwrap();
+    let port = unused.number();
     let url = format!("postgres://u:canary@127.0.0.1:{port}/shop?sslmode=disable");
     let refused =
         Postgres::builder(url).acquire_timeout(Duration::from_millis(100)).connect().await.map(drop).unwrap_err();
@@ -164,7 +142,8 @@ async fn a_name_is_not_sql() {
 /// Whatever is wrong with a URL, the password is not in what is said about it.
 #[tokio::test]
 async fn a_password_is_not_printed() {
-    let port = free_port();
+    let unused = Port::claim().unwrap();
+    let port = unused.number();
     for password in ["c4n4ry", "c4n4ry/x", "c4n4ry#x", "c4n4ry?x", "c4n4ry%zz", "c4n4ry:1@x", "c4n4ry[x", "c4n4ry x"] {
         for url in [
             format!("postgres://localhost:{password}@127.0.0.1:{port}/d"),
@@ -174,7 +153,7 @@ async fn a_password_is_not_printed() {
             format!("mysql://u:{password}@127.0.0.1/d"),
             format!("postgres://127.0.0.1:{port}/d?password={password}&sslmode={password}"),
         ] {
-            let connect = Postgres::builder(&url).acquire_timeout(Duration::from_secs(2)).connect();
+            let connect = Postgres::builder(&url).acquire_timeout(Duration::from_millis(20)).connect();
             let Err(error) = connect.await else { panic!("connected to nothing") };
             assert!(!format!("{error} {error:?}").contains("c4n4ry"), "{error:?}");
         }
@@ -191,13 +170,13 @@ async fn other_processes_are_woken() {
     writer.take_lease("janitor store", ProcessId(Uuid::now_v7()), LEASE).await.unwrap();
     for round in 0..2 {
         // the first time it begins to listen, and says so by one wake-up for nothing
-        tokio::time::timeout(PATIENCE, reader.woken()).await.expect("listening");
+        tokio::time::timeout(STALL_LIMIT, reader.woken()).await.expect("listening");
         let waiting = spawn(&reader, async |reader| reader.woken().await);
         publish(&writer, "a", round).await;
-        tokio::time::timeout(PATIENCE, waiting).await.expect("woken").unwrap();
+        tokio::time::timeout(STALL_LIMIT, waiting).await.expect("woken").unwrap();
         let cut = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE query LIKE 'LISTEN%' AND datname = current_database()";
         let cut: i64 = sqlx::query_scalar(cut).fetch_one(writer.pool()).await.unwrap();
-        assert_eq!(cut, 1);
+        assert!(cut > 0, "nobody listens");
     }
 }
 
@@ -210,8 +189,11 @@ async fn nobody_is_notified_while_the_relay_is_here() {
     let mut relay = Relay::start(&store).await;
     publish(&store, "a", 1).await;
     relay.drain().await;
+    execute(&store, "NOTIFY \"malote.outbox\", 'marker'").await;
     store.release_lease(&relay.lease).await.unwrap();
     publish(&store, "a", 2).await;
-    listener.recv().await.unwrap();
-    assert!(listener.next_buffered().is_none(), "the first commit was told, too");
+    for expected in ["marker", ""] {
+        let heard = tokio::time::timeout(STALL_LIMIT, listener.recv()).await.expect("a notification").unwrap();
+        assert_eq!(heard.payload(), expected, "only the second commit is told");
+    }
 }

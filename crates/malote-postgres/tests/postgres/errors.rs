@@ -51,6 +51,15 @@ async fn a_table_that_changes_under_prepared_statements_is_no_final_fault() {
         assert_eq!(store.classify(&refused), Class::Transient, "{refused}");
         assert_eq!(select().await.unwrap(), 3 + n);
     }
+    // sqlx forgets only the statement that failed; each other one would cost a handler another attempt
+    let other = async || {
+        let mut tx = store.begin(sealer()).await.unwrap();
+        sqlx::query("SELECT *, 1 FROM account").fetch_all(&mut *tx).await.map(drop)
+    };
+    other().await.unwrap();
+    execute(&store, "ALTER TABLE account ADD last int").await;
+    store.classify(&select().await.unwrap_err());
+    other().await.unwrap();
     // what the server cannot do at all stays so
     let mut tx = store.begin(sealer()).await.unwrap();
     let never = tx.execute("SELECT id FROM account GROUP BY id FOR UPDATE").await.unwrap_err();

@@ -1,6 +1,6 @@
 //! Whoever ends a lane and whoever puts something into it never wait for each other in a circle.
 
-use crate::common::{execute, lock_waiters, migrated, open, scalar, sealer, spawn, until};
+use crate::common::{execute, migrated, open, pass, scalar, sealer, spawn, stop_clock, until_lock_waiters};
 use malote_core::{
     AttemptOutcome, Attempted, DeadLetter, GivenUpBy, History, Lane, LaneState, Parked, ParkingStore, RetryState,
     Store, StoreError, ToPark, Transaction,
@@ -8,8 +8,9 @@ use malote_core::{
 };
 use malote_postgres::{Postgres, Tx};
 use malote_testkit::conformance::messages::{self, AT_ONCE, CONSUMER, LONG, act, envelope, to_park};
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use sqlx::Executor;
-use std::{slice, time::Duration};
+use std::{cell::Cell, slice, time::Duration};
 
 fn lane(key: &str) -> Lane {
     messages::lane(&envelope(key))
@@ -44,9 +45,11 @@ async fn park_and_claim(store: &Postgres, keys: &[&str]) -> Vec<Parked> {
 /// Claims until so many heads were due.
 async fn claim(store: &Postgres, most: usize) -> Vec<Parked> {
     let mut heads = Vec::new();
-    while heads.len() < most {
+    let claim = async || {
         heads.extend(messages::claim(store).await);
-    }
+        heads.len()
+    };
+    wait_until("heads are due", claim, |heads| *heads >= most).await;
     heads.sort_by(|a, b| a.lane.cmp(&b.lane));
     heads
 }
@@ -64,7 +67,7 @@ async fn settle(
 }
 
 async fn in_time(test: impl Future<Output = ()>) {
-    tokio::time::timeout(Duration::from_secs(30), test).await.expect("somebody waits for somebody else");
+    tokio::time::timeout(STALL_LIMIT, test).await.expect("somebody waits for somebody else");
 }
 
 /// A consumer has seen two lanes busy and is about to put something behind; an attempt at the head of one
@@ -110,16 +113,15 @@ async fn a_lane_that_was_left_empty_is_ended_by_a_claim() {
         attempt.commit().await.unwrap();
         consumer.rollback().await.unwrap();
 
-        loop {
+        let claim_and_look = async || {
             assert!(messages::claim(&store).await.is_empty());
             let mut looking = store.begin(sealer()).await.unwrap();
             let seen = store.lanes(&mut looking, CONSUMER, &[lane("a"), lane("b")]).await.unwrap();
             looking.rollback().await.unwrap();
             assert_eq!(seen[0], LaneState::Free, "nobody was at it");
-            if seen[1] == LaneState::Free {
-                break;
-            }
-        }
+            seen[1]
+        };
+        wait_until("the empty lane is ended", claim_and_look, |lane| *lane == LaneState::Free).await;
     })
     .await;
 }
@@ -130,11 +132,8 @@ async fn seen_after(store: &Postgres, other: Tx) -> LaneState {
         let mut consumer = store.begin(sealer()).await.unwrap();
         store.lanes(&mut consumer, CONSUMER, &[lane("k")]).await.unwrap()[0]
     });
-    until("the consumer waits", async || {
-        assert!(!seeing.is_finished(), "it did not wait");
-        lock_waiters(store).await >= 1
-    })
-    .await;
+    until_lock_waiters(store, 1, || seeing.is_finished()).await;
+    assert!(!seeing.is_finished(), "it did not wait");
     other.commit().await.unwrap();
     seeing.await.unwrap()
 }
@@ -179,8 +178,14 @@ async fn counting(store: Postgres) {
     let mut attempt = store.begin(sealer()).await.unwrap();
     settle(&store, &mut attempt, &heads[0], &AttemptOutcome::Done).await.unwrap();
     let lanes = [lane("a"), lane("B")];
-    let (passed, settled) = tokio::join!(store.pass(&mut consumer, CONSUMER, &lanes), async {
-        tokio::time::sleep(Duration::from_millis(300)).await;
+    let has_passed = Cell::new(false);
+    let passing = async {
+        let passed = store.pass(&mut consumer, CONSUMER, &lanes).await;
+        has_passed.set(true);
+        passed
+    };
+    let (passed, settled) = tokio::join!(passing, async {
+        until_lock_waiters(&store, 1, || has_passed.get()).await;
         let settled = settle(&store, &mut attempt, &heads[1], &AttemptOutcome::Done).await;
         attempt.commit().await.and(settled)
     });
@@ -194,8 +199,9 @@ async fn counting(store: Postgres) {
 async fn lanes_are_locked_in_one_order_in_any_collation() {
     let Some(url) = malote_testkit::servers::fresh_database("store") else { return };
     let name = malote_testkit::servers::unique("sorted");
-    let make =
-        format!("CREATE DATABASE {name} TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US' LOCALE 'C.UTF-8'");
+    let make = format!(
+        "CREATE DATABASE {name} TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US' LOCALE 'C' ENCODING 'UTF8'"
+    );
     Postgres::connect(&url).await.unwrap().pool().execute(sqlx::AssertSqlSafe(make)).await.unwrap();
     let sorted = format!("{}/{name}", url.rsplit_once('/').unwrap().0);
     for url in [url, sorted] {
@@ -218,8 +224,7 @@ async fn a_redrive_sees_what_is_being_handled() {
         assert_eq!(seen, [LaneState::Passing]);
 
         let redriving = spawn(&store, async |store| store.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap());
-        until("the redrive waits, or is done", async || redriving.is_finished() || lock_waiters(&store).await >= 1)
-            .await;
+        until_lock_waiters(&store, 1, || redriving.is_finished()).await;
         store.pass(&mut consumer, CONSUMER, &[newer]).await.unwrap();
         consumer.commit().await.unwrap();
         let acted = redriving.await.unwrap();
@@ -233,16 +238,18 @@ async fn a_redrive_sees_what_is_being_handled() {
 async fn retrying_now_takes_nothing_from_who_is_at_it() {
     let Some(store) = open().await else { return };
     in_time(async {
+        stop_clock(&store).await;
         // having looked at the clock, it waits until it may go on
         let clock = "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE plpgsql AS $$ \
-                     DECLARE now timestamptz := clock_timestamp(); \
+                     DECLARE now timestamptz := (SELECT at FROM public.standing); \
                      BEGIN IF current_query() LIKE '%AS seen%' THEN PERFORM pg_advisory_xact_lock(7); END IF; RETURN now; END $$";
         execute(&store, clock).await;
         let mut gate = store.pool().acquire().await.unwrap();
         gate.execute("SELECT pg_advisory_lock(7)").await.unwrap();
-        park(&store, &["k"], Some(Duration::from_secs(1))).await;
+        park(&store, &["k"], Some(LONG)).await;
         let asking = spawn(&store, async |store| store.retry_now(&act(), &Filter::default(), false).await.unwrap());
-        until("it waits", async || lock_waiters(&store).await >= 1).await;
+        until_lock_waiters(&store, 1, || false).await;
+        pass(&store, LONG).await;
         claim(&store, 1).await;
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!(asking.await.unwrap().done, 0);
@@ -272,12 +279,12 @@ async fn people_do_not_wait_for_each_other_in_a_circle() {
         .await
         .unwrap();
         let redriving = spawn(&store, async |store| store.redrive(&act(), &Filter::default(), AT_ONCE).await);
-        until("it waits", async || lock_waiters(&store).await >= 1).await;
+        until_lock_waiters(&store, 1, || false).await;
         let last = scalar(&store, "SELECT max(id) FROM malote.dead").await;
         let discarding = spawn(&store, async move |store| {
             store.discard(&act(), &Filter { ids: Some(vec![last]), ..Filter::default() }, false).await
         });
-        until("both wait", async || lock_waiters(&store).await >= 2).await;
+        until_lock_waiters(&store, 2, || false).await;
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!((redriving.await.unwrap().unwrap().done, discarding.await.unwrap().unwrap().done), (2, 0));
     })

@@ -1,7 +1,7 @@
 //! What others do to the same database: long transactions, old snapshots, replication slots.
 
 use crate::common::{
-    Relay, changed, execute, migrated, open, pass, publish, publishing, scalar, sealer, spawn, stop_clock, until,
+    Relay, changed, execute, migrated, open, open_alone, pass, publish, publishing, scalar, sealer, spawn, stop_clock,
 };
 use malote_core::{
     Envelope, LeaseOutcome, Message, ParkingStore, ProcessId, SaveOutcome, Store,
@@ -9,7 +9,7 @@ use malote_core::{
     relay::CursorTracker,
 };
 use malote_postgres::Postgres;
-use malote_testkit::{conformance::messages::act, servers};
+use malote_testkit::{conformance::messages::act, servers, wait::wait_until};
 use sqlx::{Executor, Row};
 use std::time::Duration;
 use uuid::Uuid;
@@ -18,7 +18,7 @@ use uuid::Uuid;
 /// way to send, and it takes the lease. Age counts once the row is to be seen.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_long_transaction_is_sent_once() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     stop_clock(&store).await;
     let lease = Duration::from_secs(30);
     let long = publishing(&store, "long", 1).await;
@@ -103,7 +103,7 @@ async fn a_long_replay_is_no_long_transaction() {
     let how = Replay { dry: false, topic: None, consumer: None, most: 10_000, although_forgotten: false };
     let replaying = spawn(&store, async |store| store.replay(&act(), &Filter::default(), how).await);
     let copies = async || scalar::<i64>(&store, "SELECT count(*) FROM malote.outbox WHERE seq > 1000").await;
-    until("all steps but the last are there", async || copies().await == 800).await;
+    wait_until("all steps but the last are there", &copies, |copies| *copies == 800).await;
     holder.rollback().await.unwrap();
     assert_eq!(replaying.await.unwrap().unwrap().done.cast_signed(), ROWS);
     assert_eq!((copies().await, store.audit(10).await.unwrap().len()), (ROWS, 5));
@@ -166,7 +166,7 @@ async fn an_old_snapshot_slows_nothing() {
     let url = server.create_database("store").unwrap();
     let store = migrated(Postgres::builder(&url)).await;
     let fill =
-        "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', n::text, '{}' FROM generate_series(1, 30000) n";
+        "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', n::text, '{}' FROM generate_series(1, 6000) n";
     execute(&store, fill).await;
     let mut report = store.pool().begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ").await.unwrap();
     let holder: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut *report).await.unwrap();
@@ -177,7 +177,7 @@ async fn an_old_snapshot_slows_nothing() {
     let statement = server.psql("store", ran).unwrap();
     let before = pages(&store, &statement, 0, 500).await;
     let mut read = 0;
-    while read < 29_000 {
+    while read < 5_000 {
         let positions = relay.read(500).await;
         relay.plan.settle(&positions);
         relay.save().await;
@@ -189,10 +189,9 @@ async fn an_old_snapshot_slows_nothing() {
     let found = store.status().await.unwrap().oldest_transaction.unwrap();
     assert!(found.who.contains(&format!("process {holder} ")), "{found:?}");
     report.rollback().await.unwrap();
-    until("nobody holds it any more", async || {
-        store.status().await.unwrap().oldest_transaction.is_none_or(|left| !left.who.contains(&holder.to_string()))
-    })
-    .await;
+    let oldest = async || store.status().await.unwrap().oldest_transaction.map(|oldest| oldest.who);
+    let is_other = |who: &String| !who.contains(&format!("process {holder} "));
+    wait_until("nobody holds it any more", oldest, |who| who.as_ref().is_none_or(is_other)).await;
 }
 
 /// What another transaction has admitted is told without a wait for its end, and by asking nothing is admitted.

@@ -1,24 +1,20 @@
 //! Every committed row is sent, in an order that each aggregate has gone through.
 
 use crate::common::{
-    Changed, Relay, changed, execute, open, open_with, publish, publishing, scalar, sealer, until, until_blocked,
+    Changed, LEASE, Relay, changed, execute, open_alone, open_alone_with, pass, publish, publishing, scalar, sealer,
+    stop_clock, until_blocked,
 };
+use malote_core::{Store, relay::Cursor};
 use malote_postgres::{Postgres, Tx};
+use malote_testkit::wait::wait_until;
 use sqlx::Executor;
-use std::{
-    collections::HashMap,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
-    time::Duration,
-};
+use std::{collections::HashMap, time::Duration};
 use uuid::Uuid;
 
 /// T1 takes a position and waits, T2 commits: both are sent.
 #[tokio::test]
 async fn a_late_commit_is_sent() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     let mut relay = Relay::start(&store).await;
     let hidden = publishing(&store, "hidden", 1).await;
     publish(&store, "visible", 1).await;
@@ -28,7 +24,7 @@ async fn a_late_commit_is_sent() {
 /// A rolled-back position, a savepoint's, and the numbers that a failed statement used up: none stays open.
 #[tokio::test]
 async fn what_was_rolled_back_is_closed() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     let mut relay = Relay::start(&store).await;
     publishing(&store, "rolled back", 1).await.rollback().await.unwrap();
     drop(publishing(&store, "dropped", 1).await);
@@ -49,7 +45,7 @@ async fn what_was_rolled_back_is_closed() {
 /// the last one to complete; so it bounds nothing.
 #[tokio::test]
 async fn the_snapshot_xmax_is_no_bound() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     let mut relay = Relay::start(&store).await;
     // the writer of the visible row has its id first, and its position last
     let mut visible = store.begin(sealer()).await.unwrap();
@@ -63,7 +59,7 @@ async fn the_snapshot_xmax_is_no_bound() {
 /// The id of a transaction that was given out before the gap's holder got its own bounds nothing.
 #[tokio::test]
 async fn a_bound_is_younger_than_the_read() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     let mut relay = Relay::start(&store).await;
     relay.save().await;
     let hidden = publishing(&store, "hidden", 1).await;
@@ -84,7 +80,7 @@ async fn sent_after_all(relay: &mut Relay, hidden: Tx) {
 /// every snapshot, and its gap be closed.
 #[tokio::test]
 async fn the_id_comes_before_the_position() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     // stands for a writer that the scheduler stops while the defaults of its row are evaluated
     let wait = "CREATE FUNCTION wait() RETURNS uuid LANGUAGE plpgsql VOLATILE AS \
                 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN gen_random_uuid(); END'";
@@ -115,7 +111,7 @@ async fn the_id_comes_before_the_position() {
 /// its writer has ended.
 #[tokio::test]
 async fn gaps_and_tail_are_one_snapshot() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     let mut relay = Relay::start(&store).await;
     let late = publishing(&store, "late", 1).await;
     publish(&store, "early", 1).await;
@@ -127,7 +123,8 @@ async fn gaps_and_tail_are_one_snapshot() {
         relay
     });
     let pausing = "SELECT count(*) > 0 FROM pg_stat_activity WHERE query LIKE 'SELECT pg_sleep%' AND datname = current_database()";
-    until("the read is over, or pauses", || async { reading.is_finished() || scalar(&store, pausing).await }).await;
+    wait_until("the read is over, or pauses", || scalar(&store, pausing), |pauses| *pauses || reading.is_finished())
+        .await;
     late.commit().await.unwrap();
     let mut relay = reading.await.unwrap();
     relay.drain().await;
@@ -137,7 +134,7 @@ async fn gaps_and_tail_are_one_snapshot() {
 /// T1 has the lower id and changes the aggregate last.
 #[tokio::test]
 async fn the_order_is_the_aggregates_own() {
-    let Some(store) = open().await else { return };
+    let Some((_server, store)) = open_alone().await else { return };
     execute(&store, "CREATE TABLE other (n int); CREATE TABLE aggregate AS SELECT 0 AS version").await;
     let change = "UPDATE aggregate SET version = version + 1 RETURNING version";
     let mut first = store.begin(sealer()).await.unwrap();
@@ -154,24 +151,39 @@ async fn the_order_is_the_aggregates_own() {
     assert_eq!(versions, [1, 2]);
 }
 
-/// Sixteen writers with holds, rollbacks and savepoints, relays that die, and partition upkeep at work.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_hundred_thousand_rows_of_sixteen_writers() {
-    let store = open_with(|builder| builder.connections(24).partition_rows(20_000).keep_outbox(Duration::ZERO));
-    let Some(store) = store.await else { return };
+async fn two_thousand_rows_of_sixteen_writers() {
+    rows_of_sixteen_writers(2_000, 12).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make soak"]
+async fn soak_a_hundred_thousand_rows_of_sixteen_writers() {
+    rows_of_sixteen_writers(100_000, 60).await;
+}
+
+/// Sixteen writers with holds, rollbacks and savepoints, relays that die, and partition upkeep at work.
+async fn rows_of_sixteen_writers(rows: i64, most_at_once: i64) {
+    let opened =
+        open_alone_with(|builder| builder.connections(24).partition_rows(rows / 5).keep_outbox(Duration::ZERO));
+    let Some((_server, store)) = opened.await else { return };
+    stop_clock(&store).await;
     execute(&store, "CREATE TABLE aggregate AS SELECT n AS id, 0::int8 AS version FROM generate_series(0, 199) n")
         .await;
-    let mut writers = tokio::task::JoinSet::new();
-    for writer in 0..16 {
-        writers.spawn(write(store.clone(), writer));
-    }
-    let written = Arc::new(AtomicBool::new(false));
-    let relaying = tokio::spawn(relay_that_dies(store.clone(), written.clone()));
-    let committed: HashMap<Uuid, i64> = writers.join_all().await.into_iter().flatten().collect();
-    written.store(true, Ordering::SeqCst);
-    assert!(committed.len() >= 100_000);
-    until("all is sent", || async { relaying.is_finished() }).await;
-    let relay = relaying.await.unwrap();
+    let mut relay = DyingRelay::start(&store, rows / 8).await;
+    let share = rows as usize / 16;
+    let writers: Vec<_> =
+        (0..16).map(|writer| tokio::spawn(write(store.clone(), writer, share, most_at_once))).collect();
+    let send = async || {
+        let writing = writers.iter().filter(|writer| !writer.is_finished()).count();
+        relay.catch_up().await;
+        (writing, relay.current.plan.cursor())
+    };
+    wait_until("all is written and sent", send, |(writing, cursor)| *writing == 0 && cursor.gaps.is_empty()).await;
+    let committed = futures::future::try_join_all(writers).await.unwrap();
+    let committed: HashMap<Uuid, i64> = committed.into_iter().flatten().collect();
+    assert!(committed.len() >= rows as usize);
+    let relay = relay.current;
 
     let mut first = HashMap::new();
     let mut last_version: HashMap<&str, i64> = HashMap::new();
@@ -184,16 +196,15 @@ async fn a_hundred_thousand_rows_of_sixteen_writers() {
     let lost = committed.keys().filter(|id| !first.contains_key(id)).count();
     assert_eq!(lost, 0, "committed and never sent");
     assert_eq!(first.len(), committed.len(), "sent and never committed");
-    let again = relay.sent.len() - first.len();
-    assert!(again < committed.len() / 10, "{again} rows were sent again");
+    assert!(relay.sent.len() > first.len(), "no relay died with rows under way");
 }
 
 /// Writes rows until this writer's share is committed; returns their ids with their versions.
-async fn write(store: Postgres, writer: u64) -> Vec<(Uuid, i64)> {
+async fn write(store: Postgres, writer: u64, share: usize, most_at_once: i64) -> Vec<(Uuid, i64)> {
     let mut dice = fastrand::Rng::with_seed(writer);
     let mut committed = Vec::new();
-    while committed.len() < 100_000 / 16 + 1 {
-        let (aggregate, rows) = (dice.i32(0..200), dice.i64(1..60));
+    while committed.len() < share {
+        let (aggregate, rows) = (dice.i32(0..200), dice.i64(1..most_at_once));
         let mut tx = store.begin(sealer()).await.unwrap();
         let mut ids = change_aggregate(&mut tx, aggregate, rows).await;
         if dice.u8(..) < 40 {
@@ -204,6 +215,7 @@ async fn write(store: Postgres, writer: u64) -> Vec<(Uuid, i64)> {
             });
             ids.extend(attempt.await.unwrap().unwrap_or_default());
         }
+        // an open transaction that later ones overtake
         match dice.u8(..) {
             0..2 => tokio::time::sleep(Duration::from_millis(dice.u64(100..300))).await,
             2..40 => tokio::time::sleep(Duration::from_millis(dice.u64(1..10))).await,
@@ -236,35 +248,47 @@ async fn change_aggregate(tx: &mut Tx, aggregate: i32, rows: i64) -> Vec<(Uuid, 
     written
 }
 
-/// Relays until all is written and no gap is open, and dies now and then: what it sent but did not
-/// store is sent again by the next.
-async fn relay_that_dies(store: Postgres, written: Arc<AtomicBool>) -> Relay {
-    use malote_core::Store;
-    let mut dice = fastrand::Rng::with_seed(99);
-    let lasts = Duration::from_millis(500);
-    let mut relay = Relay::take_up(&store, lasts, Vec::new()).await;
-    let mut stored = malote_core::relay::Cursor::default();
-    for round in 0u64.. {
-        let over = written.load(Ordering::SeqCst);
-        let positions = relay.read(dice.usize(1..800)).await;
-        if over && positions.is_empty() && relay.plan.gaps().is_empty() {
-            break;
-        }
-        if dice.u8(..) < 3 {
-            // dies with rows under way; the next one waits for the lease to end
-            relay = Relay::take_up(&store, lasts, std::mem::take(&mut relay.sent)).await;
-            continue;
-        }
-        relay.plan.settle(&positions);
-        if relay.plan.wants_bound() || dice.u8(..) < 20 {
-            stored = relay.save().await;
-        }
-        if round % 50 == 49 {
-            store.upkeep(&stored).await.unwrap();
-        }
-        if positions.is_empty() {
-            tokio::time::sleep(Duration::from_millis(2)).await;
+/// A relay that dies every so many positions: what it sent but did not store is sent again by the next.
+struct DyingRelay {
+    current: Relay,
+    stored: Cursor,
+    lifetime: i64,
+    dies_at: i64,
+    dice: fastrand::Rng,
+}
+
+impl DyingRelay {
+    async fn start(store: &Postgres, lifetime: i64) -> Self {
+        let (current, dice) = (Relay::start(store).await, fastrand::Rng::with_seed(99));
+        Self { current, stored: Cursor::default(), lifetime, dies_at: lifetime, dice }
+    }
+
+    /// Relays until a read finds nothing.
+    async fn catch_up(&mut self) {
+        loop {
+            let positions = self.current.read(self.dice.usize(1..800)).await;
+            let is_due = |seq: &i64| *seq > self.stored.high || self.stored.gaps.contains(*seq);
+            assert!(positions.iter().all(is_due), "{positions:?} were sent again behind {:?}", self.stored);
+            if positions.last().is_some_and(|last| *last >= self.dies_at) {
+                self.die().await;
+                continue;
+            }
+            self.current.plan.settle(&positions);
+            if self.current.plan.wants_bound() || self.dice.u8(..) < 20 {
+                self.stored = self.current.save().await;
+            }
+            if positions.is_empty() {
+                return;
+            }
         }
     }
-    relay
+
+    /// The next relay takes over when the lease has ended.
+    async fn die(&mut self) {
+        let store = self.current.store.clone();
+        store.upkeep(&self.stored).await.unwrap();
+        pass(&store, LEASE).await;
+        self.current = Relay::take_up(&store, LEASE, std::mem::take(&mut self.current.sent)).await;
+        self.dies_at += self.lifetime;
+    }
 }

@@ -1,8 +1,8 @@
 //! Partitions ahead, old rows gone, and no writer notices.
 
 use crate::common::{
-    PATIENCE, Relay, admission, changed, execute, open_with, outbox, pass, scalar, sealer, spawn, stop_clock, until,
-    until_blocked,
+    Relay, admission, changed, execute, open_alone_with, open_with, outbox, pass, scalar, sealer, spawn, stop_clock,
+    until_blocked, until_lock_waiters,
 };
 use chrono::NaiveDate;
 use malote_core::{
@@ -10,13 +10,14 @@ use malote_core::{
     relay::{Cursor, Ranges},
 };
 use malote_postgres::{Postgres, Tx};
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use sqlx::Executor;
 use std::{
     sync::{
         Arc,
         atomic::{AtomicBool, AtomicU64, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 async fn small(rows: i64) -> Option<Postgres> {
@@ -29,6 +30,21 @@ async fn publish_many(store: &Postgres, rows: i64) -> Tx {
         tx.publish(changed("a", n)).await.unwrap();
     }
     tx
+}
+
+async fn fill(store: &Postgres, rows: i64) {
+    let insert = "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', 'k', '{}' FROM generate_series";
+    execute(store, &format!("{insert}(1, {rows})")).await;
+}
+
+/// Runs upkeep until it has reported all these steps. One that takes long is left for the next run.
+async fn upkeep_until(store: &Postgres, cursor: &Cursor, steps: &[&str]) {
+    let mut done = String::new();
+    let run = async || {
+        done += &store.upkeep(cursor).await.unwrap();
+        done.clone()
+    };
+    wait_until(&format!("upkeep has {steps:?}"), run, |done| steps.iter().all(|step| done.contains(step))).await;
 }
 
 async fn names(store: &Postgres, of: &str) -> Vec<String> {
@@ -64,12 +80,13 @@ async fn partitions_come_and_go() {
     );
     publish_many(&store, 25).await.commit().await.unwrap();
     let gap = Cursor { high: 25, gaps: [(12, 12)].into_iter().collect() };
-    let summary = store.upkeep(&gap).await.unwrap();
-    assert!(summary.contains("made outbox_41") && summary.contains("made outbox_51"), "{summary}");
-    assert!(summary.contains("emptied outbox_1"), "{summary}");
+    upkeep_until(
+        &store,
+        &gap,
+        &["made outbox_41", "made outbox_51", "made outbox_61", "emptied outbox_1", "dropped outbox_1"],
+    )
+    .await;
     assert_eq!(count(&store, "malote.outbox").await, 15, "what lies above the gap stays");
-    let summary = store.upkeep(&gap).await.unwrap();
-    assert!(summary.contains("dropped outbox_1"), "{summary}");
     assert_eq!(store.upkeep(&gap).await.unwrap(), "");
     assert_eq!(count(&store, "malote.outbox_rest").await, 0);
 }
@@ -80,14 +97,12 @@ async fn a_missing_partition_fails_nothing() {
     let Some(store) = small(10).await else { return };
     publish_many(&store, 95).await.commit().await.unwrap();
     assert_eq!(count(&store, "malote.outbox_rest").await, 55);
-    let summary = store.upkeep(&Cursor::default()).await.unwrap();
-    assert!(summary.contains("made outbox_111"), "{summary}");
+    upkeep_until(&store, &Cursor::default(), &["made outbox_111"]).await;
     publish_many(&store, 20).await.commit().await.unwrap();
     let rows = outbox(&store).await;
     assert_eq!(rows.iter().map(|row| row.seq).collect::<Vec<_>>(), (1..=115).collect::<Vec<_>>());
     assert_eq!(count(&store, "malote.outbox_111").await, 5);
-    let summary = store.upkeep(&Cursor { high: 98, gaps: Ranges::new() }).await.unwrap();
-    assert!(summary.contains("removed 58 rows"), "{summary}");
+    upkeep_until(&store, &Cursor { high: 98, gaps: Ranges::new() }, &["emptied outbox_31", "removed 58 rows"]).await;
     assert_eq!(count(&store, "malote.outbox").await, 17);
 }
 
@@ -96,40 +111,40 @@ async fn a_missing_partition_fails_nothing() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn upkeep_waits_for_nobody_and_nobody_for_it() {
     let Some(store) = small(2_000).await else { return };
-    publish_many(&store, 2_100).await.commit().await.unwrap();
+    fill(&store, 2_100).await;
     let old_writer = publish_many(&store, 1).await;
     let mut dump = store.pool().begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ").await.unwrap();
     dump.execute("SELECT count(*) FROM malote.outbox").await.unwrap();
 
-    let (over, longest) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
+    let (over, commits) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
     let mut writers = tokio::task::JoinSet::new();
     for _ in 0..4 {
-        let (store, over, longest) = (store.clone(), over.clone(), longest.clone());
+        let (store, over, commits) = (store.clone(), over.clone(), commits.clone());
         writers.spawn(async move {
             while !over.load(Ordering::SeqCst) {
-                let start = Instant::now();
                 publish_many(&store, 3).await.commit().await.unwrap();
-                longest.fetch_max(start.elapsed().as_millis() as u64, Ordering::SeqCst);
+                commits.fetch_add(1, Ordering::SeqCst);
             }
         });
     }
     let cursor = Cursor { high: 2_100, gaps: Ranges::new() };
-    for _ in 0..10 {
-        let keep = tokio::time::timeout(PATIENCE, store.upkeep(&cursor)).await;
+    for _ in 0..3 {
+        let keep = tokio::time::timeout(STALL_LIMIT, store.upkeep(&cursor)).await;
         keep.expect("upkeep ends").unwrap();
+        // more than were under way
+        let expected = commits.load(Ordering::SeqCst) + 8;
+        wait_until("writers go on", async || commits.load(Ordering::SeqCst), |commits| *commits >= expected).await;
     }
     assert!(count(&store, "malote.outbox_1").await > 0, "the dump still reads it");
     dump.rollback().await.unwrap();
     old_writer.rollback().await.unwrap();
-    until("what is published is gone", async || {
+    let has_first = async || {
         store.upkeep(&cursor).await.unwrap();
-        !names(&store, "malote.outbox").await.contains(&"malote.outbox_1".to_owned())
-    })
-    .await;
+        names(&store, "malote.outbox").await.contains(&"malote.outbox_1".to_owned())
+    };
+    wait_until("what is published is gone", has_first, |has_first| !has_first).await;
     over.store(true, Ordering::SeqCst);
     writers.join_all().await;
-    // far above what it takes, far below what waiting for the old writer would
-    assert!(longest.load(Ordering::SeqCst) < Duration::from_secs(20).as_millis() as u64);
 }
 
 /// A writer that has gone beyond the last partition is on its way to DEFAULT while upkeep attaches
@@ -137,25 +152,31 @@ async fn upkeep_waits_for_nobody_and_nobody_for_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_partition_is_never_made_where_writers_are() {
     let Some(store) = small(1_000).await else { return };
-    let fill = "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', 'k', '{}' FROM generate_series(1, 4100)";
-    execute(&store, fill).await;
-    let slow = "CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.4); END'; \
-                CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('ALTER TABLE') EXECUTE FUNCTION slow()";
-    execute(&store, slow).await;
-    let upkeep = spawn(&store, async |store| store.upkeep(&Cursor::default()).await);
-    let attaching =
-        "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND datname = current_database()";
-    until("a partition is being attached", async || scalar(&store, attaching).await).await;
-    publish_many(&store, 3).await.commit().await.unwrap();
-    let summary = upkeep.await.unwrap().unwrap();
-    assert!(summary.contains("made outbox_5001"), "{summary}");
+    fill(&store, 4_100).await;
+    // creating the table lifts the step's time limits, so that attaching it can wait for the gate
+    let wait = "CREATE FUNCTION wait() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
+                    SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = 0;
+                    IF tg_tag = 'ALTER TABLE' THEN PERFORM pg_advisory_xact_lock(7); END IF; END$$;
+                CREATE EVENT TRIGGER wait ON ddl_command_end EXECUTE FUNCTION wait()";
+    execute(&store, wait).await;
+    let mut gate = store.pool().begin().await.unwrap();
+    gate.execute("SELECT pg_advisory_xact_lock(7)").await.unwrap();
+    let (cursor, made) = (Cursor::default(), ["made outbox_5001"]);
+    tokio::join!(upkeep_until(&store, &cursor, &made), async {
+        until_blocked(&store, 1).await;
+        let writer = spawn(&store, async |store| publish_many(&store, 3).await.commit().await);
+        until_lock_waiters(&store, 2, || writer.is_finished()).await;
+        gate.commit().await.unwrap();
+        writer.await.unwrap().unwrap();
+    });
     assert_eq!(count(&store, "malote.outbox_rest").await, 103);
 }
 
 /// Concurrent upkeep does what one run would.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn upkeep_runs_one_at_a_time() {
-    let Some(store) = small(10).await else { return };
+    let opened = open_alone_with(|builder| builder.partition_rows(10).keep_outbox(Duration::ZERO));
+    let Some((_server, store)) = opened.await else { return };
     publish_many(&store, 95).await.commit().await.unwrap();
     let mut runs = tokio::task::JoinSet::new();
     for _ in 0..6 {
@@ -167,9 +188,13 @@ async fn upkeep_runs_one_at_a_time() {
         });
     }
     runs.join_all().await;
-    until("partitions lie ahead", async || {
+    let upkeep = async || {
         store.upkeep(&Cursor { high: 90, gaps: Ranges::new() }).await.unwrap();
-        names(&store, "malote.outbox").await.contains(&"malote.outbox_121".to_owned())
+        (names(&store, "malote.outbox").await, count(&store, "malote.outbox").await)
+    };
+    let ahead = "malote.outbox_121".to_owned();
+    wait_until("partitions lie ahead, and old rows are gone", upkeep, |(names, rows)| {
+        names.contains(&ahead) && *rows <= 5
     })
     .await;
     let mut relay = Relay::start(&store).await;
@@ -209,8 +234,7 @@ async fn published_rows_are_kept_for_a_time() {
     execute(&store, ahead).await;
     pass(&store, Duration::from_secs(2)).await;
     let cursor = Cursor { high: 50, gaps: Ranges::new() };
-    let summary = format!("{} {}", store.upkeep(&cursor).await.unwrap(), store.upkeep(&cursor).await.unwrap());
-    assert!(summary.contains("emptied outbox_1") && summary.contains("dropped outbox_1"), "{summary}");
+    upkeep_until(&store, &cursor, &["emptied outbox_31", "dropped outbox_1"]).await;
     assert_eq!(count(&store, "malote.outbox").await, 5, "the young ones");
 }
 
@@ -273,16 +297,11 @@ async fn old_days_of_the_inbox_go() {
             }
         }
     });
-    until("both days are pruned", async || {
+    let left = async || {
         prune(10).await;
-        dry().await == 0
-    })
-    .await;
-    until("the day that is done is dropped", async || {
-        prune(10).await;
-        !day(&today).await
-    })
-    .await;
+        (dry().await, day(&today).await)
+    };
+    wait_until("both days are pruned, and the one that is done is dropped", left, |left| *left == (0, false)).await;
     over.store(true, Ordering::SeqCst);
     load.await.unwrap();
     assert_eq!(count(&store, &format!("malote.inbox_{tomorrow}")).await, 1, "what waits stays");

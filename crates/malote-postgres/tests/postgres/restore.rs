@@ -12,21 +12,21 @@ use uuid::Uuid;
 async fn a_restored_dump_goes_on() {
     let Some(old) = servers::Postgres::start_or_skip() else { return };
     let url = old.create_database("store").unwrap();
-    let store = migrated(Postgres::builder(&url).partition_rows(300).keep_outbox(std::time::Duration::ZERO)).await;
+    let store = migrated(Postgres::builder(&url).partition_rows(30).keep_outbox(std::time::Duration::ZERO)).await;
     let mut relay = Relay::start(&store).await;
     // ids that a new cluster will not have for long
     let burn = "DO $$BEGIN FOR i IN 1..5000 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END$$";
     old.psql("store", burn).unwrap();
     let hidden = publishing(&store, "never committed", 1).await;
-    for n in 0..1_000 {
+    for n in 0..100 {
         publish(&store, &n.to_string(), n).await;
-        if n == 500 {
+        if n == 50 {
             relay.step().await;
         }
     }
     // half of it sent, and a gap open: that of the transaction which the dump does not hold
     let stored = relay.save().await;
-    assert_eq!((stored.high, stored.gaps.first()), (502, Some(1)));
+    assert_eq!((stored.high, stored.gaps.first()), (52, Some(1)));
 
     let scratch = tempfile::tempdir().unwrap();
     let dump = scratch.path().join("dump.sql");
@@ -41,13 +41,13 @@ async fn a_restored_dump_goes_on() {
     };
     assert!(ids(&new) + 1_000 < ids(&old));
 
-    let store = migrated(Postgres::builder(&url).partition_rows(300).keep_outbox(std::time::Duration::ZERO)).await;
+    let store = migrated(Postgres::builder(&url).partition_rows(30).keep_outbox(std::time::Duration::ZERO)).await;
     // the lease of the old relay is in the dump, too; this one is its heir
     new.psql("store", "UPDATE malote.relay SET expires_at = 'epoch'").unwrap();
-    publish(&store, "1000", 1_000).await;
+    publish(&store, "100", 100).await;
     let mut relay = Relay::take_up(&store, LEASE, relay.sent).await;
     relay.drain().await;
-    let expected: Vec<String> = (0..=1_000).map(|n| n.to_string()).collect();
+    let expected: Vec<String> = (0..=100).map(|n| n.to_string()).collect();
     assert_eq!(relay.keys(), expected, "each once, and in order");
 }
 

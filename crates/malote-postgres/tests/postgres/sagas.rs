@@ -1,10 +1,11 @@
 //! Sagas in a database that holds many of them, and in one that others use, too.
 
-use crate::common::{PATIENCE, execute, open, sealer};
+use crate::common::{execute, open, sealer};
 use malote_core::{
     inspect::Inspect,
     saga::{Direction, LegId, OperationId, OperationState, SagaFilter, SagaStore, Status},
 };
+use malote_testkit::wait::STALL_LIMIT;
 use tokio::time::timeout;
 use uuid::Uuid;
 
@@ -48,7 +49,7 @@ async fn who_is_about_something_else_waits_for_nobody() {
         second.commit().await.unwrap();
         store.saga(Uuid::from_u128(1)).await.unwrap()
     };
-    assert_eq!(timeout(PATIENCE, others).await.expect("nobody waits"), None);
+    assert_eq!(timeout(STALL_LIMIT, others).await.expect("nobody waits"), None);
     assert_eq!(store.recall(&mut first, "stock", &operation(1)).await.unwrap(), OperationState::Unknown);
     first.commit().await.unwrap();
 }
@@ -71,6 +72,6 @@ async fn looking_at_a_saga_waits_for_nobody() {
             store.sagas(&SagaFilter::default(), 9).await.unwrap().len(),
         )
     };
-    assert_eq!(timeout(PATIENCE, look).await.expect("nobody waits"), (Some(1), 1));
+    assert_eq!(timeout(STALL_LIMIT, look).await.expect("nobody waits"), (Some(1), 1));
     changing.rollback().await.unwrap();
 }

@@ -3,7 +3,9 @@
 use crate::common::{Relay, execute, open};
 use malote_core::inspect::{Inspect, Status};
 
-const FILL: &str = "INSERT INTO malote.lane (consumer, topic, key, held) SELECT 'ledger', 't', n::text, true FROM generate_series(1, 3) n;
+/// As a replica, for which no foreign key is checked: that would take most of the time.
+const FILL: &str = "SET LOCAL session_replication_role = replica;
+    INSERT INTO malote.lane (consumer, topic, key, held) SELECT 'ledger', 't', n::text, true FROM generate_series(1, 3) n;
     INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values, parked_at)
     SELECT 'ledger', 't', (n % 3 + 1)::text, n::text, '{}', '{}', malote.clock() - n * interval '1 second' FROM generate_series(1, 100500) n;
     INSERT INTO malote.dead (by, what, topic, reason, attempts, header_names, header_values)

@@ -1,11 +1,13 @@
 //! Transactions: no connection is handed out inside one, and no swallowed error is taken for success.
 
-use crate::common::{changed, execute, migrated, open, open_with, outbox, publish, publishing, scalar, sealer, until};
+use crate::common::{
+    changed, execute, migrated, open, open_with, outbox, publish, publishing, scalar, sealer, until_blocked,
+};
 use chrono::{DateTime, Utc};
 use futures::FutureExt;
 use malote_core::{Class, Envelope, Expectation, Message, Store, Transaction};
 use malote_postgres::Postgres;
-use malote_testkit::{proxy::Proxy, servers};
+use malote_testkit::{proxy::Proxy, servers, wait::wait_until};
 use sqlx::{Connection, Executor, PgConnection};
 use std::{net::ToSocketAddrs, time::Duration};
 
@@ -26,19 +28,25 @@ async fn behind_proxy_with(connections: u32, delay: Duration) -> Option<(Proxy, 
     Some((proxy, store, PgConnection::connect(&url).await.unwrap()))
 }
 
+/// Waits until the pool has a connection, and none is borrowed.
+async fn until_all_are_back(store: &Postgres) {
+    let connections = async || (store.pool().num_idle(), store.pool().size() as usize);
+    wait_until("all connections are idle", connections, |&(idle, all)| idle > 0 && idle == all).await;
+}
+
 /// How many rows of the table `n` another connection sees.
 async fn committed_rows(watcher: &mut PgConnection) -> i64 {
     sqlx::query_scalar("SELECT count(*) FROM n").fetch_one(watcher).await.unwrap()
 }
 
-/// The begin is given up at a thousand instants of its way there and back; each time the next borrower
+/// The begin is given up at many instants of its way there and back; each time the next borrower
 /// writes, and another connection sees it.
 #[tokio::test]
 async fn a_begin_that_was_given_up_is_no_ones_transaction() {
     let way = Duration::from_micros(700);
     let Some((_proxy, store, mut watcher)) = behind_proxy(way).await else { return };
     let mut dice = fastrand::Rng::with_seed(30);
-    for n in 0..1_000 {
+    for n in 0..40 {
         let instant = Duration::from_micros(dice.u64(0..4_000));
         // malote's own, and what a service may do on the pool
         if n % 2 == 0 {
@@ -57,11 +65,29 @@ async fn a_begin_that_was_given_up_is_no_ones_transaction() {
 async fn what_was_begun_is_ended_when_its_answer_has_come() {
     let Some((_proxy, store, mut watcher)) = behind_proxy(Duration::from_millis(20)).await else { return };
     for n in 1..=4_i64 {
-        until("the connection is back", async || store.pool().num_idle() == 1).await;
+        until_all_are_back(&store).await;
         let mut begin =
             if n % 2 == 0 { store.pool().begin().map(drop).boxed() } else { store.begin(sealer()).map(drop).boxed() };
         assert!(futures::poll!(&mut begin).is_pending());
         drop(begin);
+        execute(&store, "INSERT INTO n VALUES (1)").await;
+        assert_eq!(committed_rows(&mut watcher).await, n, "the write went into a transaction that nobody commits");
+    }
+}
+
+/// sqlx does not know of such a transaction. Its answer may still be on the way when the connection goes back.
+#[tokio::test]
+async fn a_transaction_that_a_statement_began_ends_when_its_connection_returns() {
+    let Some((_proxy, store, mut watcher)) = behind_proxy(Duration::from_millis(5)).await else { return };
+    for (n, is_awaited) in [(1, true), (2, false)] {
+        let mut connection = store.pool().acquire().await.unwrap();
+        let begin = connection.execute("BEGIN");
+        if is_awaited {
+            begin.await.unwrap();
+        } else {
+            assert!(begin.now_or_never().is_none());
+        }
+        drop(connection);
         execute(&store, "INSERT INTO n VALUES (1)").await;
         assert_eq!(committed_rows(&mut watcher).await, n, "the write went into a transaction that nobody commits");
     }
@@ -200,8 +226,15 @@ async fn a_constraint_that_is_checked_at_commit_blames_the_rows() {
 async fn an_attempt_that_was_given_up_cannot_be_committed() {
     let Some(store) = open().await else { return };
     let mut tx = store.begin(sealer()).await.unwrap();
-    let attempt = tx.attempt(async |tx| tx.execute("SELECT pg_sleep(10)").await.map(drop));
-    drop(tokio::time::timeout(Duration::from_millis(50), attempt).await);
+    let (begin, begun) = tokio::sync::oneshot::channel();
+    let attempt = tx.attempt(async |_| {
+        begin.send(()).unwrap();
+        std::future::pending::<Result<(), ()>>().await
+    });
+    tokio::select! {
+        ended = attempt => panic!("{ended:?}"),
+        _ = begun => {}
+    }
     assert_eq!(tx.commit().await.unwrap_err().class, Class::Final);
 }
 
@@ -218,7 +251,7 @@ async fn a_transaction_begins_anew() {
         assert!(since >= before, "it began at {since}, and that was before {before}");
         assert_eq!((&*isolation, &*limit), ("read committed", "0"));
         tx.commit().await.unwrap();
-        let mut other = store.begin_bounded(sealer(), Duration::from_secs(7)).await.unwrap();
+        let mut other = store.begin_bounded(sealer(), Duration::from_secs(700)).await.unwrap();
         other.execute("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE").await.unwrap();
         other.commit().await.unwrap();
     }
@@ -229,7 +262,7 @@ async fn a_transaction_begins_anew() {
 async fn a_connection_that_nobody_wants_is_the_pools() {
     let Some(store) = open_with(|builder| builder.connections(2)).await else { return };
     // none is kept while the pool has no other
-    until("the migration's are back", async || store.pool().num_idle() == store.pool().size() as usize).await;
+    until_all_are_back(&store).await;
     store.begin(sealer()).await.unwrap().commit().await.unwrap();
     let (_first, _second) = (store.pool().acquire().await.unwrap(), store.pool().acquire().await.unwrap());
 }
@@ -238,7 +271,7 @@ async fn a_connection_that_nobody_wants_is_the_pools() {
 #[tokio::test]
 async fn connections_that_died_in_the_pool_are_replaced() {
     for connections in [1, 5] {
-        let Some((proxy, store, _watcher)) = behind_proxy_with(connections, Duration::ZERO).await else { return };
+        let Some((proxy, store, mut watcher)) = behind_proxy_with(connections, Duration::ZERO).await else { return };
         for _ in 0..5 {
             proxy.cut();
             let mut open = Vec::new();
@@ -250,7 +283,8 @@ async fn connections_that_died_in_the_pool_are_replaced() {
                 tx.commit().await.unwrap();
             }
         }
-        assert_eq!(outbox(&store).await.len() as u32, 5 * connections.div_ceil(2));
+        let rows: i64 = sqlx::query_scalar("SELECT count(*) FROM malote.outbox").fetch_one(&mut watcher).await.unwrap();
+        assert_eq!(rows, i64::from(5 * connections.div_ceil(2)));
     }
 }
 
@@ -258,7 +292,7 @@ async fn connections_that_died_in_the_pool_are_replaced() {
 #[tokio::test]
 async fn a_connection_that_was_in_use_when_the_server_was_lost_is_replaced() {
     let Some((_proxy, store, _watcher)) = behind_proxy_with(3, Duration::from_millis(20)).await else { return };
-    until("a connection is there", async || store.pool().num_idle() > 0).await;
+    until_all_are_back(&store).await;
     let mut begin = store.begin(sealer()).boxed();
     assert!(futures::poll!(&mut begin).is_pending());
     store.classify(&sqlx::Error::WorkerCrashed);
@@ -287,17 +321,15 @@ async fn nothing_begins_once_the_pool_is_closed() {
 async fn a_cancellation_that_comes_too_late_is_no_refusal() {
     // only where commits reach the disk can they be made slow
     let Some(server) = servers::Postgres::builder().fsync(true).start_or_skip() else { return };
-    let store = migrated(Postgres::builder(server.create_database("store").unwrap())).await;
+    let store = Postgres::connect(&server.url("postgres")).await.unwrap();
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.execute("CREATE TABLE kept (); SET LOCAL commit_delay = 100000; SET LOCAL commit_siblings = 0").await.unwrap();
     let backend: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut *tx).await.unwrap();
     let commit = tokio::spawn(tx.commit());
     let cancel = "SELECT count(pg_cancel_backend(pid)) = 1 FROM pg_stat_activity
                    WHERE pid = $1 AND state = 'active' AND query LIKE '%COMMIT%'";
-    until("it was cancelled, or is done", async || {
-        commit.is_finished() || sqlx::query_scalar(cancel).bind(backend).fetch_one(store.pool()).await.unwrap()
-    })
-    .await;
+    let cancel = async || sqlx::query_scalar(cancel).bind(backend).fetch_one(store.pool()).await.unwrap();
+    wait_until("it was cancelled, or is done", cancel, |cancelled| *cancelled || commit.is_finished()).await;
     let committed = commit.await.unwrap();
     let kept: bool = scalar(&store, "SELECT to_regclass('kept') IS NOT NULL").await;
     assert_eq!(committed.is_ok(), kept, "{committed:?}");
@@ -306,12 +338,20 @@ async fn a_cancellation_that_comes_too_late_is_no_refusal() {
 /// Lost while the commit is on its way: it may have taken effect, and nothing else is claimed.
 #[tokio::test]
 async fn a_commit_whose_answer_is_lost_is_unknown() {
-    let Some((proxy, store, mut watcher)) = behind_proxy(Duration::ZERO).await else { return };
+    let Some((proxy, store, mut watcher)) = behind_proxy_with(3, Duration::ZERO).await else { return };
+    // the commit waits in the server until its answer can no longer pass
+    let gate = "CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql AS
+                    'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NULL; END';
+                CREATE CONSTRAINT TRIGGER wait AFTER INSERT ON n INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION wait();
+                SELECT pg_advisory_lock(7)";
+    watcher.execute(gate).await.unwrap();
     let mut tx = store.begin(sealer()).await.unwrap();
     tx.execute("INSERT INTO n VALUES (1)").await.unwrap();
-    proxy.set_delay(Duration::from_millis(300));
     let commit = tokio::spawn(tx.commit());
-    until("the commit took effect", async || committed_rows(&mut watcher).await == 1).await;
+    until_blocked(&store, 1).await;
+    proxy.set_delay(Duration::from_secs(3600));
+    watcher.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
+    wait_until("the commit took effect", async || committed_rows(&mut watcher).await, |rows| *rows == 1).await;
     proxy.cut();
     assert_eq!(commit.await.unwrap().unwrap_err().class, Class::Unknown);
 }

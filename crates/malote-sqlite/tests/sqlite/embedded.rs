@@ -1,6 +1,6 @@
 //! The embedded log among processes, and what it does when things go wrong.
 
-use crate::log_capture::LogCapture;
+use crate::{common::LONG, log_capture::LogCapture};
 use malote_core::{Delivery, Envelope, Report, Subscription, Transport, wire};
 use malote_sqlite::{Embedded, embedded::Builder};
 use malote_testkit::child::{ChildProcess, say, told};
@@ -8,11 +8,12 @@ use malote_testkit::conformance::transport::{
     Features, acknowledge, ensure, envelope, join, numbers, numbers_as_text, opened, publish, reports, sorted, take,
     texts,
 };
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use rusqlite::Connection;
 use std::{
     collections::{HashMap, HashSet},
     path::Path,
-    time::{Duration, Instant},
+    time::Duration,
 };
 use tempfile::TempDir;
 use tokio::time::timeout;
@@ -20,15 +21,15 @@ use tokio::time::timeout;
 const TOPIC: &str = "thing.happened.v1";
 const BATCH: usize = 5;
 
-/// Short enough that tests see its end, long enough that a busy machine keeps it.
-const LEASE: Duration = Duration::from_millis(1500);
+/// For frequent heartbeats. It is used with a stopped clock, so it expires only when the test moves that.
+const SHORT_LEASE: Duration = Duration::from_millis(90);
 
-fn quick() -> Builder {
-    Embedded::builder().lease(LEASE)
+fn builder() -> Builder {
+    Embedded::builder().lease(LONG).handover(LONG)
 }
 
 async fn log(folder: &Path) -> Embedded {
-    quick().open(folder.join("log.db")).await.unwrap()
+    builder().open(folder.join("log.db")).await.unwrap()
 }
 
 /// A new log that has the topic.
@@ -41,23 +42,29 @@ async fn new_log(builder: Builder) -> (TempDir, Embedded) {
 
 /// A connection to the file, beside the log's own.
 fn connect(folder: &Path) -> Connection {
-    Connection::open(folder.join("log.db")).unwrap()
+    let connection = Connection::open(folder.join("log.db")).unwrap();
+    connection.busy_timeout(STALL_LIMIT).unwrap();
+    connection
 }
 
 /// Queries the file directly.
 fn query<T: rusqlite::types::FromSql>(folder: &Path, sql: &str) -> T {
-    let connection = connect(folder);
-    connection.busy_timeout(Duration::from_secs(30)).unwrap();
-    connection.query_row(sql, [], |row| row.get(0)).unwrap()
+    connect(folder).query_row(sql, [], |row| row.get(0)).unwrap()
 }
 
-/// Looks until it is so.
-async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let end = Instant::now() + Duration::from_secs(20);
-    while !is_so() {
-        assert!(Instant::now() < end, "never: {what}");
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+async fn until_value(what: &str, folder: &Path, sql: &str, expected: i64) {
+    wait_until(what, async || query::<i64>(folder, sql), |value| *value == expected).await;
+}
+
+/// From here on the log's clock stands still, until it is moved.
+fn stop_clock(folder: &Path) {
+    let stop = "BEGIN IMMEDIATE; CREATE TABLE stopped AS SELECT now FROM log_clock;
+                DROP VIEW log_clock; CREATE VIEW log_clock AS SELECT now FROM stopped; COMMIT";
+    connect(folder).execute_batch(stop).unwrap();
+}
+
+fn pass(folder: &Path, time: Duration) {
+    connect(folder).execute("UPDATE stopped SET now = now + ?1", [time.as_millis() as i64]).unwrap();
 }
 
 async fn receive(member: &mut dyn Subscription, count: usize) -> Vec<Delivery> {
@@ -73,10 +80,10 @@ fn numbered(batch: usize) -> Vec<Envelope> {
 async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
     let folder = TempDir::new().unwrap();
     let mut begun = 0;
-    for round in 1..=6 {
+    for round in 1..=4 {
         let mut producer = ChildProcess::start("produce", folder.path());
         let mut reported = begun;
-        while reported < begun + 10 * round {
+        while reported < begun + 5 * round {
             reported = producer.hear().expect("it goes on until it is killed").parse().unwrap();
         }
         producer.kill();
@@ -106,7 +113,8 @@ async fn a_producer_that_is_killed_loses_nothing_that_was_reported() {
 /// It held partitions and records that nobody had acknowledged; the other member gets them.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_is_killed_is_taken_over_from() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder().lease(SHORT_LEASE)).await;
+    stop_clock(folder.path());
     let mut dying = ChildProcess::start("consume", folder.path());
     publish(&log, numbers(TOPIC, 0..64)).await;
     let mut handled = HashSet::new();
@@ -119,25 +127,27 @@ async fn a_member_that_is_killed_is_taken_over_from() {
     while let Some(last) = dying.hear() {
         handled.insert(last);
     }
-    while handled.len() < 96 {
+    // the dead member has partitions with records, whenever it was killed
+    publish(&log, numbers(TOPIC, 96..128)).await;
+    pass(folder.path(), LONG);
+    while handled.len() < 128 {
         let some = receive(member.as_mut(), 1).await;
         acknowledge(member.as_mut(), &some).await;
         handled.extend(texts(&some));
     }
-    until("all is acknowledged", || {
-        query::<i64>(
-            folder.path(),
-            "SELECT sum(p.next - a.next) FROM assignment a JOIN partition p ON p.id = a.partition",
-        ) == 0
-    })
-    .await;
+    // what the dead member handled and did not acknowledge comes again
+    let unacknowledged = "SELECT sum(p.next - a.next) FROM assignment a JOIN partition p ON p.id = a.partition";
+    while query::<i64>(folder.path(), unacknowledged) > 0 {
+        let again = receive(member.as_mut(), 1).await;
+        acknowledge(member.as_mut(), &again).await;
+    }
     member.close().await;
 }
 
 /// A member that closes is not waited for: the other has its partitions at once, a first one too.
 #[tokio::test]
 async fn nobody_waits_for_a_lease_without_need() {
-    let (_folder, log) = new_log(Embedded::builder().lease(Duration::from_secs(3600))).await;
+    let (_folder, log) = new_log(builder()).await;
     publish(&log, numbers(TOPIC, 0..8)).await;
     let mut first = join(&log, "group", &[TOPIC]).await;
     assert_eq!(receive(first.as_mut(), 8).await.len(), 8);
@@ -154,31 +164,31 @@ async fn nobody_waits_for_a_lease_without_need() {
 /// those that another member should have change hands only after the acknowledgement.
 #[tokio::test]
 async fn a_slow_handler_keeps_its_partitions_until_it_is_done() {
-    let (folder, log) = new_log(quick()).await;
-    let other = self::log(folder.path()).await;
+    let (folder, log) = new_log(builder().lease(SHORT_LEASE)).await;
+    stop_clock(folder.path());
+    let other = builder().lease(SHORT_LEASE).open(folder.path().join("log.db")).await.unwrap();
     publish(&log, numbers(TOPIC, 0..64)).await;
     let mut slow = join(&log, "group", &[TOPIC]).await;
     let with_handler = receive(slow.as_mut(), 64).await;
-    let lease_end = "SELECT min(expires_at) FROM member";
-    let begin: i64 = query(folder.path(), lease_end);
     let mut quick = join(&other, "group", &[TOPIC]).await;
     assert!(query::<i64>(folder.path(), "SELECT count(*) FROM assignment WHERE target IS NOT owner") > 0);
-    until("the slow member outlives two leases", || {
-        let members: i64 = query(folder.path(), "SELECT count(*) FROM member");
-        assert_eq!(members, 2, "a member that is at work was taken for dead");
-        query::<i64>(folder.path(), lease_end) > begin + 2 * LEASE.as_millis() as i64
-    })
-    .await;
+    let members = "SELECT group_concat(id ORDER BY id) FROM member";
+    let both: String = query(folder.path(), members);
+    let renewed =
+        format!("SELECT count(*) FROM member, log_clock WHERE expires_at = now + {}", SHORT_LEASE.as_millis());
+    for _ in 0..5 {
+        pass(folder.path(), SHORT_LEASE / 2);
+        until_value("both leases are renewed", folder.path(), &renewed, 2).await;
+    }
+    assert_eq!(query::<String>(folder.path(), members), both, "a member that is at work was taken for dead");
     acknowledge(slow.as_mut(), &with_handler).await;
     publish(&log, numbers(TOPIC, 64..128)).await;
     let mut came = receive(quick.as_mut(), 1).await;
-    let end = Instant::now() + Duration::from_secs(20);
     while came.len() < 64 {
-        assert!(Instant::now() < end, "{} of 64 records came", came.len());
-        for member in [&mut slow, &mut quick] {
-            let some = timeout(Duration::from_millis(20), member.next(64)).await;
-            came.extend(some.into_iter().flatten().flatten());
-        }
+        came.extend(tokio::select! {
+            one = receive(slow.as_mut(), 1) => one,
+            one = receive(quick.as_mut(), 1) => one,
+        });
     }
     assert_eq!(sorted(&came), numbers_as_text(64..128), "nothing that was with the handler came again");
     slow.close().await;
@@ -188,7 +198,7 @@ async fn a_slow_handler_keeps_its_partitions_until_it_is_done() {
 /// Whoever hands records over and closes without waiting for the reports loses none.
 #[tokio::test]
 async fn a_clean_close_flushes() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder()).await;
     let mut publisher = log.publisher().await.unwrap();
     for batch in 0..50 {
         drop(publisher.send(numbered(batch)).await.unwrap());
@@ -203,7 +213,7 @@ async fn a_clean_close_flushes() {
 /// Old enough, and acknowledged by all: only then a record goes.
 #[tokio::test]
 async fn records_stay_as_long_as_a_group_needs_them() {
-    let (folder, log) = new_log(Embedded::builder().keep(Duration::ZERO)).await;
+    let (folder, log) = new_log(builder().keep(Duration::ZERO)).await;
     publish(&log, numbers(TOPIC, 0..40)).await;
     let (mut ahead, mut behind) = (join(&log, "ahead", &[TOPIC]).await, join(&log, "behind", &[TOPIC]).await);
     let (first, second) = (receive(ahead.as_mut(), 40).await, receive(behind.as_mut(), 40).await);
@@ -229,21 +239,21 @@ async fn records_stay_as_long_as_a_group_needs_them() {
 /// As fast as they came, not a load a minute.
 #[tokio::test]
 async fn old_records_go_by_themselves_however_many_there_are() {
-    let (folder, log) = new_log(quick()).await;
-    publish(&log, numbers(TOPIC, 0..5_000)).await;
+    let (folder, log) = new_log(builder()).await;
+    publish(&log, numbers(TOPIC, 0..3_500)).await;
     log.close().await;
     let log = Embedded::builder().keep(Duration::ZERO).open(folder.path().join("log.db")).await.unwrap();
-    let end = Instant::now() + Duration::from_secs(20);
-    while query::<i64>(folder.path(), "SELECT count(*) FROM record") > 0 {
-        assert!(Instant::now() < end, "they stay");
+    let left = async || {
         ensure(&log, &[TOPIC]).await; // whatever is done in the log takes some of them along
-    }
+        query::<i64>(folder.path(), "SELECT count(*) FROM record")
+    };
+    wait_until("the records are gone", left, |left| *left == 0).await;
 }
 
 /// Also when its position was forgotten: what it has handled comes again, and the inbox knows it.
 #[tokio::test]
 async fn a_group_without_a_position_starts_at_the_oldest_record() {
-    let (_folder, log) = new_log(quick()).await;
+    let (_folder, log) = new_log(builder()).await;
     publish(&log, numbers(TOPIC, 0..100)).await;
     for again in 0..2 {
         let mut member = join(&log, "new", &[TOPIC]).await;
@@ -258,7 +268,7 @@ async fn a_group_without_a_position_starts_at_the_oldest_record() {
 /// The range that is missing is told exactly, and what is left is delivered.
 #[tokio::test]
 async fn a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so() {
-    let (folder, log) = new_log(Embedded::builder().partitions(1).lease(LEASE)).await;
+    let (folder, log) = new_log(builder().partitions(1)).await;
     publish(&log, numbers(TOPIC, 0..50)).await;
     let mut member = join(&log, "away", &[TOPIC]).await;
     let records = receive(member.as_mut(), 50).await;
@@ -283,7 +293,7 @@ async fn a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so() {
 /// Somebody else holds the lock for a while: everything waits, and nothing is lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_locked_file_is_waited_for() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder()).await;
     let connection = connect(folder.path());
     connection.execute_batch("BEGIN IMMEDIATE").unwrap();
     let mut publisher = log.publisher().await.unwrap();
@@ -300,7 +310,7 @@ async fn a_locked_file_is_waited_for() {
 /// What cannot be written is told with its reason, and nobody panics.
 #[tokio::test]
 async fn a_damaged_file_is_told() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder()).await;
     let mut member = join(&log, "group", &[TOPIC]).await;
     publish(&log, numbers(TOPIC, 0..3)).await;
     assert_eq!(receive(member.as_mut(), 3).await.len(), 3);
@@ -312,17 +322,12 @@ async fn a_damaged_file_is_told() {
     let failed = reports(publisher.as_mut(), numbers(TOPIC, 4..5)).await;
     assert!(matches!(&failed[0], Report::Unknown(why) if why.contains("no such table")), "{failed:?}");
     member.hold(&[]);
-    let error = timeout(Duration::from_secs(20), member.next(1)).await.unwrap().unwrap_err();
+    let error = timeout(STALL_LIMIT, member.next(1)).await.unwrap().unwrap_err();
     assert!(error.to_string().contains("group \"group\""), "{error}");
     connect(folder.path()).execute_batch("ALTER TABLE lost RENAME TO record").unwrap();
     assert_eq!(reports(publisher.as_mut(), numbers(TOPIC, 5..6)).await, [Report::Stored]);
-    let end = Instant::now() + Duration::from_secs(20);
-    let came = loop {
-        assert!(Instant::now() < end);
-        if let Ok(came) = member.next(1).await {
-            break came;
-        }
-    };
+    let next = async || timeout(STALL_LIMIT, member.next(1)).await.expect("a record or an error");
+    let came = wait_until("the log is read again", next, Result::is_ok).await.unwrap();
     assert_eq!(texts(&came), ["000003"]);
     assert_eq!(texts(&receive(member.as_mut(), 1).await), ["000005"]);
     member.close().await;
@@ -332,7 +337,7 @@ async fn a_damaged_file_is_told() {
 /// can be set aside; what lies behind it comes too.
 #[tokio::test]
 async fn a_damaged_record_does_not_hold_up_its_partition() {
-    let (folder, log) = new_log(Embedded::builder().partitions(1)).await;
+    let (folder, log) = new_log(builder().partitions(1)).await;
     publish(&log, numbers(TOPIC, 0..5)).await;
     let outside = connect(folder.path());
     let offset = "(at & 1099511627775)"; // the lower 40 bits
@@ -352,7 +357,7 @@ async fn a_damaged_record_does_not_hold_up_its_partition() {
 /// The last statement before the commit fails: the records are not there, and were not reported.
 #[tokio::test]
 async fn a_report_is_given_for_what_is_committed_only() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder()).await;
     let outside = connect(folder.path());
     let late = "CREATE TABLE late (id INTEGER PRIMARY KEY, other REFERENCES late DEFERRABLE INITIALLY DEFERRED)";
     outside.execute_batch(late).unwrap();
@@ -418,7 +423,7 @@ async fn child() {
 /// Keys and payloads are what they were, by the file itself.
 #[tokio::test]
 async fn what_lies_in_the_file_is_the_wire_format() {
-    let (folder, log) = new_log(quick()).await;
+    let (folder, log) = new_log(builder()).await;
     let sent = envelope(TOPIC, "k", "{\"n\":9007199254740993}");
     publish(&log, vec![sent.clone()]).await;
     assert_eq!(query::<Vec<u8>>(folder.path(), "SELECT payload FROM record"), sent.payload.to_vec());

@@ -3,14 +3,15 @@
 use crate::common::{append, by_hand, envelope, sealer, stop_clock, store};
 use malote_core::{
     Store, Transaction,
-    inspect::{Filter, Inspect, Severity, Status},
+    inspect::{Filter, Finding, Inspect, Severity, Status},
 };
 use malote_sqlite::Sqlite;
 use malote_testkit::{
     child::{ChildProcess, say, told},
     conformance::messages::{AT_ONCE, act, dies},
+    wait::{STALL_LIMIT, wait_until},
 };
-use std::{path::Path, time::Duration};
+use std::path::Path;
 use tempfile::TempDir;
 use tokio::time::timeout;
 
@@ -26,7 +27,6 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
     let mut service = ChildProcess::start("write", folder.path());
     assert_eq!(service.hear().as_deref(), Some("holds the lock"));
     let outside = outside(&folder).await;
-    let patience = Duration::from_secs(30);
     let all = Filter::default();
     let looks = async {
         assert_eq!(outside.status().await.unwrap().consumers[0].dead, 1);
@@ -34,7 +34,7 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
         assert!(outside.parked(&all, 10).await.unwrap().is_empty());
         assert_eq!(outside.outbox(&all, 10).await.unwrap().len(), 1, "what is not committed is not seen");
     };
-    timeout(patience, looks).await.expect("readers wait for nobody");
+    timeout(STALL_LIMIT, looks).await.expect("readers wait for nobody");
 
     let findings = outside.doctor().await.unwrap();
     let lock = findings.iter().find(|finding| finding.what == "write lock").unwrap();
@@ -45,7 +45,7 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
     let mut acting = Box::pin(outside.redrive(&asked, &all, AT_ONCE));
     assert!(futures::poll!(&mut acting).is_pending());
     service.kill();
-    assert_eq!(timeout(patience, acting).await.unwrap().unwrap().done, 1);
+    assert_eq!(timeout(STALL_LIMIT, acting).await.unwrap().unwrap().done, 1);
     assert_eq!(outside.parked(&all, 10).await.unwrap().len(), 1);
 }
 
@@ -74,10 +74,13 @@ async fn a_file_that_is_not_there_is_not_made() {
 #[tokio::test]
 async fn the_doctor_finds_what_is_wrong() {
     let (folder, healthy) = store().await;
+    // the doctor waits only briefly for the write lock
+    let is_fine = |finding: &Finding| finding.grade == Severity::Fine || finding.what == "space";
+    let unwell = async || healthy.doctor().await.unwrap().into_iter().find(|finding| !is_fine(finding));
+    wait_until("all is fine", unwell, Option::is_none).await;
     let findings = healthy.doctor().await.unwrap();
     let names: Vec<&str> = findings.iter().map(|finding| finding.what.as_str()).collect();
     assert_eq!(names, ["file", "space", "journal", "log size", "integrity", "tables", "clock", "write lock"]);
-    assert!(findings.iter().all(|finding| finding.grade == Severity::Fine || finding.what == "space"), "{findings:#?}");
 
     let grade = async |store: &Sqlite, what: &str| {
         store.doctor().await.unwrap().into_iter().find(|finding| finding.what == what).unwrap().grade

@@ -105,14 +105,14 @@ async fn upkeep_removes_what_every_relay_has_published_and_positions_never_come_
 #[tokio::test]
 async fn published_rows_are_kept_for_their_time() {
     let folder = TempDir::new().unwrap();
-    let store = open_with(&folder, Sqlite::builder().keep_outbox(Duration::from_secs(60))).await;
+    let store = open_with(&folder, Sqlite::builder().keep_outbox(LONG)).await;
     append(&store, &["x"; 10]).await;
     let LeaseOutcome::Mine { lease, .. } = store.take_lease("relay", somebody(), LONG).await.unwrap() else { panic!() };
     let all = Cursor { high: 10, gaps: Ranges::new() };
     store.save(&lease, &all, LONG).await.unwrap();
-    by_hand(&store, "UPDATE malote_outbox SET created_at = created_at - 60000 WHERE seq IN (1, 2, 4)").await;
+    by_hand(&store, "UPDATE malote_outbox SET created_at = created_at - 3600000 WHERE seq IN (1, 2, 4)").await;
     // by a wrong clock
-    by_hand(&store, "UPDATE malote_outbox SET created_at = created_at + 600000 WHERE seq = 6").await;
+    by_hand(&store, "UPDATE malote_outbox SET created_at = created_at + 36000000 WHERE seq = 6").await;
     store.upkeep(&all).await.unwrap();
     let left: Vec<i64> = keys(&store, 0).await.into_iter().map(|(seq, _)| seq).collect();
     assert_eq!(left, [3, 5, 7, 8, 9, 10]);

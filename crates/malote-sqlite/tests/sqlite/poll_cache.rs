@@ -6,7 +6,10 @@ use malote_core::{
     saga::SagaStore,
 };
 use malote_sqlite::Sqlite;
-use malote_testkit::conformance::messages::{CONSUMER, claim, failed, to_park, waits};
+use malote_testkit::{
+    conformance::messages::{CONSUMER, claim, failed, to_park, waits},
+    wait::STALL_LIMIT,
+};
 use sqlx::Executor;
 use std::{
     fs::File,
@@ -69,11 +72,17 @@ async fn make(store: &Sqlite, file: &Path, work: Work) {
     tx.commit().await.unwrap();
 }
 
+fn set_last_write(folder: &Path, at: SystemTime) {
+    File::options().write(true).open(folder.join("service.db-wal")).unwrap().set_modified(at).unwrap();
+}
+
 #[tokio::test]
 async fn what_another_process_commits_is_found_at_the_next_look() {
     for work in [Work::Published, Work::Scheduled, Work::Parked, Work::Unhandled, Work::Act] {
         let (folder, store) = store().await;
         let other = open(&folder).await;
+        // so that the next write has another time, however coarse the file system's clock is
+        set_last_write(folder.path(), SystemTime::now() - LONG);
         for _ in 0..3 {
             assert!(!finds(&store, work).await, "{work:?}");
         }
@@ -87,20 +96,18 @@ async fn what_another_process_commits_is_found_at_the_next_look() {
 async fn a_commit_is_found_though_the_log_was_last_written_to_before() {
     let (folder, store) = store().await;
     let other = open(&folder).await;
-    let log = File::options().write(true).open(folder.path().join("service.db-wal")).unwrap();
-    let before = SystemTime::now() - Duration::from_millis(100);
-    log.set_modified(before).unwrap();
+    assert!(!finds(&store, Work::Published).await);
+    let before = SystemTime::now() - Duration::from_millis(10);
+    set_last_write(folder.path(), before);
     for _ in 0..3 {
         assert!(!finds(&store, Work::Published).await);
     }
+    let age = before.elapsed().unwrap();
     make(&other, folder.path(), Work::Published).await;
-    log.set_modified(before).unwrap();
-    let found = async {
-        while !finds(&store, Work::Published).await {
-            tokio::time::sleep(Duration::from_millis(5)).await; // between two looks
-        }
-    };
-    tokio::time::timeout(LONG, found).await.expect("it is never found");
+    set_last_write(folder.path(), before);
+    // the rule: an unchanged time is trusted until it is ten times as old as at the last look
+    tokio::time::sleep((10 * age).saturating_sub(before.elapsed().unwrap())).await;
+    assert!(finds(&store, Work::Published).await);
 }
 
 /// SQLite goes on with the statement of a handler that was given up, for as long as that takes.
@@ -115,7 +122,7 @@ async fn a_look_does_not_wait_for_what_was_given_up() {
     let endless = "WITH RECURSIVE n (n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM n) SELECT count(*) FROM n";
     assert!(futures::poll!(tx.execute(endless)).is_pending());
     drop(tx);
-    let looked = tokio::time::timeout(LONG, store.due()).await;
+    let looked = tokio::time::timeout(STALL_LIMIT, store.due()).await;
     goes_on.store(false, Ordering::Relaxed);
     looked.expect("it waits").unwrap();
 }

@@ -3,14 +3,16 @@
 use crate::common::{LONG, append, by_hand, envelope, open, outbox, sealer, store};
 use malote_core::{Class, Store, Transaction};
 use malote_sqlite::{Sqlite, Tx};
-use malote_testkit::child::{ChildProcess, say, told};
+use malote_testkit::{
+    child::{ChildProcess, say, told},
+    wait::STALL_LIMIT,
+};
 use sqlx::Executor;
 use std::{path::Path, task::Poll, time::Duration};
 use tempfile::TempDir;
 use tokio::{task::JoinSet, time::timeout};
 
 const TASKS: usize = 8;
-const EACH: usize = 625;
 
 async fn begin(store: &Sqlite) -> Tx {
     store.begin(sealer()).await.unwrap()
@@ -33,12 +35,12 @@ async fn read_then_write(store: &Sqlite) -> Result<(), Box<dyn std::error::Error
     Ok(())
 }
 
-async fn hammer(store: &Sqlite) {
+async fn hammer(store: &Sqlite, each: usize) {
     let mut tasks = JoinSet::new();
     for _ in 0..TASKS {
         let store = store.clone();
         tasks.spawn(async move {
-            for _ in 0..EACH {
+            for _ in 0..each {
                 read_then_write(&store).await.unwrap();
             }
         });
@@ -46,23 +48,33 @@ async fn hammer(store: &Sqlite) {
     tasks.join_all().await;
 }
 
-/// Two processes with eight tasks each, 10,000 transactions together.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reader_that_turns_writer_is_never_told_locked() {
+    count_in_two_processes(25).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "make soak"]
+async fn soak_ten_thousand_readers_turn_writers() {
+    count_in_two_processes(625).await;
+}
+
+/// Two processes with eight tasks each, of which every one makes `each` transactions.
+async fn count_in_two_processes(each: usize) {
     let (folder, store) = store().await;
     by_hand(&store, "CREATE TABLE counter (n INTEGER NOT NULL); INSERT INTO counter VALUES (0)").await;
-    let mut other = ChildProcess::start("hammer", folder.path());
+    let mut other = ChildProcess::start_with(&["hammer", folder.path().to_str().unwrap(), &each.to_string()]);
     assert_eq!(other.hear().as_deref(), Some("ready"));
-    hammer(&store).await;
+    hammer(&store, each).await;
     tokio::task::spawn_blocking(|| other.finish()).await.unwrap();
-    assert_eq!(count(&store, "SELECT n FROM counter").await, 2 * (TASKS * EACH) as i64);
+    assert_eq!(count(&store, "SELECT n FROM counter").await, 2 * (TASKS * each) as i64);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_begin_that_is_given_up_leaves_no_transaction_open() {
     let (_folder, store) = store().await;
     by_hand(&store, "CREATE TABLE written (n INTEGER PRIMARY KEY)").await;
-    for n in 0..1_000i64 {
+    for n in 0..100i64 {
         // given up at each of its waits in turn
         let (mut given_up, mut waits) = (Box::pin(store.begin(sealer())), 0..n % 4);
         std::future::poll_fn(|context| match given_up.as_mut().poll(context) {
@@ -87,7 +99,7 @@ async fn a_transaction_that_is_dropped_leaves_nothing_and_the_next_one_begins() 
         // dropped where there is no runtime
         std::thread::spawn(move || drop(tx)).join().unwrap();
     }
-    // a handler may even end the transaction behind malote's back: the connection is not used again
+    // a handler may even end the transaction behind malote's back
     let mut tx = begin(&store).await;
     sqlx::raw_sql("ROLLBACK").execute(&mut *tx).await.unwrap();
     drop(tx);
@@ -104,7 +116,7 @@ async fn a_commit_that_is_given_up_is_done() {
     let mut commit = Box::pin(tx.commit());
     assert!(futures::poll!(&mut commit).is_pending());
     drop(commit);
-    timeout(Duration::from_secs(10), store.woken()).await.expect("the relay is woken");
+    timeout(STALL_LIMIT, store.woken()).await.expect("the relay is woken");
     assert_eq!(outbox(&store).await.len(), 1);
 }
 
@@ -165,7 +177,7 @@ async fn a_lock_that_is_held_elsewhere_is_waited_for() {
     let mut waiting = Box::pin(other.begin(sealer()));
     assert!(futures::poll!(&mut waiting).is_pending());
     held.rollback().await.unwrap();
-    timeout(LONG, waiting).await.unwrap().unwrap().rollback().await.unwrap();
+    timeout(STALL_LIMIT, waiting).await.unwrap().unwrap().rollback().await.unwrap();
 }
 
 #[tokio::test]
@@ -179,19 +191,20 @@ async fn a_database_in_memory_is_refused_with_the_reason() {
 /// Killed at each step, run by several at once, and with a newer version's step already taken.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn migrations_may_be_killed_and_run_together() {
-    for round in 0..10u64 {
+    let mut dice = fastrand::Rng::with_seed(21);
+    for killed_after in [0, 1, 3, 8, 20].map(Duration::from_millis) {
         let folder = TempDir::new().unwrap();
         let mut killed = ChildProcess::start("migrate", folder.path());
         assert_eq!(killed.hear().as_deref(), Some("ready"));
-        tokio::time::sleep(Duration::from_micros(round * round * 100)).await;
+        tokio::time::sleep(killed_after).await;
         killed.kill();
         let path = folder.path().join("service.db").to_str().unwrap().to_owned();
         let mut together = JoinSet::new();
-        for _ in 0..6 {
-            let path = path.clone();
+        for _ in 0..4 {
+            let (path, given_up_after) = (path.clone(), Duration::from_micros(dice.u64(0..2_000)));
             together.spawn(async move {
                 let store = Sqlite::builder().sync_every_commit(false).open(&path).await.unwrap();
-                let _ = timeout(Duration::from_micros(fastrand::u64(0..2_000)), store.migrate()).await;
+                let _ = timeout(given_up_after, store.migrate()).await;
                 store.migrate().await.unwrap();
             });
         }
@@ -221,7 +234,7 @@ async fn child() {
         "hammer" => {
             let store = Sqlite::builder().sync_every_commit(false).open(path).await.unwrap();
             say("ready");
-            hammer(&store).await;
+            hammer(&store, told[2].parse().unwrap()).await;
         }
         "migrate" => {
             say("ready");

@@ -1,5 +1,6 @@
 //! The embedded log does what every transport has to do.
 
+use crate::common::LONG;
 use malote_sqlite::Embedded;
 use malote_testkit::conformance::transport::{Features, TransportFixture};
 use tempfile::TempDir;
@@ -9,7 +10,7 @@ struct Log(TempDir);
 impl TransportFixture for Log {
     type Transport = Embedded;
     async fn open(&self) -> Embedded {
-        Embedded::open(self.0.path().join("log.db")).await.unwrap()
+        Embedded::builder().lease(LONG).open(self.0.path().join("log.db")).await.unwrap()
     }
     fn features(&self) -> Features {
         Features::default()

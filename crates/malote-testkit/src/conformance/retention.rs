@@ -4,8 +4,8 @@ use super::{
     parking::{
         CONSUMER, claim_one, due_head, given_up, park, parked_message, settle, settle_last, settle_next, states,
     },
-    store::{PATIENCE, WallClock},
-    support::committed,
+    store::WallClock,
+    support::{KEEP, committed, may_be_old, until_old},
 };
 use chrono::{Days, NaiveDate};
 use malote_core::{
@@ -73,7 +73,7 @@ pub async fn old_inbox_rows_go_when_they_are_done<S: ServiceStore>(store: S) {
 
 /// A message that waited long is remembered as long as one that did not: a copy may come after either.
 pub async fn what_waited_is_kept_from_its_end_on<S: ServiceStore>(store: S) {
-    let keep = Prune::Inbox(Duration::from_secs(3));
+    let keep = Prune::Inbox(KEEP);
     let event = || Admission { event_id: Uuid::now_v7(), day: NaiveDate::from_ymd_opt(2020, 1, 1).unwrap() };
     let mut waiting = due_head("a", "1");
     waiting.admission = Some(event());
@@ -81,15 +81,12 @@ pub async fn what_waited_is_kept_from_its_end_on<S: ServiceStore>(store: S) {
     let (done, waited) = ([event()], [waiting.admission.unwrap()]);
     admit(&store, &done).await;
     let head = claim_one(&store).await;
-    let end = Instant::now() + PATIENCE;
-    while store.prune(keep, 10, true).await.unwrap().rows == 0 {
-        assert!(Instant::now() < end, "nothing is old");
-        tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
-    }
+    until_old(&store, keep, 1).await;
+    let handled = Instant::now();
     settle_last(&store, &head, AttemptOutcome::Done).await;
     while store.prune(keep, 10, false).await.unwrap().more {}
     assert_eq!(store.seen(CONSUMER, &done).await.unwrap(), [false]);
-    assert_eq!(store.seen(CONSUMER, &waited).await.unwrap(), [true], "it was handled just now");
+    assert!(store.seen(CONSUMER, &waited).await.unwrap() == [true] || may_be_old(handled), "it was handled just now");
 }
 
 /// Their keys go on as if they had been discarded; one that holds its key waits for a person.

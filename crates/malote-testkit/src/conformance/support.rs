@@ -1,14 +1,16 @@
 //! Steps that many cases share.
 
-use super::{
-    messages::LONG,
-    store::{PATIENCE, sealer},
-};
+use super::{messages::LONG, store::sealer};
+use crate::wait::{STALL_LIMIT, wait_until};
 use malote_core::{
-    Envelope, Lease, LeaseOutcome, ProcessId, Store, StoreError, Transaction,
+    BoxFuture, Envelope, Lease, LeaseOutcome, ProcessId, Prune, RetentionStore, Store, StoreError, Transaction,
     relay::{Cursor, Ranges, Window},
 };
-use std::{sync::Arc, time::Instant};
+use std::{
+    fmt::Debug,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::{sync::Barrier, task::JoinSet, time::timeout};
 use uuid::Uuid;
 
@@ -34,16 +36,35 @@ pub(super) async fn rolled_back<S: Store, T>(
     result
 }
 
-/// Polls until there is a value.
-pub(super) async fn poll<T, F: Future<Output = Option<T>>>(what: &str, read: impl Fn() -> F) -> T {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        if let Some(value) = read().await {
-            return value;
-        }
-        assert!(Instant::now() < deadline, "timed out waiting for {what}");
-        tokio::task::yield_now().await;
-    }
+/// Waits until `read` finds a value in `source`.
+///
+/// It works on clones and is boxed so that the cases' futures are `Send`, which the compiler cannot prove of a
+/// [`wait_until`] that borrows.
+pub(super) async fn until_some<S, T, F>(what: &'static str, source: &S, read: impl Fn(S) -> F + Send + 'static) -> T
+where
+    S: Clone + Send + 'static,
+    T: Debug + Send + 'static,
+    F: Future<Output = Option<T>> + Send + 'static,
+{
+    let source = source.clone();
+    let found: BoxFuture<'static, _> = Box::pin(wait_until(what, move || read(source.clone()), Option::is_some));
+    found.await.expect("a value")
+}
+
+/// Waits until so many rows are old enough to be pruned.
+pub(super) async fn until_old<S: RetentionStore>(store: &S, what: Prune, rows: u64) {
+    until_some("rows are old", store, move |store| async move {
+        (store.prune(what, u32::MAX, true).await.unwrap().rows >= rows).then_some(())
+    })
+    .await;
+}
+
+/// The retention in cases that wait for rows to become old. A store's clock cannot be moved from here.
+pub(super) const KEEP: Duration = Duration::from_millis(400);
+
+/// Whether a row that was written after `since` may be older than [`KEEP`], by a clock of whole milliseconds.
+pub(super) fn may_be_old(since: Instant) -> bool {
+    since.elapsed() + Duration::from_millis(1) >= KEEP
 }
 
 /// Runs the futures as tasks that start at the same moment. Their results come in any order.
@@ -60,8 +81,11 @@ where
             racer.await
         });
     }
-    // a hundred racers may commit one after the other, on a loaded machine
-    timeout(8 * PATIENCE, tasks.join_all()).await.expect("nobody waits for ever")
+    let mut results = Vec::new();
+    while let Some(result) = timeout(STALL_LIMIT, tasks.join_next()).await.expect("nobody waits for ever") {
+        results.push(result.unwrap());
+    }
+    results
 }
 
 pub(super) fn cursor(high: i64, gaps: &[(i64, i64)]) -> Cursor {

@@ -1,8 +1,11 @@
 //! Scheduled messages fire once, in order, and never early.
 
-use crate::conformance::{
-    store::{PATIENCE, WallClock, message, sealer},
-    support::{outbox_after, poll, race, rolled_back},
+use crate::{
+    conformance::{
+        store::{WallClock, message, sealer},
+        support::{outbox_after, race, rolled_back, until_some},
+    },
+    wait::STALL_LIMIT,
 };
 use chrono::{DateTime, TimeDelta, Utc};
 use malote_core::{Clock, Fired, ServiceStore, Store, Transaction, When};
@@ -27,7 +30,10 @@ async fn schedule<S: Store>(store: &S, key: &str, when: impl Into<When>) -> Uuid
 
 /// Fires as soon as a timer is due.
 pub(super) async fn fire_when_due<S: ServiceStore>(store: &S) -> Fired {
-    poll("a due timer", || async { Some(store.fire(10).await.unwrap()).filter(|fired| fired.moved > 0) }).await
+    until_some("a timer is due", store, |store| async move {
+        Some(store.fire(10).await.unwrap()).filter(|fired| fired.moved > 0)
+    })
+    .await
 }
 
 /// A due envelope moves to the outbox unchanged, except that its time is that of the move.
@@ -45,7 +51,7 @@ pub async fn what_is_due_moves_to_the_outbox<S: ServiceStore>(store: S) {
     let fired = fire_when_due(&store).await;
     assert_eq!(fired.moved, 1);
     assert!(fired.next.is_some_and(|next| next > LONG / 2 && next <= LONG + Duration::from_secs(1)), "{fired:?}");
-    timeout(PATIENCE, store.woken()).await.expect("the relay is woken");
+    timeout(STALL_LIMIT, store.woken()).await.expect("the relay is woken");
     let out = outbox_after(&store, 0).await;
     assert_eq!(out.len(), 1);
     assert!(out[0].time >= before - TimeDelta::milliseconds(2) && out[0].time <= now() + TimeDelta::milliseconds(2));
@@ -102,7 +108,7 @@ pub async fn schedule_and_cancel_belong_to_the_transaction<S: ServiceStore>(stor
 pub async fn late_ones_fire_once_and_in_order<S: ServiceStore>(store: S) {
     const MANY: i64 = 200;
     let mut numbers: Vec<i64> = (0..MANY).collect();
-    fastrand::shuffle(&mut numbers);
+    fastrand::Rng::with_seed(20).shuffle(&mut numbers);
     let first = now() - TimeDelta::hours(1);
     let mut tx = store.begin(sealer()).await.unwrap();
     for n in &numbers {
@@ -135,8 +141,10 @@ pub async fn late_ones_fire_once_and_in_order<S: ServiceStore>(store: S) {
 /// So that a deadline can be held back while answers are read that had come before it.
 pub async fn what_was_not_due_by_then_stays<S: ServiceStore>(store: S) {
     let due = async |wanted: u64| {
-        poll("the timers", || async { Some(store.due().await.unwrap()).filter(|schedule| schedule.due == wanted) })
-            .await
+        until_some("the timers are due", &store, move |store| async move {
+            Some(store.due().await.unwrap()).filter(|schedule| schedule.due == wanted)
+        })
+        .await
     };
     assert_eq!(due(0).await.next, None);
     schedule(&store, "later", LONG).await;

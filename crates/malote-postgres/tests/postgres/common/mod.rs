@@ -6,30 +6,71 @@ use malote_core::{
     relay::{Cursor, CursorTracker, Observation, Ranges, Window},
 };
 use malote_postgres::{Builder, Postgres, Tx};
+use malote_testkit::{
+    servers,
+    wait::{STALL_LIMIT, wait_until},
+};
 use serde::{Deserialize, Serialize};
-use sqlx::{AssertSqlSafe, Executor, FromRow, postgres::PgRow};
-use std::time::{Duration, Instant};
+use sqlx::{AssertSqlSafe, Connection, Executor, FromRow, PgConnection, postgres::PgRow};
+use std::time::{Duration, UNIX_EPOCH};
 use tokio::task::JoinHandle;
 use uuid::Uuid;
 
 pub use malote_testkit::conformance::store::sealer;
 
-/// Far longer than anything here takes.
-pub const PATIENCE: Duration = Duration::from_secs(60);
-pub const LEASE: Duration = Duration::from_secs(600);
+pub const LEASE: Duration = Duration::from_secs(3600);
 
 /// A migrated store on a database of its own.
 pub async fn open() -> Option<Postgres> {
-    open_with(|builder| builder.connections(24)).await
+    let server = servers::postgres()?;
+    let mut admin = PgConnection::connect(&server.url("postgres")).await.unwrap();
+    let (template, name) = (template(&server, &mut admin).await, servers::unique("store"));
+    admin.execute(AssertSqlSafe(format!("CREATE DATABASE {name} TEMPLATE {template}"))).await.unwrap();
+    Some(Postgres::builder(server.url(&name)).connections(24).acquire_timeout(STALL_LIMIT).connect().await.unwrap())
+}
+
+/// The name of a migrated database, which is quicker to copy than to make. There is one for each build of the tests
+/// and each day, because the inbox's partitions are made for the days ahead.
+async fn template(server: &servers::PostgresAt, admin: &mut PgConnection) -> String {
+    let built = std::env::current_exe().and_then(|program| program.metadata()?.modified()).unwrap();
+    let today = UNIX_EPOCH.elapsed().unwrap().as_secs() / (24 * 3600);
+    let name = format!("store_template_{}_{today}", built.duration_since(UNIX_EPOCH).unwrap().as_nanos());
+    admin.execute("SELECT pg_advisory_lock(hashtext('store template'))").await.unwrap();
+    let is_complete = sqlx::query_scalar("SELECT NOT datallowconn FROM pg_database WHERE datname = $1").bind(&name);
+    let is_complete: Option<bool> = is_complete.fetch_optional(&mut *admin).await.unwrap();
+    if is_complete.is_none() {
+        admin.execute(AssertSqlSafe(format!("CREATE DATABASE {name}"))).await.unwrap();
+    }
+    if is_complete != Some(true) {
+        migrated(Postgres::builder(server.url(&name))).await.pool().close().await;
+        admin.execute(AssertSqlSafe(format!("ALTER DATABASE {name} ALLOW_CONNECTIONS false"))).await.unwrap();
+        let count = "SELECT count(*) FROM pg_stat_activity WHERE datname = $1";
+        let sessions = async || sqlx::query_scalar(count).bind(&name).fetch_one(&mut *admin).await.unwrap();
+        wait_until("the template is unused", sessions, |sessions: &i64| *sessions == 0).await;
+    }
+    admin.execute("SELECT pg_advisory_unlock_all()").await.unwrap();
+    name
 }
 
 pub async fn open_with(configure: impl FnOnce(Builder) -> Builder) -> Option<Postgres> {
-    let url = malote_testkit::servers::fresh_database("store")?;
+    let url = servers::fresh_database("store")?;
     Some(migrated(configure(Postgres::builder(url))).await)
 }
 
+/// A migrated store on a server of its own, where no other test's transaction keeps gaps open or old rows alive.
+pub async fn open_alone() -> Option<(servers::Postgres, Postgres)> {
+    open_alone_with(|builder| builder.connections(24)).await
+}
+
+pub async fn open_alone_with(configure: impl FnOnce(Builder) -> Builder) -> Option<(servers::Postgres, Postgres)> {
+    // an automatic ANALYZE has a transaction id, too
+    let server = servers::Postgres::builder().setting("autovacuum", "off").start_or_skip()?;
+    let store = migrated(configure(Postgres::builder(server.url("postgres")))).await;
+    Some((server, store))
+}
+
 pub async fn migrated(builder: Builder) -> Postgres {
-    let store = builder.connect().await.unwrap();
+    let store = builder.acquire_timeout(STALL_LIMIT).connect().await.unwrap();
     store.migrate().await.unwrap();
     store
 }
@@ -81,6 +122,11 @@ pub async fn lock_waiters(store: &Postgres) -> i64 {
     scalar(store, count).await
 }
 
+/// Waits until so many sessions of this database wait for a lock, or `is_over` says that none will.
+pub async fn until_lock_waiters(store: &Postgres, sessions: i64, is_over: impl Fn() -> bool) {
+    wait_until("sessions wait for a lock", || lock_waiters(store), |waiters| *waiters >= sessions || is_over()).await;
+}
+
 /// Counts the advisory locks of this database.
 pub const ADVISORY_LOCKS: &str = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' \
     AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
@@ -88,16 +134,7 @@ pub const ADVISORY_LOCKS: &str = "SELECT count(*) FROM pg_locks WHERE locktype =
 /// Waits until so many sessions of this database wait for an advisory lock.
 pub async fn until_blocked(store: &Postgres, sessions: i64) {
     let waiting = format!("{ADVISORY_LOCKS} AND NOT granted");
-    until("they wait for the advisory lock", async || scalar::<i64>(store, &waiting).await >= sessions).await;
-}
-
-/// Polls a condition for which the server gives no notification.
-pub async fn until(what: &str, mut ask: impl AsyncFnMut() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
-    while !ask().await {
-        assert!(Instant::now() < deadline, "never came true: {what}");
-        tokio::time::sleep(Duration::from_millis(2)).await; // between two looks
-    }
+    wait_until("sessions wait for an advisory lock", || scalar::<i64>(store, &waiting), |n| *n >= sessions).await;
 }
 
 /// From here on the database's clock stands still, until it is moved: its beginning is an hour ago.
@@ -150,19 +187,11 @@ impl Relay {
         Self::take_up(store, LEASE, Vec::new()).await
     }
 
-    /// Waits for the lease, and goes on where the cursor stands.
+    /// Takes the lease, which has to be free, and goes on where the cursor stands.
     pub async fn take_up(store: &Postgres, lasts: Duration, sent: Vec<Sent>) -> Self {
-        let who = ProcessId(Uuid::now_v7());
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            match store.take_lease("relay", who, lasts).await.unwrap() {
-                LeaseOutcome::Mine { lease, cursor, .. } => {
-                    return Self { store: store.clone(), plan: CursorTracker::resume(cursor), lease, lasts, sent };
-                }
-                LeaseOutcome::Theirs(left) => tokio::time::sleep(left.min(Duration::from_millis(20))).await,
-            }
-            assert!(Instant::now() < deadline, "the lease never ended");
-        }
+        let taken = store.take_lease("relay", ProcessId(Uuid::now_v7()), lasts).await.unwrap();
+        let LeaseOutcome::Mine { lease, cursor, .. } = taken else { panic!("{taken:?}") };
+        Self { store: store.clone(), plan: CursorTracker::resume(cursor), lease, lasts, sent }
     }
 
     /// Reads once, and returns the positions found, sorted. They are still to be settled.
@@ -208,11 +237,16 @@ impl Relay {
 
     /// Sends what there is and closes what can be closed, until no gap is left.
     pub async fn drain(&mut self) {
-        let deadline = Instant::now() + PATIENCE;
-        while self.step().await > 0 || !self.plan.gaps().is_empty() {
-            self.save().await;
-            assert!(Instant::now() < deadline, "gaps stay open: {:?}", self.plan.gaps());
-        }
+        let send = async || {
+            while self.step().await > 0 {
+                self.save().await;
+            }
+            if !self.plan.gaps().is_empty() {
+                self.save().await;
+            }
+            self.plan.gaps().clone()
+        };
+        wait_until("no gap is open", send, Ranges::is_empty).await;
     }
 
     pub fn keys(&self) -> Vec<&str> {

@@ -13,7 +13,7 @@ use uuid::Uuid;
 pub use malote_testkit::conformance::store::sealer;
 
 /// Longer than anything here takes.
-pub const LONG: Duration = Duration::from_secs(60);
+pub const LONG: Duration = Duration::from_secs(3600);
 
 pub fn envelope(key: &str, payload: impl Into<Bytes>) -> Envelope {
     malote_testkit::conformance::transport::envelope("thing.happened.v1", key, payload)

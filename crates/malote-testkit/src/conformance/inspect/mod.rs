@@ -14,7 +14,7 @@ pub use super::former_names::inspect::*;
 use super::{
     messages::{CONSUMER, LONG, all, dead, deliver, dies, envelope, letter, of_key, waits},
     store::{WallClock, commit, sealer},
-    support::{cursor, poll, relay_at},
+    support::{cursor, relay_at, until_some},
 };
 use bytes::Bytes;
 use malote_core::{
@@ -106,7 +106,10 @@ pub async fn status_tells_what_waits<S: ServiceStore>(store: S) {
     tx.commit().await.unwrap();
 
     let is_late = |status: &Status| status.scheduled_late_seconds.is_some();
-    let status = poll("a due timer", || async { Some(store.status().await.unwrap()).filter(is_late) }).await;
+    let status = until_some("a timer is due", &store, move |store| async move {
+        Some(store.status().await.unwrap()).filter(is_late)
+    })
+    .await;
     assert_eq!((status.outbox.pending, status.outbox.last, status.outbox.gaps), (2, 3, 1), "{status:?}");
     assert_eq!(status.outbox.oldest, Some(("thing.happened.v1".into(), "a".into())));
     assert!(status.outbox.oldest_seconds.is_some_and(|age| (0.0..600.0).contains(&age)));

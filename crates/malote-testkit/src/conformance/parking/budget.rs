@@ -4,19 +4,18 @@ use crate::conformance::{
     parking::{
         CONSUMER, LONG, claim, claim_one, claim_up_to, due_head, failed, park, parked_message, settle_last, settle_next,
     },
-    store::PATIENCE,
-    support::race,
+    support::{race, until_some},
 };
 use malote_core::{AttemptOutcome, Budget, ClaimDue, ServiceStore, ToPark};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// However many old rows fail for ever, a fresh one has its turn.
 pub async fn the_longest_overdue_comes_first<S: ServiceStore>(store: S) {
-    let waits = (0..10u64).rev().map(|n| {
-        let wait = Duration::from_millis(5 * (10 - n));
-        parked_message(&format!("key {n}"), &n.to_string(), Some(failed(1, wait)))
-    });
-    park(&store, &waits.collect::<Vec<_>>()).await;
+    // one after the other, each with a longer wait: the order of their due times does not depend on speed
+    for n in (0..10u64).rev() {
+        let wait = Duration::from_millis(2 * (10 - n));
+        park(&store, &[parked_message(&format!("key {n}"), &n.to_string(), Some(failed(1, wait)))]).await;
+    }
     let mut order = Vec::new();
     for _ in 0..10 {
         let head = claim_one(&store).await;
@@ -48,31 +47,31 @@ pub async fn the_budget_is_shared<S: ServiceStore>(store: S) {
     letters.push(parked_message("z deferred", "deferred", Some(failed(0, Duration::from_millis(1)))));
     park(&store, &letters).await;
     let budget = Budget { per_second: 1e-6, burst: 5.0 };
-    let deadline = Instant::now() + PATIENCE;
-    let mut retries = 0;
-    let mut deferred = false;
-    while !deferred || retries < 5 {
-        let claimers = (0..4).map(|_| {
+    let (mut retries, mut deferred) = (0, false);
+    let claim_together = move |store: S| async move {
+        let claimers = (0..4).map(move |_| {
             let (store, ask) = (store.clone(), ClaimDue { budget, ..claim_up_to(10, LONG) });
             async move { store.claim_due(CONSUMER, &ask).await.unwrap() }
         });
+        let mut heads = Vec::new();
         for due in race(claimers).await {
-            retries += due.heads.iter().filter(|head| head.attempts > 1).count();
-            deferred |= due.heads.iter().any(|head| head.what == "deferred");
             assert!(due.next.is_some(), "others are due");
+            heads.extend(due.heads);
         }
-        assert!(Instant::now() < deadline, "{retries} retries, deferred: {deferred}");
+        (!heads.is_empty()).then_some(heads)
+    };
+    while !deferred || retries < 5 {
+        let heads = until_some("a message is due", &store, claim_together).await;
+        retries += heads.iter().filter(|head| head.attempts > 1).count();
+        deferred |= heads.iter().any(|head| head.what == "deferred");
     }
     assert_eq!(retries, 5);
     let due = store.claim_due(CONSUMER, &ClaimDue { budget, ..claim_up_to(10, LONG) }).await.unwrap();
     assert!(due.heads.is_empty() && due.next.is_some_and(|next| !next.is_zero()), "not asked for again at once");
 
-    let faster = Budget { per_second: 1e4, burst: 1.0 };
-    let deadline = Instant::now() + PATIENCE;
+    let faster = ClaimDue { budget: Budget { per_second: 1e4, burst: 1.0 }, ..claim_up_to(10, LONG) };
     while retries < 20 {
-        retries +=
-            store.claim_due(CONSUMER, &ClaimDue { budget: faster, ..claim_up_to(10, LONG) }).await.unwrap().heads.len();
-        assert!(Instant::now() < deadline, "the bucket fills again");
+        retries += claim(&store, &faster).await.len();
     }
 }
 

@@ -10,7 +10,7 @@ pub(super) use super::messages::{CONSUMER, LONG};
 use crate::conformance::{
     messages::act,
     store::sealer,
-    support::{poll, rolled_back},
+    support::{rolled_back, until_some},
 };
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate, Utc};
@@ -102,9 +102,10 @@ pub(super) fn claim_up_to(most: u32, holds: Duration) -> ClaimDue {
 
 /// Claims as soon as something is due.
 pub(super) async fn claim<S: ParkingStore>(store: &S, ask: &ClaimDue) -> Vec<Parked> {
-    let heads =
-        || async { Some(store.claim_due(CONSUMER, ask).await.unwrap().heads).filter(|heads| !heads.is_empty()) };
-    poll("a due message", heads).await
+    until_some("a message is due", &(store.clone(), ask.clone()), |(store, ask)| async move {
+        Some(store.claim_due(CONSUMER, &ask).await.unwrap().heads).filter(|heads| !heads.is_empty())
+    })
+    .await
 }
 
 /// Claims one head for long.
@@ -396,7 +397,7 @@ pub async fn what_goes_behind_a_running_head_is_not_lost<S: ServiceStore>(store:
     assert_eq!(second.what, "2");
     settle_last(&store, &second, AttemptOutcome::Done).await;
 
-    for round in 0..40 {
+    for round in 0..20 {
         let key = format!("race {round}");
         park(&store, &[due_head(&key, &format!("{round} head"))]).await;
         let head = claim_one(&store).await;

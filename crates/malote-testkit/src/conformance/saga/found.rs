@@ -2,7 +2,6 @@
 
 use crate::conformance::{
     saga::{LONG, insert, instance, leg, set_status},
-    store::PATIENCE,
     support::race,
 };
 use malote_core::{
@@ -108,7 +107,7 @@ pub async fn sagas_are_counted<S: ServiceStore>(store: S) {
     let all = several(&store).await;
     insert(&store, &instance("buy", 1, Status::Running)).await;
     let counts = store.status().await.unwrap().sagas;
-    assert!(counts.iter().all(|of| of.oldest_seconds >= 0.0 && of.oldest_seconds < PATIENCE.as_secs_f64()));
+    assert!(counts.iter().all(|of| of.oldest_seconds >= 0.0 && of.oldest_seconds < 600.0));
     let plain = |of: &SagaCount| (of.definition.clone(), of.version, of.status, of.count);
     let expected = [
         ("buy", 1, Status::Running, 2),
@@ -152,7 +151,7 @@ pub async fn definitions_are_known<S: ServiceStore>(store: S) {
     let first = [outline("buy", 2, "pay \u{1f511}"), outline("buy", 1, "pay"), outline("alone", 10, "pay")];
     store.define_sagas(&first).await.unwrap();
     let seen = store.status().await.unwrap().saga_versions;
-    assert!(seen.iter().all(|of| of.seen_seconds >= 0.0 && of.seen_seconds < PATIENCE.as_secs_f64()), "{seen:?}");
+    assert!(seen.iter().all(|of| of.seen_seconds >= 0.0 && of.seen_seconds < 600.0), "{seen:?}");
     let seen: Vec<_> = seen.iter().map(|of| (of.definition.as_str(), of.version)).collect();
     assert_eq!(seen, [("alone", 10), ("buy", 1), ("buy", 2)]);
     let sorted = |[b, a, alone]: [Outline; 3]| vec![alone, a, b];

@@ -3,9 +3,10 @@
 use crate::conformance::{
     retention::prune,
     saga::{LONG, MANY},
-    store::{PATIENCE, message, sealer},
+    store::{message, sealer},
     support::{committed, race, rolled_back},
 };
+use crate::wait::STALL_LIMIT;
 use malote_core::{
     Message, Prune, ServiceStore, Transaction,
     saga::{Direction, LegId, OperationId, OperationState},
@@ -142,7 +143,7 @@ pub async fn an_operation_is_done_or_called_off<S: ServiceStore>(store: S) {
         };
         let (doing, undoing) = (tokio::spawn(doing), tokio::spawn(undoing));
         let both = async { (doing.await.unwrap(), undoing.await.unwrap()) };
-        let (did, listed) = timeout(PATIENCE, both).await.expect("nobody waits for ever");
+        let (did, listed) = timeout(STALL_LIMIT, both).await.expect("nobody waits for ever");
         let expected = if did { OperationState::Answered(answer("done")) } else { OperationState::CalledOff };
         assert_eq!(listed, expected, "in round {round}");
         assert_eq!(recall(&store, CONSUMER, &asked).await, expected);

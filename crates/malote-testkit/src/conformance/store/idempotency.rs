@@ -2,12 +2,13 @@
 
 use crate::conformance::{
     messages::LONG,
-    store::{PATIENCE, sealer},
-    support::{poll, race, rolled_back},
+    store::sealer,
+    support::{race, rolled_back, until_old, until_some},
 };
 use bytes::Bytes;
+use futures::future::join_all;
 use malote_core::{IdempotencyStore, Prune, RequestClaim, RequestKey, RetentionStore, StoredResponse, Transaction};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use uuid::Uuid;
 
 const SHORT: Duration = Duration::from_millis(50);
@@ -46,14 +47,14 @@ async fn finish<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uui
 
 /// Claims until the lease that is in the way has ended.
 async fn await_claim<S: IdempotencyStore>(store: &S, request: &RequestKey, owner: Uuid, lease: Duration) {
-    let won = || async {
-        match claim(store, request, owner, lease).await {
+    let won = move |(store, request): (S, RequestKey)| async move {
+        match claim(&store, &request, owner, lease).await {
             RequestClaim::Won => Some(()),
             RequestClaim::Running(left) if left <= LONG => None,
             other => panic!("{other:?}"),
         }
     };
-    poll("the end of the lease", won).await;
+    until_some("the lease ends", &(store.clone(), request.clone()), won).await;
 }
 
 /// Of a hundred concurrent claims of one key, one wins.
@@ -90,8 +91,9 @@ pub async fn names_do_not_cross<S: IdempotencyStore>(store: S) {
     let parts = ["", "a", "b", "a\u{1f}b", "a:b", "a/b", "a b", "'; DROP TABLE outbox", "\u{1f511}", &long];
     for caller in parts {
         for scope in parts {
-            for key in parts {
-                let claimed = claim(&store, &request(caller, scope, key), Uuid::now_v7(), LONG).await;
+            let requests = parts.map(|key| request(caller, scope, key));
+            let claims = join_all(requests.iter().map(|request| claim(&store, request, Uuid::now_v7(), LONG))).await;
+            for (key, claimed) in parts.iter().zip(claims) {
                 assert_eq!(claimed, RequestClaim::Won, "{caller:.30} {scope:.30} {key:.30}");
             }
         }
@@ -134,14 +136,8 @@ pub async fn answers_are_kept_as_long_as_asked<S: IdempotencyStore + RetentionSt
         }
     }
     assert_eq!(forget(LONG, 100).await, 0);
-    let deadline = Instant::now() + PATIENCE;
-    let mut gone = 0;
-    while gone < 4 {
-        let now = forget(Duration::ZERO, 2).await;
-        assert!(now <= 2 && Instant::now() < deadline);
-        gone += now;
-        tokio::task::yield_now().await;
-    }
+    until_old(&store, Prune::Answers(Duration::ZERO), 4).await;
+    assert_eq!([forget(Duration::ZERO, 2).await, forget(Duration::ZERO, 2).await], [2, 2]);
     assert_eq!(forget(Duration::ZERO, 100).await, 0);
     let running = request("alice", "POST /payment", "3");
     assert!(

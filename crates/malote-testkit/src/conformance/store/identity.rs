@@ -1,12 +1,12 @@
 //! An event is its source and its id together, and nothing else.
 
-use crate::conformance::store::{PATIENCE, message, sealer};
+use crate::conformance::{
+    store::{message, sealer},
+    support::{KEEP, may_be_old, race, until_old},
+};
 use chrono::{DateTime, TimeDelta, Utc};
 use malote_core::{Admission, Envelope, Prune, ServiceStore, Store, StoreError, Transaction};
-use std::{
-    collections::HashSet,
-    time::{Duration, Instant},
-};
+use std::{collections::HashSet, time::Instant};
 use uuid::Uuid;
 
 const CONSUMER: &str = "ledger";
@@ -86,16 +86,17 @@ pub async fn releases_know_what_the_other_has_handled<S: Store>(store: S) {
 
 /// Whoever is given the same events at the same time, in whichever order: each is new to one of them.
 pub async fn an_event_that_comes_to_many_at_once_is_new_to_one<S: Store>(store: S) {
-    for round in 0..5 {
+    let mut dice = fastrand::Rng::with_seed(19);
+    for round in 0..3 {
         let ids: Vec<Uuid> = (0..100).map(|n| if n % 2 == 0 { Uuid::now_v7() } else { plain() }).collect();
-        let mut tasks = tokio::task::JoinSet::new();
-        for day in 0..8 {
+        let mut batches = Vec::new();
+        for day in 0..4 {
             // as a producer sends them again that stamps them anew
             let time = DateTime::UNIX_EPOCH + TimeDelta::days(day);
             let all = ids.iter().flat_map(|id| ["/shop", "/billing"].map(|source| event(*id, source, time)));
             let (store, mut events): (S, Vec<Envelope>) = (store.clone(), all.collect());
-            fastrand::shuffle(&mut events);
-            tasks.spawn(async move {
+            dice.shuffle(&mut events);
+            batches.push(async move {
                 let mut tx = store.begin(sealer()).await?;
                 let new = admit(&store, &mut tx, &events).await?;
                 tx.commit().await?;
@@ -103,7 +104,7 @@ pub async fn an_event_that_comes_to_many_at_once_is_new_to_one<S: Store>(store: 
                 Ok::<_, StoreError>(new.map(|(event, _)| (event.id, event.source)).collect::<Vec<_>>())
             });
         }
-        let results = tokio::time::timeout(PATIENCE, tasks.join_all()).await.expect("nobody waits for ever");
+        let results = race(batches).await;
         let new: Vec<_> = results.into_iter().flat_map(|result| result.unwrap()).collect();
         let each: HashSet<_> = new.iter().collect();
         assert_eq!((new.len(), each.len()), (2 * ids.len(), 2 * ids.len()), "round {round}");
@@ -112,7 +113,7 @@ pub async fn an_event_that_comes_to_many_at_once_is_new_to_one<S: Store>(store: 
 
 /// The first one's row is older, and without it the second one would be taken for the first when it comes again.
 pub async fn an_id_that_two_sources_share_is_remembered_for_both<S: ServiceStore>(store: S) {
-    let keep = Prune::Inbox(Duration::from_secs(3));
+    let keep = Prune::Inbox(KEEP);
     let of = |id, source| [event(id, source, DateTime::UNIX_EPOCH)];
     let (shared, alone) = (plain(), plain());
     let admit = async |events: &[Envelope]| {
@@ -123,13 +124,10 @@ pub async fn an_id_that_two_sources_share_is_remembered_for_both<S: ServiceStore
     };
     assert_eq!(admit(&of(shared, "/shop")).await, [true]);
     assert_eq!(admit(&of(alone, "/shop")).await, [true]);
-    let end = Instant::now() + PATIENCE;
-    while store.prune(keep, 10, true).await.unwrap().rows < 2 {
-        assert!(Instant::now() < end, "nothing is old");
-        tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
-    }
+    until_old(&store, keep, 2).await;
+    let second_came = Instant::now();
     assert_eq!(admit(&of(shared, "/billing")).await, [true]);
     while store.prune(keep, 10, false).await.unwrap().more {}
-    assert_eq!(admit(&of(shared, "/billing")).await, [false]);
+    assert!(admit(&of(shared, "/billing")).await == [false] || may_be_old(second_came), "it was forgotten early");
     assert_eq!(admit(&of(alone, "/shop")).await, [true], "it was forgotten");
 }

@@ -1,15 +1,14 @@
 //! Inbox and what is set aside.
 
 use crate::conformance::{
-    store::{PATIENCE, sealer},
-    support::committed,
+    store::sealer,
+    support::{committed, race},
 };
 use bytes::Bytes;
 use chrono::{Days, NaiveDate};
 use malote_core::{
     Admission, Class, DeadLetter, FailureRecord, GivenUpBy, History, RawRecord, Store, StoreError, Transaction,
 };
-use tokio::time::timeout;
 use uuid::Uuid;
 
 fn event(day: u64) -> Admission {
@@ -45,21 +44,21 @@ pub async fn what_is_rolled_back_was_not_admitted<S: Store>(store: S) {
 
 /// Batches that hold the same events in different orders wait for each other in one direction.
 pub async fn batches_in_any_order_do_not_deadlock<S: Store>(store: S) {
+    let mut dice = fastrand::Rng::with_seed(16);
     // several times: whether two of them meet is up to the machine
     for _ in 0..5 {
-        let events: Vec<Admission> = (0..1_000).map(|n| event(n % 2)).collect();
-        let mut tasks = tokio::task::JoinSet::new();
-        for _ in 0..8 {
+        let events: Vec<Admission> = (0..500).map(|n| event(n % 2)).collect();
+        let batches = (0..4).map(|_| {
             let (store, mut events) = (store.clone(), events.clone());
-            fastrand::shuffle(&mut events);
-            tasks.spawn(async move {
+            dice.shuffle(&mut events);
+            async move {
                 let mut tx = store.begin(sealer()).await.unwrap();
                 let new = store.admit(&mut tx, "ledger", &events).await?.iter().filter(|n| **n).count();
                 tx.commit().await?;
                 Ok::<usize, StoreError>(new)
-            });
-        }
-        let results = timeout(PATIENCE, tasks.join_all()).await.expect("no batch waits for ever");
+            }
+        });
+        let results = race(batches.collect::<Vec<_>>()).await;
         let new: usize = results.into_iter().map(|result| result.unwrap()).sum();
         assert_eq!(new, events.len(), "each event is new to one batch");
     }

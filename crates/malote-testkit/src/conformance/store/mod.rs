@@ -16,7 +16,7 @@ pub use super::{clock::*, crash_tracking::*, parking::*, release::*, retention::
 
 pub use crate::clock::WallClock;
 use malote_core::{Envelope, Message, Sealer, Store, Transaction};
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// Makes a test of each promise. `$open` is an `async fn() -> Option<impl ServiceStore + IdempotencyStore>` that
@@ -24,6 +24,11 @@ use uuid::Uuid;
 #[macro_export]
 macro_rules! store_conformance {
     ($open:path) => {
+        $crate::store_conformance! { @without_transaction_ids $open }
+        $crate::store_conformance! { @each $open: a_bound_is_reached_when_everyone_before_has_ended }
+    };
+    // Transactions in other databases of the same server do not affect these.
+    (@without_transaction_ids $open:path) => {
         $crate::store_conformance! { @each $open:
             what_is_appended_is_read_in_order
             an_envelope_survives_byte_for_byte
@@ -43,7 +48,6 @@ macro_rules! store_conformance {
             a_relay_of_a_new_name_goes_on_where_the_last_has_come
             an_outbox_has_one_lease_whatever_its_relays_are_called
             relays_that_begin_together_never_lead_together
-            a_bound_is_reached_when_everyone_before_has_ended
             upkeep_removes_nothing_that_is_needed
             each_event_is_admitted_once_per_consumer
             what_is_rolled_back_was_not_admitted
@@ -135,9 +139,6 @@ macro_rules! store_conformance {
         })+
     };
 }
-
-/// Longer than anything here takes.
-pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 
 /// A sealer for a service called `conformance`.
 pub fn sealer() -> Sealer {

@@ -1,6 +1,9 @@
 //! Outbox: what is committed is read, in order, as it was written.
 
-use crate::conformance::store::{PATIENCE, append, commit, message, sealer};
+use crate::{
+    conformance::store::{append, commit, message, sealer},
+    wait::STALL_LIMIT,
+};
 use bytes::Bytes;
 use malote_core::{
     Causation, Envelope, Message, Read, Store, TraceContext, Transaction,
@@ -216,7 +219,7 @@ pub async fn a_large_event_commits_and_wakes<S: Store>(store: S) {
             let mut tx = store.begin(sealer()).await.unwrap();
             append(&mut tx, vec![large]).await.unwrap();
             tx.commit().await.unwrap();
-            timeout(PATIENCE, store.woken()).await.expect("woken");
+            timeout(STALL_LIMIT, store.woken()).await.expect("woken");
         }
     }
     assert_eq!(store.read(&all()).await.unwrap().rows.len(), 6);
@@ -225,11 +228,11 @@ pub async fn a_large_event_commits_and_wakes<S: Store>(store: S) {
 /// A commit wakes the relay, also if it begins to wait only afterwards.
 pub async fn commit_wakes_the_relay<S: Store>(store: S) {
     commit(&store, &["before"]).await;
-    timeout(PATIENCE, store.woken()).await.expect("a commit before the waiting counts");
+    timeout(STALL_LIMIT, store.woken()).await.expect("a commit before the waiting counts");
     let waiting = tokio::spawn({
         let store = store.clone();
         async move { store.woken().await }
     });
     commit(&store, &["while"]).await;
-    timeout(PATIENCE, waiting).await.expect("a commit while waiting counts").unwrap();
+    timeout(STALL_LIMIT, waiting).await.expect("a commit while waiting counts").unwrap();
 }

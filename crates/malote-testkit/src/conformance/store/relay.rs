@@ -1,9 +1,12 @@
 //! Lease and cursor: one holder at a time, and whoever lost the lease changes nothing.
 
-use crate::conformance::{
-    messages::LONG,
-    store::{append, commit, message, sealer},
-    support::{cursor, outbox_after, poll},
+use crate::{
+    conformance::{
+        messages::LONG,
+        store::{append, commit, message, sealer},
+        support::{cursor, outbox_after, until_some},
+    },
+    wait::STALL_LIMIT,
 };
 use malote_core::{
     Lease, LeaseOutcome, ProcessId, SaveOutcome, ServiceStore, Store, Transaction,
@@ -22,7 +25,8 @@ async fn take<S: Store>(store: &S, who: ProcessId, lasts: Duration) -> Option<(L
     match store.take_lease("relay", who, lasts).await.unwrap() {
         LeaseOutcome::Mine { lease, cursor, .. } => Some((lease, cursor)),
         LeaseOutcome::Theirs(left) => {
-            assert!(!left.is_zero() && left <= LONG, "{left:?}");
+            // zero if a short lease has ended since it was refused
+            assert!(left <= LONG, "{left:?}");
             None
         }
     }
@@ -30,7 +34,7 @@ async fn take<S: Store>(store: &S, who: ProcessId, lasts: Duration) -> Option<(L
 
 /// Takes it as soon as it is free.
 async fn await_lease<S: Store>(store: &S, who: ProcessId) -> (Lease, Cursor) {
-    poll("the end of the lease", || take(store, who, LONG)).await
+    until_some("the lease ends", store, move |store| async move { take(&store, who, LONG).await }).await
 }
 
 /// An owner is a row with an end and a rising number, and each change of the
@@ -39,7 +43,8 @@ pub async fn a_lease_has_one_holder_and_fences_the_last<S: Store>(store: S) {
     let (first, second) = (somebody(), somebody());
     let (old, empty) = take(&store, first, LONG).await.expect("a lease that nobody ever had");
     assert_eq!(empty, Cursor::default());
-    assert!(take(&store, second, LONG).await.is_none());
+    let refused = store.take_lease("relay", second, LONG).await.unwrap();
+    assert!(matches!(refused, LeaseOutcome::Theirs(left) if !left.is_zero() && left <= LONG), "{refused:?}");
     assert_eq!(take(&store, first, SHORT).await.expect("renewed").0, old);
 
     let kept = store.save(&old, &cursor(3, &[(2, 2)]), SHORT).await.unwrap();
@@ -109,9 +114,10 @@ pub async fn a_bound_is_reached_when_everyone_before_has_ended<S: Store>(store: 
     for key in ["a", "b"] {
         let mut tx = store.begin(sealer()).await.unwrap();
         append(&mut tx, vec![message(key)]).await.unwrap();
-        // A store with one writer has no open transaction beside the one that saves.
-        let saving =
-            tokio::time::timeout(Duration::from_millis(300), store.save(&lease, &Cursor::default(), LONG)).await;
+        // A store with one writer cannot save beside an open transaction.
+        let limit = if store.parallel() > 1 { STALL_LIMIT } else { Duration::from_millis(100) };
+        let saving = tokio::time::timeout(limit, store.save(&lease, &Cursor::default(), LONG)).await;
+        assert!(saving.is_ok() || store.parallel() <= 1, "saving waits for a writer");
         if let Ok(saved) = saving {
             let SaveOutcome::Kept { bound } = saved.unwrap() else { panic!("fenced") };
             bounds.push(bound);
@@ -123,7 +129,10 @@ pub async fn a_bound_is_reached_when_everyone_before_has_ended<S: Store>(store: 
         };
         bounds.push(bound);
         // other databases of the server may have transactions open, too
-        poll("the bound", || async { (store.read(&window).await.unwrap().ended_below >= bound).then_some(()) }).await;
+        until_some("the bound is reached", &(store.clone(), window.clone()), move |(store, window)| async move {
+            (store.read(&window).await.unwrap().ended_below >= bound).then_some(())
+        })
+        .await;
     }
     assert!(bounds.is_sorted(), "{bounds:?}");
 }

@@ -1,10 +1,11 @@
 //! Groups: where they start, what they remember, how their members share.
 
-use crate::conformance::transport::*;
+use crate::conformance::{support::until_some, transport::*};
 use futures::FutureExt;
-use malote_core::{Delivery, RecordOffset, Subscription, Transport};
+use malote_core::{Delivery, PartitionLag, RecordOffset, Subscription, Transport};
 use std::{
     collections::{HashMap, HashSet},
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::time::timeout;
@@ -80,7 +81,7 @@ pub async fn what_a_group_has_not_read_is_told(fixture: &impl TransportFixture) 
     let (topic, other, group) = (fresh("unread"), fresh("unread"), fresh("group"));
     ensure(&transport, &[&topic, &other]).await;
     let topics = [topic.clone(), other.clone()];
-    let looking = fixture.open().await;
+    let looking = Arc::new(fixture.open().await);
     let unread = async |group: &str| looking.unread(group, &topics).await.expect("an answer").expect("it can be said");
     assert_eq!(unread(&group).await, []);
     publish(&transport, numbers(&topic, 0..60)).await;
@@ -90,15 +91,8 @@ pub async fn what_a_group_has_not_read_is_told(fixture: &impl TransportFixture) 
     let handled: Vec<Delivery> = all.iter().filter(|d| d.place.topic == topic && d.place.offset < 3).cloned().collect();
     acknowledge(member.as_mut(), &handled).await;
     // acknowledgements may take a while to arrive
-    let reported = async {
-        loop {
-            let reported = unread(&group).await;
-            if reported.iter().all(|of| of.offset == if of.topic == topic { 3 } else { 0 }) {
-                break reported;
-            }
-        }
-    };
-    let reported = timeout(features.patience, reported).await.expect("what was acknowledged is known");
+    let (watched, acknowledged) = ((looking.clone(), group.clone(), topics.clone()), topic.clone());
+    let reported = until_lag(&watched, move |of| of.offset == if of.topic == acknowledged { 3 } else { 0 }).await;
     assert_eq!(reported.iter().map(|of| of.records).sum::<u64>(), 61 - handled.len() as u64, "{reported:?}");
     assert_eq!(unread(&fresh("group")).await.iter().map(|of| of.records).sum::<u64>(), 61, "nobody has read anything");
     // the first that waits is not the last that came
@@ -111,9 +105,23 @@ pub async fn what_a_group_has_not_read_is_told(fixture: &impl TransportFixture) 
     let more = take(member.as_mut(), 60, &features).await;
     acknowledge(member.as_mut(), &more).await;
     acknowledge(member.as_mut(), &all).await;
-    let none = async { while !unread(&group).await.is_empty() {} };
-    timeout(features.patience, none).await.expect("nothing is left");
+    until_lag(&watched, |_| false).await;
     member.close().await;
+}
+
+/// Waits until every partition in which the group has unread records of these topics is as expected.
+async fn until_lag<T: Transport>(
+    watched: &(Arc<T>, String, [String; 2]),
+    is_expected: impl Fn(&PartitionLag) -> bool + Clone + Send + 'static,
+) -> Vec<PartitionLag> {
+    until_some("the acknowledgements are known", watched, move |(transport, group, topics)| {
+        let is_expected = is_expected.clone();
+        async move {
+            let lag = transport.unread(&group, &topics).await.expect("an answer").expect("it can be said");
+            lag.iter().all(is_expected).then_some(lag)
+        }
+    })
+    .await
 }
 
 /// `next` is dropped at many moments, with records coming in.
