@@ -92,42 +92,72 @@ fn read(db: &mut Model, tracker: &mut CursorTracker, limit: usize, sent: &mut Ve
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 3000, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
+    #![proptest_config(seeded(400))]
+
     #[test]
     fn every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..120)) {
-        let mut db = Model::default();
-        let mut tracker = CursorTracker::resume(Cursor::default());
-        let (mut sent, mut queue, mut stored) = (Vec::new(), Vec::new(), Cursor::default());
-        for act in acts {
-            match act {
-                Act::Begin => db.begin(),
-                Act::Write(i) => db.write(i),
-                Act::End(i, commit) => db.end(i, commit),
-                Act::Read(limit) => { read(&mut db, &mut tracker, limit, &mut sent, &mut queue); }
-                Act::AskBound => {
-                    let ticket = tracker.ask_bound();
-                    let bound = db.xid();
-                    tracker.bound(ticket, bound);
-                    stored = tracker.cursor();
-                }
-                Act::Settle(n) => { let done: Vec<i64> = queue.drain(..n.min(queue.len())).collect(); tracker.settle(&sorted(done)); }
-                Act::Crash => { queue.clear(); tracker = CursorTracker::resume(stored.clone()); }
+        check_schedule(acts)?;
+    }
+}
+
+proptest! {
+    #![proptest_config(seeded(10_000))]
+
+    #[test]
+    #[ignore = "make soak"]
+    fn soak_every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..120)) {
+        check_schedule(acts)?;
+    }
+}
+
+fn check_schedule(acts: Vec<Act>) -> Result<(), TestCaseError> {
+    let mut db = Model::default();
+    let mut tracker = CursorTracker::resume(Cursor::default());
+    let (mut sent, mut queue, mut stored) = (Vec::new(), Vec::new(), Cursor::default());
+    for act in acts {
+        match act {
+            Act::Begin => db.begin(),
+            Act::Write(i) => db.write(i),
+            Act::End(i, commit) => db.end(i, commit),
+            Act::Read(limit) => {
+                read(&mut db, &mut tracker, limit, &mut sent, &mut queue);
+            }
+            Act::AskBound => {
+                let ticket = tracker.ask_bound();
+                let bound = db.xid();
+                tracker.bound(ticket, bound);
+                stored = tracker.cursor();
+            }
+            Act::Settle(n) => {
+                let done: Vec<i64> = queue.drain(..n.min(queue.len())).collect();
+                tracker.settle(&sorted(done));
+            }
+            Act::Crash => {
+                queue.clear();
+                tracker = CursorTracker::resume(stored.clone());
             }
         }
-        while !db.running.is_empty() { db.end(0, true); }
-        for _ in 0..4 {
-            while read(&mut db, &mut tracker, 5, &mut sent, &mut queue) > 0 {}
-            tracker.settle(&sorted(std::mem::take(&mut queue)));
-            let ticket = tracker.ask_bound();
-            let bound = db.xid();
-            tracker.bound(ticket, bound);
-        }
-        let sent: BTreeSet<i64> = sent.into_iter().collect();
-        prop_assert_eq!(&sent, &db.visible);
-        prop_assert!(tracker.gaps().is_empty(), "left open: {:?}", tracker.gaps());
-        let last = db.visible.last().copied().unwrap_or(0);
-        prop_assert_eq!(tracker.cursor(), Cursor { high: last, gaps: Default::default() });
     }
+    while !db.running.is_empty() {
+        db.end(0, true);
+    }
+    for _ in 0..4 {
+        while read(&mut db, &mut tracker, 5, &mut sent, &mut queue) > 0 {}
+        tracker.settle(&sorted(std::mem::take(&mut queue)));
+        let ticket = tracker.ask_bound();
+        let bound = db.xid();
+        tracker.bound(ticket, bound);
+    }
+    let sent: BTreeSet<i64> = sent.into_iter().collect();
+    prop_assert_eq!(&sent, &db.visible);
+    prop_assert!(tracker.gaps().is_empty(), "left open: {:?}", tracker.gaps());
+    let last = db.visible.last().copied().unwrap_or(0);
+    prop_assert_eq!(tracker.cursor(), Cursor { high: last, gaps: Default::default() });
+    Ok(())
+}
+
+fn seeded(cases: u32) -> ProptestConfig {
+    ProptestConfig { cases, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() }
 }
 
 fn sorted(mut positions: Vec<i64>) -> Vec<i64> {

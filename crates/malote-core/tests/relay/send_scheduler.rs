@@ -3,7 +3,7 @@
 
 use super::Model;
 use malote_core::relay::{Cursor, Ranges, SendScheduler, Window};
-use proptest::{prelude::*, test_runner::RngSeed};
+use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 const TOPICS: [&str; 3] = ["a", "b", "c"];
@@ -180,36 +180,75 @@ fn in_order(db: &Model, first: &BTreeMap<i64, usize>) -> Result<(), TestCaseErro
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1000, rng_seed: RngSeed::Fixed(17), ..ProptestConfig::default() })]
+    #![proptest_config(super::seeded(200))]
+
     #[test]
     fn every_row_comes_in_the_order_of_its_topic(
         acts in proptest::collection::vec(act(), 0..150), max_senders in 1usize..4,
     ) {
-        let (mut db, mut relay) = run(acts, max_senders, None);
-        (0..3).map(|n| relay.scheduler.sender(TOPICS[n])).collect::<BTreeSet<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
-        relay.drain(&mut db, None);
-        let first = relay.first();
-        prop_assert_eq!(first.keys().copied().collect::<BTreeSet<_>>(), db.visible.clone());
-        in_order(&db, &first)?;
-        let high = db.visible.last().copied().unwrap_or(0);
-        prop_assert_eq!(relay.scheduler.cursor(), Cursor { high, gaps: Ranges::new() });
+        check_order(acts, max_senders)?;
     }
 
     #[test]
     fn a_topic_that_never_answers_holds_up_no_other(acts in proptest::collection::vec(act(), 0..150)) {
-        let (mut db, mut relay) = run(acts, 3, Some("a"));
-        TOPICS.iter().skip(1).map(|topic| relay.scheduler.sender(topic)).collect::<Vec<_>>().into_iter().for_each(|n| relay.scheduler.open(n));
-        relay.drain(&mut db, Some("a"));
-        let first = relay.first();
-        let others: BTreeSet<i64> = db.visible.iter().copied().filter(|at| topic(*at) != "a").collect();
-        prop_assert!(others.iter().all(|at| first.contains_key(at)), "held up: {:?}", others);
-        // it answers at last, after a restart that knows nothing but the cursor
-        relay.crash(0);
-        relay.drain(&mut db, None);
-        let first = relay.first();
-        prop_assert_eq!(first.keys().copied().collect::<BTreeSet<_>>(), db.visible.clone());
-        in_order(&db, &first)?;
+        check_silent_topic(acts)?;
     }
+}
+
+proptest! {
+    #![proptest_config(super::seeded(3_000))]
+
+    #[test]
+    #[ignore = "make soak"]
+    fn soak_every_row_comes_in_the_order_of_its_topic(
+        acts in proptest::collection::vec(act(), 0..150), max_senders in 1usize..4,
+    ) {
+        check_order(acts, max_senders)?;
+    }
+
+    #[test]
+    #[ignore = "make soak"]
+    fn soak_a_topic_that_never_answers_holds_up_no_other(acts in proptest::collection::vec(act(), 0..150)) {
+        check_silent_topic(acts)?;
+    }
+}
+
+fn check_order(acts: Vec<Act>, max_senders: usize) -> Result<(), TestCaseError> {
+    let (mut db, mut relay) = run(acts, max_senders, None);
+    (0..3)
+        .map(|n| relay.scheduler.sender(TOPICS[n]))
+        .collect::<BTreeSet<_>>()
+        .into_iter()
+        .for_each(|n| relay.scheduler.open(n));
+    relay.drain(&mut db, None);
+    let first = relay.first();
+    prop_assert_eq!(first.keys().copied().collect::<BTreeSet<_>>(), db.visible.clone());
+    in_order(&db, &first)?;
+    let high = db.visible.last().copied().unwrap_or(0);
+    prop_assert_eq!(relay.scheduler.cursor(), Cursor { high, gaps: Ranges::new() });
+    Ok(())
+}
+
+fn check_silent_topic(acts: Vec<Act>) -> Result<(), TestCaseError> {
+    let (mut db, mut relay) = run(acts, 3, Some("a"));
+    TOPICS
+        .iter()
+        .skip(1)
+        .map(|topic| relay.scheduler.sender(topic))
+        .collect::<Vec<_>>()
+        .into_iter()
+        .for_each(|n| relay.scheduler.open(n));
+    relay.drain(&mut db, Some("a"));
+    let first = relay.first();
+    let others: BTreeSet<i64> = db.visible.iter().copied().filter(|at| topic(*at) != "a").collect();
+    prop_assert!(others.iter().all(|at| first.contains_key(at)), "held up: {:?}", others);
+    // it answers at last, after a restart that knows nothing but the cursor
+    relay.crash(0);
+    relay.drain(&mut db, None);
+    let first = relay.first();
+    prop_assert_eq!(first.keys().copied().collect::<BTreeSet<_>>(), db.visible.clone());
+    in_order(&db, &first)?;
+    Ok(())
 }
 
 #[test]
