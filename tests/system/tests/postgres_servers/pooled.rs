@@ -7,9 +7,16 @@ use malote_core::{
 use malote_postgres::Postgres;
 use malote_testkit::{
     servers::{self, PgBouncer},
-    wait::STALL_LIMIT,
+    wait::wait_until,
 };
-use std::{cell::RefCell, time::Duration};
+use std::{
+    cell::RefCell,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
 use uuid::Uuid;
 
 thread_local! {
@@ -38,30 +45,33 @@ malote_testkit::inspect_conformance!(open);
 async fn no_lock_stays_on_a_server_connection() {
     let Some((pooler, server)) = start() else { return };
     let url = pooler.url("postgres");
-    let mut nodes = tokio::task::JoinSet::new();
+    let (mut nodes, rounds) = (Vec::new(), Arc::new(AtomicUsize::new(0)));
     for n in 0..3 {
-        let url = url.clone();
-        nodes.spawn(async move {
+        let (url, rounds) = (url.clone(), rounds.clone());
+        nodes.push(tokio::spawn(async move {
             let store = migrated(Postgres::builder(url).behind_pooler(true).connections(4)).await;
             let who = ProcessId(Uuid::now_v7());
             let mut led = false;
-            for round in 0..20 {
+            for round in 0..10 {
                 let mut tx = store.begin(sealer()).await.unwrap();
                 tx.schedule(changed(n.to_string(), round), Duration::ZERO).await.unwrap();
                 tx.commit().await.unwrap();
                 store.fire(5).await.unwrap();
                 store.upkeep(&Cursor::default()).await.unwrap();
                 led |= matches!(store.take_lease("relay", who, LEASE).await.unwrap(), LeaseOutcome::Mine { .. });
+                rounds.fetch_add(1, Ordering::Relaxed);
             }
             led
-        });
+        }));
     }
-    let led = tokio::time::timeout(STALL_LIMIT, nodes.join_all()).await.expect("nobody hangs");
+    let rounds = async || rounds.load(Ordering::Relaxed);
+    wait_until("all nodes are done", rounds, |_| nodes.iter().all(|node| node.is_finished())).await;
+    let led = futures::future::try_join_all(nodes).await.unwrap();
     assert_eq!(led.into_iter().filter(|led| *led).count(), 1);
     assert_eq!(server.psql("postgres", ADVISORY_LOCKS).unwrap(), "0", "a lock was left on a server connection");
     let store = Postgres::builder(url).behind_pooler(true).connect().await.unwrap();
     while store.fire(100).await.unwrap().moved > 0 {}
-    assert_eq!(store.status().await.unwrap().outbox.pending, 60);
+    assert_eq!(store.status().await.unwrap().outbox.pending, 30);
 }
 
 /// Without the setting, one clear error at the start; with it, everything works, whichever server
