@@ -1,26 +1,30 @@
 //! Programs under test, each in a process of its own, that are killed as by `kill -9` and started again.
 
-use crate::servers::{Port, bound};
+use crate::{
+    servers::{Port, bound},
+    wait::{STALL_LIMIT, wait_until},
+};
 use std::{
     fs::File,
     path::{Path, PathBuf},
-    process::{Child, Command, Stdio},
-    time::{Duration, Instant},
+    process::{Child, Command, ExitStatus, Stdio},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     net::TcpStream,
 };
 
-/// How long a program may take to be ready: far more than it does.
-const PATIENCE: Duration = Duration::from_secs(120);
+/// The extensions of the files that hold a program's output.
+const STDOUT: &str = "out";
+const STDERR: &str = "log";
 
 type Start = Box<dyn Fn(&str) -> Command + Send + Sync>;
 
 /// The programs; they die with it.
 pub struct Fleet {
     logs: PathBuf,
-    members: Vec<Member>,
+    members: Vec<Arc<Member>>,
 }
 
 struct Member {
@@ -28,18 +32,28 @@ struct Member {
     ready: &'static str,
     port: Port,
     start: Start,
-    child: Child,
+    child: Mutex<Child>,
+}
+
+impl Member {
+    fn child(&self) -> MutexGuard<'_, Child> {
+        self.child.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn exit_status(&self) -> Option<ExitStatus> {
+        self.child().try_wait().expect("it is ours")
+    }
 }
 
 impl Drop for Member {
     fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        let _ = self.child().kill();
+        let _ = self.child().wait();
     }
 }
 
 impl Fleet {
-    /// An empty fleet. The standard error of its programs goes to files in the folder `logs`.
+    /// An empty fleet. The output of its programs goes to files in the folder `logs`.
     pub fn new(logs: &Path) -> Self {
         Self { logs: logs.to_owned(), members: Vec::new() }
     }
@@ -56,8 +70,8 @@ impl Fleet {
         start: impl Fn(&str) -> Command + Send + Sync + 'static,
     ) {
         let (name, port, start) = (name.into(), Port::claim().expect("a port"), Box::new(start) as Start);
-        let child = spawn(&self.logs, &name, &start(&address(&port)));
-        self.members.push(Member { name, ready, port, start, child });
+        let child = Mutex::new(spawn(&self.logs, &name, &start(&address(&port))));
+        self.members.push(Arc::new(Member { name, ready, port, start, child }));
     }
 
     /// How many there are.
@@ -80,10 +94,10 @@ impl Fleet {
     /// # Panics
     /// When it has ended by itself.
     pub fn kill9(&mut self, at: usize) {
-        let ended = self.members[at].child.try_wait().expect("it is ours");
+        let ended = self.members[at].exit_status();
         assert!(ended.is_none(), "{} has ended by itself\n{}", self.name(at), self.logs());
-        self.members[at].child.kill().expect("it runs");
-        self.members[at].child.wait().expect("it is ours");
+        self.members[at].child().kill().expect("it runs");
+        self.members[at].child().wait().expect("it is ours");
     }
 
     /// Sends a program a signal: with `STOP` it stands still, as on a machine that is suspended, until `CONT`.
@@ -91,7 +105,7 @@ impl Fleet {
     /// # Panics
     /// When it cannot be sent.
     pub fn signal(&self, at: usize, name: &str) {
-        crate::child::signal(self.members[at].child.id(), name);
+        crate::child::signal(self.members[at].child().id(), name);
     }
 
     /// Starts a program again.
@@ -99,9 +113,9 @@ impl Fleet {
     /// # Panics
     /// When it cannot be started.
     pub fn restart(&mut self, at: usize) {
-        let Member { name, port, start, .. } = &self.members[at];
+        let Member { name, port, start, .. } = &*self.members[at];
         let child = spawn(&self.logs, name, &start(&address(port)));
-        self.members[at].child = child;
+        *self.members[at].child() = child;
     }
 
     /// Waits until a program is ready.
@@ -109,23 +123,40 @@ impl Fleet {
     /// # Panics
     /// When it never is, with the ends of all logs.
     pub async fn ready(&self, at: usize) {
-        let member = &self.members[at];
-        let end = Instant::now() + PATIENCE;
-        loop {
-            let answer = get(&address(&member.port), member.ready).await;
-            match answer {
-                Ok(answer) if answer.starts_with("HTTP/1.1 200") => return,
-                Ok(said) if Instant::now() > end => panic!("{} is not ready: {said}\n{}", member.name, self.logs()),
-                Err(error) if Instant::now() > end => panic!("{} is away: {error}\n{}", member.name, self.logs()),
-                _ => tokio::time::sleep(Duration::from_millis(20)).await, // between two looks
+        // with a closure that borrows, the future would not be `Send`
+        let member = self.members[at].clone();
+        let state = async move || {
+            if let Some(status) = member.exit_status() {
+                panic!("{} has ended with {status}", member.name);
             }
-        }
+            get(&address(&member.port), member.ready).await.unwrap_or_else(|error| error.to_string())
+        };
+        let _logs = PrintLogsOnPanic(self);
+        wait_until(&format!("{} is ready", self.name(at)), state, |answer| answer.starts_with("HTTP/1.1 200")).await;
+    }
+
+    /// How a program has ended; `None` while it runs.
+    #[doc(hidden)]
+    pub fn exit_status(&self, at: usize) -> Option<ExitStatus> {
+        self.members[at].exit_status()
+    }
+
+    /// The standard output of a program, over all of its starts.
+    #[doc(hidden)]
+    pub fn stdout(&self, at: usize) -> String {
+        read(&self.logs, self.name(at), STDOUT)
+    }
+
+    /// Its standard error, likewise.
+    #[doc(hidden)]
+    pub fn stderr(&self, at: usize) -> String {
+        read(&self.logs, self.name(at), STDERR)
     }
 
     /// The ends of the programs' logs.
     pub fn logs(&self) -> String {
         self.members.iter().fold(String::new(), |mut all, member| {
-            let log = std::fs::read_to_string(log(&self.logs, &member.name)).unwrap_or_default();
+            let log = read(&self.logs, &member.name, STDERR);
             let lines: Vec<_> = log.lines().collect();
             all += &format!("== {}\n{}\n", member.name, lines[lines.len().saturating_sub(15)..].join("\n"));
             all
@@ -133,19 +164,35 @@ impl Fleet {
     }
 }
 
+// Callers may spawn this future.
+const _: fn(&Fleet) = |fleet| drop(Box::new(fleet.ready(0)) as Box<dyn Send>);
+
+struct PrintLogsOnPanic<'a>(&'a Fleet);
+
+impl Drop for PrintLogsOnPanic<'_> {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.0.logs());
+        }
+    }
+}
+
 fn address(port: &Port) -> String {
     format!("127.0.0.1:{}", port.number())
 }
 
-fn log(folder: &Path, name: &str) -> PathBuf {
-    folder.join(format!("{name}.log"))
+fn read(folder: &Path, name: &str, extension: &str) -> String {
+    String::from_utf8_lossy(&std::fs::read(folder.join(format!("{name}.{extension}"))).unwrap_or_default()).into_owned()
 }
 
 fn spawn(folder: &Path, name: &str, command: &Command) -> Child {
-    let log = File::options().create(true).append(true).open(log(folder, name)).expect("a log file");
-    bound(command).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().expect("it starts")
+    let [stdout, stderr] = [STDOUT, STDERR].map(|extension| {
+        File::options().create(true).append(true).open(folder.join(format!("{name}.{extension}"))).expect("a log file")
+    });
+    bound(command).stdin(Stdio::null()).stdout(stdout).stderr(stderr).spawn().expect("it starts")
 }
 
+/// The answer without its date, which would count as progress.
 async fn get(address: &str, path: &str) -> std::io::Result<String> {
     let asking = async {
         let mut stream = TcpStream::connect(address).await?;
@@ -153,7 +200,8 @@ async fn get(address: &str, path: &str) -> std::io::Result<String> {
         stream.write_all(request.as_bytes()).await?;
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).await?;
-        Ok(String::from_utf8_lossy(&answer).into_owned())
+        let answer = String::from_utf8_lossy(&answer);
+        Ok(Vec::from_iter(answer.lines().filter(|line| !line.to_lowercase().starts_with("date:"))).join("\n"))
     };
-    tokio::time::timeout(Duration::from_secs(5), asking).await?
+    tokio::time::timeout(STALL_LIMIT, asking).await?
 }

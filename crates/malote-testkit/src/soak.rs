@@ -1,7 +1,6 @@
 //! Tests that find more the longer they run.
 //!
-//! Such a test has `soak_` in its name and asks [`duration`] how long to go on:
-//! seconds in every run, the minutes that `make soak MINUTES=60` names there.
+//! Such a test has `soak_` in its name, is marked `#[ignore = "make soak"]`, and asks [`duration`] how long to go on.
 
 use std::time::Duration;
 

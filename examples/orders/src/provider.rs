@@ -139,7 +139,7 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
         tokio::spawn(async move { axum::serve(listener, routes).await });
-        let provider = Provider::new(url, Duration::from_secs(10)).unwrap();
+        let provider = Provider::new(url, Duration::from_secs(3600)).unwrap();
         let reply = provider.authorise(&IdempotencyKey("k".into()), "o1", 100, "tok_ok").await;
         assert!(matches!(reply, Err(Failure::Retry(_))), "{:?}", reply.is_ok());
     }

@@ -1,20 +1,19 @@
-//! The provider by its interface: real HTTP, and a process that can be killed.
+//! The provider by its HTTP interface. `tests/system` kills it.
 #![allow(missing_docs)]
 
-use malote_testkit::fleet::Fleet;
+use malote_testkit::wait::wait_until;
+use provider::{Book, serve};
 use serde_json::{Value, json};
-use std::{
-    process::Command,
-    time::{Duration, Instant},
-};
 use tempfile::TempDir;
+use tokio::{net::TcpListener, task::JoinHandle};
+use tokio_util::sync::CancellationToken;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+/// A delay that outlasts every test.
+const FOR_EVER_MS: u64 = 3_600_000;
 
-/// A provider in a process of its own.
+/// A provider in this process.
 struct Provider {
-    // before the folder that its process uses
-    fleet: Fleet,
+    base: String,
     folder: TempDir,
     http: reqwest::Client,
 }
@@ -24,25 +23,15 @@ type Answer = Result<(u16, Value), reqwest::Error>;
 impl Provider {
     async fn start() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let (mut fleet, book) = (Fleet::new(folder.path()), folder.path().join("book.db"));
-        fleet.add("provider", "/health", move |address| {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_provider"));
-            command.env("PROVIDER_HTTP", address).env("PROVIDER_BOOK", &book);
-            command
-        });
-        fleet.ready(0).await;
-        Self { fleet, folder, http: reqwest::Client::new() }
-    }
-
-    /// kill -9, and again from the file.
-    async fn kill_and_start(&mut self) {
-        self.fleet.kill9(0);
-        self.fleet.restart(0);
-        self.fleet.ready(0).await;
+        let book = Book::open(&folder.path().join("book.db")).await.unwrap();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let base = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(serve(listener, book, CancellationToken::new()));
+        Self { base, folder, http: reqwest::Client::new() }
     }
 
     fn url(&self, path: &str) -> String {
-        format!("{}{path}", self.fleet.base(0))
+        format!("{}{path}", self.base)
     }
 
     async fn post(&self, path: &str, key: &str, body: Value) -> Answer {
@@ -60,13 +49,14 @@ impl Provider {
         body["authorisation"].as_str().unwrap().to_owned()
     }
 
-    /// Begins an authorisation with the slow card, and waits until it is being worked on.
-    async fn begin_slow(&self, key: &'static str) -> tokio::task::JoinHandle<Answer> {
+    /// Begins an authorisation, and waits until its key is in one of these states.
+    async fn begin(&self, key: &'static str, card: &str, states: &[&str]) -> JoinHandle<Answer> {
         let (http, url) = (self.http.clone(), self.url("/authorisations"));
-        let body = json!({"reference": "o1", "amount": 1500, "card": "tok_slow"});
-        let slow = tokio::spawn(async move { post(&http, url, key, body).await });
-        until("it is being worked on", async || self.lookup(key).await["state"] == "running").await;
-        slow
+        let body = json!({"reference": "o1", "amount": 1500, "card": card});
+        let request = tokio::spawn(async move { post(&http, url, key, body).await });
+        let state = async || self.lookup(key).await["state"].take();
+        wait_until("the request has arrived", state, |state| states.iter().any(|one| state == one)).await;
+        request
     }
 
     async fn capture(&self, key: &str, authorisation: &str) -> Answer {
@@ -100,14 +90,6 @@ async fn post(http: &reqwest::Client, url: String, key: &str, body: Value) -> An
     Ok((answer.status().as_u16(), answer.json().await?))
 }
 
-async fn until(what: &str, is: impl AsyncFn() -> bool) {
-    let end = Instant::now() + PATIENCE;
-    while !is().await {
-        assert!(Instant::now() < end, "timed out: {what}");
-        tokio::time::sleep(Duration::from_millis(10)).await; // between two looks
-    }
-}
-
 #[track_caller]
 fn assert_refused(answer: Answer, status: u16, code: &str) {
     let (found, body) = answer.unwrap();
@@ -131,24 +113,21 @@ async fn a_key_gets_one_answer_and_is_worked_on_once() {
 #[tokio::test]
 async fn a_key_whose_first_work_still_runs_is_told_so() {
     let provider = Provider::start().await;
-    provider.faults(json!({"slow_ms": 3_000})).await;
-    let first = provider.begin_slow("k1").await;
+    provider.faults(json!({"slow_ms": FOR_EVER_MS})).await;
+    let first = provider.begin("k1", "tok_slow", &["running"]).await;
     assert_refused(provider.authorise("\"k1\"", "tok_slow").await, 409, "KEY_RUNNING");
-    assert_eq!(first.await.unwrap().unwrap().0, 201);
-    assert_eq!(provider.book().await, ["authorise k1"]);
+    assert!(!first.is_finished());
+    assert_eq!(provider.book().await, [""; 0]);
 }
 
 #[tokio::test]
 async fn an_answer_that_never_comes_is_had_by_asking_again() {
     let provider = Provider::start().await;
-    provider.faults(json!({"timeout_ms": 600_000})).await;
-    let impatient = reqwest::Client::builder().timeout(Duration::from_millis(500)).build().unwrap();
-    let body = json!({"reference": "o1", "amount": 1500, "card": "tok_timeout"});
-    let silence = post(&impatient, provider.url("/authorisations"), "k1", body).await;
-    assert!(silence.is_err_and(|error| error.is_timeout()));
-    until("it was done all the same", async || provider.lookup("k1").await["state"] == "done").await;
+    provider.faults(json!({"timeout_ms": FOR_EVER_MS})).await;
+    let silent = provider.begin("k1", "tok_timeout", &["done"]).await;
     let (status, body) = provider.authorise("k1", "tok_timeout").await.unwrap();
     assert_eq!((status, &body), (201, &provider.lookup("k1").await["answer"]));
+    assert!(!silent.is_finished());
     provider.faults(json!({"lose_percent": 100})).await;
     assert!(provider.authorise("k2", "tok_ok").await.is_err(), "an answer");
     assert!(provider.authorise("k2", "tok_ok").await.is_err(), "an answer");
@@ -203,51 +182,16 @@ async fn what_is_undone_before_it_came_is_not_done_when_it_comes() {
     assert_eq!(provider.undo("/voids", "v1", "a1").await.unwrap().1["status"], "NOTHING_DONE");
     assert_eq!(provider.lookup("a1").await["state"], "called off");
     assert_refused(provider.authorise("a1", "tok_ok").await, 410, "CALLED_OFF");
-    // also where it is being worked on
-    provider.faults(json!({"slow_ms": 1_000})).await;
-    let slow = provider.begin_slow("a2").await;
-    assert_eq!(provider.undo("/voids", "v2", "a2").await.unwrap().1["status"], "NOTHING_DONE");
-    assert_eq!(slow.await.unwrap().unwrap().0, 410);
     assert_eq!(provider.book().await, [""; 0]);
-}
-
-/// Authorises and captures until both are answered.
-async fn pay(http: reqwest::Client, base: String, number: usize) {
-    let end = Instant::now() + PATIENCE;
-    let done = async |path: &str, key: String, body: Value| loop {
-        assert!(Instant::now() < end, "never answered: {key}");
-        match post(&http, format!("{base}{path}"), &key, body.clone()).await {
-            Ok((201, answer)) => return answer,
-            Ok((409 | 503, _)) | Err(_) => tokio::time::sleep(Duration::from_millis(10)).await, // between two tries
-            Ok(other) => panic!("{key}: {other:?}"),
-        }
-    };
-    let body = json!({"reference": format!("o{number}"), "amount": 1500, "card": "tok_ok"});
-    let authorised = done("/authorisations", format!("a{number}"), body).await;
-    let body = json!({"authorisation": authorised["authorisation"], "amount": 1500});
-    done("/captures", format!("c{number}"), body).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn killed_at_any_moment_it_does_nothing_twice() {
-    let mut provider = Provider::start().await;
-    let faults = json!({"seed": 4, "slow_percent": 20, "slow_ms": 30, "error_percent": 20, "lose_percent": 20});
-    provider.faults(faults).await;
-    let impatient = reqwest::Client::builder().timeout(Duration::from_secs(5)).build().unwrap();
-    let base = provider.url("");
-    let clients: Vec<_> = (0..40).map(|n| tokio::spawn(pay(impatient.clone(), base.clone(), n))).collect();
-    for kill in 1..=5 {
-        until("some work is done", async || provider.book().await.len() >= kill * 10).await;
-        provider.kill_and_start().await;
+    // also while it is being worked on; a void that comes too late finds it done
+    provider.faults(json!({"slow_ms": 1_000})).await;
+    let slow = provider.begin("a2", "tok_slow", &["running", "done"]).await;
+    let voided = provider.undo("/voids", "v2", "a2").await.unwrap().1["status"].take();
+    let outcome = (slow.await.unwrap().unwrap().0, provider.book().await.join(", "));
+    match voided.as_str().unwrap() {
+        "NOTHING_DONE" => assert_eq!(outcome, (410, String::new())),
+        _ => assert_eq!(outcome, (201, "authorise a2, void v2".into())),
     }
-    for client in clients {
-        client.await.unwrap();
-    }
-    let mut effects = provider.book().await;
-    let mut wanted: Vec<_> = (0..40).flat_map(|n| [format!("authorise a{n}"), format!("capture c{n}")]).collect();
-    effects.sort();
-    wanted.sort();
-    assert_eq!(effects, wanted);
 }
 
 #[tokio::test]

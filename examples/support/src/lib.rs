@@ -5,8 +5,6 @@ pub mod database;
 pub mod mailbox;
 pub mod program;
 pub mod settings;
-#[cfg(feature = "testing")]
-pub mod testing;
 pub mod text;
 
 /// Whatever goes wrong before the services run ends the program.

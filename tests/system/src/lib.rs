@@ -1,6 +1,25 @@
-//! The harness of the system tests.
+//! The harness of the system tests; `README.md` has a tour.
+//!
+//! It drives the examples from outside, by processes, HTTP and SQL. Whatever goes wrong here fails the test.
+
+mod backend;
+mod client;
+mod database;
+mod fault;
+mod load;
+pub mod orders;
+pub mod payments;
+pub mod redelivery;
+mod system;
 
 use std::path::PathBuf;
+
+pub use backend::{Backend, Store, Transport};
+pub use client::{Answer, Client};
+pub use database::Database;
+pub use fault::Fault;
+pub use load::{Edge, Load};
+pub use system::{SHORT_LEASES, System};
 
 /// The path of a program of this workspace, such as `malote` or `payments`, in the same build as the running test.
 ///

@@ -1,10 +1,5 @@
-//! One test program, because each further one would take as long to build.
+//! Tests of the saga and of the map. `tests/system` runs the services as processes.
 #![allow(missing_docs)]
 
-mod support;
-
-mod flow;
-mod kills;
-mod operators;
-mod program;
+mod map;
 mod saga;

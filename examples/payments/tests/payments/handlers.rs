@@ -1,39 +1,56 @@
 //! What the handlers do with an event, on the store of the module around this one.
 
 use super::{
-    Db,
+    COUNT_SCHEDULED, Db, location,
     services::{
         fraud::assess,
         ledger::settle,
         payment::{failed, settled},
     },
-    storage,
 };
-use crate::support::{SERVICES, Services, Storage, TestDb, assert_consistent, mails, until};
-use malote::{Failure, with};
+use malote::{Failure, Outbox, with};
 use malote_test::handler::handle;
 use payments::{contracts::*, money::MAX_BALANCE, risk::Rules};
+use std::time::Duration;
 use support::database::Database;
+use tempfile::TempDir;
 use uuid::Uuid;
 
 const FRAUD: &str = include_str!("../../schema/fraud.sql");
 const LEDGER: &str = include_str!("../../schema/ledger.sql");
 const PAYMENT: &str = include_str!("../../schema/payment.sql");
 
-/// A new database with these tables, as handlers and as plain SQL see it.
-async fn fresh(schema: &'static str) -> Option<(Db, TestDb, Storage)> {
-    let storage = storage(&["test"])?;
-    let db = <Db as Database>::open(&storage.location("test"), schema).await.expect("opens");
-    Some((db, storage.db("test").await, storage))
+/// A new database with these tables, and the folder that must outlive it.
+async fn fresh(schema: &'static str) -> Option<(Db, TempDir)> {
+    let folder = tempfile::tempdir().expect("a folder");
+    Some((<Db as Database>::open(&location(folder.path())?, schema).await.expect("opens"), folder))
 }
 
-/// The payment service alone, its database, and a payment that waits there for its outcome.
-async fn waiting(deadline_ms: &str) -> Option<(Services, Db, Payment)> {
-    let settings = [("MALOTE_PAYMENT_DEADLINE_MS", deadline_ms)];
-    let services = Services::run(storage(&["payment"])?, &["payment"], &settings).await;
-    let id = services.client.accepted(1500, "alice", "bob").await.parse().expect("a UUID");
-    let db = <Db as Database>::open(&services.storage.location("payment"), PAYMENT).await.expect("opens");
-    Some((services, db, Payment { id, ..payment(1500, "alice", "bob") }))
+async fn number(db: &Db, query: &'static str) -> i64 {
+    sqlx::query_scalar(query).fetch_one(db.pool()).await.expect(query)
+}
+
+async fn texts(db: &Db, query: &'static str) -> Vec<String> {
+    sqlx::query_scalar(query).fetch_all(db.pool()).await.expect(query)
+}
+
+async fn execute(db: &Db, statement: &'static str) -> sqlx::Result<()> {
+    let mut tx = Outbox::new("test", db.clone()).begin().await.expect("begins");
+    sqlx::query(statement).execute(&mut *tx).await?;
+    tx.commit().await.expect("commits");
+    Ok(())
+}
+
+/// A payment that waits for its outcome, with its deadline, as the HTTP edge leaves it.
+async fn waiting(db: &Db) -> Payment {
+    let payment = payment(1500, "alice", "bob");
+    let mut tx = Outbox::new("payment", db.clone()).begin().await.expect("begins");
+    let deadline = tx.schedule(PaymentOverdue(payment.clone()), Duration::from_secs(3600)).await.expect("scheduled");
+    let insert = "INSERT INTO payments (id, amount, sender, receiver, deadline) VALUES ($1, 1500, 'alice', 'bob', $2)";
+    let insert = sqlx::query(insert).bind(payment.id.to_string()).bind(deadline.to_string());
+    insert.execute(&mut *tx).await.expect("written");
+    tx.commit().await.expect("commits");
+    payment
 }
 
 fn payment(amount: i64, from: &str, to: &str) -> Payment {
@@ -51,42 +68,30 @@ async fn refusal(ledger: &Db, payment: Payment) -> String {
 
 #[tokio::test]
 async fn a_payment_that_has_ended_has_no_deadline_and_refuses_another_end() {
-    let Some((services, db, payment)) = waiting("3600000").await else { return };
-    let (id, sql) = (payment.id.to_string(), services.storage.db("payment").await);
+    let Some((db, _folder)) = fresh(PAYMENT).await else { return };
+    let payment = waiting(&db).await;
+    assert_eq!(number(&db, COUNT_SCHEDULED).await, 1);
     handle(&db, settled, PaymentSettled(payment.clone())).await.expect("handled");
-    assert_eq!(sql.number("SELECT count(*) FROM malote.scheduled").await, 0);
-    let ended = services.client.payment(&id).await;
+    assert_eq!(number(&db, COUNT_SCHEDULED).await, 0);
+    let row = "SELECT status || ' ' || coalesce(reason, '') || ' ' || CAST(changed_at AS TEXT) FROM payments";
+    let ended = texts(&db, row).await;
 
     handle(&db, failed, PaymentFailed { payment, reason: "UNKNOWN_ACCOUNT".into() }).await.expect("handled");
-    assert_eq!(services.client.payment(&id).await, ended);
-    let recorded = sql.texts("SELECT status || ' ' || wanted || ' ' || reason FROM refused_changes").await;
+    assert_eq!(texts(&db, row).await, ended);
+    let recorded = texts(&db, "SELECT status || ' ' || wanted || ' ' || reason FROM refused_changes").await;
     assert_eq!(recorded, ["SETTLED FAILED UNKNOWN_ACCOUNT"]);
-    services.stop().await;
-}
-
-#[tokio::test]
-async fn a_payment_without_an_outcome_in_time_is_under_review_and_a_late_outcome_settles_it() {
-    let Some((services, db, payment)) = waiting("200").await else { return };
-    let id = payment.id.to_string();
-    let under_review =
-        || async { Some(services.client.payment(&id).await).filter(|shown| shown["status"] == "UNDER_REVIEW") };
-    let shown = until("the payment is under review", under_review).await;
-    assert!(shown["reason"].is_null() && shown["changed_at"] != shown["created_at"], "{shown}");
-    handle(&db, settled, PaymentSettled(payment)).await.expect("handled");
-    assert_eq!(services.client.payment(&id).await["status"], "SETTLED");
-    services.stop().await;
 }
 
 #[tokio::test]
 async fn an_end_of_a_payment_that_nobody_made_is_rejected() {
-    let Some((db, _, _storage)) = fresh(PAYMENT).await else { return };
+    let Some((db, _folder)) = fresh(PAYMENT).await else { return };
     let outcome = handle(&db, settled, PaymentSettled(payment(1, "alice", "bob"))).await;
     assert!(matches!(&outcome, Err(Failure::Reject(why)) if why.contains("there is no payment")), "{outcome:?}");
 }
 
 #[tokio::test]
 async fn the_ledger_says_why_it_moves_nothing() {
-    let Some((db, sql, _storage)) = fresh(LEDGER).await else { return };
+    let Some((db, _folder)) = fresh(LEDGER).await else { return };
     for (amount, from, to, reason) in [
         (1500, "alice", "alice", "SAME_ACCOUNT"),
         (1500, "alice", "nobody", "UNKNOWN_ACCOUNT"),
@@ -99,13 +104,13 @@ async fn the_ledger_says_why_it_moves_nothing() {
         assert_eq!(refusal(&db, payment(amount, from, to)).await, reason, "{amount} from {from} to {to}");
     }
     pay(&db, payment(500_000, "carol", "alice")).await;
-    let moved = sql.texts("SELECT name || ' ' || (balance - opening) FROM accounts ORDER BY name").await;
+    let moved = texts(&db, "SELECT name || ' ' || (balance - opening) FROM accounts ORDER BY name").await;
     assert_eq!(moved, ["alice 500000", "bob 0", "carol -500000"]);
 }
 
 #[tokio::test]
 async fn a_payment_that_is_approved_again_is_answered_once() {
-    let Some((db, _, _storage)) = fresh(LEDGER).await else { return };
+    let Some((db, _folder)) = fresh(LEDGER).await else { return };
     let (paid, refused) = (payment(300_000, "carol", "bob"), payment(300_000, "carol", "bob"));
     pay(&db, paid.clone()).await;
     assert_eq!(refusal(&db, refused.clone()).await, "INSUFFICIENT_FUNDS");
@@ -117,23 +122,23 @@ async fn a_payment_that_is_approved_again_is_answered_once() {
 
 #[tokio::test]
 async fn a_negative_amount_on_the_topic_moves_nothing() {
-    let Some((db, sql, _storage)) = fresh(LEDGER).await else { return };
+    let Some((db, _folder)) = fresh(LEDGER).await else { return };
     for amount in [-1500, 0, i64::MIN] {
         assert_eq!(refusal(&db, payment(amount, "alice", "bob")).await, "INVALID_AMOUNT");
     }
-    assert_eq!(sql.number("SELECT count(*) FROM entries").await, 0);
-    assert_eq!(sql.number("SELECT count(*) FROM accounts WHERE balance <> opening").await, 0);
+    assert_eq!(number(&db, "SELECT count(*) FROM entries").await, 0);
+    assert_eq!(number(&db, "SELECT count(*) FROM accounts WHERE balance <> opening").await, 0);
     // and the database would not have it either
     let entry = "INSERT INTO entries (payment_id, side, account, amount) VALUES ('p', 'DEBIT', 'alice', -1500)";
-    assert!(sql.execute(entry).await.is_err());
+    assert!(execute(&db, entry).await.is_err());
 }
 
 #[tokio::test]
 async fn a_sum_beyond_what_an_account_holds_fails_the_payment() {
-    let Some((db, sql, _storage)) = fresh(LEDGER).await else { return };
+    let Some((db, _folder)) = fresh(LEDGER).await else { return };
     let rich = "INSERT INTO accounts (name, opening, balance) VALUES
         ('full', 999999999999999990, 999999999999999990), ('whale', 1000000000000000000, 1000000000000000000)";
-    sql.execute(rich).await.expect("written");
+    execute(&db, rich).await.expect("written");
     assert_eq!(refusal(&db, payment(11, "alice", "full")).await, "BALANCE_TOO_LARGE");
     assert_eq!(refusal(&db, payment(MAX_BALANCE, "whale", "full")).await, "BALANCE_TOO_LARGE");
     assert_eq!(refusal(&db, payment(i64::MAX, "whale", "full")).await, "INSUFFICIENT_FUNDS");
@@ -142,7 +147,7 @@ async fn a_sum_beyond_what_an_account_holds_fails_the_payment() {
 
 #[tokio::test]
 async fn fraud_counts_what_an_account_pays_within_a_minute() {
-    let Some((db, _, _storage)) = fresh(FRAUD).await else { return };
+    let Some((db, _folder)) = fresh(FRAUD).await else { return };
     let settings = [("MALOTE_FRAUD_APPROVE_PERCENT", "100"), ("MALOTE_FRAUD_PER_MINUTE", "1")];
     let rules: Rules = support::settings::from_pairs(&settings).expect("good settings");
     let assessed = async |from, second| {
@@ -154,37 +159,4 @@ async fn fraud_counts_what_an_account_pays_within_a_minute() {
     assert_eq!(assessed("alice", 59).await.only::<PaymentRejected>().reason, "VELOCITY");
     assessed("carol", 59).await.only::<PaymentApproved>();
     assessed("alice", 60).await.only::<PaymentApproved>();
-}
-
-/// Everything that reaches fraud is approved, whatever its amount.
-const TRUSTING: &[(&str, &str)] = &[
-    ("MALOTE_FRAUD_APPROVE_PERCENT", "100"),
-    ("MALOTE_FRAUD_LIMIT", "9223372036854775807"),
-    ("MALOTE_MAX_AMOUNT", "9223372036854775807"),
-];
-
-#[tokio::test]
-async fn large_amounts_keep_every_digit() {
-    let Some(storage) = storage(SERVICES) else { return };
-    let services = Services::run(storage, SERVICES, TRUSTING).await;
-    let (ledger, fraud) = (services.storage.db("ledger").await, services.storage.db("fraud").await);
-    let whale = "INSERT INTO accounts (name, opening, balance) VALUES
-        ('whale', 1000000000000000000, 1000000000000000000)";
-    ledger.execute(whale).await.expect("written");
-    // 2^53 + 1: the first whole number that a double cannot hold
-    let amount = 9_007_199_254_740_993;
-    let id = services.client.accepted(amount, "whale", "bob").await;
-    assert_eq!(services.client.ended(&id).await["status"], "SETTLED");
-    let answer = services.client.get(&format!("/payment/{id}")).await.expect("an answer");
-    assert!(answer.text.contains("\"amount\":9007199254740993,"), "{answer:?}");
-    assert_consistent(&services.storage, &[id]).await;
-    assert_eq!(ledger.number("SELECT min(amount) FROM entries").await, amount);
-    assert_eq!(ledger.number("SELECT max(amount) FROM entries").await, amount);
-    assert_eq!(fraud.number("SELECT amount FROM decisions").await, amount);
-    let log = TestDb::sqlite(&services.storage.path("log.db")).await;
-    let payloads = log.texts("SELECT CAST(payload AS TEXT) FROM record").await;
-    assert!(payloads.iter().all(|payload| payload.contains("\"amount\":9007199254740993,")), "{payloads:?}");
-    let mails = mails(&services.storage);
-    assert!(mails[0].contains("90071992547409.93 from whale to bob"), "{mails:?}");
-    services.stop().await;
 }

@@ -1,41 +1,32 @@
-//! One test program, because each further one would take as long to build.
+//! Tests of the handlers and of the map. `tests/system` runs the services as processes.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
-mod support;
-
-mod bad_input;
-mod channels;
-mod demo;
-mod frozen;
-mod kills;
-mod metrics;
-mod otlp;
-mod program;
-mod servers;
-mod soak;
-mod stuck;
+mod map;
 
 // the handlers are compiled for each store, and so are their tests
 #[path = "."]
 mod sqlite {
-    use crate::support::Storage;
     use malote::sqlite::Sqlite as Db;
     use payments::sqlite as services;
     mod handlers;
 
-    fn storage(_: &[&str]) -> Option<Storage> {
-        Some(Storage::sqlite())
+    const COUNT_SCHEDULED: &str = "SELECT count(*) FROM malote_scheduled";
+
+    fn location(folder: &std::path::Path) -> Option<String> {
+        Some(folder.join("test.db").display().to_string())
     }
 }
 
+#[cfg(feature = "servers")]
 #[path = "."]
 mod postgres {
-    use crate::support::Storage;
     use malote::postgres::Postgres as Db;
     use payments::postgres as services;
     mod handlers;
 
-    fn storage(services: &[&str]) -> Option<Storage> {
-        Storage::postgres(services)
+    const COUNT_SCHEDULED: &str = "SELECT count(*) FROM malote.scheduled";
+
+    fn location(_: &std::path::Path) -> Option<String> {
+        malote_testkit::servers::fresh_database("payments")
     }
 }

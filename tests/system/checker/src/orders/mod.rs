@@ -1,0 +1,34 @@
+//! The invariants of the order services and their payment provider.
+//!
+//! `history` restates what a saga may do; of the definition only the outline is used, for the order of the steps.
+
+mod history;
+mod invariants;
+mod outline;
+mod snapshot;
+
+use std::collections::BTreeMap;
+
+pub use invariants::check;
+pub use snapshot::{Locations, Snapshot};
+
+/// What each line of an order, a reservation or a parcel holds: how many of which item.
+pub type Lines = BTreeMap<String, i64>;
+
+/// What clients asked for, and what there was.
+#[derive(Clone, Debug, Default)]
+pub struct Expected {
+    /// The orders whose acceptance a client has seen, by the key they were sent under.
+    pub accepted: BTreeMap<String, Placed>,
+    /// How many there were of each item.
+    pub stock: Lines,
+}
+
+/// An accepted order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Placed {
+    /// Its id.
+    pub id: String,
+    /// What was asked for.
+    pub lines: Lines,
+}

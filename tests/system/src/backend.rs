@@ -1,0 +1,133 @@
+//! Where the services keep their state, and what carries their events.
+
+use crate::Database;
+use checker::topics::{Topics, read_kafka, read_log};
+use malote_testkit::servers::{self, Kafka, Postgres, PostgresAt, Redis};
+use std::path::{Path, PathBuf};
+use tempfile::TempDir;
+
+/// Where the services' databases are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Store {
+    /// In files.
+    Sqlite,
+    /// On the server that all tests share.
+    SharedPostgres,
+    /// On a server that the test may stop, and on which no other test holds a transaction open.
+    OwnPostgres,
+}
+
+/// What carries the events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Transport {
+    /// The embedded log.
+    Embedded,
+    /// A broker for this test alone, because the examples' topics have fixed names.
+    Kafka,
+}
+
+/// A data folder and the servers of one test.
+pub struct Backend {
+    folder: TempDir,
+    postgres: Option<PostgresAt>,
+    /// Keeps the databases apart from those of other tests.
+    suffix: String,
+    pub(crate) own_postgres: Option<Postgres>,
+    pub(crate) kafka: Option<Kafka>,
+    redis: Option<Redis>,
+}
+
+impl Backend {
+    /// Starts the servers. Returns `None`, after a `malote-skip:` line, if one is not available.
+    pub fn new(store: Store, transport: Transport) -> Option<Self> {
+        let (postgres, own_postgres) = match store {
+            Store::Sqlite => (None, None),
+            Store::SharedPostgres => (Some(servers::postgres()?), None),
+            Store::OwnPostgres => Postgres::start_or_skip().map(|own| (Some(own.at().clone()), Some(own)))?,
+        };
+        let kafka = match transport {
+            Transport::Embedded => None,
+            Transport::Kafka => Some(Kafka::start_or_skip()?),
+        };
+        let folder = tempfile::tempdir().expect("a folder");
+        Some(Self { folder, postgres, suffix: servers::unique("system"), own_postgres, kafka, redis: None })
+    }
+
+    /// SQLite and the embedded log.
+    pub fn files() -> Self {
+        Self::new(Store::Sqlite, Transport::Embedded).expect("files need no server")
+    }
+
+    /// PostgreSQL, Kafka and Redis, all for this test alone.
+    pub fn servers() -> Option<Self> {
+        let redis = Some(Redis::start_or_skip()?);
+        Some(Self { redis, ..Self::new(Store::OwnPostgres, Transport::Kafka)? })
+    }
+
+    /// SQLite and then the shared PostgreSQL, each with the embedded log.
+    pub fn each_store() -> impl Iterator<Item = Self> {
+        [Store::Sqlite, Store::SharedPostgres].into_iter().filter_map(|store| Self::new(store, Transport::Embedded))
+    }
+
+    /// Whether the databases are on PostgreSQL.
+    pub fn is_postgres(&self) -> bool {
+        self.postgres.is_some()
+    }
+
+    /// The data folder.
+    pub fn folder(&self) -> &Path {
+        self.folder.path()
+    }
+
+    /// A file in the data folder.
+    pub fn path(&self, file: &str) -> PathBuf {
+        self.folder().join(file)
+    }
+
+    /// The file of the embedded log, if that is the transport.
+    pub fn log(&self) -> Option<PathBuf> {
+        self.kafka.is_none().then(|| self.path("log.db"))
+    }
+
+    /// The path or URL of the databases, in which `{service}` stands for the service.
+    pub fn databases(&self) -> String {
+        self.location("{service}")
+    }
+
+    /// The path or URL of a service's database.
+    pub fn location(&self, service: &str) -> String {
+        match &self.postgres {
+            Some(server) => server.url(&format!("{service}_{}", self.suffix)),
+            None => self.path(&format!("{service}.db")).display().to_string(),
+        }
+    }
+
+    /// Connects to a service's database.
+    pub async fn db(&self, service: &str) -> Database {
+        Database::open(&self.location(service)).await
+    }
+
+    /// Reads all records of all topics.
+    pub async fn topics(&self) -> Topics {
+        match &self.kafka {
+            Some(kafka) => read_kafka(kafka.bootstrap()).expect("Kafka is up"),
+            None => read_log(&self.path("log.db")).await.expect("the log is there"),
+        }
+    }
+
+    /// A service creates its own file, but not its own database on a server.
+    pub(crate) fn create_database(&self, service: &str) {
+        if let Some(server) = &self.postgres {
+            server.create_database(&format!("{service}_{}", self.suffix)).expect("a database");
+        }
+    }
+
+    /// The settings that make a program use all this.
+    pub(crate) fn settings(&self) -> Vec<(&'static str, String)> {
+        let mut settings = vec![("MALOTE_DATA", self.folder().display().to_string())];
+        settings.extend(self.is_postgres().then(|| ("MALOTE_STORE", self.databases())));
+        settings.extend(self.kafka.iter().map(|kafka| ("MALOTE_TRANSPORT", format!("kafka://{}", kafka.bootstrap()))));
+        settings.extend(self.redis.iter().map(|redis| ("MALOTE_REDIS", redis.url())));
+        settings
+    }
+}

@@ -1,0 +1,250 @@
+//! The example programs as processes.
+
+use crate::{Backend, Client, Database, Edge, orders, payments, program};
+use malote_testkit::{fleet::Fleet, wait::wait_until};
+use std::{collections::BTreeSet, process::Command};
+use tempfile::TempDir;
+
+const HOUR_MS: &str = "3600000";
+
+/// No timeout fires and no lease expires, unless the test sets a short one.
+const DEFAULTS: &[(&str, &str)] = &[
+    ("MALOTE_LEASE_MS", HOUR_MS),
+    ("MALOTE_REQUEST_MS", HOUR_MS),
+    ("MALOTE_PAYMENT_DEADLINE_MS", HOUR_MS),
+    ("MALOTE_ANSWER_MS", HOUR_MS),
+    ("MALOTE_PAYMENT_ANSWER_MS", HOUR_MS),
+    ("MALOTE_PROVIDER_MS", HOUR_MS),
+    ("MALOTE_RESERVATION_MS", HOUR_MS),
+    ("MALOTE_HTTP", "127.0.0.1:0"),
+    ("RUST_LOG", "info"),
+];
+
+/// Settings under which the work of a killed process is soon taken over.
+///
+/// On a slow machine a live process loses these leases too. That is one more fault, so a test that uses them may assert
+/// only what holds under any faults.
+pub const SHORT_LEASES: &[(&str, &str)] = &[("MALOTE_LEASE_MS", "1000"), ("MALOTE_KAFKA_SESSION_MS", "3000")];
+
+/// Processes on a backend. They are killed when this is dropped, and a failing test prints the ends of their logs.
+///
+/// A process has a role: one service (`ledger`), all services of an example (`payments`, `orders`), `provider` or
+/// `demo`. The role is also its name; replicas are `ledger-2`, `ledger-3` and so on.
+pub struct System {
+    // first, so that the processes end before what they use
+    pub(crate) fleet: Fleet,
+    /// The role of each process in `fleet`.
+    roles: Vec<String>,
+    /// The services that have been started.
+    services: BTreeSet<&'static str>,
+    settings: Vec<(String, String)>,
+    /// The databases and the transport.
+    pub backend: Backend,
+    _logs: TempDir,
+}
+
+/// What a role runs.
+struct Role {
+    program: &'static str,
+    argument: Option<&'static str>,
+    services: Vec<&'static str>,
+}
+
+impl Role {
+    fn named(role: &str) -> Self {
+        for (program, services) in [("payments", payments::SERVICES), ("orders", orders::SERVICES)] {
+            if role == program {
+                return Self { program, argument: Some("all"), services: services.to_vec() };
+            }
+            if let Some(&service) = services.iter().find(|service| **service == role) {
+                return Self { program, argument: Some(service), services: vec![service] };
+            }
+        }
+        match role {
+            "demo" => {
+                Self { program: "demo", argument: None, services: [payments::SERVICES, orders::SERVICES].concat() }
+            }
+            "provider" => Self { program: "provider", argument: None, services: Vec::new() },
+            _ => panic!("there is no role {role}"),
+        }
+    }
+}
+
+impl System {
+    /// A system without processes. `settings` are environment variables; an empty one has the program's own default.
+    pub fn new(backend: Backend, settings: &[(&str, &str)]) -> Self {
+        let logs = tempfile::tempdir().expect("a folder");
+        let settings = settings.iter().map(|&(name, value)| (name.to_owned(), value.to_owned())).collect();
+        let fleet = Fleet::new(logs.path());
+        Self { fleet, roles: Vec::new(), services: BTreeSet::new(), settings, backend, _logs: logs }
+    }
+
+    /// A system with a ready process for each of `roles`.
+    pub async fn start(backend: Backend, roles: &[&str], settings: &[(&str, &str)]) -> Self {
+        let mut system = Self::new(backend, settings);
+        system.add(roles).await;
+        system
+    }
+
+    /// Starts a process for each of `roles`, and waits until they are ready. Repeat a role for replicas.
+    pub async fn add(&mut self, roles: &[&str]) {
+        let names: Vec<_> = roles.iter().map(|role| self.spawn(role)).collect();
+        for name in names {
+            self.fleet.ready(self.index(&name)).await;
+        }
+    }
+
+    /// Starts a process without waiting for it, and returns its name. Start `provider` before the order services.
+    pub fn spawn(&mut self, role: &str) -> String {
+        let Role { program, argument, services } = Role::named(role);
+        for service in services {
+            if self.services.insert(service) {
+                self.backend.create_database(service);
+            }
+        }
+        let name = match self.roles.iter().filter(|other| *other == role).count() {
+            0 => role.to_owned(),
+            others => format!("{role}-{}", others + 1),
+        };
+        let mut settings = self.environment();
+        // with a static identity a restart moves no partitions
+        settings.push(("MALOTE_KAFKA_INSTANCE".into(), name.clone()));
+        let (ready, http) = if role == "provider" { ("/health", "PROVIDER_HTTP") } else { ("/ready", "MALOTE_HTTP") };
+        self.fleet.add(&name, ready, move |address| {
+            let mut command = command(program, &settings);
+            command.args(argument).env(http, address);
+            command
+        });
+        self.roles.push(role.to_owned());
+        name
+    }
+
+    /// A program of the workspace with this system's settings, for a test that runs it to its end.
+    pub fn command(&self, program: &str) -> Command {
+        command(program, &self.environment())
+    }
+
+    /// Of two settings with one name, the later one counts.
+    fn environment(&self) -> Vec<(String, String)> {
+        let mut all: Vec<_> = DEFAULTS.iter().map(|&(name, value)| (name, value.to_owned())).collect();
+        all.extend(self.backend.settings());
+        all.push(("PROVIDER_BOOK", self.backend.path("provider.db").display().to_string()));
+        let provider = self.roles.iter().position(|role| role == "provider");
+        all.extend(provider.map(|at| ("MALOTE_PROVIDER", self.fleet.base(at))));
+        all.into_iter().map(|(name, value)| (name.to_owned(), value)).chain(self.settings.clone()).collect()
+    }
+
+    /// The names of the processes, in the order of their first start.
+    pub fn processes(&self) -> Vec<String> {
+        (0..self.fleet.size()).map(|at| self.fleet.name(at).to_owned()).collect()
+    }
+
+    /// The role of a process.
+    pub fn role(&self, process: &str) -> &str {
+        &self.roles[self.index(process)]
+    }
+
+    pub(crate) fn index(&self, process: &str) -> usize {
+        let found = (0..self.fleet.size()).find(|at| self.fleet.name(*at) == process);
+        found.unwrap_or_else(|| panic!("there is no process {process} among {:?}", self.processes()))
+    }
+
+    /// A client of a process. Its address stays the same over restarts.
+    pub fn client(&self, process: &str) -> Client {
+        Client::new(self.fleet.base(self.index(process)))
+    }
+
+    /// All processes that run a service, or have it as their role.
+    pub fn edge(&self, service: &str) -> Edge {
+        let serves = |role: &str| role == service || Role::named(role).services.contains(&service);
+        let processes = self.processes().into_iter().filter(|process| serves(self.role(process)));
+        Edge::new(processes.map(|process| self.client(&process)).collect())
+    }
+
+    /// Connects to a service's database.
+    pub async fn db(&self, service: &str) -> Database {
+        self.backend.db(service).await
+    }
+
+    /// The standard output of a process so far.
+    pub fn stdout(&self, process: &str) -> String {
+        self.fleet.stdout(self.index(process))
+    }
+
+    /// The log of a process so far.
+    pub fn stderr(&self, process: &str) -> String {
+        self.fleet.stderr(self.index(process))
+    }
+
+    /// Whether a process is alive.
+    pub fn is_running(&self, process: &str) -> bool {
+        self.fleet.exit_status(self.index(process)).is_none()
+    }
+
+    /// Starts a stopped or killed process again, and waits until it is ready.
+    pub async fn restart(&mut self, process: &str) {
+        assert!(!self.is_running(process), "{process} is still running");
+        self.fleet.restart(self.index(process));
+        self.fleet.ready(self.index(process)).await;
+    }
+
+    /// Expires the claims in the databases of a killed process: on idempotency keys, and on parked messages. Claims
+    /// outlast the time limit of their work, and a limit short enough to wait for would stop a slow machine.
+    pub(crate) async fn expire_claims(&self, process: &str) {
+        let now = if self.backend.is_postgres() { "malote.clock()" } else { "(SELECT now FROM malote.clock)" };
+        let expire = format!(
+            "UPDATE malote.idempotency SET lease_until = {now} WHERE done_at IS NULL;
+             UPDATE malote.lane SET due_at = {now} WHERE due_at > {now}"
+        );
+        for service in Role::named(self.role(process)).services {
+            self.db(service).await.execute(&expire).await.expect("the claims expire");
+        }
+    }
+
+    /// Sends a process a signal (`TERM`, `INT`), and waits until it has exited with success.
+    pub async fn stop_process(&self, process: &str, signal: &str) {
+        self.fleet.signal(self.index(process), signal);
+        self.until_exit(process).await;
+    }
+
+    /// Stops all processes gracefully; each must exit with success.
+    pub async fn stop(self) {
+        let processes = self.processes();
+        processes.iter().for_each(|process| self.fleet.signal(self.index(process), "TERM"));
+        for process in &processes {
+            self.until_exit(process).await;
+        }
+    }
+
+    async fn until_exit(&self, process: &str) {
+        let status = async || self.fleet.exit_status(self.index(process));
+        let status = wait_until(&format!("{process} exits"), status, Option::is_some).await;
+        assert!(status.is_some_and(|status| status.success()), "{process} has ended with {status:?}");
+    }
+
+    /// The differences between the topics and the outboxes of all services, which must be idle.
+    pub(crate) async fn topic_violations(&self, topics: &checker::topics::Topics) -> Vec<String> {
+        let services = Vec::from_iter(self.services.iter().copied());
+        topics.check(&self.backend.databases(), &services).await.expect("the databases are there")
+    }
+}
+
+impl Drop for System {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.fleet.logs());
+        }
+    }
+}
+
+/// The program inherits no settings from whoever runs the tests, except the switch of a mutant.
+fn command(name: &str, settings: &[(String, String)]) -> Command {
+    let mut command = Command::new(program(name));
+    for (name, _) in std::env::vars() {
+        if (name.starts_with("MALOTE_") || name.starts_with("OTEL_")) && name != "MALOTE_PLANTED" {
+            command.env_remove(name);
+        }
+    }
+    command.envs(settings.iter().map(|(name, value)| (name, value)));
+    command
+}
