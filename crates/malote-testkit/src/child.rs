@@ -1,6 +1,7 @@
 //! A second process: the test's own program again, running the test `child` of the file that starts it. That test does as
 //! it is told, and nothing when it is run like any other.
 
+use crate::{servers::process_table, wait::blocking::wait_until};
 use std::{
     io::{BufRead, BufReader, Lines},
     panic::Location,
@@ -129,12 +130,8 @@ pub fn say(line: impl std::fmt::Display) {
 pub(crate) fn signal(pid: u32, name: &str) {
     let sent = Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", name, &pid.to_string()]).status();
     assert!(sent.is_ok_and(|status| status.success()), "{name} cannot be sent");
-    let runs = |thread: std::fs::DirEntry| {
-        let stat = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
-        stat.rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'S', 'D']))
-    };
-    while name == "STOP" && std::fs::read_dir(format!("/proc/{pid}/task")).is_ok_and(|all| all.flatten().any(runs)) {
-        std::thread::yield_now();
+    if name == "STOP" {
+        wait_until("the process has stopped", || process_table::can_run(pid), |runs| !runs);
     }
 }
 

@@ -1,16 +1,30 @@
 //! The throw-away servers themselves: nothing of them is left behind, whichever way they end.
 
-use malote_testkit::servers::{Port, Postgres, Redis};
+use malote_testkit::{
+    child,
+    servers::{self, POSTGRES_ENV, Port, Postgres},
+    wait::blocking::wait_until,
+};
 use std::{
-    io::{BufRead, BufReader, Read, Write},
+    io::{BufRead, BufReader, Read},
     net::{Ipv4Addr, TcpStream},
-    path::Path,
-    process::{Command, Stdio},
-    time::{Duration, Instant},
+    path::PathBuf,
+    process::{Child, ChildStdout, Command, Stdio},
 };
 
-/// Far longer than anything here takes.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// `malote-servers` with PostgreSQL alone, up to the command.
+fn malote_servers() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_malote-servers"));
+    command.args(["run", "--without", "redis", "--without", "kafka"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    command
+}
+
+/// The first line that a process prints, and the rest of its output.
+fn first_line(process: &mut Child) -> (String, BufReader<ChildStdout>) {
+    let (mut line, mut output) = (String::new(), BufReader::new(process.stdout.take().unwrap()));
+    output.read_line(&mut line).unwrap();
+    (line.trim().to_owned(), output)
+}
 
 #[test]
 fn postgres_says_why_it_does_not_start() {
@@ -30,98 +44,89 @@ fn a_port_is_claimed_once() {
     assert_eq!(numbers.len(), ports.len());
 }
 
-/// Kills the program that started a server; the server has to go too.
 #[test]
 fn no_server_outlives_its_starter() {
-    if Redis::start_or_skip().is_none() {
+    if Postgres::start_or_skip().is_none() {
         return;
     }
-    let mut starter = Command::new(env!("CARGO_BIN_EXE_malote-servers"))
-        .args(["run", "--without", "postgres", "--without", "kafka", "--"])
-        .args(["sh", "-c", "echo $MALOTE_TEST_REDIS; exec cat"])
-        // `cat` ends with its input, which is ours.
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let mut line = Vec::new();
-    let mut output = starter.stdout.take().unwrap();
-    while line.last() != Some(&b'\n') {
-        let mut byte = [0];
-        output.read_exact(&mut byte).unwrap();
-        line.push(byte[0]);
-    }
-    let url = String::from_utf8(line).unwrap();
-    let port: u16 = url.trim().rsplit(':').next().unwrap().parse().unwrap();
-    assert!(TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok());
+    // `cat` ends with its input, which is ours.
+    let script = ["--", "sh", "-c", "echo $MALOTE_TEST_POSTGRES; exec cat"];
+    let mut starter = malote_servers().env_remove(POSTGRES_ENV).args(script).spawn().unwrap();
+    let port: u16 = first_line(&mut starter).0.rsplit(':').next().unwrap().parse().unwrap();
+    let listens = || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok();
+    assert!(listens());
 
     starter.kill().unwrap();
     starter.wait().unwrap();
-    let deadline = Instant::now() + PATIENCE;
-    while TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok() {
-        assert!(Instant::now() < deadline, "Redis outlived its starter");
-        std::thread::yield_now();
-    }
+    wait_until("the server has ended", listens, |listens| !listens);
 }
 
 #[test]
 fn the_command_gives_its_code_and_no_address_of_what_was_left_out() {
-    let run = |script: &str| {
-        Command::new(env!("CARGO_BIN_EXE_malote-servers"))
-            .args(["run", "--without", "postgres", "--without", "redis", "--without", "kafka"])
-            .args(["--", "sh", "-c", script])
-            .status()
-            .unwrap()
-            .code()
-    };
-    assert_eq!(run("exit 7"), Some(7));
-    assert_eq!(run("test -z \"$MALOTE_TEST_POSTGRES$MALOTE_TEST_REDIS$MALOTE_TEST_KAFKA\""), Some(0));
+    let run = |script| malote_servers().args(["--without", "postgres", "--", "sh", "-c", script]).status().unwrap();
+    assert_eq!(run("exit 7").code(), Some(7));
+    assert!(run("test -z \"$MALOTE_TEST_POSTGRES$MALOTE_TEST_REDIS$MALOTE_TEST_KAFKA\"").success());
 }
 
 /// A person or a time limit ends a test run: cargo and the test programs that it started end with it.
 #[test]
 fn a_signal_is_passed_on_to_all_that_runs() {
-    let mut run = Command::new(env!("CARGO_BIN_EXE_malote-servers"))
-        .args(["run", "--without", "postgres", "--without", "redis", "--without", "kafka"])
-        .args(["--", "sh", "-c", "sleep 600 & echo $! $$; wait"])
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let mut said = String::new();
-    BufReader::new(run.stdout.take().unwrap()).read_line(&mut said).unwrap();
-    Command::new("kill").arg(run.id().to_string()).status().unwrap();
+    // The inner shell reports once it runs, and so has the default action for the signal.
+    let script = ["--without", "postgres", "--", "sh", "-c", "sh -c 'echo started; exec sleep 600' & wait"];
+    let mut run = malote_servers().args(script).spawn().unwrap();
+    let (_, mut output) = first_line(&mut run);
+    Command::new("sh").args(["-c", "kill $0", &run.id().to_string()]).status().unwrap();
     assert_eq!(run.wait().unwrap().code(), Some(128 + 15));
-    let deadline = Instant::now() + PATIENCE;
-    for pid in said.split_whitespace() {
-        while Path::new(&format!("/proc/{pid}")).exists() {
-            assert!(Instant::now() < deadline, "{pid} outlived the run");
-            std::thread::yield_now();
-        }
-    }
+    // the output ends when no process has it open any more
+    assert_eq!(output.read_to_end(&mut Vec::new()).unwrap(), 0);
 }
 
 #[test]
 fn no_folder_is_left_behind() {
-    let Some(redis) = Redis::start_or_skip() else {
-        return;
-    };
-    let answer = ask(&redis, "CONFIG GET dir");
-    let folder = answer.lines().find(|line| line.starts_with('/')).unwrap().to_owned();
-    assert!(Path::new(&folder).exists());
-    drop(redis);
-    assert!(!Path::new(&folder).exists());
-    let left = Path::new(&folder).with_extension("gone");
-    let deadline = Instant::now() + PATIENCE;
-    while left.exists() {
-        assert!(Instant::now() < deadline, "{} is not removed", left.display());
-        std::thread::sleep(Duration::from_millis(10)); // between two looks
+    let Some(server) = Postgres::start_or_skip() else { return };
+    let data = PathBuf::from(server.psql("postgres", "SHOW data_directory").unwrap());
+    let folder = data.parent().unwrap();
+    drop(server);
+    assert!(!folder.exists());
+    wait_until("the folder is removed", || folder.with_extension("gone").exists(), |exists| !exists);
+}
+
+#[test]
+fn child() {
+    if child::told().is_some() {
+        let url = servers::fresh_database("left").unwrap();
+        let sql = format!("CREATE ROLE {}", servers::unique("left"));
+        servers::postgres().unwrap().psql("postgres", &sql).unwrap();
+        child::say(url);
     }
 }
 
-fn ask(redis: &Redis, command: &str) -> String {
-    let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, redis.port())).unwrap();
-    stream.write_all(format!("{command}\r\nQUIT\r\n").as_bytes()).unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    answer.strip_suffix("+OK\r\n").unwrap().to_owned()
+#[test]
+fn a_given_server_is_used_and_keeps_only_what_it_had() {
+    let Some(server) = Postgres::start_or_skip() else { return };
+    let own = servers::unique("own");
+    let url = format!("{}?sslmode=disable", server.create_database(&own).unwrap());
+    let names = "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles ORDER BY 1";
+    let before = server.psql("postgres", names).unwrap();
+
+    let test = child::command(&["create"]);
+    let mut run = malote_servers();
+    run.env(POSTGRES_ENV, url).envs(test.get_envs().filter_map(|(name, value)| Some((name, value?))));
+    let output = run.arg("--").arg(test.get_program()).args(test.get_args()).output().unwrap();
+
+    let said = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success() && said.contains(&server.url("left_")), "{output:?}");
+    assert_eq!(server.psql("postgres", names).unwrap(), before);
+}
+
+#[test]
+fn a_given_server_that_cannot_be_used_is_refused_at_once() {
+    let Some(server) = Postgres::start_or_skip() else { return };
+    server.psql("postgres", "CREATE ROLE ana LOGIN").unwrap();
+    for (role, why) in [("ana", "need a superuser"), ("rui", "does not exist")] {
+        let url = server.url("postgres").replace("postgres@", &format!("{role}:secret@"));
+        let output = malote_servers().env(POSTGRES_ENV, url).args(["--", "true"]).output().unwrap();
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && said.contains(why) && !said.contains("secret"), "{said}");
+    }
 }

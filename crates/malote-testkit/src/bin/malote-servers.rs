@@ -6,16 +6,16 @@
 //!
 //! One PostgreSQL, one Redis and one Kafka serve the whole command (a test run
 //! of many programs), named by `MALOTE_TEST_POSTGRES`, `MALOTE_TEST_REDIS` and
-//! `MALOTE_TEST_KAFKA`. They end with it; the exit code is the command's. A signal that asks this program
+//! `MALOTE_TEST_KAFKA`. A server that its variable names already is used instead of a new one, and the run's databases
+//! are dropped from it. The exit code is the command's. A signal that asks this program
 //! to end is passed on to the command and all that it started, and waited for.
 
 use std::ffi::OsString;
 use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitCode, ExitStatus};
-use std::thread;
 
-use malote_testkit::servers::{KAFKA_ENV, Kafka, POSTGRES_ENV, Postgres, REDIS_ENV, Redis, bound};
+use malote_testkit::servers::{Shared, bound};
 use tokio::signal::unix::{SignalKind, signal};
 
 const USAGE: &str = "usage: malote-servers run [--without postgres|redis|kafka]... -- COMMAND...";
@@ -58,23 +58,9 @@ fn parse(mut words: impl Iterator<Item = OsString>) -> Option<Arguments> {
 }
 
 fn run(arguments: &Arguments) -> io::Result<u8> {
-    let wanted = |name: &str| !arguments.without.iter().any(|left_out| left_out == name);
-    // Side by side: Kafka takes several times as long as the others.
-    let (postgres, redis, kafka) = thread::scope(|scope| {
-        let postgres = scope.spawn(|| wanted("postgres").then(Postgres::start).transpose());
-        let redis = scope.spawn(|| wanted("redis").then(Redis::start).transpose());
-        let kafka = wanted("kafka").then(Kafka::start).transpose();
-        (join(postgres), join(redis), kafka)
-    });
-    let (postgres, redis, kafka) = (postgres?, redis?, kafka?);
-
-    // Empty means "there is none": the command is not to start its own.
+    let servers = Shared::start(|name| !arguments.without.iter().any(|left_out| left_out == name))?;
     let mut command = Command::new(&arguments.command[0]);
-    command
-        .args(&arguments.command[1..])
-        .env(POSTGRES_ENV, postgres.as_ref().map(|server| server.at().base()).unwrap_or_default())
-        .env(REDIS_ENV, redis.as_ref().map(Redis::url).unwrap_or_default())
-        .env(KAFKA_ENV, kafka.as_ref().map(Kafka::bootstrap).unwrap_or_default());
+    servers.configure(command.args(&arguments.command[1..]));
     let status = run_forwarding_signals(&command)
         .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", arguments.command[0].display())))?;
     // A command ended by a signal gets the code that a shell would give it.
@@ -106,8 +92,4 @@ fn run_forwarding_signals(command: &Command) -> io::Result<ExitStatus> {
             }
         }
     })
-}
-
-fn join<T>(thread: thread::ScopedJoinHandle<'_, io::Result<T>>) -> io::Result<T> {
-    thread.join().unwrap_or_else(|_| Err(io::Error::other("a thread that starts a server panicked")))
 }

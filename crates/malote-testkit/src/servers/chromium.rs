@@ -66,7 +66,7 @@ impl Chromium {
         let mut command = std::process::Command::new("sh");
         command.args(["-c", ON_A_PIPE, "sh"]).arg(profile.path().join("log")).arg(program).args(OPTIONS);
         command.arg(format!("--user-data-dir={}", profile.path().join("profile").display())).arg("about:blank");
-        let mut command = Command::from(process::bound_to_us(&command, None));
+        let mut command = Command::from(process::bound_to_us(&command));
         let mut child = command.kill_on_drop(true).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
         let pipes = child.stdin.take().zip(child.stdout.take());
         let (commands, answers) = pipes.ok_or_else(|| io::Error::other("Chromium has no pipes"))?;

@@ -51,7 +51,7 @@ impl Kafka {
 
         let mut format = java(&libs, scratch.path())?;
         format.args(["kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", "server.properties"]);
-        process::run("format Kafka's storage", &format, None)?;
+        process::run("format Kafka's storage", &mut format, None)?;
 
         let bootstrap = format!("127.0.0.1:{}", port.number());
         let mut server = Self { process: None, bootstrap, port, _controller: controller, libs, scratch };
@@ -123,7 +123,7 @@ impl Kafka {
         let mut kafka = java(&self.libs, self.scratch.path())?;
         kafka.args(["kafka.Kafka", "server.properties"]);
         let log = self.scratch.path().join("log");
-        let mut process = Process::start("Kafka", &kafka, None, log)?;
+        let mut process = Process::start("Kafka", kafka, None, log, Signal::Kill)?;
         process.wait_ready(|| answers(self.port()).unwrap_or(false))?;
         self.process = Some(process);
         Ok(())

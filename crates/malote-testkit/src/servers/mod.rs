@@ -37,13 +37,15 @@ mod pgbouncer;
 mod ports;
 mod postgres;
 mod process;
+pub(crate) mod process_table;
 mod prometheus;
 mod redis;
 mod scratch;
+mod shared;
+mod unique;
 
 use std::io::{self, Write};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 pub use chromium::Chromium;
 pub use kafka::Kafka;
@@ -52,8 +54,11 @@ pub use ports::Port;
 pub use postgres::{Builder as PostgresBuilder, Postgres, PostgresAt};
 pub use prometheus::{Prometheus, promtool};
 pub use redis::Redis;
+#[doc(hidden)]
+pub use shared::Shared;
+pub use unique::unique;
 
-/// Names the shared PostgreSQL: a URL without a database, such as
+/// Names the shared PostgreSQL: the URL of a superuser, such as
 /// `postgres://postgres@127.0.0.1:5555`.
 pub const POSTGRES_ENV: &str = "MALOTE_TEST_POSTGRES";
 /// Names the shared Redis: a URL such as `redis://127.0.0.1:6399`.
@@ -66,6 +71,8 @@ pub const PROMETHEUS_ENV: &str = "MALOTE_TEST_PROMETHEUS";
 pub const CHROMIUM_ENV: &str = "MALOTE_TEST_CHROMIUM";
 /// Set to `1`, every server counts as not to be had.
 pub const QUICK_ENV: &str = "MALOTE_TEST_QUICK";
+/// Names a file that the `malote-skip:` lines are appended to: nextest hides the output of tests that pass.
+const SKIPPED_ENV: &str = "MALOTE_TEST_SKIPPED";
 
 /// The shared PostgreSQL, or `None` after a `malote-skip:` line.
 ///
@@ -113,19 +120,11 @@ pub fn fresh_database(prefix: &str) -> Option<String> {
     Some(server.create_database(&name).unwrap_or_else(|error| panic!("create database {name}: {error}")))
 }
 
-/// The same command, for a program that must not outlive the test: the kernel kills it when the thread
+/// The same command, for a program that must not outlive the test: on Linux, the kernel kills it when the thread
 /// that started it ends, however that comes about. It keeps its process id, arguments and environment;
 /// standard input and output are to be set on what is returned.
 pub fn bound(command: &std::process::Command) -> std::process::Command {
-    process::bound_to_us(command, None)
-}
-
-/// `prefix` with an ending that no other call, process or earlier run used:
-/// for databases, topics and groups in a shared server.
-pub fn unique(prefix: &str) -> String {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
-    let next = NEXT.fetch_add(1, Ordering::Relaxed);
-    format!("{prefix}_{:x}_{next}_{:08x}", std::process::id(), fastrand::u32(..))
+    process::bound_to_us(command)
 }
 
 const POSTGRES: Kind = Kind { name: "PostgreSQL", variable: POSTGRES_ENV };
@@ -187,6 +186,10 @@ impl Kind {
         // In one write, whole beside the lines of other tests; a runner that
         // closed its standard error loses it, no more.
         let _ = io::stderr().write_all(line.as_bytes());
+        if let Some(path) = std::env::var_os(SKIPPED_ENV) {
+            let file = std::fs::File::options().create(true).append(true).open(path);
+            file.and_then(|mut file| file.write_all(line.as_bytes())).expect("the skipped test is recorded");
+        }
         None
     }
 }

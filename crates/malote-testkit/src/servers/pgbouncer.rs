@@ -37,7 +37,7 @@ impl PgBouncer {
         }
         let mut command = Command::new(process::find("pgbouncer")?);
         command.arg("-q").arg(&config).current_dir(scratch.path());
-        let mut process = Process::start("PgBouncer", &command, user, scratch.path().join("log"))?;
+        let mut process = Process::start("PgBouncer", command, user, scratch.path().join("log"), Signal::Kill)?;
         let at = super::PostgresAt::new(base(&port));
         process.wait_ready(|| at.psql("postgres", "SELECT 1").is_ok())?;
         Ok(Self { process: Some(process), port, _scratch: scratch })

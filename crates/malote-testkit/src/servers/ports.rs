@@ -9,6 +9,7 @@
 use std::fs::{self, File};
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
+use std::path::PathBuf;
 
 use super::scratch;
 
@@ -29,7 +30,8 @@ impl Port {
     /// # Errors
     /// When no port is free, or the folder of claims cannot be written.
     pub fn claim() -> io::Result<Self> {
-        let folder = scratch::base().join("malote-ports");
+        // Not TMPDIR, which differs between runs; and one folder a user, who cannot write to another's.
+        let folder = PathBuf::from(format!("/tmp/malote-ports-{}", scratch::user_id()));
         fs::create_dir_all(&folder)?;
         for _ in 0..1000 {
             let number = fastrand::u16(FIRST..=LAST);

@@ -6,10 +6,10 @@ use std::io::{self, ErrorKind};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::mpsc::{self, Sender};
-use std::sync::{Mutex, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use super::process_table;
 
 /// How long a server may take to start or to stop: far more than it does, for
 /// a machine with much else to do.
@@ -23,6 +23,7 @@ pub(super) enum Signal {
     Interrupt,
     Quit,
     Terminate,
+    Kill,
     Stop,
     Continue,
 }
@@ -33,6 +34,7 @@ impl Signal {
             Self::Interrupt => "INT",
             Self::Quit => "QUIT",
             Self::Terminate => "TERM",
+            Self::Kill => "KILL",
             Self::Stop => "STOP",
             Self::Continue => "CONT",
         }
@@ -52,18 +54,26 @@ pub(super) struct Process {
     name: &'static str,
     child: Child,
     log: PathBuf,
+    watchdog: Child,
 }
 
 impl Process {
-    /// Starts `command` with its output appended to `log`, as `user` where one
-    /// is given.
-    pub(super) fn start(name: &'static str, command: &Command, user: Option<User>, log: PathBuf) -> io::Result<Self> {
+    /// Starts `command` with its output appended to `log`, as `user` where one is given. If this process dies first,
+    /// the server gets the signal `orphaned`.
+    pub(super) fn start(
+        name: &'static str,
+        mut command: Command,
+        user: Option<User>,
+        log: PathBuf,
+        orphaned: Signal,
+    ) -> io::Result<Self> {
         let output = File::options().create(true).append(true).open(&log)?;
-        let mut bound = bound_to_us(command, user);
         // Its own group, so that Ctrl-C at the terminal reaches the tests only.
-        bound.process_group(0).stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
-        let child = spawn(bound).map_err(|error| io::Error::new(error.kind(), format!("start {name}: {error}")))?;
-        Ok(Self { name, child, log })
+        command.process_group(0).stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+        let child = as_user(&mut command, user).spawn();
+        let child = child.map_err(|error| io::Error::new(error.kind(), format!("start {name}: {error}")))?;
+        let watchdog = watchdog(child.id(), orphaned)?;
+        Ok(Self { name, child, log, watchdog })
     }
 
     /// Waits until `ready` says so, or fails with the log's end if the process
@@ -104,12 +114,14 @@ impl Process {
     /// Kills it and its children in one stroke, as a power cut would: children
     /// left alone would finish what they were doing.
     pub(super) fn kill9(mut self) -> io::Result<()> {
-        let mut family = children(self.child.id());
+        // stopped first, so that it starts no child after the list is made
+        self.signal(Signal::Stop)?;
+        let mut family = process_table::children(self.child.id());
         family.insert(0, self.child.id());
         send("KILL", &family)?;
         self.child.wait()?;
         let deadline = Instant::now() + PATIENCE;
-        while family[1..].iter().any(|pid| is_alive(*pid)) {
+        while family[1..].iter().any(|pid| process_table::is_alive(*pid)) {
             if Instant::now() > deadline {
                 return Err(io::Error::new(ErrorKind::TimedOut, format!("a child of {} will not die", self.name)));
             }
@@ -123,13 +135,36 @@ impl Process {
     }
 }
 
-/// Runs a helper program to its end (`initdb`, `psql`): its output, or what it
-/// complained about.
-pub(super) fn run(name: &str, command: &Command, user: Option<User>) -> io::Result<String> {
-    let mut bound = bound_to_us(command, user);
-    bound.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let output = spawn(bound)
-        .and_then(Child::wait_with_output)
+impl Drop for Process {
+    fn drop(&mut self) {
+        // The server's pid may be given to another process from now on.
+        let _ = self.watchdog.kill();
+        let _ = self.watchdog.wait();
+        // Still running only if it never became ready.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// A shell that signals `pid` when its input ends, which happens when this process ends in any way.
+fn watchdog(pid: u32, signal: Signal) -> io::Result<Child> {
+    let mut shell = Command::new("sh");
+    shell.args(["-c", r#"read -r _; kill -s "$1" "$2"; kill -s CONT "$2""#, "sh", signal.name(), &pid.to_string()]);
+    shell.process_group(0).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()
+}
+
+fn as_user(command: &mut Command, user: Option<User>) -> &mut Command {
+    match user {
+        Some(user) => command.uid(user.id).gid(user.group),
+        None => command,
+    }
+}
+
+/// Runs a program to its end (`initdb`, `psql`): its output, or its error message.
+pub(super) fn run(name: &str, command: &mut Command, user: Option<User>) -> io::Result<String> {
+    let output = as_user(command, user)
+        .stdin(Stdio::null())
+        .output()
         .map_err(|error| io::Error::new(error.kind(), format!("{name}: {error}")))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
@@ -150,15 +185,18 @@ pub(super) fn find(program: &str) -> io::Result<PathBuf> {
         })
 }
 
-/// The same command under `setpriv`, which asks the kernel to kill it when its
-/// parent dies, and changes user where asked to.
-pub(super) fn bound_to_us(command: &Command, user: Option<User>) -> Command {
-    let mut bound = Command::new("setpriv");
-    bound.args(["--pdeathsig", "KILL"]);
-    if let Some(user) = user {
-        bound.args(["--reuid", &user.id.to_string(), "--regid", &user.group.to_string(), "--clear-groups"]);
-    }
-    bound.arg("--").arg(command.get_program()).args(command.get_args());
+/// The same command under `setpriv`, which asks the kernel to kill it when its parent dies. Only Linux has that;
+/// elsewhere the command is copied.
+pub(super) fn bound_to_us(command: &Command) -> Command {
+    let mut bound = match find("setpriv") {
+        Ok(setpriv) => {
+            let mut bound = Command::new(setpriv);
+            bound.args(["--pdeathsig", "KILL", "--"]).arg(command.get_program());
+            bound
+        }
+        Err(_) => Command::new(command.get_program()),
+    };
+    bound.args(command.get_args());
     for (key, value) in command.get_envs() {
         match value {
             Some(value) => bound.env(key, value),
@@ -171,60 +209,12 @@ pub(super) fn bound_to_us(command: &Command, user: Option<User>) -> Command {
     bound
 }
 
-/// Starts a command from a thread that lives as long as this process.
-///
-/// To the kernel the parent is the *thread* that started a child, and a test's
-/// thread ends with the test: a shared server must not end with it.
-fn spawn(command: Command) -> io::Result<Child> {
-    type Order = (Command, Sender<io::Result<Child>>);
-    static ORDERS: OnceLock<Mutex<Sender<Order>>> = OnceLock::new();
-    let orders = ORDERS.get_or_init(|| {
-        let (orders, incoming) = mpsc::channel::<Order>();
-        thread::spawn(move || {
-            for (mut command, answer) in incoming {
-                // Who no longer waits for the answer needs no child either.
-                let _ = answer.send(command.spawn());
-            }
-        });
-        Mutex::new(orders)
-    });
-    let (answer, started) = mpsc::channel();
-    let gone = || io::Error::other("the thread that starts servers is gone");
-    let sent = orders.lock().map_err(|_| gone())?.send((command, answer));
-    sent.map_err(|_| gone())?;
-    started.recv().map_err(|_| gone())?
-}
-
 /// Sends a signal by the shell's own `kill`: the system call needs `unsafe`.
 fn send(signal: &str, pids: &[u32]) -> io::Result<()> {
     let pids: Vec<String> = pids.iter().map(u32::to_string).collect();
     // A child that ended meanwhile makes `kill` complain; whether the server
     // itself ended is what its caller looks at next.
     Command::new("sh").args(["-c", "kill -s \"$@\"", "sh", signal]).args(pids).stderr(Stdio::null()).status().map(drop)
-}
-
-/// The direct children of a process.
-fn children(parent: u32) -> Vec<u32> {
-    let Ok(entries) = fs::read_dir("/proc") else {
-        return Vec::new();
-    };
-    entries
-        .flatten()
-        .filter_map(|entry| entry.file_name().to_str()?.parse().ok())
-        .filter(|pid| stat(*pid).is_some_and(|(_, its_parent)| its_parent == parent))
-        .collect()
-}
-
-fn is_alive(pid: u32) -> bool {
-    stat(pid).is_some_and(|(state, _)| state != 'Z')
-}
-
-/// State and parent of a process. The name before them may hold anything, so
-/// they are read from behind its closing parenthesis.
-fn stat(pid: u32) -> Option<(char, u32)> {
-    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-    let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
-    Some((fields.next()?.chars().next()?, fields.next()?.parse().ok()?))
 }
 
 fn tail(log: &Path) -> String {

@@ -37,7 +37,7 @@ impl Prometheus {
         command.arg(format!("--config.file={}", config.display()));
         command.arg(format!("--storage.tsdb.path={}", scratch.path().join("data").display()));
         command.arg(format!("--web.listen-address=127.0.0.1:{}", port.number()));
-        let mut process = Process::start("Prometheus", &command, None, scratch.path().join("log"))?;
+        let mut process = Process::start("Prometheus", command, None, scratch.path().join("log"), Signal::Kill)?;
         process.wait_ready(|| is_ready(port.number()))?;
         Ok(Self { process: Some(process), port, _scratch: scratch })
     }
@@ -72,7 +72,7 @@ pub fn promtool(folder: &Path, arguments: &[&str]) -> Option<String> {
     PROMETHEUS.own(|| {
         let mut command = Command::new(process::find("promtool")?);
         command.args(arguments).current_dir(folder);
-        process::run("promtool", &command, None)
+        process::run("promtool", &mut command, None)
     })
 }
 

@@ -99,7 +99,7 @@ impl Redis {
         redis.args(["--save", "", "--appendonly", "yes", "--appendfsync", "everysec"]);
         redis.arg("--dir").arg(self.scratch.path());
         let log = self.scratch.path().join("log");
-        let mut process = Process::start("Redis", &redis, None, log)?;
+        let mut process = Process::start("Redis", redis, None, log, Signal::Kill)?;
         process.wait_ready(|| self.ask("PING").is_ok_and(|answer| answer == "+PONG"))?;
         self.process = Some(process);
         Ok(())

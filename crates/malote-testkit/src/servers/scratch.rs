@@ -10,7 +10,7 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::Once;
+use std::sync::{LazyLock, Once};
 use std::time::Duration;
 
 use tempfile::TempDir;
@@ -66,7 +66,14 @@ pub(super) fn base() -> PathBuf {
 }
 
 pub(super) fn is_root() -> bool {
-    fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0)
+    user_id() == 0
+}
+
+/// The owner of a new file: asking the kernel needs `unsafe`.
+pub(super) fn user_id() -> u32 {
+    static ID: LazyLock<u32> =
+        LazyLock::new(|| tempfile::tempfile().and_then(|file| file.metadata()).map_or(u32::MAX, |file| file.uid()));
+    *ID
 }
 
 /// Removes the folders of processes that are gone; what it cannot remove

@@ -1,57 +1,19 @@
 //! A throw-away PostgreSQL.
 
-use std::fs::{self, Permissions};
-use std::io::{self, ErrorKind};
-use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
-use std::path::{Path, PathBuf};
+mod at;
+mod cluster;
+mod programs;
+
+use std::io;
 use std::process::Command;
 
 use super::POSTGRES;
 use super::ports::Port;
-use super::process::{self, Process, Signal, User};
-use super::scratch::{self, Scratch};
+use super::process::{Process, Signal};
 
-/// Where a PostgreSQL server listens, and how to make databases there.
-#[derive(Clone, Debug)]
-pub struct PostgresAt {
-    base: String,
-}
-
-impl PostgresAt {
-    pub(super) fn new(base: String) -> Self {
-        Self { base }
-    }
-
-    /// The URL without a database, such as `postgres://postgres@127.0.0.1:5555`.
-    pub fn base(&self) -> &str {
-        &self.base
-    }
-
-    /// The URL of a database; creates nothing.
-    pub fn url(&self, database: &str) -> String {
-        format!("{}/{database}", self.base)
-    }
-
-    /// Creates a database and returns its URL.
-    ///
-    /// # Errors
-    /// What `psql` says: no connection, or the name is taken.
-    pub fn create_database(&self, name: &str) -> io::Result<String> {
-        self.psql("postgres", &format!("CREATE DATABASE \"{}\"", name.replace('"', "\"\"")))?;
-        Ok(self.url(name))
-    }
-
-    /// Runs SQL by `psql` and returns its bare output: one row a line, columns
-    /// apart by `|`. For a test's preparation and last look, not for speed.
-    ///
-    /// # Errors
-    /// What `psql` says.
-    pub fn psql(&self, database: &str, sql: &str) -> io::Result<String> {
-        let mut psql = Command::new(binaries()?.join("psql"));
-        psql.args(["-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-c", sql, &self.url(database)]);
-        process::run("psql", &psql, None).map(|output| output.trim_end().to_owned())
-    }
-}
+pub use at::PostgresAt;
+pub(super) use cluster::{Cluster, TEMPLATE_ENV};
+pub(super) use programs::service_user;
 
 /// How to start a [`Postgres`].
 #[derive(Clone, Debug, Default)]
@@ -83,12 +45,7 @@ impl Builder {
     /// When PostgreSQL is not installed or does not start; the message holds
     /// the end of its log.
     pub fn start(self) -> io::Result<Postgres> {
-        self.start_on(|data| {
-            let mut initdb = Command::new(binaries()?.join("initdb"));
-            initdb.args(["--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync"]);
-            initdb.arg("--pgdata").arg(data);
-            Ok(initdb)
-        })
+        self.start_on(Cluster::empty()?)
     }
 
     /// Starts a streaming copy of a server, which takes no writes until it is promoted (`SELECT pg_promote()`).
@@ -96,35 +53,13 @@ impl Builder {
     /// # Errors
     /// As [`start`](Self::start).
     pub fn standby_of(self, primary: &Postgres) -> io::Result<Postgres> {
-        self.start_on(|data| {
-            let mut copy = Command::new(binaries()?.join("pg_basebackup"));
-            copy.args([
-                "--dbname",
-                &primary.url("postgres"),
-                "--checkpoint=fast",
-                "--no-sync",
-                "--write-recovery-conf",
-            ]);
-            copy.arg("--pgdata").arg(data);
-            Ok(copy)
-        })
+        self.start_on(Cluster::standby_of(&primary.url("postgres"))?)
     }
 
-    /// Starts a server on the data that a program has made in a folder.
-    fn start_on(self, make: impl FnOnce(&Path) -> io::Result<Command>) -> io::Result<Postgres> {
+    fn start_on(self, cluster: Cluster) -> io::Result<Postgres> {
         let port = Port::claim()?;
-        let scratch = Scratch::new("postgres")?;
-        let user = service_user()?;
-        let data = scratch.path().join("data");
-        fs::create_dir(&data)?;
-        fs::set_permissions(&data, Permissions::from_mode(0o700))?;
-        if let Some(user) = user {
-            chown(&data, Some(user.id), Some(user.group))?;
-        }
-        let mut make = make(&data)?;
-        process::run("the making of the data", make.current_dir(scratch.path()), user)?;
         let at = PostgresAt::new(format!("postgres://postgres@127.0.0.1:{}", port.number()));
-        let mut server = Postgres { process: None, at, port, user, options: self, scratch };
+        let mut server = Postgres { process: None, at, port, options: self, cluster };
         server.start_again()?;
         Ok(server)
     }
@@ -139,7 +74,7 @@ impl Builder {
     }
 }
 
-/// A PostgreSQL server of the newest version that is installed, with room for
+/// A PostgreSQL server of the version that is installed, with room for
 /// 300 connections and ten prepared transactions, open to everyone on
 /// 127.0.0.1. Its superuser is `postgres`.
 #[derive(Debug)]
@@ -147,9 +82,8 @@ pub struct Postgres {
     process: Option<Process>,
     at: PostgresAt,
     port: Port,
-    user: Option<User>,
     options: Builder,
-    scratch: Scratch,
+    cluster: Cluster,
 }
 
 impl Postgres {
@@ -233,12 +167,11 @@ impl Postgres {
         if self.process.is_some() {
             return Ok(());
         }
-        let binaries = binaries()?;
-        let port = self.port.number().to_string();
-        let mut isready = Command::new(binaries.join("pg_isready"));
-        isready.args(["-q", "-h", "127.0.0.1", "-p", &port, "-d", "postgres", "-U", "postgres"]);
-        let log = self.scratch.path().join("log");
-        let mut process = Process::start("PostgreSQL", &self.command(&binaries), self.user, log)?;
+        let log = self.cluster.scratch.path().join("log");
+        // not `KILL`, which would leave its shared memory behind
+        let mut process = Process::start("PostgreSQL", self.command()?, self.cluster.user, log, Signal::Quit)?;
+        let mut isready = Command::new(programs::server("pg_isready")?);
+        isready.args(["-q", "-h", "127.0.0.1", "-p", &self.port().to_string(), "-d", "postgres", "-U", "postgres"]);
         process.wait_ready(|| isready.status().is_ok_and(|status| status.success()))?;
         self.process = Some(process);
         Ok(())
@@ -256,9 +189,11 @@ impl Postgres {
         self.process.take().map_or(Ok(()), |process| process.end(signal))
     }
 
-    fn command(&self, binaries: &Path) -> Command {
-        let mut postgres = Command::new(binaries.join("postgres"));
-        postgres.arg("-D").arg(self.scratch.path().join("data")).current_dir(self.scratch.path());
+    fn command(&self) -> io::Result<Command> {
+        let mut postgres = Command::new(programs::server("postgres")?);
+        postgres.arg("-D").arg(self.cluster.data()).current_dir(self.cluster.scratch.path());
+        // On macOS the server refuses to start without a locale.
+        postgres.env("LC_ALL", "C");
         let on_off = |on| if on { "on" } else { "off" };
         let mut set = |name: &str, value: &str| {
             postgres.arg("-c").arg(format!("{name}={value}"));
@@ -273,7 +208,7 @@ impl Postgres {
         for (name, value) in &self.options.settings {
             set(name, value);
         }
-        postgres
+        Ok(postgres)
     }
 }
 
@@ -282,39 +217,4 @@ impl Drop for Postgres {
         // Nothing can be done about an error here, and the data is to go anyway.
         let _ = self.end(Signal::Quit);
     }
-}
-
-/// PostgreSQL refuses to run as root: then it runs as the user that its package
-/// made, or as nobody.
-pub(super) fn service_user() -> io::Result<Option<User>> {
-    if !scratch::is_root() {
-        return Ok(None);
-    }
-    let passwd = fs::read_to_string("/etc/passwd")?;
-    let find = |name: &str| {
-        let line = passwd.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))?;
-        let mut fields = line.split(':').skip(1);
-        Some(User { id: fields.next()?.parse().ok()?, group: fields.next()?.parse().ok()? })
-    };
-    match find("postgres").or_else(|| find("nobody")) {
-        Some(user) => Ok(Some(user)),
-        None => Err(io::Error::new(ErrorKind::NotFound, "PostgreSQL needs a user that is not root")),
-    }
-}
-
-/// The programs of the newest PostgreSQL: Debian keeps them off the path, one
-/// folder a version.
-fn binaries() -> io::Result<PathBuf> {
-    let version = |folder: &PathBuf| folder.file_name()?.to_str()?.parse::<u32>().ok();
-    fs::read_dir("/usr/lib/postgresql")
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|entry| entry.path())
-        .filter(|folder| folder.join("bin/postgres").metadata().is_ok_and(|file| file.size() > 0))
-        .max_by_key(version)
-        .map(|folder| folder.join("bin"))
-        .ok_or_else(|| {
-            io::Error::new(ErrorKind::NotFound, "no PostgreSQL in /usr/lib/postgresql (run scripts/install)")
-        })
 }
