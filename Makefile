@@ -3,7 +3,7 @@
 MINUTES ?= 10
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-quick check mutants up down soak bench browser
+.PHONY: help demo test lint test-system check mutants up down soak bench browser
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -11,16 +11,19 @@ help: ## List the targets
 demo: ## Payments and orders in one process: SQLite and an embedded log, nothing to install
 	@scripts/demo
 
-test: ## Format, lints, documentation, licences, and every test against real PostgreSQL, Redis, Kafka and Prometheus
+test: ## The library, the command and the console, on SQLite, the embedded log and PostgreSQL
 	@scripts/test
 
-test-quick: ## The tests that need no server
-	@scripts/test quick
+lint: ## Format, clippy, rustdoc, licences, and the scripts
+	@scripts/lint
+
+test-system: ## Kafka, Redis, PgBouncer, OTLP, the browser, failovers, and the examples as processes
+	@scripts/test-system
 
 browser: ## The console in a real browser, with pictures of its pages in target/browser
 	@scripts/browser
 
-check: ## The same lints, each feature alone, the API of the first release, the packages
+check: ## The lints, each feature alone, the API of earlier releases, the packages
 	@scripts/check
 
 mutants: ## Take out each protection in turn: its test must fail
@@ -32,7 +35,7 @@ up: ## Payments and orders on PostgreSQL, Kafka, Redis, with traces and metrics
 down: ## Stop what `make up` started
 	@scripts/down
 
-soak: ## The long forms of the tests; make soak MINUTES=60
+soak: ## The soak tests; make soak MINUTES=60
 	@scripts/soak $(MINUTES)
 
 bench: ## Ratios side by side, in release mode; make bench BENCH=bad-keys for one

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Shared by the scripts beside it, which source it from the repository's root.
+# They also run on macOS: bash 3.2, BSD tools, and no /proc.
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -10,15 +11,77 @@ die() {
 
 has() { command -v "$1" >/dev/null 2>&1; }
 
+is_root() { [ "$(id -u)" = 0 ]; }
+
 as_root() {
-  if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+  if is_root; then "$@"; else sudo "$@"; fi
 }
 
-target_dir() { echo "${CARGO_TARGET_DIR:-target}"; }
+absolute() {
+  case $1 in
+    /*) echo "$1" ;;
+    *) echo "$PWD/${1#./}" ;;
+  esac
+}
+
+target_dir() { absolute "${CARGO_TARGET_DIR:-target}"; }
+
+processors() { getconf _NPROCESSORS_ONLN; }
+
+# within SECONDS COMMAND…: ends the command with status 142 if it takes longer.
+within() { perl -e 'alarm shift; exec @ARGV or exit 127' "$@"; }
+
+# --- programs that the scripts install, into the target folder ---------------
+
+# conda_install FOLDER PACKAGE: fails where there is no micromamba, or it cannot get the package.
+conda_install() {
+  has micromamba || return 1
+  say "installing $2 from conda-forge into $1"
+  micromamba create --quiet --yes --prefix "$1" --channel conda-forge "$2" >/dev/null
+}
+
+# prebuilt_tool NAME VERSION: puts a program on PATH, from conda-forge if it is missing; fails otherwise.
+prebuilt_tool() {
+  ! has "$1" || return 0
+  local folder
+  folder=$(target_dir)/tools/$1-$2
+  PATH=$PATH:$folder/bin
+  has "$1" || conda_install "$folder" "$1=$2"
+}
+
+# install_tool NAME VERSION: the same for a Rust program, which is compiled if necessary.
+install_tool() {
+  prebuilt_tool "$@" || cargo install --locked --debug --root "$(target_dir)/tools/$1-$2" "$1@$2"
+}
+
+# The folder of PostgreSQL's server programs; fails if there is none.
+postgres_bin() {
+  local folder
+  while read -r folder; do
+    # client packages, and folders of links, have only some of the programs
+    if [ -x "$folder/postgres" ] && [ -x "$folder/pg_isready" ]; then
+      echo "$folder"
+      return
+    fi
+  done < <(
+    ! has initdb || dirname "$(command -v initdb)"
+    ! has pg_config || pg_config --bindir 2>/dev/null || true
+    printf '%s\n' /usr/lib/postgresql/*/bin | sort -t / -k 5,5nr
+    echo "$(target_dir)/tools/postgresql/bin"
+    ! has brew || printf '%s\n' "$(brew --prefix)"/opt/postgresql*/bin | sort -r
+  )
+  return 1
+}
+
+# Puts them first on PATH, where the tests look for them.
+use_postgres() {
+  local bin
+  if bin=$(postgres_bin); then PATH=$bin:$PATH; fi
+}
 
 # Points TMPDIR at a new folder, which is removed with all that is left in it when the script ends.
 own_tmp() {
-  TMPDIR=$(mktemp -d)
+  TMPDIR=$(mktemp -d "${TMPDIR:-/tmp}/malote.XXXXXX")
   export TMPDIR
   # shellcheck disable=SC2064
   trap "rm -rf $(printf %q "$TMPDIR")" EXIT
@@ -31,10 +94,15 @@ UP_DATA=${MALOTE_DATA:-./data}/up
 export UP_POSTGRES=${UP_POSTGRES:-15432} UP_REDIS=${UP_REDIS:-16379} UP_KAFKA=${UP_KAFKA:-19092}
 export UP_PROMETHEUS=${UP_PROMETHEUS:-19090}
 
-# When a process was started, by the kernel's count: a pid alone may have been
-# given to another process since. Nothing for one that ended and is only not yet
-# buried (Z).
-started_at() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | awk '$1 != "Z" { print $20 }'; }
+# When a process was started: its pid alone may belong to another process by now. Nothing for a zombie.
+# The kernel's own count is preferred, because the time that Linux's ps prints moves when the clock is set.
+started_at() {
+  if [ -e /proc/self/stat ]; then
+    sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | awk '$1 != "Z" { print $20 }'
+  else
+    LC_ALL=C TZ=UTC ps -o stat= -o lstart= -p "$1" | awk '$1 !~ /^Z/ { print $3, $4, $5, $6 }'
+  fi
+}
 
 # is_up NAME: whether what `start NAME` started still runs.
 is_up() {
@@ -43,12 +111,14 @@ is_up() {
 }
 
 # start NAME COMMAND…: in the background, log and pid file in $UP_DATA.
-start() {
-  local name=$1
+start() (
+  name=$1
   shift
-  setsid "$@" </dev/null >>"$UP_DATA/$name.log" 2>&1 &
+  # job control gives it a process group of its own, out of the reach of Ctrl-C
+  set -m
+  nohup "$@" </dev/null >>"$UP_DATA/$name.log" 2>&1 &
   echo "$! $(started_at $!)" >"$UP_DATA/$name.pid"
-}
+)
 
 # stop NAME [SIGNAL]: asks it to end and waits; after 30 seconds it is killed.
 stop() {

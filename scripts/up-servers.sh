@@ -6,15 +6,19 @@ up_postgres() {
   is_up postgres && return
   free_port PostgreSQL "$UP_POSTGRES" UP_POSTGRES
   say "starting PostgreSQL"
-  local data=$UP_DATA/postgres bin as_user=()
-  bin=$(dirname "$(compgen -G '/usr/lib/postgresql/*/bin/initdb' | sort -V | tail -n 1)")
+  local data=$UP_DATA/postgres bin ctype=C.UTF-8 as_user=(env LC_ALL=C)
+  bin=$(postgres_bin)
+  [ "$(uname)" != Darwin ] || ctype=en_US.UTF-8
   # It refuses to run as root: then it runs as the user of its package.
-  [ "$(id -u)" != 0 ] || as_user=(setpriv --reuid postgres --regid postgres --init-groups --)
+  if is_root; then
+    has setpriv || die "PostgreSQL does not run as root"
+    as_user+=(setpriv --reuid postgres --regid postgres --init-groups --)
+  fi
   if [ ! -e "$data/PG_VERSION" ]; then
     mkdir -p "$data"
-    [ "$(id -u)" != 0 ] || chown postgres: "$data"
+    ! is_root || chown postgres: "$data"
     "${as_user[@]}" test -w "$data" || die "user postgres cannot reach $data: set MALOTE_DATA to a folder that it can"
-    "${as_user[@]}" "$bin/initdb" -D "$data" -U postgres -A trust -E UTF8 --locale=C.UTF-8 >"$UP_DATA/initdb.log"
+    "${as_user[@]}" "$bin/initdb" -D "$data" -U postgres -A trust -E UTF8 --locale=C --lc-ctype=$ctype >"$UP_DATA/initdb.log"
   fi
   start postgres "${as_user[@]}" "$bin/postgres" -D "$data" -p "$UP_POSTGRES" \
     -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=300
@@ -54,7 +58,7 @@ up_kafka() {
 kafka_answers() (
   exec 3<>"/dev/tcp/127.0.0.1/$1"
   printf '\0\0\0\12\0\22\0\0\0\0\0\52\377\377' >&3
-  [ "$(timeout 2 head -c 10 <&3 | od -An -tx1 -j 4 | tr -d ' \n')" = 0000002a0000 ]
+  [ "$(within 2 head -c 10 <&3 | tail -c 6 | od -An -tx1 | tr -d ' \n')" = 0000002a0000 ]
 )
 
 # Collector and Jaeger. Fails, with the reason said, where they cannot be built.
@@ -96,8 +100,7 @@ build_go() {
   [ ! "$bin/$1" -nt "dev/$1/go.mod" ] || return 0
   has go || { say "no Go to build $1 with: the stack runs without traces"; return 1; }
   say "building $1 (minutes, the first time)"
-  local out
-  out=$(realpath "$bin")/$1
+  local out=$bin/$1
   if ! (cd "dev/$1" && go build -trimpath -ldflags='-s -w' -o "$out" "$2") >"$UP_DATA/$1-build.log" 2>&1; then
     say "$1 does not build: the stack runs without traces. Go said:"
     tail -n 5 "$UP_DATA/$1-build.log" >&2
