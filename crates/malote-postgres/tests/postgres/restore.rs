@@ -4,7 +4,7 @@ use crate::common::{LEASE, Relay, migrated, open, publish, publishing};
 use malote_core::{LeaseOutcome, ProcessId, Store};
 use malote_postgres::Postgres;
 use malote_testkit::servers;
-use std::{path::Path, process::Command};
+use std::process::Command;
 use uuid::Uuid;
 
 /// The new cluster's transaction ids begin anew, far below those of the old one.
@@ -68,9 +68,6 @@ async fn a_sequence_that_was_set_back_is_told() {
 }
 
 fn run(program: &str, args: &[&str]) {
-    let installed = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-    let newest = installed.map(|version| version.path().join("bin").join(program)).filter(|path| path.exists()).max();
-    let program = newest.unwrap_or_else(|| Path::new(program).to_owned());
-    let output = Command::new(program).args(args).output().unwrap();
+    let output = Command::new(servers::postgres_program(program).unwrap()).args(args).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

@@ -57,6 +57,8 @@ pub use redis::Redis;
 #[doc(hidden)]
 pub use shared::Shared;
 pub use unique::unique;
+#[doc(hidden)]
+pub use {postgres::program as postgres_program, unique::shared_name};
 
 /// Names the shared PostgreSQL: the URL of a superuser, such as
 /// `postgres://postgres@127.0.0.1:5555`.

@@ -1,16 +1,27 @@
 //! Names for databases, roles, topics and groups on a shared server.
 
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// Identifies a run of `malote-servers`, which drops the databases whose names contain it.
 pub(super) const RUN_ENV: &str = "MALOTE_TEST_RUN";
 
+/// Stands for the process id in a name that belongs to the whole run.
+pub(super) const WHOLE_RUN: u32 = 0;
+
+static RUN: LazyLock<String> = LazyLock::new(|| std::env::var(RUN_ENV).unwrap_or_else(|_| new_run()));
+
 /// `prefix` with an ending that no other call, process or earlier run used:
 /// for databases, topics and groups in a shared server.
 pub fn unique(prefix: &str) -> String {
     static NEXT: AtomicU64 = AtomicU64::new(0);
-    let run = std::env::var(RUN_ENV).unwrap_or_else(|_| new_run());
-    format(prefix, std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed), &run)
+    format(prefix, std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed), &RUN)
+}
+
+/// `prefix` with an ending that is the same for all processes of this run, and lasts until its end.
+#[doc(hidden)]
+pub fn shared_name(prefix: &str) -> String {
+    format!("{prefix}_{WHOLE_RUN}_0_{}", *RUN)
 }
 
 pub(super) fn new_run() -> String {
@@ -40,6 +51,7 @@ mod tests {
             let name = format(prefix, pid, random.u64(..), "r0000abc") + suffix;
             assert_eq!((owner(&name, "r0000abc"), owner(&name, "r0000abd")), (Some(pid), None));
         }
+        assert_eq!(owner(&shared_name("template"), &RUN), Some(WHOLE_RUN));
         assert_eq!(owner("postgres", "r0000abc"), None);
     }
 }

@@ -12,7 +12,7 @@ use malote_testkit::{
 };
 use serde::{Deserialize, Serialize};
 use sqlx::{AssertSqlSafe, Connection, Executor, FromRow, PgConnection, postgres::PgRow};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 use tokio::task::JoinHandle;
 use uuid::Uuid;
 
@@ -29,12 +29,9 @@ pub async fn open() -> Option<Postgres> {
     Some(Postgres::builder(server.url(&name)).connections(24).acquire_timeout(STALL_LIMIT).connect().await.unwrap())
 }
 
-/// The name of a migrated database, which is quicker to copy than to make. There is one for each build of the tests
-/// and each day, because the inbox's partitions are made for the days ahead.
+/// The name of a migrated database, which is quicker to copy than to make.
 async fn template(server: &servers::PostgresAt, admin: &mut PgConnection) -> String {
-    let built = std::env::current_exe().and_then(|program| program.metadata()?.modified()).unwrap();
-    let today = UNIX_EPOCH.elapsed().unwrap().as_secs() / (24 * 3600);
-    let name = format!("store_template_{}_{today}", built.duration_since(UNIX_EPOCH).unwrap().as_nanos());
+    let name = servers::shared_name("store_template");
     admin.execute("SELECT pg_advisory_lock(hashtext('store template'))").await.unwrap();
     let is_complete = sqlx::query_scalar("SELECT NOT datallowconn FROM pg_database WHERE datname = $1").bind(&name);
     let is_complete: Option<bool> = is_complete.fetch_optional(&mut *admin).await.unwrap();

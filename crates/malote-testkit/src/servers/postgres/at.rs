@@ -60,7 +60,8 @@ impl PostgresAt {
     /// Drops the databases that the processes of a test run have left: those of ended processes, or all of them and
     /// their roles.
     pub(in crate::servers) fn clean_up(&self, run: &str, all: bool) -> io::Result<()> {
-        let is_left = |name: &String| unique::owner(name, run).is_some_and(|pid| all || !process_table::is_alive(pid));
+        let has_ended = |pid| pid != unique::WHOLE_RUN && !process_table::is_alive(pid);
+        let is_left = |name: &String| unique::owner(name, run).is_some_and(|pid| all || has_ended(pid));
         for name in self.query("SELECT datname::text FROM pg_database")?.into_iter().filter(is_left) {
             self.query(&format!("DROP DATABASE {} WITH (FORCE)", quoted(&name)))?;
         }

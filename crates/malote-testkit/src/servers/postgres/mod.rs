@@ -13,6 +13,7 @@ use super::process::{Process, Signal};
 
 pub use at::PostgresAt;
 pub(super) use cluster::{Cluster, TEMPLATE_ENV};
+pub use programs::client as program;
 pub(super) use programs::service_user;
 
 /// How to start a [`Postgres`].

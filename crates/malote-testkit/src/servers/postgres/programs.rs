@@ -23,7 +23,7 @@ pub(super) fn server(program: &str) -> io::Result<PathBuf> {
 }
 
 /// A program that may be installed without the server, such as `psql`.
-pub(super) fn client(program: &str) -> io::Result<PathBuf> {
+pub fn client(program: &str) -> io::Result<PathBuf> {
     server(program).or_else(|_| process::find(program))
 }
 
