@@ -110,11 +110,11 @@ impl<S: ServiceStore> BacklogMonitor<S> {
                     let backlog = unread.iter().map(|first| first.records).sum::<u64>();
                     intervals.update(backlog > 0);
                     if (backlog, last_backlog) != (0, 0) {
-                        // informational: if it fails, operators see the previous value
+                        // informational: if it fails, operators see the previous value until the next check
                         let kept = self.service.store.keep_backlog(name, backlog, oldest);
-                        let _ = tokio::time::timeout(TICK, kept).await;
+                        let is_kept = matches!(tokio::time::timeout(TICK, kept).await, Ok(Ok(())));
+                        last_backlog = if is_kept { backlog } else { u64::MAX };
                     }
-                    last_backlog = backlog;
                 }
                 Err(error) if !was_unavailable => tracing::warn!(service = %name, "{}", malote_core::chain(error)),
                 Err(_) => {}
