@@ -3,21 +3,16 @@
 //! The window between "the broker has it" and "the sender knows" cannot be hit by chance often
 //! enough; here a test says, envelope by envelope, what the sender gets to know.
 
+use crate::wait::STALL_LIMIT;
 use malote_core::{
     BoxFuture, Delivery, Envelope, PartitionBacklog, PartitionLag, Publisher, RecordOffset, Report, Reports,
     Subscription, TopicRetention, Transport, TransportError,
 };
-use std::{
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
-    time::Duration,
+use std::sync::{
+    Arc,
+    atomic::{AtomicUsize, Ordering},
 };
 use tokio::{sync::watch, time::timeout};
-
-/// Longer than anything takes that a test waits for.
-const PATIENCE: Duration = Duration::from_secs(60);
 
 /// What happens to one envelope.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,18 +84,15 @@ impl Gate {
         let _ = self.waiting.subscribe().wait_for(|waiting| *waiting > 0).await;
     }
 
-    /// Calls `look` whenever a caller arrives, until it returns a value; `None` after a minute.
+    /// Calls `look` whenever a caller arrives, until it returns a value; `None` if none arrives for [`STALL_LIMIT`].
     pub async fn until<T>(&self, look: impl AsyncFn() -> Option<T>) -> Option<T> {
         let mut waiting = self.waiting.subscribe();
-        let found = async {
-            loop {
-                if let Some(found) = look().await {
-                    return found;
-                }
-                let _ = waiting.changed().await;
+        loop {
+            if let Some(found) = look().await {
+                return Some(found);
             }
-        };
-        timeout(PATIENCE, found).await.ok()
+            timeout(STALL_LIMIT, waiting.changed()).await.ok()?.ok()?;
+        }
     }
 
     async fn pass(&self) {
@@ -299,8 +291,12 @@ impl Publisher for FaultyPublisher {
         Box::pin(async move {
             let fates: Vec<Fate> = batch.iter().map(|e| self.fate(e)).collect();
             let stored = |fate: &Fate| matches!(fate, Fate::Pass | Fate::LoseAnswer);
-            let passed = batch.into_iter().zip(&fates).filter(|(_, fate)| stored(fate)).map(|(e, _)| e).collect();
-            let reports = self.inner.send(passed).await?;
+            let passed: Vec<_> =
+                batch.into_iter().zip(&fates).filter(|(_, fate)| stored(fate)).map(|(e, _)| e).collect();
+            let reports: Reports = match passed.is_empty() {
+                true => Box::pin(std::future::ready(Vec::new())),
+                false => self.inner.send(passed).await?,
+            };
             let reports: Reports = Box::pin(async move {
                 if fates.contains(&Fate::Silence) {
                     std::future::pending::<()>().await;

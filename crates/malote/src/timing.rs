@@ -29,6 +29,10 @@ pub struct Timing {
     pub outbox_poll: Duration,
     /// The longest interval between a standby relay's attempts to take the lease. At most half of the lease.
     pub standby_poll: Duration,
+    /// How often the relay saves its cursor while rows flow. What is sent in between is resent after a crash.
+    pub cursor_save: Duration,
+    /// Acknowledgements are gathered for this long, because each costs the transport a commit.
+    pub ack_interval: Duration,
     /// The retry interval for a database that is unreachable at startup.
     pub startup_retry: Duration,
     /// The shortest interval between the janitor's rounds.
@@ -41,7 +45,7 @@ pub struct Timing {
     pub lease: Duration,
     /// The default of [`Runtime::grace`](crate::Runtime::grace).
     pub grace: Duration,
-    /// How long handlers and effects may run after a shutdown begins. At most half of the grace period.
+    /// How long handlers, effects and unconfirmed sends may go on after a shutdown begins. At most half of the grace period.
     pub handler_grace: Duration,
     /// The timeout of a transaction that several messages share. It holds its locks until it ends, on SQLite the whole
     /// store.
@@ -66,6 +70,8 @@ impl Timing {
         lock_poll: Duration::from_millis(50),
         outbox_poll: Duration::from_millis(200),
         standby_poll: Duration::from_millis(100),
+        cursor_save: Duration::from_millis(250),
+        ack_interval: Duration::from_millis(100),
         startup_retry: Duration::from_millis(50),
         janitor_interval: HOUR,
         outage_grace: Duration::from_millis(200),
@@ -96,6 +102,8 @@ impl Default for Timing {
             lock_poll: Duration::from_millis(500),
             outbox_poll: Duration::from_millis(2500),
             standby_poll: Duration::MAX,
+            cursor_save: Duration::from_millis(250),
+            ack_interval: Duration::from_millis(100),
             startup_retry: Duration::from_secs(1),
             janitor_interval: Duration::from_secs(60),
             outage_grace: malote_core::deadlines::SETTLED,

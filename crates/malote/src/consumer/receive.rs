@@ -6,13 +6,7 @@
 use super::{Consumer, crash_tracking::OwnedPartitions, in_flight::InFlight};
 use crate::telemetry::metrics::messaging;
 use malote_core::{Class, RecordOffset, ServiceStore, Subscription, TransportError};
-use std::{
-    ops::ControlFlow,
-    time::{Duration, Instant},
-};
-
-/// Acknowledgements are gathered for this long, because each costs the transport a commit.
-const ACK_INTERVAL: Duration = Duration::from_millis(100);
+use std::{ops::ControlFlow, time::Instant};
 
 impl<S: ServiceStore> Consumer<S> {
     /// Receives until it is stopped or the transport fails, then finishes what is in flight.
@@ -51,7 +45,7 @@ impl<S: ServiceStore> Consumer<S> {
             // unacknowledged records count against the fetch limits, also when they are done
             let unacknowledged = in_flight.progress.has_acknowledgeable(1);
             let at_once = room == 0 || in_flight.progress.has_acknowledgeable(ack_batch);
-            let due = if at_once { Instant::now() } else { acknowledged + ACK_INTERVAL };
+            let due = if at_once { Instant::now() } else { acknowledged + self.timing().ack_interval };
             let has_room = room > 0 && in_flight.has_room();
             let next = async {
                 match idle {

@@ -11,8 +11,6 @@ use malote_core::{
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The save interval while rows flow. What is sent in between is resent after a crash.
-const SAVE_EVERY: Duration = Duration::from_millis(250);
 /// The interval before the first save, and while too many gaps block reading.
 const URGENT_SAVE: Duration = Duration::from_millis(25);
 
@@ -24,6 +22,8 @@ pub(super) struct StoredCursor {
     pub(super) dirty: bool,
     lease: Lease,
     lease_ttl: Duration,
+    /// The save interval while rows flow.
+    save_every: Duration,
     last_save: Instant,
     saved_before: bool,
     /// Until when the lease is certain, by this process's monotonic clock.
@@ -40,13 +40,20 @@ pub(super) struct Save {
 
 impl StoredCursor {
     /// Under a lease that was asked for at `asked`.
-    pub(super) fn new(stored: Cursor, lease: &Lease, lease_ttl: Duration, asked: Instant) -> Self {
+    pub(super) fn new(
+        stored: Cursor,
+        lease: &Lease,
+        lease_ttl: Duration,
+        save_every: Duration,
+        asked: Instant,
+    ) -> Self {
         Self {
             saving: StoreTask::none(),
             stored,
             dirty: false,
             lease: lease.clone(),
             lease_ttl,
+            save_every,
             last_save: Instant::now(),
             saved_before: false,
             ours_until: asked + lease_ttl,
@@ -65,7 +72,7 @@ impl StoredCursor {
         let waits = !self.saved_before || is_full(scheduler);
         let wait = match self.dirty || scheduler.wants_bound() {
             true if waits => URGENT_SAVE,
-            true => SAVE_EVERY,
+            true => self.save_every,
             false => half,
         };
         self.last_save + wait.min(half)

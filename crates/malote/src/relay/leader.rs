@@ -70,7 +70,7 @@ impl<S: Store> Relay<S> {
             senders,
             reads: Reads::new(settings.idle_poll, settings.sending.resend_rate),
             ready: BTreeMap::new(),
-            cursor: StoredCursor::new(cursor, lease, settings.lease, asked),
+            cursor: StoredCursor::new(cursor, lease, settings.lease, settings.timing.cursor_save, asked),
             dead_letters: DeadLetters::none(),
             upkeep: Upkeep::new(),
             shutdown_deadline: None,
@@ -167,7 +167,8 @@ impl<S: Store> Leader<'_, S> {
     }
 
     fn begin_shutdown(&mut self) {
-        self.shutdown_deadline = Some(Instant::now() + self.relay.heartbeat.time_to_finish());
+        let limit = self.relay.heartbeat.time_to_finish().min(self.relay.service.settings.timing.handler_grace);
+        self.shutdown_deadline = Some(Instant::now() + limit);
         self.senders.close();
     }
 

@@ -94,6 +94,8 @@ async fn send_until_failure(
         // the transport may be full until earlier reports are taken
         let enqueued = loop {
             tokio::select! {
+                // a result that is there counts, even if this task ran too late for the deadline
+                biased;
                 enqueued = &mut enqueuing => break enqueued,
                 Some(settled) = in_flight.next() => {
                     last_report = Instant::now();

@@ -12,6 +12,7 @@ use malote_core::{
     retry::Backoff,
 };
 use malote_sqlite::Tx;
+use malote_testkit::wait::{STALL_LIMIT, wait_until};
 use std::{
     error::Error,
     future::{pending, poll_fn, ready},
@@ -25,6 +26,7 @@ use std::{
 use tokio::sync::watch;
 use uuid::Uuid;
 
+/// The shortest lease. It must run out by the leader's own clock while the store hangs.
 const LEASE: Duration = Duration::from_millis(500);
 const UNUSED: &str = "a relay has no use for it";
 
@@ -32,8 +34,9 @@ const UNUSED: &str = "a relay has no use for it";
 #[derive(Clone)]
 struct StalledStore {
     answers: watch::Sender<bool>,
-    /// How many calls have hung.
-    asked: Arc<AtomicUsize>,
+    /// The calls that have hung, and when.
+    hung: Arc<Mutex<Vec<(&'static str, Instant)>>>,
+    reads: Arc<AtomicUsize>,
     /// The iterations of the leader's loop, each of which polls `woken`.
     turns: Arc<AtomicUsize>,
     rows: Arc<Mutex<Vec<Row>>>,
@@ -44,30 +47,53 @@ struct StalledStore {
 impl StalledStore {
     fn new(answers: bool) -> Self {
         let answers = watch::Sender::new(answers);
-        Self { answers, asked: Arc::default(), turns: Arc::default(), rows: Arc::default(), read: Arc::default() }
+        Self {
+            answers,
+            hung: Arc::default(),
+            reads: Arc::default(),
+            turns: Arc::default(),
+            rows: Arc::default(),
+            read: Arc::default(),
+        }
     }
 
-    async fn answer(&self) {
+    async fn answer(&self, call: &'static str) {
         let mut answers = self.answers.subscribe();
         if !*answers.borrow_and_update() {
-            self.asked.fetch_add(1, SeqCst);
+            self.hung.lock().unwrap().push((call, Instant::now()));
         }
         // the sender is ours, so it is not gone
         let _ = answers.wait_for(|answers| *answers).await;
     }
 
     /// Commits a row, and waits until the relay has read it.
-    async fn show(&self, health: &Health, row: Row) {
+    async fn show(&self, row: Row) {
         let seq = row.seq;
         self.rows.lock().unwrap().push(row);
-        until(health, || self.read.load(SeqCst) >= seq).await;
+        wait_until("the row is read", async || self.read.load(SeqCst), |read| *read >= seq).await;
+    }
+
+    fn times_hung(&self, call: &str) -> usize {
+        self.hung.lock().unwrap().iter().filter(|(hung, _)| *hung == call).count()
+    }
+
+    /// Waits until a save has hung for a whole lease, and the relay reports that its lease may have expired.
+    async fn until_lease_is_uncertain(&self, health: &Health) {
+        let is_over = |(call, at): &(&str, Instant)| *call == "save" && at.elapsed() > LEASE;
+        let state = async || (self.hung.lock().unwrap().iter().any(is_over), health.parts().remove("asker relay"));
+        wait_until(
+            "the lease is uncertain",
+            state,
+            |state| matches!(state, (true, Some(State::Failing(why))) if why.contains("lease")),
+        )
+        .await;
     }
 }
 
 impl Store for StalledStore {
     type Tx = Tx;
     async fn begin(&self, _: Sealer) -> Result<Tx, StoreError> {
-        self.answer().await;
+        self.answer("begin").await;
         pending().await
     }
     fn classify(&self, _: &(dyn Error + Send + Sync + 'static)) -> Class {
@@ -90,13 +116,14 @@ impl Store for StalledStore {
         Ok(())
     }
     async fn read(&self, window: &Window) -> Result<Read, StoreError> {
+        self.reads.fetch_add(1, SeqCst);
         let is_wanted = |row: &&Row| row.seq > window.high || window.gaps.contains(row.seq);
         let rows: Vec<Row> = self.rows.lock().unwrap().iter().filter(is_wanted).cloned().collect();
         self.read.fetch_max(rows.last().map_or(0, |row| row.seq), SeqCst);
         Ok(Read { ended_below: 0, rows, cut: false })
     }
     async fn save(&self, _: &Lease, _: &Cursor, _: Duration) -> Result<SaveOutcome, StoreError> {
-        self.answer().await;
+        self.answer("save").await;
         Ok(SaveOutcome::Kept { bound: 0 })
     }
     async fn woken(&self) {
@@ -107,7 +134,7 @@ impl Store for StalledStore {
         .await
     }
     async fn upkeep(&self, _: &Cursor) -> Result<String, StoreError> {
-        self.answer().await;
+        self.answer("upkeep").await;
         Ok(String::new())
     }
 }
@@ -162,26 +189,12 @@ fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Sup
     service.settings.idle_poll = LEASE / 10;
     let (service, health) = (Arc::new(service), Health::default());
     let mut tasks = Supervisor::new(health.clone(), LEASE);
-    let part = Part { service: "asker".into(), task: "relay", limit: 60 * LEASE, backoff: Backoff::default() };
+    let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };
     tasks.keep(part, move |heartbeat| {
         let relay = Relay::new(service.clone(), ProcessId(Uuid::now_v7()), heartbeat);
         async move { Ok(relay.run().await?) }
     });
     (health, tasks)
-}
-
-async fn until(health: &Health, is_so: impl Fn() -> bool) {
-    let end = Instant::now() + 60 * LEASE;
-    while !is_so() {
-        assert!(Instant::now() < end, "{:?}", health.parts());
-        tokio::time::sleep(Duration::from_millis(5)).await; // between two looks
-    }
-}
-
-/// Waits until the relay reports that its lease may have expired.
-async fn until_failing(health: &Health) {
-    let is_failing = || matches!(health.parts().get("asker relay"), Some(State::Failing(why)) if why.contains("lease"));
-    until(health, is_failing).await;
 }
 
 fn row(seq: i64) -> Row {
@@ -201,13 +214,14 @@ fn row(seq: i64) -> Row {
 async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
     let store = StalledStore::new(false);
     let (health, tasks) = lead(&store, &UnconfirmingTransport::default());
-    until_failing(&health).await;
-    store.show(&health, Row { seq: 1, envelope: Err("no event".into()) }).await;
-    let before = store.turns.load(SeqCst);
-    tokio::time::sleep(LEASE).await; // what is looked at
-    let turns = store.turns.load(SeqCst) - before;
-    assert!(turns < 100, "it turned {turns} times in {LEASE:?}, and nothing had happened");
-    assert_eq!(store.asked.load(SeqCst), 2, "to store its cursor and for upkeep, not to set the row aside");
+    store.until_lease_is_uncertain(&health).await;
+    store.show(Row { seq: 1, envelope: Err("no event".into()) }).await;
+    let (turns, reads) = (store.turns.load(SeqCst), store.reads.load(SeqCst));
+    wait_until("it polls the outbox", async || store.reads.load(SeqCst) - reads, |reads| *reads >= 6).await;
+    let (turns, reads) = (store.turns.load(SeqCst) - turns, store.reads.load(SeqCst) - reads);
+    assert!(turns <= 5 * reads, "it turned {turns} times for {reads} reads, and nothing had happened");
+    assert_eq!((store.times_hung("save"), store.times_hung("begin")), (1, 0), "it writes no dead letter");
+    assert!(store.times_hung("upkeep") <= 1);
     tasks.stop().await;
 }
 
@@ -216,17 +230,17 @@ async fn a_leader_waits_for_a_silent_store_without_turning_and_says_so() {
 async fn what_waits_for_the_lease_overtakes_nothing_in_doubt() {
     let (store, transport) = (StalledStore::new(true), UnconfirmingTransport::default());
     let (health, tasks) = lead(&store, &transport);
-    let sent = || transport.sent.lock().unwrap().clone();
-    store.show(&health, row(1)).await;
-    until(&health, || sent() == [Some(1)]).await;
+    let sent = async || transport.sent.lock().unwrap().clone();
+    store.show(row(1)).await;
+    wait_until("the first row is sent", sent, |sent| *sent == [Some(1)]).await;
     store.answers.send_replace(false);
-    until_failing(&health).await;
-    store.show(&health, row(2)).await;
+    store.until_lease_is_uncertain(&health).await;
+    store.show(row(2)).await;
     transport.doubt.send_replace(true);
     let heard = store.turns.load(SeqCst) + 3;
-    until(&health, || store.turns.load(SeqCst) >= heard).await;
+    wait_until("the leader has heard of it", async || store.turns.load(SeqCst), |turns| *turns >= heard).await;
     store.answers.send_replace(true);
-    until(&health, || sent().len() >= 3).await;
-    assert_eq!(sent(), [1, 1, 2].map(Some));
+    let sent = wait_until("both rows are sent", sent, |sent| sent.len() >= 3).await;
+    assert_eq!(sent, [1, 1, 2].map(Some));
     tasks.stop().await;
 }
