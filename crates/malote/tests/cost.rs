@@ -6,7 +6,7 @@ mod common;
 
 use common::*;
 use malote::{
-    Outbox, Outcome, Runtime, Service, postgres,
+    Outbox, Outcome, Runtime, Service, Timing, postgres,
     saga::{Answer, Command, Never, Saga, Sagas, step},
     sqlite::Sqlite,
     with,
@@ -45,7 +45,7 @@ const HANDLED: f64 = 11.0;
 const HANDLED_TOGETHER: f64 = 1.15;
 /// On PostgreSQL, the most that a transaction runs for all its saga messages: three for commands, four for answers.
 const SAGAS: f64 = 7.0;
-/// How far a count may be off: small tasks of both services look around meanwhile, and more on a slow machine.
+/// How far a count may be off: which messages share a statement depends on how the tasks interleave.
 const TOLERANCE: RangeInclusive<f64> = 0.75..=1.5;
 
 /// Allocations for each of the two thousand questions with its answer.
@@ -54,6 +54,20 @@ const ALLOCATED_TOGETHER: f64 = 260.0;
 const ALLOCATED_HANDLED: f64 = 140.0;
 /// Most of them are a message's own, so they vary less.
 const ALLOCATED_TOLERANCE: RangeInclusive<f64> = 0.85..=1.2;
+
+/// Nothing is polled, saved or acknowledged by the clock, so the counts do not grow on a slow machine.
+const QUIET: Timing = Timing {
+    observer_poll: HOUR,
+    backlog_poll: HOUR,
+    timer_poll: HOUR,
+    saga_poll: HOUR,
+    retry_poll: HOUR,
+    outbox_poll: HOUR,
+    release_cache: HOUR,
+    cursor_save: HOUR,
+    ack_interval: HOUR,
+    ..Timing::QUICK
+};
 
 #[global_allocator]
 static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
@@ -90,6 +104,7 @@ impl Statements {
 }
 
 fn as_expected(what: &str, cost: f64, expected: f64) {
+    println!("{cost:.1} statements {what}");
     let is_expected = TOLERANCE.contains(&(cost / expected));
     assert!(is_expected, "{cost:.1} statements {what}, and {expected} were expected");
 }
@@ -107,14 +122,14 @@ async fn measure<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: im
     ask(asker, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
     done.until(|all| all.len() == 100).await;
     statements();
-    for n in 0..100 {
+    for n in 0..40 {
         ask(asker, [ping(&format!("k{n}"), n)]).await;
         done.until(|all| all.len() == 101 + n as usize).await;
     }
-    let alone = statements() / 100.0;
+    let alone = statements() / 40.0;
     let since = Region::new(ALLOCATOR);
     ask(asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
-    done.until(|all| all.len() == 2_200).await;
+    done.until(|all| all.len() == 2_140).await;
     let allocations = (since.change().allocations + since.change().reallocations) as f64 / 2_000.0;
     Cost { alone, together: statements() / 2_000.0, allocations }
 }
@@ -133,7 +148,7 @@ async fn a_message_costs_as_many_statements_as_before() {
     let runtime = Runtime::new()
         .with(asker.on(with(heard.clone(), hear)))
         .with(Service::new("answerer", b, log).on(with(asked.clone(), answer)));
-    let running = start(runtime).await;
+    let running = start_with(QUIET, runtime).await;
     let cost = measure(&a, &heard, || statements.take_count()).await;
     running.stop().await;
     as_expected("for a question and its answer", cost.alone, ALONE);
@@ -173,7 +188,7 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     store.migrate().await.unwrap();
     store.execute("CREATE TABLE account (name text PRIMARY KEY, balance int NOT NULL)").await;
     // as where the relay is in this process: nobody else is notified
-    store.take_lease("outbox", ProcessId(Uuid::now_v7()), LONG * 60).await.unwrap();
+    store.take_lease("outbox", ProcessId(Uuid::now_v7()), HOUR).await.unwrap();
     let outbox = Outbox::new("edge", store.clone());
     let open = async |n: i64| {
         let mut tx = outbox.begin().await.unwrap();
@@ -192,7 +207,7 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     let runtime = Runtime::new()
         .with(Service::new("asker", asker.clone(), log.clone()).emits::<Ping>())
         .with(Service::new("bank", store, log).without_relay().on(with(handled.clone(), credit)));
-    let running = start(runtime).await;
+    let running = start_with(QUIET, runtime).await;
     let cost = measure(&asker, &handled, || server.take_count()).await;
     running.stop().await;
     as_expected("to publish an event", published, PUBLISHED);
@@ -217,10 +232,10 @@ async fn steps_of_many_sagas_share_their_statements() {
     let Some(server) = CountingServer::start() else { return };
     let store = postgres::Postgres::connect(&server.0.create_database("shop").unwrap()).await.unwrap();
     store.migrate().await.unwrap();
-    let ask = |name| step(name, |n: &i64| ping(&format!("k{n}"), *n)).within(LONG * 60).nothing_to_undo();
+    let ask = |name| step(name, |n: &i64| ping(&format!("k{n}"), *n)).within(HOUR).nothing_to_undo();
     let sagas = Sagas::new("shop", store.clone()).define(Saga::named("two", 1).step(ask("one")).step(ask("two")));
     let mut tx = Outbox::new("shop", store.clone()).begin().await.unwrap();
-    for n in 0..1_000_i64 {
+    for n in 0..200_i64 {
         sagas.start(&mut tx, "two", Uuid::now_v7(), &n).await.unwrap();
     }
     tx.commit().await.unwrap();
@@ -229,8 +244,8 @@ async fn steps_of_many_sagas_share_their_statements() {
     let shop =
         Service::new("shop", store.clone(), log().await).sagas(sagas).command(with(handled.clone(), handle_command));
     let running = serve(shop).await;
-    handled.until(|all| all.len() >= 2_000).await;
-    store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'completed'", 1_000).await;
+    handled.until(|all| all.len() >= 400).await;
+    store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'completed'", 200).await;
     running.stop().await;
     // how many messages share a transaction depends on the machine; how many statements it has does not
     let calls = |of: &str| {

@@ -34,20 +34,6 @@ pub async fn signal<T>(what: &str, event: impl Future<Output = T>) -> T {
     result.unwrap_or_else(|_| panic!("timed out after {STALL_LIMIT:?} while waiting until {what}"))
 }
 
-pub const LONG: Duration = Duration::from_secs(60);
-
-pub async fn eventually(what: &str, is: impl Fn() -> bool) {
-    wait_until(what, async || is(), |is| *is).await;
-}
-
-pub async fn wait_for<T: Debug, F: Future<Output = T>>(read: impl Fn() -> F, is_expected: impl Fn(&T) -> bool) -> T {
-    wait_until("the value is as expected", async || read().await, is_expected).await
-}
-
-pub async fn in_time(test: impl Future<Output = ()>) {
-    test.await;
-}
-
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
 pub struct Ping {
     pub key: String,
@@ -96,9 +82,6 @@ impl<T: Clone + Debug> Log<T> {
             }
         }
         self.all()
-    }
-    pub async fn within(&self, _: Duration, is_done: impl Fn(&[T]) -> bool) -> Vec<T> {
-        self.until(is_done).await
     }
 }
 

@@ -208,8 +208,6 @@ async fn rows_that_stay_in_their_table_are_told(db: Postgres) {
     let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
     let relay = AdoptedRelay::new(source, Arc::new(transport));
     let running = Running::spawn(Runtime::new().with_claim_relay("shop", relay));
-    let state = || async { running.health.parts().remove("shop outbox") };
-    let text = "3 rows are not published";
-    wait_for(state, |state| matches!(state, Some(malote::State::Failing(why)) if why.starts_with(text))).await;
+    running.until_failing("shop outbox", "3 rows are not published").await;
     running.stop().await;
 }

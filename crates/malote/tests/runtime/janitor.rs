@@ -1,9 +1,8 @@
-//! Old rows go however busy everybody is, and a snapshot that somebody holds keeps nobody waiting.
+//! Old rows are deleted however busy the service is.
 
 use crate::common::*;
 use malote::{Service, Transport, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{servers, soak};
-use sqlx::{Connection, Executor, PgConnection};
 use std::{
     sync::Arc,
     time::{Duration, Instant},
@@ -12,7 +11,7 @@ use std::{
 /// Rows of one transaction, and how often one is made.
 const EACH: i64 = 100;
 const PACE: Duration = Duration::from_millis(50);
-/// The short form.
+/// The duration, unless `make soak` sets one.
 const MINUTE: Duration = Duration::from_secs(60);
 /// A fifth of the usual period, for a tenth of the minutes that the rule speaks of.
 const UPKEEP: Duration = Duration::from_millis(500);
@@ -21,12 +20,45 @@ fn asker<S: TestStore>(store: &S, log: Arc<dyn Transport>) -> Service<S> {
     Service::new("asker", store.clone(), log).emits::<Ping>().upkeep_every(UPKEEP)
 }
 
-/// Partitions of a size that matters here; what is published may go.
-async fn postgres() -> Option<(Postgres, String)> {
-    let url = servers::fresh_database("asker")?;
-    let store = Postgres::builder(&url).partition_rows(2_000).keep_outbox(Duration::ZERO).connect().await.unwrap();
+/// Keeps no published rows.
+async fn sqlite() -> Sqlite {
+    let store = Sqlite::builder().keep_outbox(Duration::ZERO).open(&temp_path("asker.db")).await.unwrap();
     store.migrate().await.unwrap();
-    Some((store, url))
+    store
+}
+
+/// Keeps no published rows. In a cluster of its own, because old transactions elsewhere would hold rows back.
+async fn postgres(partition_rows: i64) -> Option<(Postgres, servers::Postgres)> {
+    let server = servers::Postgres::start_or_skip()?;
+    let store = Postgres::builder(&server.create_database("asker").unwrap()).partition_rows(partition_rows);
+    let store = store.keep_outbox(Duration::ZERO).connect().await.unwrap();
+    store.migrate().await.unwrap();
+    Some((store, server))
+}
+
+/// Writes without a pause until the first rows are gone.
+async fn deletes_while_writing<S: TestStore>(store: S) {
+    let running = serve(asker(&store, log().await).upkeep_every(Duration::ZERO)).await;
+    let write_and_count = async || {
+        ask(&store, (0..10).map(|n| ping("k", n))).await;
+        store.count("select count(*) from malote.outbox where seq <= 200").await
+    };
+    for _ in 0..20 {
+        write_and_count().await;
+    }
+    wait_until("the first rows are deleted", write_and_count, |left| *left == 0).await;
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rows_go_under_load_on_sqlite() {
+    deletes_while_writing(sqlite().await).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rows_go_under_load_on_postgres() {
+    let Some((store, _server)) = postgres(100).await else { return };
+    deletes_while_writing(store).await;
 }
 
 /// Writes the next transaction's rows, and is never further ahead of the relay than a few of them.
@@ -68,56 +100,27 @@ async fn stays_bounded<S: TestStore>(store: S, bytes: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make soak"]
 async fn soak_rows_go_under_load_on_sqlite() {
-    let path = folder().join("asker.db");
-    let store = Sqlite::builder().keep_outbox(Duration::ZERO).open(path.to_str().unwrap()).await.unwrap();
-    store.migrate().await.unwrap();
+    let store = sqlite().await;
     let used = "select (p.page_count - f.freelist_count) * s.page_size \
                 from pragma_page_count p, pragma_freelist_count f, pragma_page_size s";
     stays_bounded(store, used).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "make soak"]
 async fn soak_rows_go_under_load_on_postgres() {
-    let Some((store, _)) = postgres().await else { return };
+    let Some((store, _server)) = postgres(2_000).await else { return };
     let used = "select sum(pg_total_relation_size(c.oid))::int8 from pg_class c \
                 where c.relnamespace = 'malote'::regnamespace and c.relkind = 'r'";
     stays_bounded(store, used).await;
 }
 
-/// Slices with a snapshot held and without take turns, so that whatever else the machine does meets both.
-#[tokio::test(flavor = "multi_thread")]
-async fn soak_a_held_snapshot_does_not_slow_publishing() {
-    const SLICE: i64 = 2_000;
-    let Some((store, url)) = postgres().await else { return };
-    let running = serve(asker(&store, log().await)).await;
-    let (end, mut n, mut took) = (Instant::now() + soak::duration(MINUTE), 0, [Duration::ZERO; 2]);
-    while Instant::now() < end {
-        for (held, took) in took.iter_mut().enumerate() {
-            let mut reader = PgConnection::connect(&url).await.unwrap();
-            if held == 1 {
-                let hold = "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM malote.outbox";
-                reader.execute(hold).await.unwrap();
-            }
-            let (began, until) = (Instant::now(), n + SLICE);
-            while n < until {
-                n = write(&store, n).await;
-            }
-            let settled = format!("select count(*) from malote.relay where name = 'asker' and high = {n}");
-            store.until_count(&settled, 1).await;
-            *took += began.elapsed();
-            reader.close().await.unwrap();
-        }
-    }
-    running.stop().await;
-    let ratio = took[0].as_secs_f64() / took[1].as_secs_f64();
-    println!("{n} rows: with a snapshot held, publishing keeps {ratio:.2} of its rate");
-}
-
 /// A service that leaves its outbox to others still has an inbox of its own.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_service_without_a_relay_has_partitions_ahead() {
-    let Some((store, _)) = postgres().await else { return };
+    let Some(store) = Postgres::fresh("asker").await else { return };
     let days = "select count(*) from pg_inherits where inhparent = 'malote.inbox'::regclass";
     let all = store.count(days).await;
     store

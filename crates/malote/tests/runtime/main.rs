@@ -5,6 +5,8 @@
 #[path = "../common/mod.rs"]
 #[macro_use]
 mod common;
+#[path = "../common/pages.rs"]
+mod pages;
 
 mod adopted;
 mod bad_keys;
@@ -15,6 +17,7 @@ mod consumer;
 mod crashes;
 mod edge;
 mod effects;
+mod first_service;
 mod flows;
 mod frozen;
 mod identity;
@@ -22,10 +25,11 @@ mod janitor;
 mod lanes;
 mod late_failures;
 mod map;
+mod metrics;
 mod offsets;
-mod outage;
 mod parallel;
 mod readiness;
+mod readme;
 mod receiving;
 mod relay;
 mod relay_faults;
@@ -37,3 +41,5 @@ mod savepoints;
 mod slow_handlers;
 mod small_stacks;
 mod spy;
+mod supervision;
+mod tutorial_saga;

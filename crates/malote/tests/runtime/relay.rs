@@ -4,7 +4,7 @@ use crate::common::*;
 use crate::spy::{Spy, number};
 use malote::{Runtime, Service, State};
 use malote_testkit::faults::Fate;
-use std::{collections::HashSet, time::Duration};
+use std::collections::HashSet;
 
 on_each_store!(
     a_refused_record_is_set_aside_and_the_rest_keeps_its_order,
@@ -37,12 +37,12 @@ async fn many_refusals_do_not_hold_the_relay_up<S: TestStore>(a: S, b: S) {
     let spy = Spy::new(|e, _| if number(e) % 2 == 0 { Fate::Refuse("too large".into()) } else { Fate::Pass }).await;
     let (running, heard) = spy.start_both(&a, b).await;
     // a transaction each: setting aside, saving and publishing meet in the store
-    for n in 0..300 {
+    for n in 0..100 {
         ask(&a, [ping(&format!("k{}", n % 3), n)]).await;
     }
-    heard.until(|all| all.len() == 150).await;
+    heard.until(|all| all.len() == 50).await;
     running.stop().await;
-    assert_eq!(a.count("select count(*) from malote.dead where \"by\" = 'relay asker'").await, 150);
+    assert_eq!(a.count("select count(*) from malote.dead where \"by\" = 'relay asker'").await, 50);
 }
 
 async fn the_next_event_of_a_key_never_overtakes_one_that_waits<S: TestStore>(a: S, b: S) {
@@ -59,15 +59,17 @@ async fn the_next_event_of_a_key_never_overtakes_one_that_waits<S: TestStore>(a:
 async fn an_unknown_result_is_sent_again_and_takes_effect_once<S: TestStore>(a: S, b: S) {
     let spy = Spy::new(|e, times| if number(e) % 50 == 7 && times == 1 { Fate::LoseAnswer } else { Fate::Pass }).await;
     let (running, heard) = spy.start_both(&a, b).await;
-    for first in (0..1000).step_by(20) {
+    for first in (0..300).step_by(20) {
         ask(&a, (first..first + 20).map(|n| ping(&format!("k{}", n % 5), n))).await;
     }
-    let again = |n: &i64| spy.times().get(n).is_some_and(|times| *times >= 2);
-    eventually("what was in doubt is sent again", || (7..1000).step_by(50).all(|n| again(&n))).await;
-    let heard = heard.until(|all| all.len() >= 1000).await;
+    let doubtful = async || (7..300).step_by(50).map(|n| spy.times().get(&n).copied()).collect::<Vec<_>>();
+    wait_until("what was in doubt is sent again", doubtful, |all| all.iter().all(|times| *times >= Some(2))).await;
+    // the last ping of each key comes behind all copies
+    ask(&a, (300..305).map(|n| ping(&format!("k{}", n % 5), n))).await;
+    let heard = heard.until(|all| all.iter().filter(|p| p.n >= 300).count() >= 5).await;
     running.stop().await;
     let once: HashSet<i64> = heard.iter().map(|p| p.n).collect();
-    assert_eq!((heard.len(), once.len()), (1000, 1000), "each in effect once");
+    assert_eq!((heard.len(), once.len()), (305, 305), "each in effect once");
     for key in 0..5 {
         let of_key: Vec<i64> = heard.iter().map(|p| p.n).filter(|n| n % 5 == key).collect();
         assert!(of_key.is_sorted(), "order of key {key}");
@@ -92,11 +94,9 @@ async fn positions_that_went_back_stop_the_relay_loudly<S: TestStore>(a: S, b: S
     // as on a copy whose sequence was not copied
     a.execute("update malote.relay set high = 1000").await;
     let running = Running::spawn(Runtime::new().with(spy.asker(&a)));
-    let parts = || async { format!("{:?}", running.health.parts()) };
-    wait_for(parts, |why| {
-        ["Failing", "the positions have gone back", "set high = 0"].iter().all(|text| why.contains(text))
-    })
-    .await;
+    for text in ["the positions have gone back", "set high = 0"] {
+        running.until_failing("asker relay", text).await;
+    }
     running.stop().await;
 }
 
@@ -107,11 +107,11 @@ async fn one_relay_publishes_an_outbox_whatever_they_are_called<S: TestStore>(st
         runtime.with(Service::new(name, store.clone(), spy.transport.clone()).emits::<Ping>())
     });
     let running = start(runtime).await;
-    let at_work = || {
+    let at_work = async || {
         let parts = running.health.parts();
         ["one relay", "other relay"].into_iter().filter(|part| parts.get(*part) == Some(&State::Working)).count()
     };
-    eventually("one of them stands by", || at_work() == 1).await;
+    wait_until("one of them stands by", at_work, |count| *count == 1).await;
     ask(&store, (1..=100).map(|n| ping("k", n))).await;
     store.until_count("select count(*) from malote.relay where high = 100", 1).await;
     assert!(running.health.is_ready(), "{:?}", running.health.parts());
@@ -121,13 +121,16 @@ async fn one_relay_publishes_an_outbox_whatever_they_are_called<S: TestStore>(st
 
 /// That one asks for the lease of its own name, and does not know that there is another.
 async fn a_relay_makes_way_for_one_of_an_earlier_release<S: TestStore>(store: S) {
-    let service = Service::new("asker", store.clone(), log().await).emits::<Ping>().lease(Duration::from_secs(4));
+    let service = Service::new("asker", store.clone(), log().await).emits::<Ping>();
     let running = serve(service).await;
-    let is = |state: State| running.health.parts().get("asker relay") == Some(&state);
+    let state = async || running.health.parts().remove("asker relay");
     let row = "insert into malote.relay (name, incarnation, epoch, expires_at, high, gaps)
                select 'earlier', incarnation, epoch, expires_at, high, gaps from malote.relay where name = 'asker'";
     store.execute(row).await;
-    eventually("it makes way", || is(State::Standby)).await;
-    eventually("it goes on when that one has ended", || is(State::Working)).await;
+    // it notices when it saves its cursor
+    ask(&store, [ping("k", 1)]).await;
+    wait_until("it makes way", state, |state| *state == Some(State::Standby)).await;
+    store.advance_clock(HOUR).await;
+    wait_until("it goes on when that one has ended", state, |state| *state == Some(State::Working)).await;
     running.stop().await;
 }

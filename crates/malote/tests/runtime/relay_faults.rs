@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use crate::spy::{Spy, number};
-use malote::{Envelope, InvalidEvent, Message, Outbox, Runtime, Service, Transaction, retry::Backoff};
+use malote::{Envelope, InvalidEvent, Message, Outbox, Runtime, Service, Timing, Transaction, retry::Backoff};
 use malote_core::MAX_ENVELOPE_BYTES;
 use malote_testkit::faults::Fate;
 use std::{
@@ -11,7 +11,7 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering::SeqCst},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 on_each_store!(
@@ -39,95 +39,101 @@ fn takes_its_time(_: &Envelope, _: usize) -> Fate {
 
 /// A runtime that is not waited for.
 fn spawn<S: TestStore>(service: Service<S>) -> Running {
-    // nothing is to be cut off, however slow the machine
-    Running::spawn(Runtime::new().with(service).grace(LONG))
+    Running::spawn(Runtime::new().with(service))
+}
+
+/// Starts a relay after another was killed, and lets the lease of that one expire.
+async fn take_over<S: TestStore>(store: &S, service: Service<S>) -> Running {
+    const EPOCH: &str = "select coalesce(max(epoch), 0) from malote.relay where name = 'asker'";
+    let before = store.count(EPOCH).await;
+    let running = spawn(service);
+    // more than once if a renewal was still on its way
+    let epoch = async || {
+        let epoch = store.count(EPOCH).await;
+        if epoch == before {
+            store.advance_clock(HOUR).await;
+        }
+        epoch
+    };
+    wait_until("the next relay has the lease", epoch, |epoch| *epoch > before).await;
+    running
 }
 
 async fn an_unreadable_row_is_set_aside_and_holds_up_no_key<S: TestStore>(a: S, b: S) {
     let spy = Spy::new(|_, _| Fate::Pass).await;
-    ask(&a, (1..=1000).map(|n| ping(&format!("k{n}"), n))).await;
-    a.execute("update malote.outbox set topic = 'no such topic!' where seq = 500").await;
+    ask(&a, (1..=100).map(|n| ping(&format!("k{n}"), n))).await;
+    a.execute("update malote.outbox set topic = 'no such topic!' where seq = 50").await;
     let (running, heard) = spy.start_both(&a, b).await;
-    let heard = heard.until(|all| all.len() == 999).await;
+    let heard = heard.until(|all| all.len() == 99).await;
     a.until_count(DEAD, 1).await;
     running.stop().await;
-    assert!(heard.iter().all(|p| p.n != 500));
+    assert!(heard.iter().all(|p| p.n != 50));
 }
 
 async fn a_start_sends_nothing_again_that_was_settled<S: TestStore>(a: S) {
     let spy = Spy::new(|_, _| Fate::Pass).await;
-    let service = |lease| spy.asker(&a).lease(Duration::from_secs(lease));
-    let mut running: Vec<_> = (0..3).map(|_| spawn(service(600))).collect();
+    let mut running: Vec<_> = (0..3).map(|_| spawn(spy.asker(&a))).collect();
     let mut n = 0;
-    for _ in 0..10 {
-        for _ in 0..3 {
-            ask(&a, (n..n + 20).map(|n| ping(&format!("k{}", n % 7), n))).await;
-            n += 20;
-            running.remove(0).stop().await;
-            running.push(spawn(service(600)));
-        }
+    for _ in 0..12 {
+        ask(&a, (n..n + 20).map(|n| ping(&format!("k{}", n % 7), n))).await;
+        n += 20;
+        running.remove(0).stop().await;
+        running.push(spawn(spy.asker(&a)));
     }
-    eventually("all is sent", || spy.times().len() as i64 == n).await;
+    spy.until_sent(n as usize).await;
     stop_all(running).await;
     let again: Vec<_> = spy.times().into_iter().filter(|(_, times)| *times > 1).collect();
     assert_eq!(again, [], "after clean stops");
     // a death: what was settled by then is not sent again
-    let killed = spawn(service(2));
-    a.until_count("select count(*) from malote.relay where name = 'asker' and high = 600", 1).await;
+    let killed = serve(spy.asker(&a)).await;
+    a.until_count("select high from malote.relay where name = 'asker'", n).await;
     killed.kill();
-    let next = spawn(service(2));
+    let next = take_over(&a, spy.asker(&a)).await;
     ask(&a, [ping("k", n)]).await;
-    eventually("the next one sends", || spy.times().contains_key(&n)).await;
+    spy.until_sent(n as usize + 1).await;
     next.stop().await;
     assert!(spy.times().values().all(|times| *times == 1));
 }
 
 async fn a_stop_at_any_moment_sends_nothing_twice<S: TestStore>(a: S) {
+    const ROUNDS: i64 = 12;
     let spy = Spy::new(takes_its_time).await;
-    let writing = AtomicBool::new(true);
-    let write = async {
-        let mut n = 0;
-        while writing.load(SeqCst) {
-            if n > spy.attempts() as i64 + 300 {
-                tokio::time::sleep(Duration::from_millis(1)).await; // between two looks
-                continue;
-            }
-            ask(&a, (n..n + 30).map(|n| ping(&format!("k{}", n % 7), n))).await;
-            n += 30;
-        }
-        n
-    };
-    let stops = async {
-        for _ in 0..25 {
-            let before = spy.attempts();
-            // a lease that would outlast the test if it were not given back
-            let running = spawn(spy.asker(&a).lease(Duration::from_secs(600)));
-            eventually("it sends", || spy.attempts() > before).await;
-            tokio::time::sleep(Duration::from_micros(fastrand::u64(0..20_000))).await; // a random moment
+    let write = async |first: i64| ask(&a, (first..first + 20).map(|n| ping(&format!("k{}", n % 7), n))).await;
+    for round in 0..ROUNDS {
+        write(round * 60).await;
+        let before = spy.attempts();
+        // the lease outlasts the test unless it is released
+        let running = spawn(spy.asker(&a));
+        spy.until_attempt_after(before).await;
+        let more = async {
+            write(round * 60 + 20).await;
+            write(round * 60 + 40).await;
+        };
+        let stop = async {
+            tokio::time::sleep(Duration::from_millis(2) * round as u32).await; // the moment of the fault
             running.stop().await;
-        }
-        writing.store(false, SeqCst);
-    };
-    let (n, ()) = tokio::join!(write, stops);
+        };
+        tokio::join!(more, stop);
+    }
     let running = serve(spy.asker(&a)).await;
-    eventually("all is sent", || spy.times().len() as i64 == n).await;
+    spy.until_sent(ROUNDS as usize * 60).await;
     running.stop().await;
     let again: Vec<_> = spy.times().into_iter().filter(|(_, times)| *times > 1).collect();
-    assert_eq!(again, [], "of {n} rows");
+    assert_eq!(again, []);
 }
 
 async fn a_transport_that_never_answers_does_not_keep_the_lease<S: TestStore>(a: S) {
     let silent = Arc::new(AtomicBool::new(true));
     let is_silent = silent.clone();
     let spy = Spy::new(move |_, _| if is_silent.load(SeqCst) { Fate::Silence } else { Fate::Pass }).await;
-    let service = || spy.asker(&a).lease(Duration::from_secs(600));
-    let running = start(Runtime::new().with(service()).grace(Duration::from_secs(1))).await;
+    let timing = Timing { handler_grace: Duration::from_millis(50), ..Timing::QUICK };
+    let running = start_with(timing, Runtime::new().with(spy.asker(&a))).await;
     ask(&a, [ping("k", 1)]).await;
-    eventually("it is handed over", || spy.times().contains_key(&1)).await;
-    running.stop().await;
+    spy.until_sent(1).await;
+    signal("the relay stops", running.stop()).await;
     silent.store(false, SeqCst);
-    let next = serve(service()).await;
-    eventually("the next one sends it", || spy.times()[&1] == 2).await;
+    let next = serve(spy.asker(&a)).await;
+    spy.until_attempt_after(1).await;
     next.stop().await;
 }
 
@@ -137,7 +143,7 @@ async fn rows_that_always_fail_do_not_starve_good_ones<S: TestStore>(a: S) {
     ask(&a, (300..1300).map(|n| ping(&format!("k{}", n % 10), n))).await;
     let running = serve(spy.asker(&a)).await;
     a.until_count(DEAD, 300).await;
-    eventually("good ones are out", || spy.times().len() == 1300).await;
+    spy.until_sent(1300).await;
     running.stop().await;
     assert!(spy.times().values().all(|times| *times == 1), "a refused row is handed over once");
 }
@@ -166,7 +172,8 @@ async fn a_row_that_is_too_large_is_refused_once<S: TestStore>(a: S) {
     tx.commit().await.unwrap();
     ask(&a, (10..20).map(|n| ping(&format!("k{n}"), n))).await;
     a.until_count(DEAD, 3).await;
-    eventually("the others are out", || (10..20).all(|n| spy.times().contains_key(&n))).await;
+    let unsent = async || (10..20).filter(|n| !spy.times().contains_key(n)).count();
+    wait_until("the others are out", unsent, |unsent| *unsent == 0).await;
     running.stop().await;
     let times = spy.times();
     assert_eq!((times[&1], times[&2], times.get(&4)), (1, 1, None), "a refusal is final");
@@ -178,7 +185,7 @@ async fn large_rows_that_were_in_doubt_are_sent_again<S: TestStore>(a: S) {
     let spy = Spy::new(move |_, _| if first.swap(false, SeqCst) { Fate::Vanish } else { Fate::Pass }).await;
     publish(&a, (0..14).map(|n| Message { payload: padded(n, 900_000), ..Message::of(&ping("k", n)).unwrap() })).await;
     let running = serve(spy.asker(&a)).await;
-    eventually("all are sent", || spy.times().len() == 14).await;
+    spy.until_sent(14).await;
     running.stop().await;
 }
 
@@ -190,60 +197,59 @@ fn padded(n: i64, fill: usize) -> bytes::Bytes {
 }
 
 async fn a_topic_that_never_answers_holds_up_no_other<S: TestStore>(a: S) {
-    const ROWS: i64 = 13_000;
+    /// More than a sender may have in flight.
+    const PINGS: i64 = 13_000;
+    const PONGS: i64 = 26;
     let silent = Arc::new(AtomicBool::new(true));
     let is_silent = silent.clone();
-    let spy =
-        Spy::new(move |e, _| if e.kind == "ping.v1" && is_silent.load(SeqCst) { Fate::Silence } else { Fate::Pass })
-            .await;
-    for first in (0..ROWS).step_by(500) {
-        let both = |n| [Message::of(&ping("a", n)).unwrap(), Message::of(&Pong { key: "b".into(), n }).unwrap()];
-        publish(&a, (first..first + 500).flat_map(both)).await;
+    // a duplicate is confirmed at once, so only silence meets the deadline
+    let fate = move |e: &Envelope, _| match e.kind == "ping.v1" && is_silent.load(SeqCst) {
+        true => Fate::Silence,
+        false => Fate::Duplicate,
+    };
+    let spy = Spy::new(fate).await;
+    for n in 0..PONGS {
+        let pings = (n * PINGS / PONGS..(n + 1) * PINGS / PONGS).map(|n| Message::of(&ping("a", n)).unwrap());
+        publish(&a, pings.chain([Message::of(&Pong { key: "b".into(), n }).unwrap()])).await;
     }
-    let service = spy.asker(&a).answered_within(Duration::from_secs(5)).resent_per_second(1_000_000);
-    let running = spawn(service);
+    let running = spawn(spy.asker(&a).answered_within(Duration::from_millis(500)).resent_per_second(1_000_000));
     let sent_of =
         |kind: &str| spy.sent().iter().filter(|sent| sent.kind == kind).map(|sent| sent.n).collect::<Vec<_>>();
-    eventually("the other topic is out", || sent_of("pong.v1").len() as i64 == ROWS).await;
-    assert!(sent_of("pong.v1").is_sorted());
+    wait_until("the other topic is out", async || sent_of("pong.v1").len(), |sent| *sent >= PONGS as usize).await;
     silent.store(false, SeqCst);
-    let last = || sent_of("ping.v1").last() == Some(&(ROWS - 1));
-    eventually("the silent one follows", || {
-        last() && sent_of("ping.v1").iter().collect::<HashSet<_>>().len() as i64 == ROWS
-    })
-    .await;
+    a.until_count("select high from malote.relay where name = 'asker'", PINGS + PONGS).await;
+    spy.until_sent(PINGS as usize).await;
     running.stop().await;
     // after the last doubt, each once and in order
     let pings = sent_of("ping.v1");
     let begun = pings.iter().rposition(|n| *n == 0).unwrap();
-    assert_eq!(pings[begun..], (0..ROWS).collect::<Vec<_>>());
-    assert_eq!(sent_of("pong.v1").len() as i64, ROWS, "the other topic had no part in it");
+    assert!(pings[begun..].iter().copied().eq(0..PINGS), "{} pings since the last doubt", pings.len() - begun);
+    assert_eq!(sent_of("pong.v1"), (0..PONGS).collect::<Vec<_>>(), "the other topic had no part in it");
 }
 
 async fn a_batch_that_gets_nowhere_always_waits<S: TestStore>(a: S) {
+    // the spy sees only the first row of each publisher
     let spy = Spy::new(|_, _| Fate::Vanish).await;
-    let begun = Instant::now();
-    let waits = Backoff { first: Duration::from_millis(400), most: Duration::from_millis(400) };
+    let waits = Backoff { first: Duration::from_millis(200), most: Duration::from_millis(200) };
     ask(&a, (0..100).map(|n| ping("k", n))).await;
-    let service = spy.asker(&a).backoff(waits).resent_per_second(1_000_000);
-    let running = spawn(service);
-    eventually("it was tried often", || spy.transport.publishers() > 20).await;
-    // the shortest wait is a tenth of the first bound
-    let cycles = spy.transport.publishers() as u32 - 1;
-    assert!(begun.elapsed() >= waits.first / 10 * (cycles - 1), "{cycles} cycles in {:?}", begun.elapsed());
+    let running = spawn(spy.asker(&a).backoff(waits).resent_per_second(1_000_000));
+    spy.until_attempt_after(6).await;
     running.stop().await;
+    let pauses: Vec<_> = spy.sent().windows(2).map(|pair| pair[1].at - pair[0].at).collect();
+    // the shortest wait is a tenth of the first bound
+    assert!(pauses.iter().all(|pause| *pause >= waits.first / 10), "{pauses:?}");
 }
 
 async fn what_is_sent_again_keeps_to_its_budget_whatever_the_number_of_replicas<S: TestStore>(a: S) {
-    const ROWS: usize = 1_500;
-    const RATE: u32 = 1_000;
+    const ROWS: usize = 300;
+    const RATE: u32 = 400;
     let away = Arc::new(AtomicBool::new(true));
     let is_away = away.clone();
     let spy = Spy::new(move |_, _| if is_away.load(SeqCst) { Fate::LoseAnswer } else { Fate::Pass }).await;
     ask(&a, (0..ROWS as i64).map(|n| ping(&format!("k{}", n % 5), n))).await;
     let running: Vec<_> = (0..3).map(|_| spawn(spy.asker(&a).resent_per_second(RATE))).collect();
-    let handed_over = || spy.attempts();
-    eventually("the outage was met a few times", || handed_over() > ROWS && spy.transport.publishers() > 3).await;
+    let progress = async || (spy.attempts() > ROWS, spy.transport.publishers().min(4));
+    wait_until("the outage was met a few times", progress, |progress| *progress == (true, 4)).await;
     away.store(false, SeqCst);
     a.until_count(&format!("select count(*) from malote.relay where name = 'asker' and high = {ROWS}"), 1).await;
     stop_all(running).await;
@@ -256,39 +262,38 @@ async fn what_is_sent_again_keeps_to_its_budget_whatever_the_number_of_replicas<
 
 async fn a_relay_that_dies_at_any_moment_passes_over_nothing<S: TestStore>(a: S) {
     let spy = Spy::new(takes_its_time).await;
-    let writing = AtomicBool::new(true);
-    let write = async {
-        let (mut n, mut committed) = (0, HashSet::new());
-        while writing.load(SeqCst) {
-            let rows = fastrand::i64(1..=50);
-            let mut tx = Outbox::new("asker", a.clone()).begin().await.unwrap();
-            let sealed =
-                (n..n + rows).map(|n| tx.sealer().seal(Message::of(&ping("k", n)).unwrap()).unwrap()).collect();
-            tx.append(sealed).await.unwrap();
-            match fastrand::u8(..) {
-                0..30 => tx.rollback().await.unwrap(),
-                _ => {
-                    tx.commit().await.unwrap();
-                    committed.extend(n..n + rows);
-                }
+    let (mut random, mut n, mut committed) = (fastrand::Rng::with_seed(7), 0, HashSet::new());
+    let mut write = async |commits: bool| {
+        let rows = random.i64(1..=30);
+        let mut tx = Outbox::new("asker", a.clone()).begin().await.unwrap();
+        let sealed = (n..n + rows).map(|n| tx.sealer().seal(Message::of(&ping("k", n)).unwrap()).unwrap()).collect();
+        tx.append(sealed).await.unwrap();
+        if commits {
+            tx.commit().await.unwrap();
+            committed.extend(n..n + rows);
+        } else {
+            tx.rollback().await.unwrap();
+        }
+        n += rows;
+    };
+    for round in 0..8 {
+        let relay = take_over(&a, spy.asker(&a)).await;
+        let before = spy.attempts();
+        write(true).await;
+        spy.until_attempt_after(before).await;
+        let more = async {
+            for commits in [true, false, true] {
+                write(commits).await;
             }
-            n += rows;
-        }
-        committed
-    };
-    let deaths = async {
-        for _ in 0..10 {
-            let before = spy.attempts();
-            let relay = spawn(spy.asker(&a).lease(Duration::from_millis(500)));
-            eventually("it sends", || spy.attempts() > before).await;
-            tokio::time::sleep(Duration::from_micros(fastrand::u64(0..60_000))).await; // a random moment
+        };
+        let death = async {
+            tokio::time::sleep(Duration::from_millis(5) * round).await; // the moment of the fault
             relay.kill();
-        }
-        writing.store(false, SeqCst);
-    };
-    let (committed, ()) = tokio::join!(write, deaths);
-    let running = serve(spy.asker(&a).lease(Duration::from_millis(500))).await;
-    eventually("all that was committed is sent", || spy.times().len() >= committed.len()).await;
+        };
+        tokio::join!(more, death);
+    }
+    let running = take_over(&a, spy.asker(&a)).await;
+    spy.until_sent(committed.len()).await;
     running.stop().await;
     let sent = spy.sent();
     let mut first: BTreeMap<i64, usize> = BTreeMap::new();

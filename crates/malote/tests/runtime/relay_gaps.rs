@@ -2,6 +2,8 @@
 
 use crate::common::*;
 use malote::{Runtime, postgres::Postgres};
+use malote_testkit::servers;
+use std::time::Duration;
 
 on_postgres!(too_many_gaps_stop_no_relay_for_ever);
 
@@ -9,7 +11,11 @@ on_postgres!(too_many_gaps_stop_no_relay_for_ever);
 const GAPS: i64 = 10_500;
 
 /// Only PostgreSQL leaves gaps: SQLite has one writer, which takes back the positions of what is rolled back.
-async fn too_many_gaps_stop_no_relay_for_ever(store: Postgres) {
+async fn too_many_gaps_stop_no_relay_for_ever() {
+    // gaps close by the transaction ids of the whole cluster
+    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let store = Postgres::connect(&server.create_database("asker").unwrap()).await.unwrap();
+    store.migrate().await.unwrap();
     let transport = log().await;
     // it writes nothing here, but while it is open nobody can tell which gaps are for ever
     let mut holder = store.pool().begin().await.unwrap();
@@ -27,9 +33,8 @@ async fn too_many_gaps_stop_no_relay_for_ever(store: Postgres) {
     running.stop().await;
 
     // another process takes over what was stored
-    let running = Running::spawn(Runtime::new().with(asker(&store, &transport)));
-    let parts = || format!("{:?}", running.health.parts());
-    eventually("it names who holds the gaps", || parts().contains(&format!("process {pid} "))).await;
+    let running = Running::spawn(Runtime::new().with(asker(&store, &transport).upkeep_every(Duration::ZERO)));
+    running.until_failing("asker relay", &format!("process {pid} ")).await;
     ask(&store, [ping("k", 0)]).await;
     holder.rollback().await.unwrap();
     let last = 2 * GAPS + 1;

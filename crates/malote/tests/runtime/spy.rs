@@ -60,6 +60,17 @@ impl Spy {
         self.times.lock().unwrap().clone()
     }
 
+    /// Waits until so many different numbers were sent.
+    pub async fn until_sent(&self, count: usize) {
+        let sent = async || self.times.lock().unwrap().len();
+        wait_until(&format!("{count} rows are sent"), sent, |sent| *sent >= count).await;
+    }
+
+    /// Waits until there were more attempts than `before`. Returns during the sending, not at a later poll.
+    pub async fn until_attempt_after(&self, before: usize) {
+        self.sent.until(|sent| sent.len() > before).await;
+    }
+
     /// A service that only publishes, and soon tries again.
     pub fn asker<S: TestStore>(&self, store: &S) -> Service<S> {
         let quick = Backoff { first: Duration::from_millis(5), most: Duration::from_millis(50) };

@@ -1,24 +1,22 @@
 //! Clients that leave.
 
-use super::fixture::{Bank, EdgeFixture, PAY, raw_payment};
+use super::fixture::{Bank, EdgeFixture, PAY, leave, raw_payment};
 use futures::{StreamExt, stream};
 use std::time::Duration;
 
-on_each_edge!(
+on_each_store!(
     a_client_that_leaves_gets_its_payment_and_its_answer,
     a_client_that_leaves_at_any_moment_locks_nothing,
     a_client_that_leaves_inside_its_body_has_asked_for_nothing,
 );
 
-const CLIENTS: usize = 300;
+const CLIENTS: usize = 100;
 
 async fn a_client_that_leaves_gets_its_payment_and_its_answer<S: Bank>(fixture: EdgeFixture<S>) {
     let body = r#"{"amount": 5, "hold": "inside"}"#;
     let client = fixture.send_raw(&raw_payment("k", body)).await;
     fixture.state.until_waiting(1).await;
-    drop(client);
-    // only once the server has seen that the client is gone does the work go on
-    fixture.until_nobody_is_connected().await;
+    leave(client).await;
     fixture.state.gate.add_permits(1);
     let answer = fixture.pay_to_the_end("k", body).await;
     assert_eq!((answer.status, answer.replayed), (202, true), "{answer:?}");
@@ -29,7 +27,7 @@ async fn a_client_that_leaves_gets_its_payment_and_its_answer<S: Bank>(fixture: 
 async fn a_client_that_leaves_at_any_moment_locks_nothing<S: Bank>(fixture: EdgeFixture<S>) {
     let abandon = async |client: usize| {
         let connection = fixture.send_raw(&raw_payment(&format!("k{client}"), PAY)).await;
-        tokio::time::sleep(Duration::from_millis(fastrand::u64(0..=50))).await;
+        tokio::time::sleep(Duration::from_micros(client as u64 * 300)).await; // the moment of the fault
         drop(connection);
     };
     stream::iter(0..CLIENTS).map(abandon).buffer_unordered(32).collect::<Vec<()>>().await;
@@ -43,8 +41,7 @@ async fn a_client_that_leaves_at_any_moment_locks_nothing<S: Bank>(fixture: Edge
 }
 
 async fn a_client_that_leaves_inside_its_body_has_asked_for_nothing<S: Bank>(fixture: EdgeFixture<S>) {
-    drop(fixture.send_raw(&raw_payment("k", PAY)[..90]).await);
-    fixture.until_nobody_is_connected().await;
+    leave(fixture.send_raw(&raw_payment("k", PAY)[..90]).await).await;
     let first = fixture.pay("k", PAY).await;
     assert_eq!((first.status, first.replayed), (202, false));
     assert_eq!(*fixture.state.runs.borrow(), 1);

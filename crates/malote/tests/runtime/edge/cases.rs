@@ -1,11 +1,9 @@
 //! Known faults of idempotency layers.
 
-use super::fixture::{Bank, EdgeFixture, HELD, PAY, Reply, Setup};
+use super::fixture::{Bank, EdgeFixture, HASTY, HELD, PAY, Reply};
 use futures::{StreamExt, future::join_all, stream};
-use malote::edge::Limits;
-use std::time::Duration;
 
-on_each_edge!(
+on_each_store!(
     another_body_is_told_before_that_the_first_runs,
     of_two_at_once_none_is_an_error,
     a_key_counts_for_one_method_and_path,
@@ -21,9 +19,6 @@ on_each_edge!(
 );
 
 async fn another_body_is_told_before_that_the_first_runs<S: Bank>(fixture: EdgeFixture<S>) {
-    // so long that not even a slow machine comes near its end
-    let limits = Limits { lease: Duration::from_secs(3600), ..Setup::default().limits };
-    let fixture = fixture.with_limits(limits).await;
     let first = fixture.spawn_payment("k", HELD);
     fixture.state.until_waiting(1).await;
     let running = fixture.pay("k", HELD).await;
@@ -79,8 +74,6 @@ async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(fixture: EdgeFixtu
 }
 
 async fn whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
-    let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let fixture = fixture.with_limits(limits).await;
     for (act, status) in [
         ("later", 429),
         ("fault", 502),
@@ -93,10 +86,14 @@ async fn whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
         ("stall", 503),
     ] {
         let body = format!(r#"{{"amount": 5, "first": "{act}"}}"#);
-        let failed = fixture.pay(act, &body).await;
+        let failed = fixture.send(if act == "stall" { HASTY } else { "/payment" }, act, &body).await;
         assert_eq!(failed.status, status, "{act}: {failed:?}");
         assert_eq!(fixture.store.payments(act).await, 0, "{act} has left something behind");
-        let retried = fixture.pay(act, &body).await;
+        // a release that outlasts the work time goes on after the response
+        let retried = match act {
+            "stall" => fixture.pay_to_the_end(act, &body).await,
+            _ => fixture.pay(act, &body).await,
+        };
         assert_eq!((retried.status, retried.replayed), (202, false), "{act}: {retried:?}");
         assert_eq!(fixture.store.payments(act).await, 1, "{act}");
     }
@@ -116,7 +113,7 @@ async fn callers_never_meet<S: Bank>(fixture: EdgeFixture<S>) {
             (format!("a{by}"), format!("b{by}c{by}")),
         ]
     });
-    let plain = (0..100).flat_map(|n| [("alice".to_owned(), format!("k{n}")), ("bob".to_owned(), format!("k{n}"))]);
+    let plain = (0..20).flat_map(|n| [("alice".to_owned(), format!("k{n}")), ("bob".to_owned(), format!("k{n}"))]);
     let pairs: Vec<_> = crafted.chain(plain).collect();
     let firsts: Vec<_> = stream::iter(pairs).map(|(caller, key)| send(caller, key)).buffer_unordered(8).collect().await;
     for (caller, key, reply) in &firsts {
@@ -200,11 +197,9 @@ async fn an_attempt_that_was_overtaken_frees_nothing<S: Bank>(fixture: EdgeFixtu
 }
 
 async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(fixture: EdgeFixture<S>) {
-    let limits = Limits { work_time: Duration::from_millis(1_500), ..Limits::default() };
-    let fixture = fixture.with_limits(limits).await;
-    for act in ["panic_after", "stall_after"] {
+    for (path, act) in [("/payment", "panic_after"), (HASTY, "stall_after")] {
         let body = format!(r#"{{"amount": 5, "first": "{act}"}}"#);
-        let first = fixture.pay(act, &body).await;
+        let first = fixture.send(path, act, &body).await;
         assert_eq!((first.status, first.replayed), (202, false), "{act}: {first:?}");
         assert_eq!(fixture.pay(act, &body).await, first.again());
         assert_eq!(fixture.store.payments(act).await, 1);

@@ -1,90 +1,60 @@
 //! A small bank behind the edge, and a client for it.
 
-use super::handler::{HandlerState, busy, pay};
-use crate::common::{TestStore, eventually, wait_for};
+use super::{
+    handler::{HandlerState, busy, pay},
+    wrapper::Wrapper,
+};
+use crate::common::{HOUR, STALL_LIMIT, TestStore, signal, wait_until};
 use axum::{Router, routing::post};
 use malote::{
     IdempotencyStore, Outbox,
-    edge::{self, Body, Idempotency, Limits, Redis, Server},
+    edge::{self, Body, Idempotency, Limits, Server},
     postgres::Postgres,
     sqlite::Sqlite,
 };
 use malote_testkit::servers;
 use std::{sync::Arc, time::Duration};
 use tokio::{
-    io::AsyncWriteExt,
+    io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpListener, TcpStream},
     task::JoinHandle,
 };
 use tokio_util::sync::CancellationToken;
 
-pub use crate::common::LONG;
+/// For a timeout that must fire.
+pub const SHORT: Duration = Duration::from_millis(100);
+/// An alias of `/payment` with a [`SHORT`] work time.
+pub const HASTY: &str = "/hasty";
 
 pub const PAY: &str = r#"{"amount": 5}"#;
 /// A payment whose handler waits at the gate, before its transaction.
 pub const HELD: &str = r#"{"amount": 5, "hold": "before"}"#;
-
-/// Makes a test of each function for each store, alone and with Redis in front.
-macro_rules! on_each_edge {
-    ($($test:ident),+ $(,)?) => {
-        on_each_edge!(@ sqlite, malote::sqlite::Sqlite, Alone, $($test),+);
-        on_each_edge!(@ postgres, malote::postgres::Postgres, Alone, $($test),+);
-        on_each_edge!(@ sqlite_redis, malote::sqlite::Sqlite, Redis, $($test),+);
-        on_each_edge!(@ postgres_redis, malote::postgres::Postgres, Redis, $($test),+);
-    };
-    (@ $name:ident, $store:ty, $front:ident, $($test:ident),+) => {
-        mod $name {
-            $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-            async fn $test() {
-                use $crate::edge::fixture::{EdgeFixture, Front, Setup};
-                if let Some(fixture) = EdgeFixture::<$store>::start(Front::$front, Setup::default()).await {
-                    super::$test(fixture).await;
-                }
-            })+
-        }
-    };
-}
-
-/// What lies before the store.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Front {
-    Alone,
-    Redis,
-}
 
 /// A store in which the bank keeps its payments.
 #[allow(async_fn_in_trait)]
 pub trait Bank: TestStore + IdempotencyStore {
     /// Without a unique key: doubles must show.
     const TABLE: &str = "create table payment (key text not null, caller text not null, path text not null)";
-    /// Lets every lease of a claim be over.
-    async fn end_leases(&self);
+    /// Lets the leases of all claims expire.
+    async fn end_leases(&self) {
+        self.advance_clock(HOUR).await;
+    }
     /// Waits until nobody is inside a transaction.
     async fn until_no_transaction_is_open(&self);
-    /// Forgets all that was answered.
-    async fn forget_everything(&self) {
-        self.execute("delete from malote.idempotency").await;
-    }
     async fn payments(&self, key: &str) -> i64 {
         self.count(&format!("select count(*) from payment where key = '{key}'")).await
     }
 }
 
 impl Bank for Sqlite {
-    async fn end_leases(&self) {
-        self.execute("update malote.idempotency set lease_until = 0").await;
-    }
     async fn until_no_transaction_is_open(&self) {
         // there is one writer, so a second transaction begins when the first is over
-        let begun = tokio::time::timeout(LONG, Outbox::new("test", self.clone()).begin()).await;
-        begun.expect("somebody is inside a transaction").unwrap().rollback().await.unwrap();
+        let outbox = Outbox::new("test", self.clone());
+        signal("no transaction is open", outbox.begin()).await.unwrap().rollback().await.unwrap();
     }
 }
 
 impl Bank for Postgres {
-    async fn end_leases(&self) {
-        self.execute("update malote.idempotency set lease_until = 'epoch'").await;
-    }
     async fn until_no_transaction_is_open(&self) {
         let inside = "select count(*) from pg_stat_activity \
                       where datname = current_database() and state like 'idle in transaction%'";
@@ -92,19 +62,23 @@ impl Bank for Postgres {
     }
 }
 
-/// The settings of a bench.
+/// The settings of a bank.
 #[derive(Clone)]
 pub struct Setup {
+    /// Banks of one name share their keys.
+    pub name: String,
     pub limits: Limits,
     pub server: Server,
-    /// Instead of the shared Redis.
-    pub redis: Option<Redis>,
 }
 
+/// Nothing times out.
 impl Default for Setup {
     fn default() -> Self {
-        let limits = Limits { work_time: Duration::from_secs(15), ..Limits::default() };
-        Self { limits, server: Server::default(), redis: None }
+        Self {
+            name: servers::unique("bank"),
+            limits: Limits { body_time: HOUR, work_time: HOUR / 2, lease: HOUR, ..Limits::default() },
+            server: Server { header_time: HOUR, body_time: HOUR, write_time: HOUR, grace: HOUR, ..Server::default() },
+        }
     }
 }
 
@@ -115,39 +89,33 @@ pub struct EdgeFixture<S> {
     pub address: std::net::SocketAddr,
     pub stop: CancellationToken,
     pub serving: JoinHandle<std::io::Result<()>>,
-    front: Front,
     http: reqwest::Client,
 }
 
 impl EdgeFixture<Sqlite> {
     /// On SQLite, without Redis.
     pub async fn sqlite(setup: Setup) -> Self {
-        Self::start(Front::Alone, setup).await.expect("SQLite is always there")
+        Self::start(setup, |layer| layer).await.expect("SQLite is always there")
     }
 }
 
 impl<S: Bank> EdgeFixture<S> {
-    /// `None` where a server is missing.
-    pub async fn start(front: Front, setup: Setup) -> Option<Self> {
+    /// `None` where a server is missing. `finish` completes the layer.
+    pub async fn start(setup: Setup, finish: impl FnOnce(Idempotency<S>) -> Idempotency<S>) -> Option<Self> {
         let store = S::fresh("edge").await?;
         store.execute(S::TABLE).await;
-        Self::over(store, front, setup).await
+        Some(Self::over(store, setup, finish).await)
     }
 
     /// Over a store that is there.
-    pub async fn over(store: S, front: Front, setup: Setup) -> Option<Self> {
-        let mut layer = Idempotency::new(store.clone(), &servers::unique("bank")).limits(setup.limits).unwrap();
+    pub async fn over(store: S, setup: Setup, finish: impl FnOnce(Idempotency<S>) -> Idempotency<S>) -> Self {
+        let mut layer = finish(Idempotency::new(store.clone(), &setup.name).limits(setup.limits).unwrap());
         layer = layer.caller(|parts| {
             let caller = parts.headers.get("x-caller").map(|value| String::from_utf8_lossy(value.as_bytes()));
             Ok(caller.map_or_else(|| "anonymous".to_owned(), std::borrow::Cow::into_owned))
         });
-        if front == Front::Redis {
-            let redis = match setup.redis {
-                Some(redis) => redis,
-                None => Redis::new(&servers::redis()?).unwrap(),
-            };
-            layer = layer.redis(redis);
-        }
+        let hasty = Idempotency::new(Wrapper::shielding(store.clone()), &setup.name).alias(HASTY, "/payment");
+        let hasty = hasty.limits(Limits { work_time: SHORT, ..setup.limits }).unwrap();
         let state = Arc::<HandlerState>::default();
         let router = Router::new()
             .route("/payment", post(pay::<S>).patch(pay::<S>))
@@ -155,6 +123,7 @@ impl<S: Bank> EdgeFixture<S> {
             .route("/payment/{id}/capture", post(pay::<S>))
             .route("/payments", post(pay::<S>))
             .route_layer(layer.alias("/payments", "/payment"))
+            .route(HASTY, post(pay::<Wrapper<S>>).route_layer(hasty))
             .route("/large", axum::routing::get(|| async { vec![b'x'; 64 << 20] }))
             .route("/read", axum::routing::post(|Body(value): Body<serde_json::Value>| async { Body(value) }))
             .route("/busy", axum::routing::get(busy))
@@ -163,14 +132,8 @@ impl<S: Bank> EdgeFixture<S> {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let (address, stop) = (listener.local_addr().unwrap(), CancellationToken::new());
         let serving = tokio::spawn(setup.server.serve(listener, edge::with_fallbacks(router), stop.clone()));
-        let http = reqwest::Client::builder().timeout(LONG).no_proxy().build().unwrap();
-        Some(Self { store, state, address, stop, serving, front, http })
-    }
-
-    /// The same bank with other limits.
-    pub async fn with_limits(self, limits: Limits) -> Self {
-        self.stop.cancel();
-        Self::over(self.store, self.front, Setup { limits, ..Setup::default() }).await.expect("its servers are there")
+        let http = reqwest::Client::builder().timeout(STALL_LIMIT).no_proxy().build().unwrap();
+        Self { store, state, address, stop, serving, http }
     }
 
     /// Opens a connection and writes `text` to it.
@@ -198,23 +161,26 @@ impl<S: Bank> EdgeFixture<S> {
         tokio::spawn(Reply::of(self.request("/payment").header("idempotency-key", key).body(body.to_owned())))
     }
 
-    /// Waits until the server holds no connection, as the system counts them.
-    pub async fn until_nobody_is_connected(&self) {
-        const OPEN: [&str; 2] = ["01", "08"]; // established, or left by the client
-        let port = format!(":{:04X}", self.address.port());
-        let open = |line: &str| {
-            let fields: Vec<_> = line.split_whitespace().collect();
-            fields[1].ends_with(&port) && OPEN.contains(&fields[3])
-        };
-        let table = || std::fs::read_to_string("/proc/net/tcp").unwrap();
-        eventually("the server has seen who left", || !table().lines().any(open)).await;
-    }
-
-    /// Repeats a payment until it is not running any more. Gives up before a lease could free its key.
+    /// Repeats a payment until its status is not 409. No lease expires meanwhile.
     pub async fn pay_to_the_end(&self, key: &str, body: &str) -> Reply {
-        let paid = wait_for(|| self.pay(key, body), |reply| reply.status != 409);
-        tokio::time::timeout(Duration::from_secs(20), paid).await.unwrap_or_else(|_| panic!("{key} is locked"))
+        // `Retry-After` counts down, which is no progress
+        let pay = async || Some(self.pay(key, body).await).filter(|reply| reply.status != 409);
+        wait_until(&format!("key {key} is not locked"), pay, Option::is_some).await.unwrap()
     }
+}
+
+/// Everything the server sends until it closes the connection, which it must.
+pub async fn read_until_closed(mut stream: impl AsyncReadExt + Unpin) -> String {
+    let mut response = Vec::new();
+    // a reset is an end too
+    let _ = signal("the server closes the connection", stream.read_to_end(&mut response)).await;
+    String::from_utf8_lossy(&response).into_owned()
+}
+
+/// Disconnects, and waits until the server has noticed.
+pub async fn leave(mut client: TcpStream) {
+    client.shutdown().await.unwrap();
+    read_until_closed(client).await;
 }
 
 /// A payment as it goes over the wire.

@@ -1,21 +1,20 @@
 //! The bank's handler, which does what the request's body asks for.
 
-use super::fixture::{Bank, LONG};
-use crate::common::RawSql;
+use super::{fixture::HASTY, wrapper::in_one_poll_if};
+use crate::common::{RawSql, signal};
 use axum::{
     extract::State,
     http::StatusCode,
     response::{IntoResponse, Response},
 };
 use malote::{
-    Transaction,
+    IdempotencyStore, Transaction,
     edge::{Attempt, Body, Problem},
 };
 use serde::Deserialize;
 use std::{
     collections::HashSet,
     sync::{Arc, Mutex},
-    time::Duration,
 };
 use tokio::sync::{Semaphore, watch};
 
@@ -117,12 +116,11 @@ impl HandlerState {
     }
     /// Lets the next run of a key be its first.
     pub fn forget(&self, key: &str) {
-        self.seen.lock().unwrap().remove(&format!("anonymous /payment {key}"));
+        self.seen.lock().unwrap().remove(&format!("anonymous {key}"));
     }
     pub async fn until_waiting(&self, many: usize) {
         let mut waiting = self.waiting.subscribe();
-        let waited = tokio::time::timeout(LONG, waiting.wait_for(|waiting| *waiting >= many));
-        waited.await.expect("nobody came to the gate").unwrap();
+        signal("requests wait at the gate", waiting.wait_for(|waiting| *waiting >= many)).await.unwrap();
     }
 }
 
@@ -133,11 +131,11 @@ pub async fn busy(State(state): State<Arc<HandlerState>>) {
         busy.1 = busy.1.max(busy.0);
     };
     change(1);
-    tokio::time::sleep(Duration::from_millis(10)).await;
+    state.wait().await;
     change(-1);
 }
 
-pub async fn pay<S: Bank>(
+pub async fn pay<S: IdempotencyStore<Tx: RawSql>>(
     State(state): State<Arc<HandlerState>>,
     uri: axum::extract::OriginalUri,
     attempt: Attempt<S>,
@@ -146,11 +144,13 @@ pub async fn pay<S: Bank>(
     let _over = CountOnDrop(state.clone());
     state.runs.send_modify(|runs| *runs += 1);
     let (key, path, caller) = (attempt.key().to_owned(), uri.path().to_owned(), attempt.caller().to_owned());
-    let first = state.seen.lock().unwrap().insert(format!("{caller} {path} {key}"));
+    let first = state.seen.lock().unwrap().insert(format!("{caller} {key}"));
     let behavior = if first { order.first } else { Behavior::Pay };
     let hold = if first { order.hold } else { Hold::No };
+    // the short work time must end at a stall or during the commit, and not before
+    let hasty = path == HASTY;
     if hold == Hold::Before {
-        state.wait().await;
+        in_one_poll_if(hasty, state.wait()).await;
     }
     match behavior {
         Behavior::Refuse => {
@@ -161,8 +161,8 @@ pub async fn pay<S: Bank>(
         Behavior::Forget => return Ok(Response::default()),
         _ => {}
     }
-    let mut tx = attempt.begin().await?;
-    tx.run(format!("insert into payment values ('{key}', '{caller}', '{path}')")).await?;
+    let mut tx = in_one_poll_if(hasty, attempt.begin()).await?;
+    in_one_poll_if(hasty, tx.run(format!("insert into payment values ('{key}', '{caller}', '{path}')"))).await?;
     if hold == Hold::Inside {
         state.wait().await;
     }
@@ -183,7 +183,8 @@ pub async fn pay<S: Bank>(
     }
     let answer = serde_json::json!({"id": uuid::Uuid::now_v7(), "caller": caller, "amount": order.amount});
     let location = [("location", format!("{path}/{key}"))];
-    let response = attempt.commit(tx, (StatusCode::ACCEPTED, location, Body(answer))).await;
+    let commit = attempt.commit(tx, (StatusCode::ACCEPTED, location, Body(answer)));
+    let response = in_one_poll_if(behavior == Behavior::StallAfter, commit).await;
     match behavior {
         Behavior::PanicAfter => panic!("as the test wants it"),
         Behavior::StallAfter => std::future::pending().await,

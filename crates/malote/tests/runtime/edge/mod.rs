@@ -1,16 +1,25 @@
-//! The HTTP edge, over real HTTP, on each store, with and without Redis in front.
-#![cfg(all(feature = "http", feature = "redis", feature = "sqlite", feature = "postgres"))]
+//! The HTTP edge, over real HTTP, on each store. The system test `edge_on_redis` runs `cases` and `abandoned` again, with
+//! Redis in front.
+#![cfg(all(feature = "http", feature = "sqlite", feature = "postgres"))]
 
-#[macro_use]
-mod fixture;
 mod abandoned;
 mod bodies;
 mod cases;
+mod fixture;
 mod handler;
 mod headers;
 mod overload;
 pub mod proxy;
-mod redis_outage;
 mod slow;
 mod stop;
 mod unknown_commit;
+mod wrapper;
+
+use crate::common::Fixture;
+use fixture::{Bank, EdgeFixture, Setup};
+
+impl<S: Bank> Fixture for EdgeFixture<S> {
+    async fn create() -> Option<Self> {
+        Self::start(Setup::default(), |layer| layer).await
+    }
+}

@@ -1,50 +1,43 @@
 //! Slow and silent clients.
 
-use super::fixture::{EdgeFixture, HELD, Setup};
+use super::fixture::{EdgeFixture, HELD, SHORT, Setup, read_until_closed};
+use crate::common::signal;
 use malote::{
     edge::{Limits, Server},
     sqlite::Sqlite,
 };
-use std::time::Duration;
-use tokio::{
-    io::{AsyncReadExt, AsyncWriteExt},
-    net::TcpStream,
-};
+use std::{io::Write as _, time::Duration};
+use tokio::{io::AsyncWriteExt, net::TcpStream};
 
-const SHORT: Duration = Duration::from_millis(300);
-/// A client that is still there after this will be there for ever.
-const PATIENCE: Duration = Duration::from_secs(20);
+fn patient_server() -> Server {
+    Setup::default().server
+}
+
+fn patient_limits() -> Limits {
+    Setup::default().limits
+}
 
 async fn fixture(server: Server, limits: Limits) -> EdgeFixture<Sqlite> {
     EdgeFixture::sqlite(Setup { server, limits, ..Setup::default() }).await
 }
 
-/// Everything the server says until it closes the connection, which it must.
-async fn read_until_closed(mut stream: TcpStream) -> String {
-    let mut response = Vec::new();
-    // a reset is an end too
-    let _ = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut response)).await.expect("the connection stays open");
-    String::from_utf8_lossy(&response).into_owned()
-}
-
 /// Sends a byte now and then, as long as somebody takes it.
 async fn dribble(mut stream: tokio::net::tcp::OwnedWriteHalf) {
     while stream.write_all(b"x").await.is_ok() {
-        tokio::time::sleep(Duration::from_millis(20)).await;
+        tokio::time::sleep(Duration::from_millis(10)).await; // the fault
     }
 }
 
 async fn assert_cut_while_dribbling(stream: TcpStream) {
-    let (mut read, write) = stream.into_split();
+    let (read, write) = stream.into_split();
     let dribbling = tokio::spawn(dribble(write));
-    let cut = tokio::time::timeout(PATIENCE, read.read_to_end(&mut Vec::new())).await;
-    assert!(cut.is_ok(), "a client that dribbles stays");
+    read_until_closed(read).await;
     dribbling.abort();
 }
 
 #[tokio::test]
 async fn a_header_that_never_ends_is_cut() {
-    let fixture = fixture(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
+    let fixture = fixture(Server { header_time: SHORT, ..patient_server() }, patient_limits()).await;
     for begin in ["", "POST /payment HTTP/1.1\r\nhost: bank\r\nx-slow: "] {
         read_until_closed(fixture.send_raw(begin).await).await;
         assert_cut_while_dribbling(fixture.send_raw(begin).await).await;
@@ -54,7 +47,7 @@ async fn a_header_that_never_ends_is_cut() {
 /// What is no HTTP never comes to a handler, and is told what is wrong all the same.
 #[tokio::test]
 async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
-    let fixture = fixture(Server::default(), Limits::default()).await;
+    let fixture = fixture(patient_server(), patient_limits()).await;
     let many = format!("GET /x HTTP/1.1\r\nhost: bank\r\n{}\r\n", "x-many: 1\r\n".repeat(200));
     let long = format!("GET /{} HTTP/1.1\r\nhost: bank\r\n\r\n", "x".repeat(70_000));
     for (begin, status) in [
@@ -77,8 +70,12 @@ async fn what_cannot_be_read_as_a_request_is_a_problem_too() {
 
 #[tokio::test]
 async fn a_connection_that_lies_idle_is_cut() {
-    let fixture = fixture(Server { header_time: SHORT, ..Server::default() }, Limits::default()).await;
-    let response = read_until_closed(fixture.send_raw("GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").await).await;
+    let fixture = fixture(Server { header_time: SHORT, ..patient_server() }, patient_limits()).await;
+    // blocks the server's thread, so that the request is there before the timeout starts
+    let mut stream = std::net::TcpStream::connect(fixture.address).unwrap();
+    stream.write_all(b"GET /nowhere HTTP/1.1\r\nhost: bank\r\n\r\n").unwrap();
+    stream.set_nonblocking(true).unwrap();
+    let response = read_until_closed(TcpStream::from_std(stream).unwrap()).await;
     assert!(response.starts_with("HTTP/1.1 404"), "{response}");
 }
 
@@ -89,9 +86,9 @@ const ALONE: &str = "POST /read HTTP/1.1\r\nhost: bank\r\ncontent-length: 5000\r
 #[tokio::test]
 async fn a_body_that_never_ends_is_cut() {
     for (begin, server, limits) in [
-        (BEGIN, Server::default(), Limits { body_time: SHORT, ..Limits::default() }),
-        (BEGIN, Server { body_time: SHORT, ..Server::default() }, Limits::default()),
-        (ALONE, Server { body_time: SHORT, ..Server::default() }, Limits::default()),
+        (BEGIN, patient_server(), Limits { body_time: SHORT, ..patient_limits() }),
+        (BEGIN, Server { body_time: SHORT, ..patient_server() }, patient_limits()),
+        (ALONE, Server { body_time: SHORT, ..patient_server() }, patient_limits()),
     ] {
         let fixture = fixture(server, limits).await;
         let response = read_until_closed(fixture.send_raw(begin).await).await;
@@ -103,17 +100,15 @@ async fn a_body_that_never_ends_is_cut() {
 
 #[tokio::test]
 async fn a_client_that_takes_nothing_of_its_answer_is_cut() {
-    let fixture = fixture(Server { write_time: SHORT, ..Server::default() }, Limits::default()).await;
+    let fixture = fixture(Server { write_time: SHORT, ..patient_server() }, patient_limits()).await;
     let (_unread, write) = fixture.send_raw("GET /large HTTP/1.1\r\nhost: bank\r\n\r\n").await.into_split();
-    tokio::time::timeout(PATIENCE, dribble(write)).await.expect("it stays");
+    signal("the server closes the connection", dribble(write)).await;
 }
 
 /// Whoever asks how a process is decides whether it is restarted.
 #[tokio::test]
 async fn health_is_told_however_many_clients_there_are() {
-    let forever = Duration::from_secs(3600);
-    let fixture =
-        fixture(Server { connections: 1, header_time: forever, ..Server::default() }, Limits::default()).await;
+    let fixture = fixture(Server { connections: 1, ..patient_server() }, patient_limits()).await;
     let health = async || {
         let response = read_until_closed(
             fixture.send_raw("GET /health HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n").await,
@@ -140,12 +135,17 @@ async fn health_is_told_however_many_clients_there_are() {
 
 #[tokio::test]
 async fn connections_above_the_cap_wait() {
-    let fixture = fixture(Server { connections: 2, ..Server::default() }, Limits::default()).await;
-    let clients = (0..30).map(|_| async {
-        let begin = "GET /busy HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n";
-        let response = read_until_closed(fixture.send_raw(begin).await).await;
+    let fixture = fixture(Server { connections: 2, ..patient_server() }, patient_limits()).await;
+    let get =
+        async |path| fixture.send_raw(&format!("GET {path} HTTP/1.1\r\nhost: bank\r\nconnection: close\r\n\r\n")).await;
+    let clients = futures::future::join_all((0..30).map(|_| get("/busy"))).await;
+    fixture.state.until_waiting(2).await;
+    // a later request is answered, so the earlier ones have been read
+    read_until_closed(get("/health").await).await;
+    fixture.state.gate.add_permits(clients.len());
+    for client in clients {
+        let response = read_until_closed(client).await;
         assert!(response.starts_with("HTTP/1.1 200"), "{response}");
-    });
-    futures::future::join_all(clients).await;
+    }
     assert_eq!(fixture.state.busy.lock().unwrap().1, 2, "connections served at once");
 }

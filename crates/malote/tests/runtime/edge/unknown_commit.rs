@@ -1,22 +1,17 @@
 //! A database that goes silent, and one that is lost in the middle of a COMMIT.
 
 use super::{
-    fixture::{Bank, EdgeFixture, Front, HELD, LONG, PAY, Setup},
+    fixture::{Bank, EdgeFixture, HASTY, HELD, PAY, Reply, SHORT, Setup},
     proxy::{Break, Proxied, Proxy},
 };
-use crate::common::{Fixture, TestStore, wait_for};
+use crate::common::{Fixture, TestStore, signal, wait_until};
 use malote::{edge::Limits, postgres::Postgres};
-use std::time::Duration;
 
-const SHORT: Duration = Duration::from_millis(300);
-/// A client that waits so long waits for ever.
-const PATIENCE: Duration = Duration::from_secs(20);
-
-/// A bench that reaches PostgreSQL through a proxy, and the same store reached directly.
+/// A bank that reaches PostgreSQL through a proxy, and the same store reached directly.
 async fn start(setup: Setup) -> Option<(EdgeFixture<Postgres>, Postgres, Proxy)> {
     let Proxied { direct, proxied, proxy } = Proxied::create().await?;
     direct.execute(<Postgres as Bank>::TABLE).await;
-    Some((EdgeFixture::over(proxied, Front::Alone, setup).await?, direct, proxy))
+    Some((EdgeFixture::over(proxied, setup, |layer| layer).await, direct, proxy))
 }
 
 async fn broken(when: Break) -> Option<(EdgeFixture<Postgres>, Postgres)> {
@@ -49,17 +44,14 @@ async fn a_commit_that_never_arrived_leaves_the_key_free() {
 /// The handler's time is over while its commit waits for a lock: the commit decides.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_that_has_begun_is_waited_for() {
-    let limits = Limits { work_time: SHORT, ..Limits::default() };
-    let Some(fixture) = EdgeFixture::<Postgres>::start(Front::Alone, Setup { limits, ..Setup::default() }).await else {
-        return;
-    };
-    let reply = fixture.spawn_payment("k", HELD);
+    let Some(fixture) = EdgeFixture::<Postgres>::create().await else { return };
+    let reply = tokio::spawn(Reply::of(fixture.request(HASTY).header("idempotency-key", "k").body(HELD)));
     fixture.state.until_waiting(1).await;
     let mut lock = fixture.store.pool().begin().await.unwrap();
     sqlx::query("select from malote.idempotency for update").execute(&mut *lock).await.unwrap();
     fixture.state.gate.add_permits(1);
     let mut over = fixture.state.over.subscribe();
-    tokio::time::timeout(LONG, over.wait_for(|over| *over == 1)).await.expect("the handler goes on").unwrap();
+    signal("the handler is stopped", over.wait_for(|over| *over == 1)).await.unwrap();
     lock.rollback().await.unwrap();
     let reply = reply.await.unwrap();
     assert_eq!((reply.status, reply.replayed), (202, false), "{reply:?}");
@@ -68,14 +60,15 @@ async fn a_commit_that_has_begun_is_waited_for() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_database_that_does_not_answer_holds_no_client() {
-    let limits = Limits { work_time: SHORT, lease: 3 * SHORT, ..Limits::default() };
-    let Some((fixture, direct, proxy)) = start(Setup { limits, ..Setup::default() }).await else { return };
+    let setup = Setup::default();
+    let Some((fixture, direct, proxy)) = start(setup.clone()).await else { return };
+    let limits = Limits { work_time: SHORT, lease: 3 * SHORT, ..setup.limits };
+    let hasty = EdgeFixture::over(fixture.store.clone(), Setup { limits, ..setup }, |layer| layer).await;
     assert_eq!(fixture.pay("before", PAY).await.status, 202);
     proxy.stalled.send_replace(true);
-    let unanswered = tokio::time::timeout(PATIENCE, fixture.pay("k", PAY)).await.expect("it hangs with the database");
-    unanswered.problem(503, "a little later");
+    hasty.pay("k", PAY).await.problem(503, "a little later");
     proxy.stalled.send_replace(false);
     // what was on its way may have claimed the key after all; then its lease frees it
-    wait_for(|| fixture.pay("k", PAY), |reply| reply.status == 202).await;
+    wait_until("the key is free", async || fixture.pay("k", PAY).await.status, |status| *status == 202).await;
     assert_eq!(direct.payments("k").await, 1);
 }

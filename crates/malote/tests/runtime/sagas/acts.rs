@@ -23,7 +23,9 @@ on_each_store!(
 /// Asks as the command line does, and waits for what comes of it.
 async fn request<S: TestStore>(store: &S, saga: Uuid, action: &SagaAction) -> ActionOutcome {
     let id = store.ask_deed(&act(), saga, action).await.unwrap();
-    wait_for(|| async { store.deed_outcome(id).await.unwrap() }, Option::is_some).await.unwrap()
+    wait_until("the action has an outcome", async || store.deed_outcome(id).await.unwrap(), Option::is_some)
+        .await
+        .unwrap()
 }
 
 /// A purchase whose compensation is refused at all of its three attempts.
@@ -102,7 +104,7 @@ async fn an_act_waits_for_a_process_that_can_do_it<S: TestStore>(shop: Shop<S>) 
     assert_eq!(shop.order.status().await.unwrap().open_acts, 1);
     let other = shop.purchases([2]);
     let without_code = Running::spawn(Runtime::new().with(shop.coordinator(&other)));
-    eventually("it looks", || format!("{:?}", without_code.health.parts()).contains("version 1")).await;
+    without_code.until_failing("order saga versions", "version 1").await;
     assert_eq!(shop.order.deed_outcome(number).await.unwrap(), None, "left to one that has code for it");
     without_code.stop().await;
     let running = serve(shop.coordinator(&sagas)).await;
@@ -131,18 +133,27 @@ async fn an_act_that_panics_or_hangs_is_denied_and_keeps_no_act_waiting<S: TestS
         .once(Reserve::TYPE, Behavior::Refuses)
         .once(Cancel::TYPE, Behavior::Rejects)
         .once(Cancel::TYPE, Behavior::Panics);
-    shop.script.hold(1, Cancel::TYPE);
     let sagas = shop.purchases([1]);
-    let coordinator = shop.coordinator(&sagas).retry(quick().deadline(Duration::from_secs(1)));
-    let running = start(shop.participants().with(coordinator)).await;
+    let participants = start(shop.participants()).await;
+    let running = serve(shop.coordinator(&sagas).retry(quick())).await;
     let id = shop.buy(&sagas).await;
     ended(&sagas, id, Status::Stuck).await;
     let retry = SagaAction::Retry { step: None };
-    for says in ["it panicked", "it was not done within"] {
+    let is_denied = async |says: &str| {
         let outcome = request(&shop.order, id, &retry).await;
         assert!(outcome.denied && outcome.says.contains(says), "{outcome:?}");
-    }
+    };
+    is_denied("it panicked").await;
+    running.stop().await;
+    // only what hangs meets the short deadline; the second action shows that the first blocks nothing
+    shop.script.hold(2, Cancel::TYPE);
+    let hasty = serve(shop.coordinator(&sagas).retry(quick().deadline(Duration::from_millis(100)))).await;
+    is_denied("it was not done within").await;
+    is_denied("it was not done within").await;
+    hasty.stop().await;
+    shop.script.recovers(Cancel::TYPE);
+    let running = serve(shop.coordinator(&sagas).retry(quick())).await;
     assert!(!request(&shop.order, id, &retry).await.denied);
     ended(&sagas, id, Status::Compensated).await;
-    running.stop().await;
+    stop_all([running, participants]).await;
 }

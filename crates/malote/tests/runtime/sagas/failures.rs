@@ -74,8 +74,10 @@ async fn an_answer_that_the_state_does_not_expect_is_noted_and_changes_nothing<S
     let gate = shop.script.hold(1, Charge::TYPE);
     let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
     let ignored = async |times: usize| {
-        let log = || async { shop.order.saga_log(id).await.unwrap() };
-        wait_for(log, |log| log.iter().filter(|row| row.entry.what == EntryKind::Ignored).count() == times).await;
+        let count = async || {
+            shop.order.saga_log(id).await.unwrap().iter().filter(|row| row.entry.what == EntryKind::Ignored).count()
+        };
+        wait_until(&format!("{times} answers are ignored"), count, |count| *count == times).await;
     };
     until(&sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "charge card")).await;
     // the contrary of what was said, an undoing that nobody asked for, a step that is not there, another's answer
@@ -141,8 +143,8 @@ async fn a_command_that_always_fails_holds_up_no_other_saga_of_its_key<S: TestSt
         .command(with(jammed, print::<S::Tx>))
         .command_effect(with(broken, ring), rung::<S::Tx>);
     let saga = Saga::named("purchase", 1)
-        .step(step("print", |o: &Order| Print { order: o.id }).within(LONG).nothing_to_undo())
-        .step(step("ring", |o: &Order| Ring { order: o.id }).within(LONG).nothing_to_undo());
+        .step(step("print", |o: &Order| Print { order: o.id }).within(HOUR).nothing_to_undo())
+        .step(step("ring", |o: &Order| Ring { order: o.id }).within(HOUR).nothing_to_undo());
     let sagas = shop.sagas([saga]);
     let running = start(Runtime::new().with(till).with(shop.coordinator(&sagas))).await;
     for (waiting, id) in [jammed, broken].into_iter().enumerate() {

@@ -2,7 +2,7 @@
 use super::shop::*;
 use crate::common::*;
 use malote::{
-    Envelope, Event, Message, Outbox, Runtime, Transaction,
+    Envelope, Event, Message, Outbox, Runtime, Service, Transaction,
     retry::Policy,
     saga::{Address, Command, Direction, LegId, OperationId, Status},
 };
@@ -19,11 +19,16 @@ on_each_store!(
 
 async fn what_is_asked_again_is_answered_again_and_done_once<S: TestStore>(shop: Shop<S>) {
     let gate = shop.script.hold(1, Charge::TYPE);
-    let charge = Policy::default().attempts(1000).deadline(Duration::from_millis(30));
-    let charge = charge.backoff(Duration::from_millis(10), Duration::from_millis(30));
+    let soon = Duration::from_millis(10);
+    let charge = Policy::default().deadline(HOUR).backoff(soon, soon);
     let (running, sagas, id) = shop.start_purchase(Timeouts { charge, ..Timeouts::default() }).await;
+    shop.script.calls.until(|calls| calls.len() == 1).await;
     // asked several times while the first call is under way
-    until(&sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "charge card" && leg.doing.asks >= 3)).await;
+    for asks in 2..=3 {
+        shop.pass_deadlines().await;
+        until(&sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "charge card" && leg.doing.asks >= asks))
+            .await;
+    }
     gate.add_permits(1);
     ended(&sagas, id, Status::Completed).await;
     // every asking was answered by now, or will be without another call
@@ -80,10 +85,9 @@ async fn a_repeat_does_not_undo_what_a_person_has_done<S: TestStore>(shop: Shop<
         shop.stock.until_count(answers, wanted.try_into().unwrap()).await;
     };
     // the relay of the one who asks runs here, too
-    let asking = start(
-        Runtime::new().with(malote::Service::new("order", shop.order.clone(), shop.log.clone()).emits::<Reserve>()),
-    )
-    .await;
+    let asking =
+        start(Runtime::new().with(Service::new("order", shop.order.clone(), shop.log.clone()).emits::<Reserve>()))
+            .await;
     send(1).await;
     // a person changes what was done; the coordinator, back from a crash, asks again
     send(2).await;
@@ -92,20 +96,27 @@ async fn a_repeat_does_not_undo_what_a_person_has_done<S: TestStore>(shop: Shop<
     running.stop().await;
 }
 
-async fn every_call_of_one_intent_has_one_key<S: TestStore>(shop: Shop<S>) {
+async fn every_call_of_one_intent_has_one_key<S: TestStore>(mut shop: Shop<S>) {
     // the first process dies with the call under way: cut off, it has recorded nothing
     shop.script.hold(1, Charge::TYPE);
+    let log = temp_path("log.db");
+    shop.log = log_at(&log).await;
     let sagas = shop.purchases([1]);
-    let dying = shop.participants().with(shop.coordinator(&sagas)).grace(Duration::from_millis(1));
-    let dying = start(dying).await;
+    let others = start(Runtime::new().with(shop.stock_service()).with(shop.coordinator(&sagas))).await;
+    let dying = serve(shop.card_service().without_relay()).await;
     let id = shop.buy(&sagas).await;
     shop.script.calls.until(|calls| calls.len() == 1).await;
-    dying.stop().await;
-    let running = shop.start_all(&sagas).await;
+    dying.kill();
+    let running = Running::spawn(Runtime::new().with(shop.card_service()));
+    // in steps that the living members survive, until the dead one has expired
+    let calls = async || {
+        advance_log_clock(&log, Duration::from_millis(25)).await;
+        shop.script.calls.all().len()
+    };
+    wait_until("it is called again", calls, |calls| *calls >= 2).await;
     ended(&sagas, id, Status::Completed).await;
     let calls = shop.script.calls.all();
-    assert!(calls.len() >= 2, "called again after the death: {calls:?}");
     let key = operation(id, "charge card", Direction::Do).idempotency_key().0;
     assert!(calls.iter().all(|call| *call == key), "{calls:?}, not {key}");
-    running.stop().await;
+    stop_all([running, others]).await;
 }

@@ -69,8 +69,8 @@ async fn a_refusal_undoes_what_came_before<S: TestStore>(shop: Shop<S>) {
 
 async fn a_late_success_is_undone_once<S: TestStore>(shop: Shop<S>) {
     let gate = shop.script.hold(1, Reserve::TYPE);
-    let timeouts = Timeouts { reserve: std::time::Duration::from_millis(50), ..Timeouts::default() };
-    let (running, sagas, id) = shop.start_purchase(timeouts).await;
+    let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
+    shop.pass_deadlines().await;
     until(&sagas, id, |saga| saga.status == Status::Compensating).await;
     // now the reservation succeeds, after the saga has turned back
     gate.add_permits(1);

@@ -79,12 +79,12 @@ pub struct Timeouts {
 impl Default for Timeouts {
     fn default() -> Self {
         Self {
-            reserve: LONG,
-            charge: Policy::default().deadline(LONG),
+            reserve: HOUR,
+            charge: Policy::default().deadline(HOUR),
             undo: Policy::default()
                 .attempts(3)
                 .backoff(Duration::from_millis(5), Duration::from_millis(20))
-                .deadline(LONG),
+                .deadline(HOUR),
         }
     }
 }
@@ -105,7 +105,7 @@ pub fn purchase_with(reserve: &str, version: u32, timeouts: Timeouts) -> Saga<Or
     let saga = Saga::named("purchase", version).step(open_order());
     let saga = match version {
         // the third version asks something first, and only it knows the answer
-        3 => saga.step(step("weigh parcel", |o: &Order| Weigh::from(o.id)).within(LONG).nothing_to_undo()),
+        3 => saga.step(step("weigh parcel", |o: &Order| Weigh::from(o.id)).within(HOUR).nothing_to_undo()),
         _ => saga,
     };
     let saga = saga.step(step(reserve, |o: &Order| Reserve::from(o.id)).within(timeouts.reserve).undone_by(
@@ -250,7 +250,7 @@ impl<S: TestStore> Fixture for Shop<S> {
 
 /// How messages are tried again: soon, and not often.
 pub fn quick() -> Policy {
-    Policy::default().attempts(2).backoff(Duration::from_millis(5), Duration::from_millis(20)).deadline(2 * LONG)
+    Policy::default().attempts(2).backoff(Duration::from_millis(5), Duration::from_millis(20)).deadline(HOUR)
 }
 
 impl<S: TestStore> Shop<S> {
@@ -270,16 +270,22 @@ impl<S: TestStore> Shop<S> {
         Service::new("order", self.order.clone(), self.log.clone()).sagas(sagas.clone())
     }
 
-    pub fn participants(&self) -> Runtime {
-        let stock = Service::new("stock", self.stock.clone(), self.log.clone())
+    pub fn stock_service(&self) -> Service<S> {
+        Service::new("stock", self.stock.clone(), self.log.clone())
             .command(weigh::<S::Tx>)
             .command(with(self.script.clone(), reserve::<S::Tx>))
             .command(with(self.script.clone(), release::<S::Tx>))
-            .retry(quick());
-        let card = Service::new("card", self.card.clone(), self.log.clone())
+            .retry(quick())
+    }
+
+    pub fn card_service(&self) -> Service<S> {
+        Service::new("card", self.card.clone(), self.log.clone())
             .command_effect(with(self.script.clone(), charge), charged::<S::Tx>)
-            .retry(quick());
-        Runtime::new().with(stock).with(card)
+            .retry(quick())
+    }
+
+    pub fn participants(&self) -> Runtime {
+        Runtime::new().with(self.stock_service()).with(self.card_service())
     }
 
     /// Starts the participants and a coordinator in one runtime.
@@ -316,6 +322,16 @@ impl<S: TestStore> Shop<S> {
         new
     }
 
+    /// Makes all deadlines due. A jump of the clock would count as an outage.
+    pub async fn pass_deadlines(&self) {
+        self.order.execute("update malote.scheduled set due_at = created_at").await;
+    }
+
+    /// Moves the clock past the pause of a message that waits for other code.
+    pub async fn pass_missing_code_delay(&self) {
+        self.order.advance_clock(Duration::from_secs(5)).await;
+    }
+
     /// Publishes an answer to the first attempt at a step of the first version, as the stock would.
     pub async fn answer(&self, saga: Uuid, step: &str, direction: Direction, event: &impl Event) {
         let operation = OperationId { saga, leg: LegId::of(step), direction, attempt: 1 };
@@ -329,8 +345,8 @@ impl<S: TestStore> Shop<S> {
 
 /// Polls a saga until `what` holds.
 pub async fn until<S: TestStore>(sagas: &Sagas<S>, id: Uuid, what: impl Fn(&Stored) -> bool) -> Instance<Order> {
-    let saga =
-        wait_for(|| async { sagas.find(id).await.unwrap() }, |saga| matches!(saga, Some(saga) if what(saga))).await;
+    let saga = async || sagas.find(id).await.unwrap();
+    let saga = wait_until("the saga is as expected", saga, |saga| matches!(saga, Some(saga) if what(saga))).await;
     saga.unwrap().into_typed().unwrap()
 }
 

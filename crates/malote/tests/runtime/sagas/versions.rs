@@ -49,10 +49,7 @@ async fn a_process_without_its_code_leaves_it_alone<S: TestStore>(shop: Shop<S>)
     // this release has taken the old code away too early
     let new = shop.purchases([2]);
     let without_code = Running::spawn(Runtime::new().with(shop.coordinator(&new)));
-    eventually("it says what it lacks", || {
-        format!("{:?}", without_code.health.parts()).contains("1 of purchase version 1")
-    })
-    .await;
+    without_code.until_failing("order saga versions", "1 of purchase version 1").await;
     assert!(!without_code.health.is_ready());
     // the answer has come, and waits; what is new goes on
     shop.order.until_count("select count(*) from malote.parked", 1).await;
@@ -61,6 +58,7 @@ async fn a_process_without_its_code_leaves_it_alone<S: TestStore>(shop: Shop<S>)
     assert_eq!(new.find(id).await.unwrap().unwrap().version, 1);
     assert_eq!(shop.script.times(Charge::TYPE, id), 0);
     without_code.stop().await;
+    shop.pass_missing_code_delay().await;
     // a release that has both finishes it
     let both = shop.purchases([1, 2]);
     let running = serve(shop.coordinator(&both)).await;
@@ -77,10 +75,12 @@ async fn an_answer_that_only_a_newer_version_knows_waits_for_its_code<S: TestSto
     let waiting = format!("select count(*) from malote.parked where type = '{}'", Weighed::TYPE);
     shop.order.until_count(&waiting, 1).await;
     // it has its turn, and is put off again
+    shop.pass_missing_code_delay().await;
     shop.order.until_count("select count(*) from malote.lane where epoch > 0 and due_at is not null", 1).await;
     first.stop().await;
     assert_eq!(shop.order.count(&waiting).await, 1);
     assert_eq!(shop.order.count("select count(*) from malote.dead").await, 0);
+    shop.pass_missing_code_delay().await;
     let second = serve(shop.coordinator(&both)).await;
     ended(&both, id, Status::Completed).await;
     stop_all([second, participants]).await;
@@ -91,7 +91,7 @@ async fn what_comes_for_a_saga_that_is_new_waits_for_its_code<S: TestStore>() {
     for (timer, ends) in [(false, Status::Completed), (true, Status::Compensated)] {
         let Some(shop) = Shop::<S>::create().await else { return };
         let gate = shop.script.hold(usize::from(timer), Reserve::TYPE); // then only the timer comes
-        let within = if timer { Duration::from_millis(1) } else { LONG };
+        let within = if timer { Duration::from_millis(1) } else { HOUR };
         let gift = || {
             let reserve = step("reserve stock", |o: &Order| Reserve::from(o.id)).within(within);
             let reserve = reserve.compensate(|o| Release::from(o.id));
@@ -106,6 +106,7 @@ async fn what_comes_for_a_saga_that_is_new_waits_for_its_code<S: TestStore>() {
         tx.commit().await.unwrap();
         shop.order.until_count("select count(*) from malote.parked", 1).await;
         first.stop().await;
+        shop.pass_missing_code_delay().await;
         let second = serve(shop.coordinator(&both)).await;
         if timer {
             until(&both, id, |saga| saga.status == Status::Compensating).await;
@@ -124,12 +125,13 @@ async fn is_left_alone<S: TestStore>(shop: &Shop<S>, changed: Sagas<S>, says: &s
     let without_code = Running::spawn(Runtime::new().with(shop.coordinator(&changed)));
     // the answer has come, and waits; so does what a person asks for
     shop.order.until_count("select count(*) from malote.parked", 1).await;
-    eventually("it says what is wrong", || format!("{:?}", without_code.health.parts()).contains(says)).await;
+    without_code.until_failing("order saga versions", says).await;
     assert!(!without_code.health.is_ready());
     let outcome = changed.act(&act(), id, &SagaAction::Retry { step: None }).await.unwrap();
     assert!(!outcome.denied && outcome.says.contains("written down"), "{outcome:?}");
     assert_eq!(shop.order.status().await.unwrap().open_acts, 1);
     without_code.stop().await;
+    shop.pass_missing_code_delay().await;
     let running = serve(shop.coordinator(&right)).await;
     ended(&right, id, Status::Completed).await;
     assert_eq!(shop.order.count("select count(*) from malote.dead").await, 0);
@@ -167,6 +169,7 @@ async fn what_comes_for_a_saga_that_a_newer_release_has_written_waits_for_it<S: 
     shop.order.until_count("select count(*) from malote.parked", 1).await;
     assert_eq!(shop.order.count("select count(*) from malote.dead").await, 0);
     write("delegated", "asked").await;
+    shop.pass_missing_code_delay().await;
     ended(&sagas, id, Status::Completed).await;
     running.stop().await;
 }
@@ -193,11 +196,12 @@ async fn what_waits_for_its_code_is_never_given_up<S: TestStore>(shop: Shop<S>) 
     let impatient = Policy::default().within(Duration::from_millis(1));
     let running = Running::spawn(Runtime::new().with(shop.coordinator(&new).retry(impatient)));
     shop.order.until_count("select count(*) from malote.parked", 1).await;
-    shop.order.execute("update malote.lane set due_at = (select parked_at from malote.parked)").await;
+    shop.pass_missing_code_delay().await;
     // looked at a second time, when its time is over
     let twice = r#"select count(*) from malote.parked where history like '%"attempt"%"attempt"%'"#;
     shop.order.until_count(twice, 1).await;
     running.stop().await;
+    shop.pass_missing_code_delay().await;
     let both = shop.purchases([1, 2]);
     let running = serve(shop.coordinator(&both)).await;
     ended(&both, id, Status::Completed).await;

@@ -1,9 +1,6 @@
 //! Tasks that panic, hang or lose their lease, and how metrics and readiness show it.
-#![allow(missing_docs)]
 
-mod common;
-
-use common::*;
+use crate::common::*;
 use malote::{Runtime, Service, Transport, postgres::Postgres, retry::Backoff, telemetry::metrics::install};
 use malote_testkit::{
     faults::{Fate, Faulty},
@@ -15,7 +12,7 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering::SeqCst},
     },
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 on_each_store!(
@@ -40,6 +37,10 @@ fn metric_sum(metric: &str, label: &str) -> f64 {
     lines.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()
 }
 
+async fn until_metric(metric: &str, label: &str, least: f64) {
+    wait_until(&format!("{metric} is {least}"), async || metric_sum(metric, label), |sum| *sum >= least).await;
+}
+
 /// Its tasks are started again and again, and none counts as at work before the database has answered it.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_database_that_falls_silent_keeps_readiness_red() {
@@ -52,17 +53,22 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     install().expect("a recorder");
     let service = asker("silent", &store, log().await).without_relay();
     let name = format!("service=\"{}\"", service.topology().name);
-    let running = start(Runtime::new().with(service).stalled_after(Duration::from_secs(2))).await;
-    proxy.set_delay(Duration::from_secs(3600));
-    eventually("it is not ready", || !running.health.is_ready()).await;
-    eventually("its tasks were started again a few times", || {
+    let running = start(Runtime::new().with(service).stalled_after(Duration::from_secs(1))).await;
+    proxy.set_delay(HOUR);
+    let restarts = || metric_sum("malote_task_restarts_total", &name);
+    let before = restarts();
+    // a task that starts from now on gets no answer
+    let state = async || (restarts() > before, running.health.is_ready());
+    wait_until("a task is restarted", state, |state| *state == (true, false)).await;
+    let unready_restarts = async || {
         assert!(!running.health.is_ready(), "{:?}", running.health.parts());
-        metric_sum("malote_task_restarts_total", &name) >= 6.0
-    })
-    .await;
+        restarts() - before
+    };
+    // the observer and the timers, twice each
+    wait_until("the tasks are restarted again", unready_restarts, |restarts| *restarts >= 4.0).await;
     proxy.set_delay(Duration::ZERO);
     proxy.cut();
-    eventually("it is ready again", || running.health.is_ready()).await;
+    running.until_ready().await;
     running.stop().await;
 }
 
@@ -79,7 +85,7 @@ async fn a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(store: S)
     let running = serve(service).await;
     ask(&store, (0..10).map(|n| ping("k", n))).await;
     let published = format!("service=\"{name}\"");
-    eventually("all is published", || metric_sum("malote_published_total", &published) >= 10.0).await;
+    until_metric("malote_published_total", &published, 10.0).await;
     running.stop().await;
     assert_eq!(metric_sum("malote_task_restarts_total", &published), 1.0);
     assert_eq!(metric_sum("malote_relay_leader", &published), 0.0);
@@ -87,24 +93,33 @@ async fn a_relay_that_panics_once_goes_on_and_is_counted<S: TestStore>(store: S)
 
 async fn a_relay_that_always_panics_is_not_ready<S: TestStore>(store: S) {
     install().expect("a recorder");
-    let transport = Faulty::new(log().await, |_| panic!("each time"));
+    let panics = Log::default();
+    let noted = panics.clone();
+    let transport = Faulty::new(log().await, move |_| {
+        noted.add(Instant::now());
+        panic!("each time")
+    });
     let service = asker("always", &store, Arc::new(transport));
-    let label = format!("service=\"{}\"", service.topology().name);
+    let name = &service.topology().name;
+    let (label, part) = (format!("service=\"{name}\""), format!("{name} relay"));
     let running = Running::spawn(Runtime::new().with(service));
     ask(&store, [ping("k", 1)]).await;
-    let restarts = || metric_sum("malote_task_restarts_total", &label);
-    eventually("it panics", || restarts() >= 1.0).await;
-    eventually("it panicked often", || {
-        assert!(!running.health.is_ready(), "after {} restarts", restarts());
-        restarts() >= 8.0
-    })
-    .await;
+    until_metric("malote_task_restarts_total", &label, 1.0).await;
+    running.until_failing(&part, "panicked").await;
+    let restarts = async || {
+        let restarts = metric_sum("malote_task_restarts_total", &label) as usize;
+        // only a process that stood still lets a whole probation pass between two panics
+        let too_early = running.health.is_ready() && panics.all()[restarts - 1].elapsed() < SLOW.first;
+        assert!(!too_early, "ready after {restarts} restarts");
+        restarts
+    };
+    wait_until("the relay has panicked often", restarts, |restarts| *restarts >= 6).await;
     running.stop().await;
 }
 
 async fn a_relay_that_was_fenced_moves_no_cursor_and_is_counted<S: TestStore>(store: S) {
     install().expect("a recorder");
-    let service = asker("fenced", &store, log().await).lease(Duration::from_secs(2));
+    let service = asker("fenced", &store, log().await);
     let name = service.topology().name.clone();
     let running = serve(service).await;
     ask(&store, [ping("k", 1)]).await;
@@ -112,7 +127,9 @@ async fn a_relay_that_was_fenced_moves_no_cursor_and_is_counted<S: TestStore>(st
     // another one takes over, which has seen more, and does not end
     store.execute(&format!("update malote.relay set epoch = epoch + 5, high = 100 where name = '{name}'")).await;
     let label = format!("service=\"{name}\"");
-    eventually("it notices", || metric_sum("malote_fenced_total", &label) >= 1.0).await;
+    // it notices when it saves its cursor
+    ask(&store, [ping("k", 2)]).await;
+    until_metric("malote_fenced_total", &label, 1.0).await;
     running.stop().await;
     let moved = format!("select count(*) from malote.relay where name = '{name}' and high = 100 and epoch >= 6");
     assert_eq!(store.count(&moved).await, 1);

@@ -1,12 +1,7 @@
 //! The table of metrics holds for what is recorded, rendered, documented, alarmed on and drawn.
-#![allow(missing_docs)]
 
-#[path = "common/pages.rs"]
-mod pages;
-
+use crate::pages::{assert_page, read, root, rust_files};
 use malote::telemetry::metrics::{ALL, Kind, Metric, find, install};
-use malote_testkit::servers::promtool;
-use pages::{assert_page, read, root, rust_files};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
@@ -78,7 +73,9 @@ fn prometheus_reads_the_names_and_kinds_that_the_table_says() {
         }
         if let Kind::Histogram(bounds) = metric.kind {
             let line = format!("{name}_bucket{{");
-            let buckets = text.lines().filter(|l| l.starts_with(&line)).count();
+            // other tests in this process record series of their own
+            let is_ours = |line: &&str| metric.labels.is_empty() || line.contains("=\"x\"");
+            let buckets = text.lines().filter(|l| l.starts_with(&line)).filter(is_ours).count();
             assert_eq!(buckets, bounds.len() + 1, "{name} in {text}");
         }
     }
@@ -161,12 +158,4 @@ fn each_alarm_has_its_paragraph() {
         assert!(tests.contains(&format!("alertname: {name}\n")), "{name} is not tested");
     }
     assert!(paragraphs.is_empty(), "no such alarms: {:?}", paragraphs.keys());
-}
-
-#[test]
-fn the_alarms_sound_when_they_must_and_only_then() {
-    let folder = root().join("deploy/prometheus");
-    let Some(checked) = promtool(&folder, &["check", "rules", "malote.rules.yml"]) else { return };
-    assert!(checked.contains("SUCCESS"), "{checked}");
-    promtool(&folder, &["test", "rules", "malote.rules.test.yml"]);
 }

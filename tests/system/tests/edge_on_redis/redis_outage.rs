@@ -1,21 +1,13 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
-use super::fixture::{Bank, EdgeFixture, Front, HELD, LONG, PAY, Setup};
-use crate::common::{Fixture, Test, in_time, wait_for};
-use malote::{edge::Redis, postgres::Postgres, sqlite::Sqlite};
+use crate::common::{Fixture, wait_until};
+use crate::fixture::{Bank, EdgeFixture, HELD, PAY};
 use malote_testkit::servers;
 use redis::AsyncCommands;
 
-macro_rules! on_each_store_behind_redis {
-    ($($test:ident),+ $(,)?) => {
-        mod sqlite { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-            async fn $test() { super::in_time(super::Test::run(super::$test::<super::Sqlite>)).await })+ }
-        mod postgres { $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-            async fn $test() { super::in_time(super::Test::run(super::$test::<super::Postgres>)).await })+ }
-    };
-}
+const OTHER: &str = r#"{"amount": 6}"#;
 
-on_each_store_behind_redis!(
+on_each_store!(
     redis_may_die_and_come_back_at_any_moment,
     redis_may_forget_everything,
     redis_may_freeze,
@@ -23,14 +15,13 @@ on_each_store_behind_redis!(
     copies_are_used_and_end_by_themselves,
 );
 
-/// A bench behind a Redis of its own.
+/// A bank behind a Redis of its own.
 type WithRedis<S> = (EdgeFixture<S>, servers::Redis);
 
 impl<S: Bank> Fixture for WithRedis<S> {
     async fn create() -> Option<Self> {
         let server = servers::Redis::start_or_skip()?;
-        let redis = Some(Redis::new(&server.url()).unwrap());
-        Some((EdgeFixture::start(Front::Redis, Setup { redis, ..Setup::default() }).await?, server))
+        Some((crate::behind_redis(&server.url()).await?, server))
     }
 }
 
@@ -38,10 +29,20 @@ async fn connect(server: &servers::Redis) -> redis::aio::MultiplexedConnection {
     redis::Client::open(server.url()).unwrap().get_multiplexed_async_connection().await.unwrap()
 }
 
-/// Waits until Redis holds so many copies; they are written while the response is sent.
-async fn copies(server: &servers::Redis, many: usize) -> Vec<String> {
-    let connection = connect(server).await;
-    wait_for(|| async { connection.clone().keys("*").await.unwrap() }, |names: &Vec<String>| names.len() >= many).await
+/// Repeats finished payments until Redis holds a copy of each, and returns the names of the copies. The edge skips a
+/// Redis that is slow, and writes a missing copy at the next repeat.
+async fn copies<S: Bank>(fixture: &EdgeFixture<S>, server: &servers::Redis, payments: &[(&str, &str)]) -> Vec<String> {
+    let mut connection = connect(server).await;
+    let names = async || {
+        let names: Vec<String> = connection.keys("*").await.unwrap();
+        if names.len() < payments.len() {
+            for (key, body) in payments {
+                assert!(fixture.pay(key, body).await.replayed);
+            }
+        }
+        names
+    };
+    wait_until("Redis holds the copies", names, |names| names.len() >= payments.len()).await
 }
 
 async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((fixture, mut server): WithRedis<S>) {
@@ -50,7 +51,7 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((fixture, mut server
     fixture.state.until_waiting(1).await;
     server.kill9().unwrap();
     assert_eq!(fixture.pay("before", PAY).await, before.again());
-    fixture.pay("before", r#"{"amount": 6}"#).await.problem(422, "another request");
+    fixture.pay("before", OTHER).await.problem(422, "another request");
     fixture.pay("held", HELD).await.problem(409, "still running");
     fixture.state.gate.add_permits(1);
     assert_eq!(held.await.unwrap().status, 202);
@@ -59,41 +60,29 @@ async fn redis_may_die_and_come_back_at_any_moment<S: Bank>((fixture, mut server
     server.start_again().unwrap();
     assert_eq!(fixture.pay("without", PAY).await, without.again());
     // it is found again by itself
-    let mut after = 0;
-    let back = tokio::time::timeout(LONG, async {
-        let mut connection = connect(&server).await;
-        let known: usize = redis::cmd("DBSIZE").query_async(&mut connection).await.unwrap();
-        loop {
-            after += 1;
-            assert_eq!(fixture.pay(&format!("after{after}"), PAY).await.status, 202);
-            let now: usize = redis::cmd("DBSIZE").query_async(&mut connection).await.unwrap();
-            if now > known {
-                return;
-            }
-        }
-    });
-    back.await.expect("Redis is never used again");
-    let payments = fixture.store.count("select count(*) from payment").await;
-    assert_eq!(payments, 3 + after);
+    server.flush().unwrap();
+    assert_eq!(fixture.pay("after", PAY).await.status, 202);
+    copies(&fixture, &server, &[("after", PAY)]).await;
+    assert_eq!(fixture.store.count("select count(*) from payment").await, 4);
 }
 
 async fn redis_may_forget_everything<S: Bank>((fixture, server): WithRedis<S>) {
     let first = fixture.pay("k", PAY).await;
-    copies(&server, 1).await;
+    copies(&fixture, &server, &[("k", PAY)]).await;
     server.flush().unwrap();
     assert_eq!(fixture.pay("k", PAY).await, first.again());
-    copies(&server, 1).await;
+    copies(&fixture, &server, &[("k", PAY)]).await;
     server.flush().unwrap();
-    fixture.pay("k", r#"{"amount": 6}"#).await.problem(422, "another request");
+    fixture.pay("k", OTHER).await.problem(422, "another request");
     assert_eq!(fixture.store.payments("k").await, 1);
 }
 
 async fn redis_may_freeze<S: Bank>((fixture, server): WithRedis<S>) {
     let first = fixture.pay("k", PAY).await;
-    copies(&server, 1).await;
+    copies(&fixture, &server, &[("k", PAY)]).await;
     server.sigstop().unwrap();
     for key in ["k", "k", "j", "i"] {
-        let reply = tokio::time::timeout(LONG / 2, fixture.pay(key, PAY)).await.expect("it hangs with Redis");
+        let reply = fixture.pay(key, PAY).await;
         assert_eq!(reply.status, 202);
         assert_eq!(reply.replayed, key == "k");
     }
@@ -103,8 +92,8 @@ async fn redis_may_freeze<S: Bank>((fixture, server): WithRedis<S>) {
 }
 
 async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((fixture, server): WithRedis<S>) {
-    let (one, two) = (fixture.pay("one", PAY).await, fixture.pay("two", r#"{"amount": 6}"#).await);
-    let names = copies(&server, 2).await;
+    let (one, two) = (fixture.pay("one", PAY).await, fixture.pay("two", OTHER).await);
+    let names = copies(&fixture, &server, &[("one", PAY), ("two", OTHER)]).await;
     let mut connection = connect(&server).await;
     let copy: Vec<u8> = connection.get(&names[0]).await.unwrap();
     let other: Vec<u8> = connection.get(&names[1]).await.unwrap();
@@ -113,7 +102,7 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((fixture, server): 
         connection.set::<_, _, ()>(&names[0], first).await.unwrap();
         connection.set::<_, _, ()>(&names[1], second).await.unwrap();
         assert_eq!(fixture.pay("one", PAY).await, one.again());
-        assert_eq!(fixture.pay("two", r#"{"amount": 6}"#).await, two.again());
+        assert_eq!(fixture.pay("two", OTHER).await, two.again());
     }
     // at once: the edge may be writing its copy again
     redis::pipe()
@@ -129,10 +118,17 @@ async fn whatever_else_lies_in_redis_is_passed_over<S: Bank>((fixture, server): 
 
 async fn copies_are_used_and_end_by_themselves<S: Bank>((fixture, server): WithRedis<S>) {
     let first = fixture.pay("k", PAY).await;
-    let names = copies(&server, 1).await;
+    let names = copies(&fixture, &server, &[("k", PAY)]).await;
     let lives: i64 = connect(&server).await.ttl(&names[0]).await.unwrap();
     assert!((1..=600).contains(&lives), "{lives}");
     assert!(names[0].starts_with("malote:edge:") && !names[0].contains('k'), "{names:?}");
-    fixture.store.forget_everything().await;
-    assert_eq!(fixture.pay("k", PAY).await, first.again(), "the copy was not used");
+    assert_eq!(fixture.pay("j", OTHER).await.status, 202);
+    // from now on the database answers 422, so only the copy can give the first response
+    fixture
+        .store
+        .execute(
+            "update malote.idempotency set fingerprint = (select fingerprint from malote.idempotency where key = 'j')",
+        )
+        .await;
+    wait_until("the copy is used", async || fixture.pay("k", PAY).await, |reply| *reply == first.again()).await;
 }

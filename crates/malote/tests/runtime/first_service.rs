@@ -1,15 +1,15 @@
 //! The program of `docs/first-service.md`, compiled and run as a reader types it in.
-#![allow(missing_docs)]
 
-#[path = "common/pages.rs"]
-mod pages;
-
+use crate::{
+    common::{signal, wait_until},
+    pages,
+};
 use malote::{
     inspect::{Filter, Inspect as _},
     sqlite::Sqlite,
 };
 use malote_testkit::child;
-use std::{process::Stdio, time::Duration};
+use std::process::Stdio;
 use tokio::{
     io::{AsyncBufReadExt as _, BufReader},
     process::Command,
@@ -164,7 +164,10 @@ async fn the_program_does_what_the_page_says() {
     let mut lines = BufReader::new(program.stdout.take().expect("piped")).lines();
     let mut mails = Vec::new();
     while mails.len() < 2 {
-        let line = lines.next_line().await.expect("readable").expect("it runs until it is stopped");
+        let line = signal("the program prints a line", lines.next_line())
+            .await
+            .expect("readable")
+            .expect("it runs until it is stopped");
         mails.extend(line.split_once("mail to ").map(|(_, mail)| mail.to_owned()));
     }
     assert!(mails[0].starts_with("ada@example.org, idempotency key "), "{mails:?}");
@@ -174,13 +177,8 @@ async fn the_program_does_what_the_page_says() {
     let shelf = Sqlite::open(path.to_str().expect("text")).await.expect("opened");
     let left: i64 = sqlx::query_scalar("SELECT copies FROM shelf").fetch_one(shelf.pool()).await.expect("counted");
     assert_eq!(left, 7);
-    let dead = loop {
-        let dead = shelf.dead(&Filter::default(), 10).await.expect("listed");
-        if !dead.is_empty() {
-            break dead;
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await; // between two looks
-    };
+    let dead = async || shelf.dead(&Filter::default(), 10).await.expect("listed");
+    let dead = wait_until("the second order is a dead letter", dead, |dead| !dead.is_empty()).await;
     let reasons: Vec<&str> = dead.iter().map(|row| row.reason.as_str()).collect();
     assert_eq!(reasons, ["an order has at least one copy"]);
 }

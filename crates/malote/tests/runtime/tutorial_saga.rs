@@ -1,15 +1,13 @@
 //! The programs of `docs/tutorial-saga.md` and `docs/testing-sagas.md`, compiled and run.
-#![allow(missing_docs)]
 
-#[path = "common/pages.rs"]
-mod pages;
-
+use crate::{common::signal, pages};
 use malote::{
     inspect::Inspect as _,
     saga::{SagaFilter, Status},
     sqlite::Sqlite,
 };
-use std::env;
+use malote_testkit::child;
+use tokio::process::Command;
 
 #[rustfmt::skip]
 mod shown {
@@ -216,18 +214,23 @@ fn a_first_saga_is_short() {
     assert!(lines < 60, "{lines} lines");
 }
 
+/// Runs the program in a process of its own, because it opens its files in the working directory.
 #[test]
-fn the_program_does_what_the_page_says() {
+fn child() {
+    if child::told().is_some() {
+        shown::main().expect("it runs");
+    }
+}
+
+#[tokio::test]
+async fn the_program_does_what_the_page_says() {
     let folder = tempfile::tempdir().expect("a folder");
-    // the only one of these tests that looks at files by a relative path
-    env::set_current_dir(folder.path()).expect("there");
-    shown::main().expect("it runs");
-    let looked = async {
-        let store = Sqlite::open("shop.db").await.expect("opened");
-        let mut sagas = store.sagas(&SagaFilter::default(), 10).await.expect("listed");
-        sagas.sort_by_key(|saga| saga.id);
-        sagas.into_iter().map(|saga| saga.status).collect::<Vec<_>>()
-    };
-    let statuses = tokio::runtime::Runtime::new().expect("started").block_on(looked);
+    let mut program = Command::from(child::command(&["run"]));
+    let output = signal("the program ends", program.current_dir(folder.path()).kill_on_drop(true).output()).await;
+    assert!(output.as_ref().is_ok_and(|output| output.status.success()), "{output:?}");
+    let store = Sqlite::open(folder.path().join("shop.db").to_str().expect("text")).await.expect("opened");
+    let mut sagas = store.sagas(&SagaFilter::default(), 10).await.expect("listed");
+    sagas.sort_by_key(|saga| saga.id);
+    let statuses: Vec<_> = sagas.into_iter().map(|saga| saga.status).collect();
     assert_eq!(statuses, [Status::Completed, Status::Compensated]);
 }

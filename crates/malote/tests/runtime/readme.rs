@@ -1,9 +1,6 @@
 //! The ledger of the README is a program that compiles, and the tests that the guarantees name are there.
-#![allow(missing_docs)]
 
-#[path = "common/pages.rs"]
-mod pages;
-
+use crate::pages;
 use malote::{
     prelude::*,
     sqlite::{Embedded, Sqlite, Tx},
@@ -74,7 +71,8 @@ fn the_readme_shows_what_is_compiled_here() {
 fn the_guarantees_name_tests_that_exist() {
     let page = pages::read("docs/guarantees.md");
     let (_, table) = page.split_once("\n## Tests\n").expect("the table");
-    let files = ["crates", "examples"].iter().flat_map(|folder| pages::rust_files(&pages::root().join(folder)));
+    let files =
+        ["crates", "examples", "tests"].iter().flat_map(|folder| pages::rust_files(&pages::root().join(folder)));
     let code: String = files.map(|path| fs::read_to_string(path).expect("text")).collect();
     let tests: Vec<_> = table.split('`').skip(1).step_by(2).filter(|word| !word.contains(' ')).collect();
     assert!(tests.len() > 9, "{tests:?}");
