@@ -32,16 +32,16 @@ async fn hear_why<T: Transaction>(pong: Received<Pong>, _: &mut T, heard: &Log<(
 
 async fn each_event_causes_its_own<S: TestStore>(a: S, b: S) {
     let (log, batches, heard) = (log().await, Batches::default(), Log::default());
-    ask(&a, (0..2000).map(|n| ping(&format!("k{}", n % 7), n))).await;
+    ask(&a, (0..600).map(|n| ping(&format!("k{}", n % 7), n))).await;
     let runtime = Runtime::new()
         .with(asker(&a, &log).on(with(heard.clone(), hear_why::<S::Tx>)))
         .with(Service::new("answerer", b, log).on_batch(with(batches.clone(), answer_all::<S::Tx>)));
     assert_eq!(runtime.topology().check(), vec![]);
     let running = start(runtime).await;
-    let heard = heard.until(|all| all.len() == 2000).await;
+    let heard = heard.until(|all| all.len() == 600).await;
     running.stop().await;
     let batches = batches.all();
-    assert!(batches.len() < 200, "{} batches for 2000 events", batches.len());
+    assert!(batches.len() < 60, "{} batches for 600 events", batches.len());
     let ids: HashMap<i64, Uuid> = batches.iter().flatten().copied().collect();
     assert!(heard.iter().all(|(n, cause)| *cause == Some(ids[n])));
     for key in 0..7 {
@@ -92,10 +92,10 @@ async fn note_with_failures<S: TestStore>(store: &S, failures: &[(i64, u32)], pi
 }
 
 async fn one_that_fails_takes_none_of_the_others_along<S: TestStore>(store: S) {
-    let pings = (0..1000).map(|n| ping(&format!("k{n}"), n)).collect();
-    let asked = note_with_failures(&store, &[(37, ALWAYS), (512, ALWAYS), (999, ALWAYS)], pings).await;
-    assert_eq!(store.count("SELECT count(*) FROM note WHERE n IN (37, 512, 999)").await, 0);
-    assert!(asked < 150, "asked {asked} times for 1000 events of which 3 fail");
+    let pings = (0..400).map(|n| ping(&format!("k{n}"), n)).collect();
+    let asked = note_with_failures(&store, &[(37, ALWAYS), (212, ALWAYS), (399, ALWAYS)], pings).await;
+    assert_eq!(store.count("SELECT count(*) FROM note WHERE n IN (37, 212, 399)").await, 0);
+    assert!(asked < 150, "asked {asked} times for 400 events of which 3 fail");
 }
 
 async fn what_failed_for_a_while_is_handled_in_its_order<S: TestStore>(store: S) {

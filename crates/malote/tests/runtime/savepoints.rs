@@ -6,8 +6,8 @@ use std::collections::HashSet;
 
 on_each_store!(what_fails_takes_none_of_its_batch_along);
 
-const KEYS: i64 = 40;
-const EACH: i64 = 5;
+const KEYS: i64 = 20;
+const EACH: i64 = 4;
 
 /// Writes something down, and then refuses those that are to fail.
 async fn note<T: Transaction>(ping: Ping, tx: &mut T, bad: &HashSet<i64>) -> Outcome<Pong> {

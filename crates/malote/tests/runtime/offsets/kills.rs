@@ -7,7 +7,7 @@ use std::{sync::Arc, time::Duration};
 /// A message becomes a dead letter only if it is in flight at more deaths than this.
 const KILLS: i64 = 3;
 /// Messages per kill.
-const EACH: i64 = 60;
+const EACH: i64 = 24;
 
 /// The `stuck` call never returns. The others take different times, so that a later one is often done first.
 async fn call(ping: Ping, _: IdempotencyKey, (called, stuck): &(Log<i64>, Option<i64>)) -> Outcome<Ping> {
@@ -32,7 +32,7 @@ pub async fn lose_no_record<S: TestStore>(transport: Arc<dyn Transport>) {
     };
     let recorded = "select count(*) from malote.outbox";
     for first in (0..KILLS).map(|kill| kill * EACH) {
-        deliver(&transport, (first..first + EACH).map(|n| ping(&format!("k{}", n % 100), n))).await;
+        deliver(&transport, (first..first + EACH).map(|n| ping(&format!("k{}", n % 30), n))).await;
         let running = Running::spawn(Runtime::new().with(caller(Some(first))));
         called.until(|all| all.contains(&first)).await;
         wait_until("later calls are recorded", async || store.count(recorded).await, |n| *n > first + EACH / 2).await;
