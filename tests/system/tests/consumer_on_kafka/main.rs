@@ -1,0 +1,61 @@
+//! The runtime's tests of kills and rollouts, on Kafka instead of the embedded log.
+#![allow(missing_docs)]
+
+#[path = "../../../../crates/malote/tests/common/mod.rs"]
+mod common;
+#[allow(dead_code)]
+#[path = "../../../../crates/malote/tests/runtime/effects/fixture.rs"]
+mod fixture;
+#[path = "../../../../crates/malote/tests/runtime/effects/killed.rs"]
+mod killed;
+#[path = "../../../../crates/malote/tests/runtime/offsets/kills.rs"]
+mod kills;
+mod prefixed;
+#[allow(dead_code)]
+#[path = "../../../../crates/malote/tests/runtime/releases/rollout.rs"]
+mod rollout;
+
+use malote::{Transport, kafka::Kafka, postgres::Postgres, sqlite::Sqlite};
+use malote_testkit::{
+    child::{self, ChildProcess},
+    servers,
+};
+use prefixed::Prefixed;
+use std::{sync::Arc, time::Duration};
+
+fn connect(bootstrap: &str, prefix: &str, partitions: u32) -> Arc<dyn Transport> {
+    // the shortest session that the broker allows
+    let kafka = Kafka::builder(bootstrap).partitions(partitions).session(Duration::from_secs(6)).connect().unwrap();
+    Arc::new(Prefixed { inner: kafka, prefix: prefix.into() })
+}
+
+/// The entry point of a process that calls until it is killed.
+#[tokio::test(flavor = "multi_thread")]
+async fn child() {
+    let Some(words) = child::told() else { return };
+    let [store, notes, bootstrap, prefix] = &words[..] else { panic!("four arguments are expected: {words:?}") };
+    killed::run_caller(store, connect(bootstrap, prefix, 2), notes).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_killed_leave_nothing_behind_on_postgres_and_kafka() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let prefix = servers::unique("killed");
+    let start = |store: &str, notes: &str| ChildProcess::start_with(&[store, notes, &bootstrap, &prefix]);
+    // the broker ends the session by itself
+    killed::leave_nothing_behind::<Postgres>(connect(&bootstrap, &prefix, 2), start, async || ()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_slow_effect_is_not_passed_over_by_a_later_one_on_kafka() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    kills::lose_no_record::<Sqlite>(connect(&bootstrap, &servers::unique("offsets"), 3)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_only_the_new_release_handles_waits_for_it_on_kafka() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = connect(&bootstrap, &servers::unique("releases"), 8);
+    let Some(rollout) = rollout::Rollout::<Sqlite>::on(kafka).await else { return };
+    rollout::what_only_the_new_release_handles_waits_for_it(rollout).await;
+}
