@@ -99,7 +99,10 @@ impl Health {
 
     /// Returns whether every part is working or on standby.
     pub fn is_ready(&self) -> bool {
-        let now = Instant::now();
+        self.is_ready_at(Instant::now())
+    }
+
+    pub(crate) fn is_ready_at(&self, now: Instant) -> bool {
         let parts = self.lock();
         !parts.is_empty() && parts.values().all(|part| part.state(now).is_healthy())
     }

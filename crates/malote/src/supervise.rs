@@ -231,6 +231,13 @@ impl Heartbeat {
         TaskMonitor { part, health: Health::default(), stop: CancellationToken::new(), grace: NO_LIMIT }.heartbeat()
     }
 
+    /// The time of the last heartbeat; `None` while none is expected.
+    #[cfg(all(test, feature = "sqlite"))]
+    pub(crate) fn silent_since(&self) -> Option<Instant> {
+        let last = *self.last();
+        (last.idle == 0).then_some(last.heartbeat)
+    }
+
     /// For reporting conditions other than the task's own state.
     pub(crate) fn health(&self) -> &Health {
         &self.0.health
@@ -275,152 +282,140 @@ impl Heartbeat {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::{
-        future::pending,
-        sync::atomic::{AtomicUsize, Ordering::SeqCst},
-    };
-    use tokio::sync::Semaphore;
+    use malote_testkit::wait::{STALL_LIMIT, wait_until};
+    use std::future::pending;
 
-    const LONG: Duration = Duration::from_secs(30);
+    /// For a task that is to exceed its limit.
+    const SHORT: Duration = Duration::from_millis(40);
 
-    /// Supervises `task`, which gets the number of its start, while `until` runs.
-    async fn supervised<F>(
-        task: impl Fn(usize, Heartbeat) -> F + Send + 'static,
-        until: impl AsyncFnOnce(Health, &AtomicUsize),
-    ) where
+    /// The task's state as each of its runs found it.
+    #[derive(Clone, Default)]
+    struct Runs(Arc<Mutex<Vec<State>>>);
+
+    impl Runs {
+        fn all(&self) -> Vec<State> {
+            self.0.lock().unwrap().clone()
+        }
+
+        async fn until(&self, count: usize) -> Vec<State> {
+            wait_until("the task has started again", async || self.all(), |all| all.len() >= count).await
+        }
+    }
+
+    /// Supervises `task`, which gets the number of its run.
+    fn supervise<F>(
+        limit: Duration,
+        task: impl Fn(usize, Heartbeat) -> F + Clone + Send + 'static,
+    ) -> (Supervisor, Health, Runs)
+    where
         F: Future<Output = Ended> + Send + 'static,
     {
-        let (health, starts) = (Health::default(), Arc::new(AtomicUsize::new(0)));
-        let mut supervisor = Supervisor::new(health.clone(), LONG);
-        let backoff = Backoff { first: Duration::from_millis(200), most: Duration::from_millis(800) };
-        let part = Part { service: "test".into(), task: "task", limit: Duration::from_millis(400), backoff };
-        let count = starts.clone();
-        supervisor.keep(part, move |heartbeat| task(count.fetch_add(1, SeqCst) + 1, heartbeat));
-        tokio::time::timeout(LONG, until(health, &starts)).await.expect("in time");
-        assert!(supervisor.stop().await);
+        let (health, runs) = (Health::default(), Runs::default());
+        let mut supervisor = Supervisor::new(health.clone(), STALL_LIMIT);
+        let backoff = Backoff { first: Duration::from_millis(2), most: Duration::from_millis(8) };
+        let all = runs.clone();
+        supervisor.keep(Part { service: "test".into(), task: "task", limit, backoff }, move |heartbeat| {
+            let (all, task) = (all.clone(), task.clone());
+            async move {
+                all.0.lock().unwrap().extend(heartbeat.health().parts().into_values());
+                task(all.all().len(), heartbeat).await
+            }
+        });
+        (supervisor, health, runs)
     }
 
     async fn work(heartbeat: Heartbeat) -> Ended {
         heartbeat.working();
-        while heartbeat.stop().run_until_cancelled(sleep(Duration::from_millis(10))).await.is_some() {
-            heartbeat.advanced();
-        }
+        heartbeat.idle(heartbeat.stop().cancelled()).await;
         Ok(())
     }
 
-    /// Waits until it was started `times` times; `always` has to hold at each look.
-    async fn until_started(times: usize, starts: &AtomicUsize, always: impl Fn() -> bool) {
-        while starts.load(SeqCst) < times {
-            assert!(always(), "at start {}", starts.load(SeqCst));
-            sleep(Duration::from_millis(1)).await; // between two looks
-        }
+    async fn stands_still(heartbeat: Heartbeat) -> Ended {
+        heartbeat.working();
+        heartbeat.stop().run_until_cancelled(pending::<()>()).await;
+        Ok(())
+    }
+
+    async fn until_ready(health: &Health) {
+        tokio::time::timeout(STALL_LIMIT, health.ready()).await.expect("ready");
+    }
+
+    fn did_not_advance(state: &State) -> bool {
+        matches!(state, State::Failing(why) if why.contains("did not advance"))
     }
 
     #[tokio::test]
     async fn a_task_that_panics_once_is_started_again() {
-        let panics_once = |start, heartbeat: Heartbeat| async move {
-            assert!(start > 1, "the first start");
+        let (supervisor, health, runs) = supervise(NO_LIMIT, |run, heartbeat| async move {
+            assert!(run > 1, "the first run");
             work(heartbeat).await
-        };
-        supervised(panics_once, async |health, starts| {
-            health.ready().await;
-            assert_eq!(starts.load(SeqCst), 2);
-        })
-        .await;
+        });
+        until_ready(&health).await;
+        assert_eq!(runs.all(), [State::Starting, State::Failing("it panicked".into())]);
+        assert!(supervisor.stop().await);
     }
 
     #[tokio::test]
     async fn a_task_that_always_panics_never_looks_healthy_again() {
-        // says that it works, and panics when somebody has looked since
-        let looked = Arc::new(Semaphore::new(0));
-        let seen = looked.clone();
-        let panics = move |_, heartbeat: Heartbeat| {
-            let seen = seen.clone();
+        let (looks, mut looked) = tokio::sync::mpsc::unbounded_channel();
+        let (supervisor, _, _) = supervise(NO_LIMIT, move |_, heartbeat: Heartbeat| {
+            let looks = looks.clone();
             async move {
+                let now = Instant::now();
                 heartbeat.working();
-                seen.forget_permits(usize::MAX);
-                // two, as the first look may have begun before
-                match heartbeat.stop().run_until_cancelled(seen.acquire_many(2)).await {
-                    Some(_) => panic!("each time"),
-                    None => Ok(()),
-                }
+                looks.send(heartbeat.health().is_ready_at(now)).unwrap();
+                panic!("each time")
             }
-        };
-        supervised(panics, async |health, starts| {
-            until_started(2, starts, || (looked.add_permits(1), true).1).await;
-            let red = || {
-                let red = !health.is_ready();
-                looked.add_permits(1);
-                red
-            };
-            until_started(10, starts, red).await;
-        })
-        .await;
+        });
+        for run in 1..=10 {
+            assert_eq!(tokio::time::timeout(STALL_LIMIT, looked.recv()).await.unwrap(), Some(run == 1), "run {run}");
+        }
+        assert!(supervisor.stop().await);
     }
 
     #[tokio::test]
     async fn a_task_that_does_not_advance_is_started_again() {
-        let stands_still = |start, heartbeat: Heartbeat| async move {
-            if start == 1 {
-                heartbeat.working();
-                pending::<()>().await;
-            }
-            work(heartbeat).await
-        };
-        supervised(stands_still, async |health, starts| {
-            until_started(2, starts, || true).await;
-            assert!(format!("{:?}", health.parts()).contains("did not advance"), "{:?}", health.parts());
-            health.ready().await;
-            assert_eq!(starts.load(SeqCst), 2);
-        })
-        .await;
+        let (supervisor, health, runs) = supervise(SHORT, |run, heartbeat| async move {
+            if run == 1 { stands_still(heartbeat).await } else { work(heartbeat).await }
+        });
+        assert!(did_not_advance(&runs.until(2).await[1]), "{:?}", runs.all());
+        until_ready(&health).await;
+        assert_eq!(runs.all().len(), 2);
+        assert!(supervisor.stop().await);
     }
 
-    #[tokio::test(flavor = "multi_thread")]
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn a_task_that_blocks_its_thread_is_told_while_it_does() {
         let (release, released) = std::sync::mpsc::channel::<()>();
         let released = Arc::new(Mutex::new(released));
-        let blocks = move |start, heartbeat: Heartbeat| {
+        let (supervisor, health, runs) = supervise(SHORT, move |run, heartbeat: Heartbeat| {
             let released = released.clone();
             async move {
                 heartbeat.working();
-                if start == 1 {
+                if run == 1 {
                     // nothing but its own end ends this
                     let _ = released.lock().unwrap().recv();
                 }
                 work(heartbeat).await
             }
-        };
-        supervised(blocks, async move |health, starts| {
-            while !format!("{:?}", health.parts()).contains("did not advance") {
-                sleep(Duration::from_millis(1)).await; // between two looks
-            }
-            assert_eq!(starts.load(SeqCst), 1, "two of one kind are never at work side by side");
-            drop(release);
-            health.ready().await;
-            assert_eq!(starts.load(SeqCst), 2);
-        })
-        .await;
+        });
+        runs.until(1).await;
+        wait_until("it is reported", async || health.parts(), |parts| parts.values().any(did_not_advance)).await;
+        assert_eq!(runs.all().len(), 1, "two of one kind are never at work side by side");
+        drop(release);
+        runs.until(2).await;
+        until_ready(&health).await;
+        assert!(supervisor.stop().await);
     }
 
     #[tokio::test]
     async fn one_that_waits_for_what_may_never_come_is_left_alone() {
-        let waits = |_, heartbeat: Heartbeat| async move {
-            heartbeat.working();
-            heartbeat.stop().run_until_cancelled(heartbeat.idle(pending::<()>())).await;
-            Ok(())
-        };
+        let (waiting, health, runs) = supervise(SHORT, |_, heartbeat| work(heartbeat));
         // a second task, which stalls, shows that the limit has passed
-        let is_restarted = async |_: Health, starts: &AtomicUsize| until_started(3, starts, || true).await;
-        let stands_still = |_, heartbeat: Heartbeat| async move {
-            heartbeat.stop().cancelled().await;
-            Ok(())
-        };
-        let waiting = supervised(waits, async |health, starts| {
-            supervised(stands_still, is_restarted).await;
-            assert!(health.is_ready());
-            assert_eq!(starts.load(SeqCst), 1);
-        });
-        waiting.await;
+        let (stalling, _, restarts) = supervise(SHORT, |_, heartbeat| stands_still(heartbeat));
+        restarts.until(3).await;
+        assert!(health.is_ready());
+        assert_eq!(runs.all().len(), 1);
+        assert!(waiting.stop().await && stalling.stop().await);
     }
 }

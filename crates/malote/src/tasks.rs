@@ -35,9 +35,8 @@ static _POSTGRES: fn(&Arc<Service<crate::postgres::Postgres>>, &mut Supervisor, 
 #[inline(never)]
 pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
     let TaskContext { process_id, stall, timing } = context;
-    // an attempt may use its whole deadline, and then wait as long again to finish
-    let attempt = service.longest().saturating_mul(2).saturating_add(stall);
-    // so may a step of the janitor, which works through many rows
+    let attempt = attempt_limit(service.longest(), stall);
+    // a step of the janitor works through many rows
     let patient = attempt.max(stall * 20);
     let part = |task, limit| Part { service: service.name.clone(), task, limit, backoff: service.settings.backoff };
     let shared_service = || service.clone();
@@ -74,6 +73,12 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     tasks.keep(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
     let service = shared_service();
     tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
+}
+
+/// How long a task that runs handlers may go without a heartbeat. An attempt may use its whole deadline, and then wait as
+/// long again to finish.
+pub(crate) fn attempt_limit(deadline: Duration, stall: Duration) -> Duration {
+    deadline.saturating_mul(2).saturating_add(stall)
 }
 
 pub(crate) fn start_claims<C: ClaimSource>(

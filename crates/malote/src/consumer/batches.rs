@@ -100,6 +100,8 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
         #[test]
         fn each_key_keeps_its_order(messages in proptest::collection::vec((0usize..4, 0u8..5), 0..60)) {
             let kind = |index: usize| [None, Some("a"), Some("b"), Some("c")][index];

@@ -40,6 +40,8 @@ mod retry;
 mod route;
 mod sequence;
 mod shards;
+#[cfg(all(test, feature = "sqlite"))]
+mod standstill;
 mod transaction;
 
 pub(crate) use in_flight::BATCHES;

@@ -23,6 +23,33 @@ const MIN_SPAN: usize = 8;
 /// The most messages that share one: all of them run once more when the last one fails.
 const MAX_SPAN: usize = 64;
 
+/// Decides which messages get a savepoint before them.
+struct Savepoints {
+    /// The index of the next message that gets one.
+    next: usize,
+    span: usize,
+}
+
+impl Savepoints {
+    fn new() -> Self {
+        Self { next: 0, span: MIN_SPAN }
+    }
+
+    /// Whether to set one before message `n`. `apart` is the number of messages from there that need their own.
+    fn is_due(&mut self, n: usize, apart: Option<usize>) -> bool {
+        let is_due = n >= self.next || apart.is_some();
+        if is_due {
+            *self = Self { next: n + apart.unwrap_or(self.span), span: (self.span * 2).min(MAX_SPAN) };
+        }
+        is_due
+    }
+
+    /// Message `n` has failed. Those before it run again under the same savepoint.
+    fn failed(&mut self, n: usize) {
+        *self = Self { next: n + 1, span: MIN_SPAN };
+    }
+}
+
 /// Messages that run in one transaction.
 pub(super) struct Sequence<'m, S: Store> {
     pub(super) members: Vec<BatchMember<'m, S>>,
@@ -76,7 +103,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut failed = sequence.failed.clone().map(|error| (0, error));
         // the blocked lanes, each with the index of the message that blocks it
         let mut blocked: HashMap<&Lane, usize> = HashMap::new();
-        let (mut savepoint_at, mut next_savepoint_at, mut span) = (0, 0, MIN_SPAN);
+        let (mut savepoint_at, mut savepoints) = (0, Savepoints::new());
         let mut suspects = Suspects::first(if sequence.isolate { members.len() } else { 0 });
         let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
         while let Some(member @ BatchMember { message, .. }) = members.get(outcomes.len()) {
@@ -103,10 +130,9 @@ impl<S: ServiceStore> Consumer<S> {
             // an effect has the transaction to itself, and needs no savepoint
             let isolate = sequence.isolate && !message.is_effect();
             let is_apart = message.has_failed() || message.is_batched();
-            if isolate && (n >= next_savepoint_at || is_apart) {
+            if isolate && savepoints.is_due(n, is_apart.then_some(together)) {
                 tx.set_savepoint().await.map_err(ExecutionError::after_handler)?;
-                (savepoint_at, next_savepoint_at) = (n, n + if is_apart { together } else { span });
-                span = (span * 2).min(MAX_SPAN);
+                savepoint_at = n;
             }
             match self.invoke(tx, &members[n..n + together], unit.as_mut()).await {
                 Ok(events) => outcomes.extend(events.into_iter().map(MessageOutcome::Handled)),
@@ -115,7 +141,10 @@ impl<S: ServiceStore> Consumer<S> {
                     undo(tx, &error).await?;
                     outcomes.truncate(savepoint_at);
                     match together {
-                        1 => (next_savepoint_at, span, failed) = (n + 1, MIN_SPAN, Some((n, error))),
+                        1 => {
+                            savepoints.failed(n);
+                            failed = Some((n, error));
+                        }
                         _ => suspects.narrow_to(n + together),
                     }
                 }
@@ -179,4 +208,42 @@ async fn undo(tx: &mut impl Transaction, error: &HandlerError) -> Result<(), Exe
         ExecutionError::Lost(_) => ExecutionError::Lost(error.clone()),
         unavailable => unavailable,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MESSAGES: usize = 500;
+
+    /// Returns how often each message runs, and the number of savepoints.
+    fn run(fails: impl Fn(usize) -> bool) -> ([usize; MESSAGES], usize) {
+        let (mut savepoints, mut runs, mut set) = (Savepoints::new(), [0; MESSAGES], Vec::new());
+        let mut n = 0;
+        while n < MESSAGES {
+            let is_known = fails(n) && runs[n] > 0;
+            if !is_known {
+                set.extend(savepoints.is_due(n, None).then_some(n));
+                runs[n] += 1;
+            }
+            if fails(n) && !is_known {
+                savepoints.failed(n);
+                n = set[set.len() - 1];
+            } else {
+                n += 1;
+            }
+        }
+        (runs, set.len())
+    }
+
+    #[test]
+    fn a_bad_message_costs_the_good_ones_little() {
+        for every in 1..=MESSAGES {
+            let (runs, savepoints) = run(|n| n % every == every - 1);
+            let (bad, reruns) = (MESSAGES / every, runs.iter().sum::<usize>() - MESSAGES);
+            assert!(runs.iter().all(|runs| (1..=2).contains(runs)), "one in {every} fails: {runs:?}");
+            assert!(reruns <= bad * 63, "one in {every} fails: {reruns} run again");
+            assert!(savepoints <= 11 + bad * 4, "one in {every} fails: {savepoints} savepoints");
+        }
+    }
 }
