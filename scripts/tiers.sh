@@ -50,6 +50,8 @@ run_tests() {
   export RUST_TEST_THREADS=${RUST_TEST_THREADS:-$threads}
   export NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-$RUST_TEST_THREADS}
 
+  # macOS allows 256 open files by default
+  [ "$(ulimit -n)" = unlimited ] || [ "$(ulimit -n)" -ge 4096 ] || ulimit -Sn 4096 || true
   own_tmp
   export MALOTE_TEST_SKIPPED=$TMPDIR/skipped
   : >"$MALOTE_TEST_SKIPPED"
