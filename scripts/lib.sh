@@ -54,12 +54,14 @@ install_tool() {
   prebuilt_tool "$@" || cargo install --locked --debug --root "$(target_dir)/tools/$1-$2" "$1@$2"
 }
 
-# The folder of PostgreSQL's server programs; fails if there is none.
+# The folder of PostgreSQL's server programs, version 15 or later; fails if there is none.
 postgres_bin() {
-  local folder
+  local folder major
   while read -r folder; do
     # client packages, and folders of links, have only some of the programs
-    if [ -x "$folder/postgres" ] && [ -x "$folder/pg_isready" ]; then
+    [ -x "$folder/postgres" ] && [ -x "$folder/pg_isready" ] || continue
+    major=$("$folder/postgres" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')
+    if [ "${major:-0}" -ge 15 ]; then
       echo "$folder"
       return
     fi
@@ -73,11 +75,15 @@ postgres_bin() {
   return 1
 }
 
-# Puts them first on PATH, where the tests look for them.
-use_postgres() {
+# Puts PostgreSQL and Java on PATH, where the tests look for them. Debian and Homebrew leave them off it.
+find_servers() {
   local bin
   if bin=$(postgres_bin); then PATH=$bin:$PATH; fi
+  if has brew && ! has_java; then PATH=$(brew --prefix)/opt/openjdk/bin:$PATH; fi
 }
+
+# macOS has a `java` that only says that there is none.
+has_java() { java -version >/dev/null 2>&1; }
 
 # Points TMPDIR at a new folder, which is removed with all that is left in it when the script ends.
 own_tmp() {
@@ -107,7 +113,8 @@ started_at() {
 # is_up NAME: whether what `start NAME` started still runs.
 is_up() {
   local pid when
-  [ -e "$UP_DATA/$1.pid" ] && read -r pid when <"$UP_DATA/$1.pid" && [ "$(started_at "$pid")" = "$when" ]
+  [ -e "$UP_DATA/$1.pid" ] && read -r pid when <"$UP_DATA/$1.pid" && [ -n "$when" ] &&
+    [ "$(started_at "$pid")" = "$when" ]
 }
 
 # start NAME COMMAND…: in the background, log and pid file in $UP_DATA.
@@ -116,7 +123,8 @@ start() (
   shift
   # job control gives it a process group of its own, out of the reach of Ctrl-C
   set -m
-  nohup "$@" </dev/null >>"$UP_DATA/$name.log" 2>&1 &
+  trap '' HUP
+  "$@" </dev/null >>"$UP_DATA/$name.log" 2>&1 &
   echo "$! $(started_at $!)" >"$UP_DATA/$name.pid"
 )
 

@@ -1,6 +1,15 @@
 # shellcheck shell=bash
 # How the tests of each tier are built and run. Sourced after lib.sh.
 
+# Scenarios that run on both stores and cost several times as much on PostgreSQL. `make test` runs them on SQLite,
+# `make test-system` on PostgreSQL.
+# shellcheck disable=SC2034
+SLOW_ON_POSTGRES=(
+  sagas::{acts,backlog,deadlines,failures,operations,versions}::postgres::
+  {crashes,effects,fairness,dead_letters,late_failures,relay_faults,releases,savepoints}::postgres::
+  {on_call,sagas}::postgres::
+)
+
 # Sets `build` to cargo's arguments for `make test`: without librdkafka and OTLP, which would double its build time.
 quick_tier() {
   local crate
@@ -34,7 +43,7 @@ run_tests() {
     targets=(--test "$2")
     shift 2
   fi
-  use_postgres
+  find_servers
   # The tests start the workspace's programs. With --examples they get the tests' features, and nothing is compiled twice.
   cargo build "${build[@]}" --bins --examples
   cargo test "${build[@]}" "${targets[@]}" --no-run --quiet
@@ -42,10 +51,10 @@ run_tests() {
   local runner=(cargo test "${build[@]}" "${targets[@]}" --no-fail-fast) status=0
   # Compiling nextest would take longer than it saves.
   if [ "${MALOTE_TEST_RUNNER:-}" != cargo ] && prebuilt_tool cargo-nextest 0.9.132; then
-    runner=(cargo nextest run "${build[@]}" "${targets[@]}" --cargo-quiet)
+    runner=(cargo nextest run "${build[@]}" "${targets[@]}" --cargo-quiet --color never)
   fi
-  # Most tests wait for a server most of the time; more than eight would use up PostgreSQL's connections.
-  local threads=$(($(processors) * 2))
+  # More would only compete for the processors, and over eight would use up PostgreSQL's connections.
+  local threads=$(($(processors) + 1))
   threads=$((threads < 8 ? threads : 8))
   export RUST_TEST_THREADS=${RUST_TEST_THREADS:-$threads}
   export NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-$RUST_TEST_THREADS}

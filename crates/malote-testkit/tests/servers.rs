@@ -105,7 +105,7 @@ fn child() {
 fn a_given_server_is_used_and_keeps_only_what_it_had() {
     let Some(server) = Postgres::start_or_skip() else { return };
     let own = servers::unique("own");
-    let url = format!("{}?sslmode=disable", server.create_database(&own).unwrap());
+    let url = server.create_database(&own).unwrap().replace("127.0.0.1", "localhost");
     let names = "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles ORDER BY 1";
     let before = server.psql("postgres", names).unwrap();
 
@@ -121,10 +121,16 @@ fn a_given_server_is_used_and_keeps_only_what_it_had() {
 
 #[test]
 fn a_given_server_that_cannot_be_used_is_refused_at_once() {
-    let Some(server) = Postgres::start_or_skip() else { return };
+    let Some(server) = Postgres::builder().setting("max_connections", "100").start_or_skip() else { return };
     server.psql("postgres", "CREATE ROLE ana LOGIN").unwrap();
-    for (role, why) in [("ana", "need a superuser"), ("rui", "does not exist")] {
-        let url = server.url("postgres").replace("postgres@", &format!("{role}:secret@"));
+    for (user, database, why) in [
+        ("ana:secret@", "postgres", "need a superuser"),
+        ("rui:secret@", "postgres", "does not exist"),
+        ("postgres:secret@", "postgres", "max_connections"),
+        ("postgres:secret@", "postgres?sslmode=disable", "without parameters"),
+        ("", "postgres", "USER"),
+    ] {
+        let url = server.url(database).replace("postgres@", user);
         let output = malote_servers().env(POSTGRES_ENV, url).args(["--", "true"]).output().unwrap();
         let said = String::from_utf8_lossy(&output.stderr);
         assert!(!output.status.success() && said.contains(why) && !said.contains("secret"), "{said}");

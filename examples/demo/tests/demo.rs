@@ -4,6 +4,7 @@
 use std::process::Command;
 
 /// Whatever is opened first, the folder's own setting is what a person can change.
+#[cfg(target_os = "linux")]
 #[test]
 fn a_folder_that_nothing_can_be_written_to_is_told_with_its_setting() {
     // nobody may make a file there, not even root

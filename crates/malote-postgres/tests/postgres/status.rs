@@ -1,6 +1,6 @@
 //! A look takes no longer the worse things stand.
 
-use crate::common::{Relay, execute, open};
+use crate::common::{execute, open};
 use malote_core::inspect::{Inspect, Status};
 
 /// As a replica, for which no foreign key is checked: that would take most of the time.
@@ -40,18 +40,19 @@ async fn the_view_of_the_outbox_tells_what_was_refused() {
 
 /// A statement that is compiled each time costs a second of a processor, and there are several a second. A server process
 /// that has compiled anything has the compiler loaded.
+#[cfg(target_os = "linux")]
 #[tokio::test]
 async fn neither_a_look_nor_the_relay_has_its_statements_compiled() {
-    let Some(store) = open().await else { return };
-    let mut relay = Relay::start(&store).await;
+    let Some((_server, store)) = crate::common::open_alone().await else { return };
+    let mut relay = crate::common::Relay::start(&store).await;
     relay.drain().await;
     store.status().await.unwrap();
     let pids = "SELECT pid FROM pg_stat_activity WHERE datname = current_database()";
     let pids: Vec<i32> = sqlx::query_scalar(pids).fetch_all(store.pool()).await.unwrap();
     assert!(pids.len() > 1, "the relay has connections of its own");
-    for pid in pids {
-        // where there is no such file, nobody can tell
-        let loaded = std::fs::read_to_string(format!("/proc/{pid}/maps")).unwrap_or_default();
-        assert!(!loaded.contains("llvmjit"), "the server compiled a statement");
-    }
+    // a session may have ended meanwhile
+    let loaded: Vec<_> =
+        pids.iter().filter_map(|pid| std::fs::read_to_string(format!("/proc/{pid}/maps")).ok()).collect();
+    assert!(loaded.len() > 1, "the sessions cannot be inspected");
+    assert!(loaded.iter().all(|maps| !maps.contains("llvmjit")), "the server compiled a statement");
 }

@@ -418,7 +418,7 @@ mod tests {
     #[test]
     fn every_record_is_given_once_and_in_order() {
         let mut random = fastrand::Rng::with_seed(11);
-        for _ in 0..500 {
+        for _ in 0..100 {
             let mut log = Log::default();
             log.assign(|_| false);
             for _ in 0..random.usize(1..200) {

@@ -8,7 +8,7 @@ use malote_core::{Class, StoreError};
 use sqlx::SqliteConnection;
 use std::sync::{
     Arc,
-    atomic::{AtomicU8, Ordering},
+    atomic::{AtomicU8, AtomicU64, Ordering},
 };
 
 /// SQLite's result code when the commit hook refuses.
@@ -25,39 +25,48 @@ const COMMITTING: u8 = 3;
 
 /// The state of a connection's transaction, updated by its hooks in statement order.
 #[derive(Clone, Default)]
-pub(super) struct TxGuard(Arc<AtomicU8>);
+pub(super) struct TxGuard {
+    state: Arc<AtomicU8>,
+    /// Counts connections. One that was replaced may still be running an abandoned statement.
+    generation: Arc<AtomicU64>,
+}
 
 impl TxGuard {
-    /// Watches a new connection.
+    /// Watches a new connection. Earlier ones can commit nothing from now on.
     pub(super) async fn install(self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+        let own = self.generation.fetch_add(1, Ordering::SeqCst) + 1;
+        let is_current = move |guard: &Self| guard.generation.load(Ordering::SeqCst) == own;
         let mut handle = connection.lock_handle().await?;
-        let (commit_state, rollback_state) = (self.0.clone(), self.0);
-        handle.set_commit_hook(move || matches!(commit_state.load(Ordering::SeqCst), NONE | COMMITTING));
+        let guard = self.clone();
+        // the state is read first: it belongs to this connection only if that is still the current one afterwards
+        handle.set_commit_hook(move || {
+            matches!(guard.state.load(Ordering::SeqCst), NONE | COMMITTING) && is_current(&guard)
+        });
         handle.set_rollback_hook(move || {
-            let _ =
-                rollback_state.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |now| (now != NONE).then_some(ENDED));
+            let end = |now| (now != NONE && is_current(&self)).then_some(ENDED);
+            let _ = self.state.fetch_update(Ordering::SeqCst, Ordering::SeqCst, end);
         });
         Ok(())
     }
 
     /// A transaction has begun.
     pub(super) fn begun(&self) {
-        self.0.store(OPEN, Ordering::SeqCst);
+        self.state.store(OPEN, Ordering::SeqCst);
     }
 
     /// There is none any more.
     pub(super) fn clear(&self) {
-        self.0.store(NONE, Ordering::SeqCst);
+        self.state.store(NONE, Ordering::SeqCst);
     }
 
     /// Fails when the transaction is not there any more.
     pub(super) fn check(&self, doing: &str) -> Result<(), StoreError> {
-        if self.0.load(Ordering::SeqCst) == ENDED { Err(ended(doing)) } else { Ok(()) }
+        if self.state.load(Ordering::SeqCst) == ENDED { Err(ended(doing)) } else { Ok(()) }
     }
 
     /// Allows the next commit, unless the transaction has ended.
     pub(super) fn committing(&self, doing: &str) -> Result<(), StoreError> {
-        let ours = self.0.compare_exchange(OPEN, COMMITTING, Ordering::SeqCst, Ordering::SeqCst);
+        let ours = self.state.compare_exchange(OPEN, COMMITTING, Ordering::SeqCst, Ordering::SeqCst);
         if ours.is_ok() { Ok(()) } else { Err(ended(doing)) }
     }
 }

@@ -39,7 +39,8 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
     let findings = outside.doctor().await.unwrap();
     let lock = findings.iter().find(|finding| finding.what == "write lock").unwrap();
     assert_eq!(lock.grade, Severity::Warning);
-    assert!(lock.says.contains("by process"), "{}", lock.says);
+    // only Linux tells which process holds a lock
+    assert_eq!(lock.says.contains("by process"), cfg!(target_os = "linux"), "{}", lock.says);
 
     let asked = act();
     let mut acting = Box::pin(outside.redrive(&asked, &all, AT_ONCE));

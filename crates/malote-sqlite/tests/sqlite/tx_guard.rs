@@ -82,3 +82,23 @@ async fn what_is_begun_in_a_transaction_that_is_over_is_rolled_back() {
         assert_eq!(made(&store).await, [0, 5]);
     }
 }
+
+/// The connection is replaced then, while its thread still runs the abandoned statement.
+#[tokio::test]
+async fn a_write_that_is_abandoned_in_a_transaction_that_is_over_is_not_kept() {
+    let (_folder, store) = prepared().await;
+    let mut tx = store.begin(sealer()).await.unwrap();
+    tx.execute(ENDS[0]).await.unwrap_err();
+    Connection::begin(&mut *tx).await.unwrap().rollback().await.unwrap();
+    let (running, runs) = tokio::sync::oneshot::channel();
+    let mut running = Some(running);
+    tx.lock_handle().await.unwrap().set_update_hook(move |_| drop(running.take().map(|running| running.send(()))));
+    let slow = "INSERT INTO made WITH RECURSIVE n(n) AS (SELECT 10 UNION ALL SELECT n + 1 FROM n WHERE n < 200000) SELECT n FROM n";
+    tokio::select! {
+        _ = tx.execute(slow) => {}
+        _ = runs => {}
+    }
+    drop(tx);
+    by_hand(&store, "INSERT INTO made VALUES (5)").await;
+    assert_eq!(made(&store).await.len(), 2);
+}

@@ -52,8 +52,9 @@ pub struct Chromium {
     faults: Vec<String>,
 }
 
-/// What it is called: by Debian, by others, by Google.
-const NAMES: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
+/// What it is called: by Debian, by others, by Google on Linux and on macOS.
+const NAMES: [&str; 4] =
+    ["chromium", "chromium-browser", "google-chrome", "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"];
 
 impl Chromium {
     /// Starts one with an empty profile.

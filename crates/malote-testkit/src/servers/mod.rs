@@ -52,13 +52,13 @@ pub use kafka::Kafka;
 pub use pgbouncer::PgBouncer;
 pub use ports::Port;
 pub use postgres::{Builder as PostgresBuilder, Postgres, PostgresAt};
+#[doc(hidden)]
+pub use postgres::{migrated_database, program as postgres_program};
 pub use prometheus::{Prometheus, promtool};
 pub use redis::Redis;
 #[doc(hidden)]
 pub use shared::Shared;
 pub use unique::unique;
-#[doc(hidden)]
-pub use {postgres::program as postgres_program, unique::shared_name};
 
 /// Names the shared PostgreSQL: the URL of a superuser, such as
 /// `postgres://postgres@127.0.0.1:5555`.

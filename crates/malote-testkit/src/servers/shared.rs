@@ -31,6 +31,8 @@ impl Shared {
         let [postgres_url, redis_url, kafka_address] =
             kinds.map(|(name, variable)| if wanted(name) { std::env::var(variable).ok() } else { Some(String::new()) });
         let has_postgres = postgres_url.as_deref() != Some("");
+        let given = postgres_url.as_deref().filter(|_| has_postgres).map(PostgresAt::given).transpose();
+        let given = given.map_err(|error| io::Error::other(format!("{POSTGRES_ENV}: {error}")))?;
         let servers = thread::scope(|scope| {
             let postgres = scope.spawn(|| postgres_url.is_none().then(Postgres::start).transpose());
             let redis = scope.spawn(|| redis_url.is_none().then(Redis::start).transpose());
@@ -42,8 +44,8 @@ impl Shared {
             io::Result::Ok((join(postgres)?, join(redis)?, join(kafka)?, template))
         })?;
         let (postgres, redis, kafka, template) = &servers;
-        let postgres_url = postgres.as_ref().map(|server| server.at().base().to_owned()).or(postgres_url);
-        let postgres_url = postgres_url.unwrap_or_default();
+        let postgres_url = given.as_ref().map(PostgresAt::admin_url);
+        let postgres_url = postgres_url.or_else(|| Some(postgres.as_ref()?.at().base().to_owned())).unwrap_or_default();
         let run = unique::new_run();
         let cleaner = has_postgres.then(|| Cleaner::start(PostgresAt::new(postgres_url.clone()), run.clone()));
         let mut variables = vec![
@@ -56,7 +58,7 @@ impl Shared {
             (unique::RUN_ENV, run),
         ];
         variables.extend(template.as_ref().map(|cluster| (TEMPLATE_ENV, cluster.data().display().to_string())));
-        Ok(Self { variables, _cleaner: cleaner.transpose()?, _servers: servers })
+        Ok(Self { variables, _cleaner: cleaner, _servers: servers })
     }
 
     /// Tells a command where the servers are.
@@ -76,11 +78,7 @@ struct Cleaner {
 }
 
 impl Cleaner {
-    fn start(server: PostgresAt, run: String) -> io::Result<Self> {
-        let unusable = |why: &dyn std::fmt::Display| io::Error::other(format!("{POSTGRES_ENV}: {why}"));
-        if server.query("SELECT current_setting('is_superuser')").map_err(|error| unusable(&error))? != ["on"] {
-            return Err(unusable(&"the tests need a superuser"));
-        }
+    fn start(server: PostgresAt, run: String) -> Self {
         let (stop, stopped) = mpsc::channel();
         let thread = thread::spawn(move || {
             while stopped.recv_timeout(CLEAN_UP_INTERVAL) == Err(RecvTimeoutError::Timeout) {
@@ -89,7 +87,7 @@ impl Cleaner {
             }
             server.clean_up(&run, true)
         });
-        Ok(Self { stop, thread: Some(thread) })
+        Self { stop, thread: Some(thread) }
     }
 }
 

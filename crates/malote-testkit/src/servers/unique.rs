@@ -19,8 +19,7 @@ pub fn unique(prefix: &str) -> String {
 }
 
 /// `prefix` with an ending that is the same for all processes of this run, and lasts until its end.
-#[doc(hidden)]
-pub fn shared_name(prefix: &str) -> String {
+pub(super) fn shared_name(prefix: &str) -> String {
     format!("{prefix}_{WHOLE_RUN}_0_{}", *RUN)
 }
 

@@ -224,9 +224,13 @@ impl TestStore for Sqlite {
 
 impl TestStore for malote::postgres::Postgres {
     async fn shared(name: &str) -> Option<(Self, String)> {
-        let url = servers::fresh_database(name)?;
-        let store = malote::postgres::Postgres::connect(&url).await.unwrap();
-        store.migrate().await.unwrap();
+        let migrate = async |url: String| {
+            let store = Self::connect(&url).await.unwrap();
+            store.migrate().await.unwrap();
+            store.pool().close().await;
+        };
+        let url = Box::pin(servers::migrated_database(name, migrate)).await?;
+        let store = Self::connect(&url).await.unwrap();
         Some((store, url))
     }
     async fn count(&self, query: &str) -> i64 {

@@ -11,7 +11,7 @@ use malote_testkit::{
     wait::{STALL_LIMIT, wait_until},
 };
 use serde::{Deserialize, Serialize};
-use sqlx::{AssertSqlSafe, Connection, Executor, FromRow, PgConnection, postgres::PgRow};
+use sqlx::{AssertSqlSafe, Executor, FromRow, postgres::PgRow};
 use std::time::Duration;
 use tokio::task::JoinHandle;
 use uuid::Uuid;
@@ -22,31 +22,9 @@ pub const LEASE: Duration = Duration::from_secs(3600);
 
 /// A migrated store on a database of its own.
 pub async fn open() -> Option<Postgres> {
-    let server = servers::postgres()?;
-    let mut admin = PgConnection::connect(&server.url("postgres")).await.unwrap();
-    let (template, name) = (template(&server, &mut admin).await, servers::unique("store"));
-    admin.execute(AssertSqlSafe(format!("CREATE DATABASE {name} TEMPLATE {template}"))).await.unwrap();
-    Some(Postgres::builder(server.url(&name)).connections(24).acquire_timeout(STALL_LIMIT).connect().await.unwrap())
-}
-
-/// The name of a migrated database, which is quicker to copy than to make.
-async fn template(server: &servers::PostgresAt, admin: &mut PgConnection) -> String {
-    let name = servers::shared_name("store_template");
-    admin.execute("SELECT pg_advisory_lock(hashtext('store template'))").await.unwrap();
-    let is_complete = sqlx::query_scalar("SELECT NOT datallowconn FROM pg_database WHERE datname = $1").bind(&name);
-    let is_complete: Option<bool> = is_complete.fetch_optional(&mut *admin).await.unwrap();
-    if is_complete.is_none() {
-        admin.execute(AssertSqlSafe(format!("CREATE DATABASE {name}"))).await.unwrap();
-    }
-    if is_complete != Some(true) {
-        migrated(Postgres::builder(server.url(&name))).await.pool().close().await;
-        admin.execute(AssertSqlSafe(format!("ALTER DATABASE {name} ALLOW_CONNECTIONS false"))).await.unwrap();
-        let count = "SELECT count(*) FROM pg_stat_activity WHERE datname = $1";
-        let sessions = async || sqlx::query_scalar(count).bind(&name).fetch_one(&mut *admin).await.unwrap();
-        wait_until("the template is unused", sessions, |sessions: &i64| *sessions == 0).await;
-    }
-    admin.execute("SELECT pg_advisory_unlock_all()").await.unwrap();
-    name
+    let migrate = async |url| migrated(Postgres::builder(url)).await.pool().close().await;
+    let url = servers::migrated_database("store", migrate).await?;
+    Some(Postgres::builder(url).connections(24).acquire_timeout(STALL_LIMIT).connect().await.unwrap())
 }
 
 pub async fn open_with(configure: impl FnOnce(Builder) -> Builder) -> Option<Postgres> {

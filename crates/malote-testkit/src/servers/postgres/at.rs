@@ -1,6 +1,7 @@
 //! The address of a PostgreSQL server, and the databases that tests create there.
 
 use std::io;
+use std::net::{TcpStream, ToSocketAddrs};
 use std::process::Command;
 
 use sqlx::{AssertSqlSafe, Connection, PgConnection, Row, postgres::PgRow};
@@ -14,17 +15,39 @@ pub struct PostgresAt {
     base: String,
     /// An existing database to connect to.
     database: String,
-    /// The URL's query with its `?`, or nothing.
-    query: String,
 }
 
 impl PostgresAt {
     pub(in crate::servers) fn new(url: String) -> Self {
-        let (url, query) = url.split_at(url.find('?').unwrap_or(url.len()));
         let host = url.find("://").map_or(0, |scheme| scheme + 3);
         let (base, path) = url.split_at(url[host..].find('/').map_or(url.len(), |path| host + path));
         let database = Some(path.trim_matches('/')).filter(|name| !name.is_empty()).unwrap_or("postgres");
-        Self { base: base.to_owned(), database: database.to_owned(), query: query.to_owned() }
+        Self { base: base.to_owned(), database: database.to_owned() }
+    }
+
+    /// A server that the user has named, checked. Its host becomes an IP address and a port, which tests put proxies before.
+    pub(in crate::servers) fn given(url: &str) -> io::Result<Self> {
+        let mut at = Self::new(url.to_owned());
+        let (user, host) = at.base.rsplit_once('@').filter(|_| !url.contains('?')).ok_or_else(|| {
+            io::Error::other("expected postgres://USER[:PASSWORD]@HOST[:PORT][/DATABASE], without parameters")
+        })?;
+        let addresses = host.to_socket_addrs().or_else(|_| format!("{host}:5432").to_socket_addrs());
+        let address = addresses?.find(|address| TcpStream::connect(address).is_ok());
+        at.base = format!("{user}@{}", address.ok_or_else(|| io::Error::other("no server accepts connections there"))?);
+        for (condition, need) in [
+            ("current_setting('is_superuser')::bool", "a superuser"),
+            ("current_setting('server_version_num')::int >= 150000", "PostgreSQL 15 or later"),
+            ("current_setting('max_connections')::int >= 300", "max_connections of 300 or more"),
+        ] {
+            if at.query(&format!("SELECT ({condition})::text"))? != ["true"] {
+                return Err(io::Error::other(format!("the tests need {need}")));
+            }
+        }
+        Ok(at)
+    }
+
+    pub(in crate::servers) fn admin_url(&self) -> String {
+        self.url(&self.database)
     }
 
     /// The URL without a database, such as `postgres://postgres@127.0.0.1:5555`.
@@ -34,7 +57,7 @@ impl PostgresAt {
 
     /// The URL of a database; creates nothing.
     pub fn url(&self, database: &str) -> String {
-        format!("{}/{database}{}", self.base, self.query)
+        format!("{}/{database}", self.base)
     }
 
     /// Creates a database and returns its URL.
@@ -62,22 +85,21 @@ impl PostgresAt {
     pub(in crate::servers) fn clean_up(&self, run: &str, all: bool) -> io::Result<()> {
         let has_ended = |pid| pid != unique::WHOLE_RUN && !process_table::is_alive(pid);
         let is_left = |name: &String| unique::owner(name, run).is_some_and(|pid| all || has_ended(pid));
-        for name in self.query("SELECT datname::text FROM pg_database")?.into_iter().filter(is_left) {
-            self.query(&format!("DROP DATABASE {} WITH (FORCE)", quoted(&name)))?;
-        }
-        if all {
-            for name in self.query("SELECT rolname::text FROM pg_roles")?.into_iter().filter(is_left) {
-                self.query(&format!("DROP ROLE {}", quoted(&name)))?;
-            }
-        }
-        Ok(())
+        let databases = self.query("SELECT datname::text FROM pg_database")?.into_iter().filter(is_left);
+        let roles = if all { self.query("SELECT rolname::text FROM pg_roles")? } else { Vec::new() };
+        let drops = databases
+            .map(|name| format!("DROP DATABASE IF EXISTS {} WITH (FORCE)", quoted(&name)))
+            .chain(roles.into_iter().filter(is_left).map(|name| format!("DROP ROLE IF EXISTS {}", quoted(&name))));
+        // all are tried, whichever fails
+        let results: Vec<_> = drops.map(|drop| self.query(&drop)).collect();
+        results.into_iter().try_for_each(|result| result.map(drop))
     }
 
     /// The first column of the result. It needs no client program, and blocks on a thread of its own because the
     /// caller may be in an async runtime.
-    pub(in crate::servers) fn query(&self, sql: &str) -> io::Result<Vec<String>> {
+    fn query(&self, sql: &str) -> io::Result<Vec<String>> {
         let query = async {
-            let mut connection = PgConnection::connect(&self.url(&self.database)).await?;
+            let mut connection = PgConnection::connect(&self.admin_url()).await?;
             let rows = sqlx::raw_sql(AssertSqlSafe(sql)).fetch_all(&mut connection).await?;
             connection.close().await?;
             rows.iter().map(|row: &PgRow| row.try_get(0)).collect::<Result<_, sqlx::Error>>()
@@ -102,14 +124,12 @@ mod tests {
     use super::PostgresAt;
 
     #[test]
-    fn a_url_may_name_a_database_and_parameters() {
+    fn a_url_may_name_a_database() {
         for server in ["postgres://127.0.0.1", "postgresql://ana:s%2F@[::1]:5432", "postgres://"] {
             for (path, database) in [("", "postgres"), ("/", "postgres"), ("/ana", "ana")] {
-                for query in ["", "?sslmode=disable&host=/run/postgresql"] {
-                    let at = PostgresAt::new(format!("{server}{path}{query}"));
-                    assert_eq!((at.base(), &*at.database), (server, database));
-                    assert_eq!(at.url("ledger"), format!("{server}/ledger{query}"));
-                }
+                let at = PostgresAt::new(format!("{server}{path}"));
+                assert_eq!((at.base(), &*at.database), (server, database));
+                assert_eq!(at.url("ledger"), format!("{server}/ledger"));
             }
         }
     }

@@ -3,6 +3,7 @@
 mod at;
 mod cluster;
 mod programs;
+mod template;
 
 use std::io;
 use std::process::Command;
@@ -15,6 +16,7 @@ pub use at::PostgresAt;
 pub(super) use cluster::{Cluster, TEMPLATE_ENV};
 pub use programs::client as program;
 pub(super) use programs::service_user;
+pub use template::migrated_database;
 
 /// How to start a [`Postgres`].
 #[derive(Clone, Debug, Default)]

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{self, ErrorKind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
@@ -15,16 +15,24 @@ use crate::servers::{
 pub(super) fn server(program: &str) -> io::Result<PathBuf> {
     static FOLDER: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
         let candidates = [on_path, by_pg_config, newest_of_debian].into_iter().filter_map(|find| find());
-        // client packages, and folders of links, have only some of the programs
-        candidates.into_iter().find(|folder| ["postgres", "pg_isready"].iter().all(|name| folder.join(name).is_file()))
+        candidates.into_iter().find(|folder| is_usable(folder))
     });
-    let missing = || io::Error::new(ErrorKind::NotFound, "no PostgreSQL server on PATH or by pg_config");
+    let missing = || io::Error::new(ErrorKind::NotFound, "no PostgreSQL 15 or later on PATH or by pg_config");
     Ok(FOLDER.as_ref().ok_or_else(missing)?.join(program))
 }
 
 /// A program that may be installed without the server, such as `psql`.
 pub fn client(program: &str) -> io::Result<PathBuf> {
     server(program).or_else(|_| process::find(program))
+}
+
+/// Client packages, and folders of links, have only some of the programs.
+fn is_usable(folder: &Path) -> bool {
+    // "postgres (PostgreSQL) 15.4 (Debian …)"
+    let output = process::run("postgres", Command::new(folder.join("postgres")).arg("--version"), None);
+    let major =
+        output.ok().and_then(|text| text.split(|c: char| !c.is_ascii_digit()).find_map(|n| n.parse::<u32>().ok()));
+    folder.join("pg_isready").is_file() && major >= Some(15)
 }
 
 fn on_path() -> Option<PathBuf> {

@@ -58,12 +58,17 @@ async fn a_bad_setting_is_named_and_no_secret_is_printed() {
         ("MALOTE_HTTP", "http://127.0.0.1:0", "without http://"),
         ("MALOTE_FRAUD_APPROVE_PERCENT", "170", "170 is not in 0..=100"),
         ("MALOTE_WEBHOOK", "ftp://canary@HOST", "http://"),
+        #[cfg(target_os = "linux")]
         ("MALOTE_DATA", "/proc/nothing", "cannot be made"),
         // nobody may make a file there, not even root
+        #[cfg(target_os = "linux")]
         ("MALOTE_DATA", "/proc", "log.db cannot be used: can this user write to it"),
+        #[cfg(target_os = "linux")]
         ("MALOTE_STORE", "/proc/{service}.db", "payment.db cannot be used: can this user write to it"),
+        #[cfg(target_os = "linux")]
         ("MALOTE_STORE", "sqlite:///proc/{service}.db", "/proc/payment.db cannot be used"),
         ("MALOTE_STORE", "/no-such-folder/{service}.db", "its folder is not there"),
+        #[cfg(target_os = "linux")]
         ("MALOTE_TRANSPORT", "embedded:/proc", "it is a folder"),
     ] {
         // a value that is wrongly accepted reaches nothing but this test
