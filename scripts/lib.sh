@@ -87,7 +87,14 @@ has_java() { java -version >/dev/null 2>&1; }
 
 # Points TMPDIR at a new folder, which is removed with all that is left in it when the script ends.
 own_tmp() {
-  TMPDIR=$(mktemp -d "${TMPDIR:-/tmp}/malote.XXXXXX")
+  local base=${TMPDIR:-/tmp}
+  # The tests create and drop hundreds of databases, which is faster in memory, where 2 GiB are free.
+  if [ -z "${TMPDIR:-}" ] && [ -w /dev/shm ] && [ "$(df -Pk /dev/shm | awk 'NR == 2 { print $4 }')" -ge 2097152 ]; then
+    base=/dev/shm
+  fi
+  TMPDIR=$(mktemp -d "$base/malote.XXXXXX")
+  # under root, PostgreSQL runs as another user
+  chmod 711 "$TMPDIR"
   export TMPDIR
   # shellcheck disable=SC2064
   trap "rm -rf $(printf %q "$TMPDIR")" EXIT

@@ -6,7 +6,7 @@
 # shellcheck disable=SC2034
 SLOW_ON_POSTGRES=(
   sagas::{acts,backlog,deadlines,failures,operations,versions}::postgres::
-  {crashes,effects,fairness,dead_letters,late_failures,relay_faults,releases,savepoints}::postgres::
+  {batches,crashes,dead_letters,effects,fairness,late_failures,relay_faults,releases,savepoints}::postgres::
   {on_call,sagas}::postgres::
 )
 
@@ -54,7 +54,7 @@ run_tests() {
     runner=(cargo nextest run "${build[@]}" "${targets[@]}" --cargo-quiet --color never)
   fi
   # More would only compete for the processors, and over eight would use up PostgreSQL's connections.
-  local threads=$(($(processors) + 1))
+  local threads=$(($(processors) * 2))
   threads=$((threads < 8 ? threads : 8))
   export RUST_TEST_THREADS=${RUST_TEST_THREADS:-$threads}
   export NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-$RUST_TEST_THREADS}

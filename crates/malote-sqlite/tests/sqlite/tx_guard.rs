@@ -92,7 +92,9 @@ async fn a_write_that_is_abandoned_in_a_transaction_that_is_over_is_not_kept() {
     Connection::begin(&mut *tx).await.unwrap().rollback().await.unwrap();
     let (running, runs) = tokio::sync::oneshot::channel();
     let mut running = Some(running);
-    tx.lock_handle().await.unwrap().set_update_hook(move |_| drop(running.take().map(|running| running.send(()))));
+    tx.lock_handle().await.unwrap().set_update_hook(move |_| {
+        let _ = running.take().map(|running| running.send(()));
+    });
     let slow = "INSERT INTO made WITH RECURSIVE n(n) AS (SELECT 10 UNION ALL SELECT n + 1 FROM n WHERE n < 200000) SELECT n FROM n";
     tokio::select! {
         _ = tx.execute(slow) => {}

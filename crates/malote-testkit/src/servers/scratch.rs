@@ -59,10 +59,11 @@ impl Drop for Scratch {
     }
 }
 
-/// Where folders are made: root's own temporary folder may be closed to the
-/// user that PostgreSQL runs as, `/tmp` is not.
-pub(super) fn base() -> PathBuf {
-    if is_root() { PathBuf::from("/tmp") } else { std::env::temp_dir() }
+/// Where folders are made: root's temporary folder may be closed to the user that PostgreSQL runs as, `/tmp` is not.
+fn base() -> PathBuf {
+    let base = std::env::temp_dir();
+    let is_open = |folder: &Path| folder.metadata().is_ok_and(|folder| folder.mode() & 0o001 != 0);
+    if !is_root() || base.ancestors().all(is_open) { base } else { PathBuf::from("/tmp") }
 }
 
 pub(super) fn is_root() -> bool {

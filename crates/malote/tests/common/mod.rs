@@ -229,7 +229,11 @@ impl TestStore for malote::postgres::Postgres {
             store.migrate().await.unwrap();
             store.pool().close().await;
         };
-        let url = Box::pin(servers::migrated_database(name, migrate)).await?;
+        // on a thread of its own, because some tests run on small stacks
+        let (name, runtime) = (name.to_owned(), tokio::runtime::Handle::current());
+        let copy = move || runtime.block_on(Box::pin(servers::migrated_database(&name, migrate)));
+        let url = std::thread::spawn(copy);
+        let url = tokio::task::spawn_blocking(|| url.join().unwrap()).await.unwrap()?;
         let store = Self::connect(&url).await.unwrap();
         Some((store, url))
     }

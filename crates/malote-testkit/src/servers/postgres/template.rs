@@ -12,7 +12,7 @@ use crate::wait::wait_until;
 /// If the server refuses.
 pub async fn migrated_database(prefix: &str, migrate: impl AsyncFnOnce(String)) -> Option<String> {
     let server = servers::postgres()?;
-    let (template, name) = (unique::shared_name("template"), unique(prefix));
+    let template = unique::shared_name("template");
     let mut admin = PgConnection::connect(&server.admin_url()).await.unwrap();
     admin.execute("SELECT pg_advisory_lock(hashtext('malote test template'))").await.unwrap();
     let is_complete = sqlx::query_scalar("SELECT NOT datallowconn FROM pg_database WHERE datname = $1").bind(&template);
@@ -28,7 +28,10 @@ pub async fn migrated_database(prefix: &str, migrate: impl AsyncFnOnce(String)) 
         wait_until("the template is unused", sessions, |sessions: &i64| *sessions == 0).await;
     }
     admin.execute("SELECT pg_advisory_unlock_all()").await.unwrap();
-    admin.execute(AssertSqlSafe(format!("CREATE DATABASE \"{name}\" TEMPLATE {template}"))).await.unwrap();
+    // half the work of the default strategy, which writes every page to the log too
+    let name = unique(prefix);
+    let copy = format!("CREATE DATABASE \"{name}\" TEMPLATE {template} STRATEGY FILE_COPY");
+    admin.execute(AssertSqlSafe(copy)).await.unwrap();
     admin.close().await.unwrap();
     Some(server.url(&name))
 }
