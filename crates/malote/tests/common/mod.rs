@@ -225,16 +225,13 @@ impl TestStore for Sqlite {
 impl TestStore for malote::postgres::Postgres {
     async fn shared(name: &str) -> Option<(Self, String)> {
         let migrate = async |url: String| {
-            let store = Self::connect(&url).await.unwrap();
-            store.migrate().await.unwrap();
+            let store = Box::pin(Self::connect(&url)).await.unwrap();
+            Box::pin(store.migrate()).await.unwrap();
             store.pool().close().await;
         };
-        // on a thread of its own, because some tests run on small stacks
-        let (name, runtime) = (name.to_owned(), tokio::runtime::Handle::current());
-        let copy = move || runtime.block_on(Box::pin(servers::migrated_database(&name, migrate)));
-        let url = std::thread::spawn(copy);
-        let url = tokio::task::spawn_blocking(|| url.join().unwrap()).await.unwrap()?;
-        let store = Self::connect(&url).await.unwrap();
+        // boxed, because these futures are large and some tests run on small stacks
+        let url = Box::pin(servers::migrated_database(name, migrate)).await?;
+        let store = Box::pin(Self::connect(&url)).await.unwrap();
         Some((store, url))
     }
     async fn count(&self, query: &str) -> i64 {
