@@ -96,7 +96,7 @@ impl ServiceRelay {
         health: &Health,
         stop: &CancellationToken,
     ) -> Result<(), CommandError> {
-        let opening = open::service(&self.name, &self.url, &self.settings, transport, health);
+        let opening = Box::pin(open::service(&self.name, &self.url, &self.settings, transport, health));
         let Some(mount) = stop.run_until_cancelled(opening).await.transpose()? else { return Ok(()) };
         let runtime = mount(Runtime::new().with_health(health.clone()));
         runtime.run_until(stop.cancelled()).await.map_err(|error| CommandError::new("relay", error))

@@ -237,7 +237,7 @@ async fn a_redrive_sees_what_is_being_handled() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn retrying_now_takes_nothing_from_who_is_at_it() {
     let Some(store) = open().await else { return };
-    in_time(async {
+    in_time(Box::pin(async {
         stop_clock(&store).await;
         // having looked at the clock, it waits until it may go on
         let clock = "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE plpgsql AS $$ \
@@ -254,7 +254,7 @@ async fn retrying_now_takes_nothing_from_who_is_at_it() {
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!(asking.await.unwrap().done, 0);
         assert!(messages::claim(&store).await.is_empty(), "claimed twice at once");
-    })
+    }))
     .await;
 }
 
@@ -262,7 +262,7 @@ async fn retrying_now_takes_nothing_from_who_is_at_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn people_do_not_wait_for_each_other_in_a_circle() {
     let Some(store) = open().await else { return };
-    in_time(async {
+    in_time(Box::pin(async {
         let mut tx = store.begin(sealer()).await.unwrap();
         for _ in 0..2 {
             store.set_aside(&mut tx, &dead("k")).await.unwrap();
@@ -287,7 +287,7 @@ async fn people_do_not_wait_for_each_other_in_a_circle() {
         until_lock_waiters(&store, 2, || false).await;
         gate.execute("SELECT pg_advisory_unlock(7)").await.unwrap();
         assert_eq!((redriving.await.unwrap().unwrap().done, discarding.await.unwrap().unwrap().done), (2, 0));
-    })
+    }))
     .await;
 }
 

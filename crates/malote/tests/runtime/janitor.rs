@@ -30,7 +30,7 @@ async fn sqlite() -> Sqlite {
 /// Keeps no published rows. In a cluster of its own, because old transactions elsewhere would hold rows back.
 async fn postgres(partition_rows: i64) -> Option<(Postgres, servers::Postgres)> {
     let server = servers::Postgres::start_or_skip()?;
-    let store = Postgres::builder(&server.create_database("asker").unwrap()).partition_rows(partition_rows);
+    let store = Postgres::builder(server.create_database("asker").unwrap()).partition_rows(partition_rows);
     let store = store.keep_outbox(Duration::ZERO).connect().await.unwrap();
     store.migrate().await.unwrap();
     Some((store, server))

@@ -49,7 +49,7 @@ async fn a_few_orders_end_well_while_each_process_is_killed() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make soak"]
 async fn soak_every_order_ends_well_while_processes_are_killed_on_files() {
-    repeat(Store::Sqlite, Transport::Embedded).await;
+    Box::pin(repeat(Store::Sqlite, Transport::Embedded)).await;
 }
 
 mod own_broker {
@@ -64,7 +64,7 @@ mod own_broker {
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "make soak"]
     async fn soak_every_order_ends_well_while_processes_are_killed_on_servers() {
-        repeat(Store::OwnPostgres, Transport::Kafka).await;
+        Box::pin(repeat(Store::OwnPostgres, Transport::Kafka)).await;
     }
 }
 

@@ -181,11 +181,11 @@ async fn a_frozen_relay<S: ServiceStore>(backend: Backend, open: impl AsyncFnOnc
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_frozen_relay_changes_nothing_when_it_wakes_sqlite() {
-    a_frozen_relay(Backend::files(), async |path| sqlite::Sqlite::open(&path).await.unwrap()).await;
+    Box::pin(a_frozen_relay(Backend::files(), async |path| sqlite::Sqlite::open(&path).await.unwrap())).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_frozen_relay_changes_nothing_when_it_wakes_postgres() {
     let Some(backend) = Backend::new(Store::OwnPostgres, Transport::Embedded) else { return };
-    a_frozen_relay(backend, async |url| postgres::Postgres::connect(&url).await.unwrap()).await;
+    Box::pin(a_frozen_relay(backend, async |url| postgres::Postgres::connect(&url).await.unwrap())).await;
 }
