@@ -76,7 +76,7 @@ async fn an_answer_that_only_a_newer_version_knows_waits_for_its_code<S: TestSto
     shop.order.until_count(&waiting, 1).await;
     // it has its turn, and is put off again
     shop.pass_missing_code_delay().await;
-    shop.order.until_count("select count(*) from malote.lane where epoch > 0 and due_at is not null", 1).await;
+    shop.order.until_count("select count(*) from malote.lane where epoch <> 0 and due_at is not null", 1).await;
     first.stop().await;
     assert_eq!(shop.order.count(&waiting).await, 1);
     assert_eq!(shop.order.count("select count(*) from malote.dead").await, 0);
