@@ -34,6 +34,8 @@ mod former_names;
 mod handler;
 pub mod inbox;
 pub mod inspect;
+#[doc(hidden)]
+pub mod internal;
 pub mod isolation;
 mod macros;
 pub mod parallel;

@@ -1,6 +1,6 @@
 //! The port to the message broker. A [`Transport`] creates publishers for the relay, and subscriptions for consumers.
 
-use crate::Envelope;
+use crate::{Envelope, internal::PartitionOwner};
 use bytes::Bytes;
 use std::{error::Error, future::Future, pin::Pin, time::Duration};
 
@@ -42,6 +42,17 @@ pub trait Transport: Send + Sync + 'static {
             let unread = self.unread(group, topics).await?;
             Ok(unread.map(|all| all.into_iter().map(|unread| PartitionBacklog { unread, age: None }).collect()))
         })
+    }
+
+    /// Returns every partition of these topics with the member of `group` that owns it. `None` if the transport cannot
+    /// tell.
+    #[doc(hidden)]
+    fn owners<'a>(
+        &'a self,
+        _group: &'a str,
+        _topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionOwner>>, TransportError>> {
+        Box::pin(std::future::ready(Ok(None)))
     }
 
     /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.

@@ -36,6 +36,7 @@ mod idempotency;
 mod identifier;
 mod inbox;
 mod inspect;
+mod internal;
 mod migrate;
 mod outbox;
 mod parking;

@@ -18,6 +18,9 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (9, "outbox", include_str!("../sql/migrations/0009_outbox.sql")),
     (10, "flows", include_str!("../sql/migrations/0010_flows.sql")),
     (11, "recovered", include_str!("../sql/migrations/0011_recovered.sql")),
+    (12, "incidents", include_str!("../sql/migrations/0012_incidents.sql")),
+    (13, "offsets", include_str!("../sql/migrations/0013_offsets.sql")),
+    (14, "pauses", include_str!("../sql/migrations/0014_pauses.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -49,6 +49,11 @@ pub use self::{LookupField as Named, Permission as Right, RowKind as Rows, Sever
 
 /// Queries a store, and applies operator actions to it.
 pub trait Inspect: Send + Sync + 'static {
+    /// Returns the internal traits of a store that is part of malote.
+    #[doc(hidden)]
+    fn internal(&self) -> Option<&dyn crate::internal::InternalStore> {
+        None
+    }
     /// Returns the schema version of malote's tables (0 if there are none) and the version this library expects. The
     /// only method that works with any schema version.
     fn tables(&self) -> InspectFuture<'_, (i64, i64)>;

@@ -31,6 +31,9 @@ use std::{collections::BTreeSet, error::Error, fmt, future::Future, time::Durati
 use uuid::Uuid;
 
 /// A service's database. It holds the service's state, outbox and inbox, so that one transaction covers all three.
+///
+/// Writing a new store is not a supported extension point. An existing one still compiles, but lacks the checks for
+/// failovers and restores, and malote reports their result as unknown.
 pub trait Store: Clone + Send + Sync + 'static {
     /// A write transaction. Dropping it rolls back, and its connection is not reused before the rollback completes.
     type Tx: Transaction;

@@ -83,6 +83,6 @@ impl Inner {
 }
 
 /// Commits an action, or rolls back a dry run.
-pub(super) async fn end(tx: Transaction<'static, Db>, dry: bool) -> Result<(), sqlx::Error> {
+pub(crate) async fn end(tx: Transaction<'static, Db>, dry: bool) -> Result<(), sqlx::Error> {
     if dry { tx.rollback().await } else { tx.commit().await }
 }

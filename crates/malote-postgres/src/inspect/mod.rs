@@ -12,6 +12,8 @@ mod replay;
 mod saga;
 mod status;
 
+pub(crate) use acts::end;
+
 use crate::{
     Postgres,
     error::sqlstate,
@@ -28,6 +30,7 @@ use malote_core::{
         FlowStatus, HandledRow, Inspect, InspectFuture, LookupField, OutboxRow, ParkedRow, PayloadRow, Redrive,
         RelayStatus, Replay, RequestRow, RowKind, ScheduledRow, Status, TableRelay, UnhandledType,
     },
+    internal::InternalStore,
     rows::FromRow,
     saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
@@ -36,6 +39,9 @@ use status::COUNTED;
 use uuid::Uuid;
 
 impl Inspect for Postgres {
+    fn internal(&self) -> Option<&dyn InternalStore> {
+        Some(self)
+    }
     fn tables(&self) -> InspectFuture<'_, (i64, i64)> {
         let versions = self.inner.version().map_ok(|version| (version, migrate::KNOWN));
         self.with_context("looking for malote's tables", versions)
@@ -202,7 +208,7 @@ impl Inspect for Postgres {
 
 impl Postgres {
     /// Adds `doing` to the error of `work`.
-    fn with_context<'a, T>(
+    pub(crate) fn with_context<'a, T>(
         &'a self,
         doing: &'a str,
         work: impl Future<Output = Result<T, sqlx::Error>> + Send + 'a,
@@ -210,7 +216,7 @@ impl Postgres {
         Box::pin(work.map_err(move |error| self.inner.failed(doing, error)))
     }
 
-    fn list<'a, T: FromRow + 'a>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
+    pub(crate) fn list<'a, T: FromRow + 'a>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
         self.with_context(doing, self.inner.find(query))
     }
 
@@ -220,7 +226,7 @@ impl Postgres {
     }
 
     /// Runs `work` only if the act can be audited.
-    fn action<'a, T: 'a>(
+    pub(crate) fn action<'a, T: 'a>(
         &'a self,
         act: &'a AuditInfo,
         doing: &'a str,
@@ -255,7 +261,7 @@ impl Inner {
     }
 
     /// Runs an operator query and decodes its rows.
-    async fn find<T: FromRow>(&self, query: Query) -> Result<Vec<T>, sqlx::Error> {
+    pub(crate) async fn find<T: FromRow>(&self, query: Query) -> Result<Vec<T>, sqlx::Error> {
         record::read_all(&self.inspection_rows(query).await?)
     }
 

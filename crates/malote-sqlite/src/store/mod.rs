@@ -18,6 +18,7 @@ mod group_commit;
 mod idempotency;
 mod inbox;
 mod inspect;
+mod internal;
 mod lock;
 mod migrate;
 mod outbox;

@@ -47,7 +47,11 @@ pub(super) async fn note_alone(
 }
 
 /// Commits an action, or rolls back a dry run.
-pub(super) async fn end(tx: Locked, dry: bool, then: impl FnOnce() + Send + 'static) -> Result<(), StoreError> {
+pub(in super::super) async fn end(
+    tx: Locked,
+    dry: bool,
+    then: impl FnOnce() + Send + 'static,
+) -> Result<(), StoreError> {
     let doing = "ending an act";
     if dry { tx.rollback(doing).await } else { tx.commit(doing, then).await }
 }

@@ -9,7 +9,7 @@ mod replay;
 mod saga;
 mod status;
 
-pub(super) use acts::note;
+pub(super) use acts::{end, note};
 pub(super) use saga::sagas_under_way;
 
 use super::{Sqlite, dead_letters, failed, migrate, saga::load, settings};
@@ -20,6 +20,7 @@ use malote_core::{
         FlowStatus, HandledRow, Inspect, InspectFuture, LookupField, OutboxRow, ParkedRow, PayloadRow, Redrive,
         RelayStatus, Replay, RequestRow, RowKind, ScheduledRow, Status, UnhandledType,
     },
+    internal::InternalStore,
     saga::{ActionOutcome, Loaded, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
 };
 use serde_json::json;
@@ -28,6 +29,9 @@ use status::COUNTED;
 use uuid::Uuid;
 
 impl Inspect for Sqlite {
+    fn internal(&self) -> Option<&dyn InternalStore> {
+        Some(self)
+    }
     fn tables(&self) -> InspectFuture<'_, (i64, i64)> {
         Box::pin(async move {
             let doing = "looking for malote's tables";

@@ -1,0 +1,73 @@
+//! Incidents: losses and jumps that a process has noticed once, and that the store keeps until an operator resolves them.
+
+use crate::{
+    inspect::{AuditInfo, InspectFuture},
+    rows::{Columns, FromRow, Unreadable},
+};
+use chrono::{DateTime, Utc};
+use serde::Serialize;
+
+/// The incidents of a store.
+pub trait Incidents {
+    /// Stores an incident, unless an equal one is open.
+    fn record_incident<'a>(&'a self, incident: &'a Incident) -> InspectFuture<'a, ()>;
+    /// Returns up to `limit` open incidents, oldest first.
+    fn incidents(&self, limit: u32) -> InspectFuture<'_, Vec<IncidentRow>>;
+    /// Resolves these open incidents, with an audit entry for each. Returns how many there were.
+    fn resolve_incidents<'a>(&'a self, audit: &'a AuditInfo, ids: &'a [i64], dry: bool) -> InspectFuture<'a, u64>;
+}
+
+/// A loss or a jump of positions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Incident {
+    /// One of the constants of this type. A later release may store others.
+    pub kind: String,
+    /// The service that noticed it.
+    pub service: String,
+    /// The topic, if it concerns one.
+    pub topic: Option<String>,
+    /// What happened, with its figures, and what the process did about it. Contains no key and no payload.
+    pub detail: String,
+}
+
+impl Incident {
+    /// Records were removed from a topic before the consumer read them.
+    pub const RECORDS_LOST: &str = "records-lost";
+    /// A topic was deleted and created again, or truncated. Unread records may be lost.
+    pub const TOPIC_RECREATED: &str = "topic-recreated";
+    /// The consumer's database was behind its group, and the consumer reads the difference again.
+    pub const CONSUMER_REWOUND: &str = "consumer-rewound";
+    /// The database has lost commits, and the relay continues from an earlier position.
+    pub const OUTBOX_REWOUND: &str = "outbox-rewound";
+}
+
+/// An open incident.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct IncidentRow {
+    /// Its number in its store.
+    pub id: i64,
+    /// When it was noticed.
+    pub at: DateTime<Utc>,
+    /// What happened.
+    #[serde(flatten)]
+    pub incident: Incident,
+}
+
+impl IncidentRow {
+    /// The target of its audit entry.
+    pub fn target(&self) -> String {
+        format!("incident {} ({})", self.id, self.incident.kind)
+    }
+}
+
+impl FromRow for IncidentRow {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        let incident = Incident {
+            kind: row.get("kind")?,
+            service: row.get("service")?,
+            topic: row.get("topic")?,
+            detail: row.get("detail")?,
+        };
+        Ok(Self { id: row.get("id")?, at: row.get("at")?, incident })
+    }
+}

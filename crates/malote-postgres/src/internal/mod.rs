@@ -1,0 +1,4 @@
+//! The traits of [`malote_core::internal`].
+
+mod incidents;
+mod pauses;
