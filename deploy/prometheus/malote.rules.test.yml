@@ -348,3 +348,105 @@ tests:
               summary: 'A process of payment was away for longer than its lease, and acted too late; nothing was changed.'
               runbook: docs/operating/alarms.md#malotefenced
       - { eval_time: 20m, alertname: MaloteFenced, exp_alerts: [] }
+
+  - name: a finding of the kind incident that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="incident", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="incident", severity="critical"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MaloteIncident, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: MaloteIncident
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'ledger has an open incident: events may be lost.'
+              runbook: docs/operating/alarms.md#maloteincident
+
+  - name: a finding of the kind outbox_stopped that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="outbox_stopped", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="outbox_stopped", severity="critical"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteOutboxStopped, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteOutboxStopped
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'The positions in the outbox of ledger went back, and its relay publishes nothing.'
+              runbook: docs/operating/alarms.md#maloteoutboxstopped
+
+  - name: a finding of the kind broker_unreachable that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="broker_unreachable", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="broker_unreachable", severity="critical"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteBrokerUnreachable, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteBrokerUnreachable
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'A process of ledger cannot reach the broker.'
+              runbook: docs/operating/alarms.md#malotebrokerunreachable
+
+  - name: a finding of the kind unowned_partitions that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="unowned_partitions", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="unowned_partitions", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MalotePartitionsUnowned, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MalotePartitionsUnowned
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'No process of ledger consumes some of its partitions.'
+              runbook: docs/operating/alarms.md#malotepartitionsunowned
+
+  - name: a finding of the kind paused that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="paused", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="paused", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 60m, alertname: MaloteConsumerPaused, exp_alerts: [] }
+      - eval_time: 62m
+        alertname: MaloteConsumerPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'The consumer of ledger has been paused for an hour.'
+              runbook: docs/operating/alarms.md#maloteconsumerpaused
+
+  - name: a finding of the kind unreadable that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="unreadable", severity="unknown"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="unreadable", severity="unknown"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: MaloteStateUnknown, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: MaloteStateUnknown
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'Part of the state of ledger cannot be read, so other alarms may not fire.'
+              runbook: docs/operating/alarms.md#malotestateunknown
+
+  - name: the backlog and the deadlines of a paused consumer
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="paused", severity="warning"}', values: '1x30' }
+      - { series: 'malote_backlog_stands{consumer="ledger"}', values: '1x30' }
+      - { series: 'malote_backlog_oldest_age_seconds{consumer="ledger"}', values: '600+60x30' }
+      - { series: 'malote_scheduled_late_seconds{service="ledger"}', values: '600+60x30' }
+    alert_rule_test:
+      - { eval_time: 30m, alertname: MaloteBacklogStands, exp_alerts: [] }
+      - { eval_time: 30m, alertname: MaloteBacklogOld, exp_alerts: [] }
+      - { eval_time: 30m, alertname: MaloteScheduledLate, exp_alerts: [] }

@@ -56,7 +56,9 @@ groups:
           runbook: docs/operating/alarms.md#malotenorelayleader
 
       - alert: MaloteBacklogStands
-        expr: max by (consumer) (malote_backlog_stands) == 1
+        expr: |
+          max by (consumer) (malote_backlog_stands) == 1
+            unless on (consumer) label_replace(malote_findings{kind="paused"} > 0, "consumer", "$1", "service", "(.*)")
         for: 1m
         labels:
           severity: critical
@@ -65,7 +67,9 @@ groups:
           runbook: docs/operating/alarms.md#malotebacklogstands
 
       - alert: MaloteBacklogOld
-        expr: max by (consumer) (malote_backlog_oldest_age_seconds) > 300
+        expr: |
+          max by (consumer) (malote_backlog_oldest_age_seconds) > 300
+            unless on (consumer) label_replace(malote_findings{kind="paused"} > 0, "consumer", "$1", "service", "(.*)")
         for: 2m
         labels:
           severity: warning
@@ -74,7 +78,9 @@ groups:
           runbook: docs/operating/alarms.md#malotebacklogold
 
       - alert: MaloteScheduledLate
-        expr: max by (service) (malote_scheduled_late_seconds) > 60
+        expr: |
+          max by (service) (malote_scheduled_late_seconds) > 60
+            unless on (service) malote_findings{kind="paused"} > 0
         for: 3m
         labels:
           severity: critical
@@ -210,6 +216,61 @@ groups:
         annotations:
           summary: 'Flows that {{ $labels.service }} began with {{ $labels.type }}, and that have not ended in their time: {{ $value }}.'
           runbook: docs/operating/alarms.md#maloteflowsstuck
+
+  - name: malote-findings
+    rules:
+      - alert: MaloteIncident
+        expr: max by (service) (malote_findings{kind="incident"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.service }} has an open incident: events may be lost.'
+          runbook: docs/operating/alarms.md#maloteincident
+
+      - alert: MaloteOutboxStopped
+        expr: max by (service) (malote_findings{kind="outbox_stopped"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The positions in the outbox of {{ $labels.service }} went back, and its relay publishes nothing.'
+          runbook: docs/operating/alarms.md#maloteoutboxstopped
+
+      - alert: MaloteBrokerUnreachable
+        expr: max by (service) (malote_findings{kind="broker_unreachable"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A process of {{ $labels.service }} cannot reach the broker.'
+          runbook: docs/operating/alarms.md#malotebrokerunreachable
+
+      - alert: MalotePartitionsUnowned
+        expr: max by (service) (malote_findings{kind="unowned_partitions"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No process of {{ $labels.service }} consumes some of its partitions.'
+          runbook: docs/operating/alarms.md#malotepartitionsunowned
+
+      - alert: MaloteConsumerPaused
+        expr: max by (service) (malote_findings{kind="paused"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The consumer of {{ $labels.service }} has been paused for an hour.'
+          runbook: docs/operating/alarms.md#maloteconsumerpaused
+
+      - alert: MaloteStateUnknown
+        expr: max by (service) (malote_findings{kind="unreadable"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Part of the state of {{ $labels.service }} cannot be read, so other alarms may not fire.'
+          runbook: docs/operating/alarms.md#malotestateunknown
 
   - name: malote-upkeep
     rules:

@@ -40,6 +40,7 @@ pub async fn print(
     match (as_json, groups.is_empty()) {
         (true, _) => out::json(&groups)?,
         (_, true) if results.answers.is_empty() => {}
+        (_, true) if !results.failed.is_empty() => out::print("nothing failed in the other services\n")?,
         (_, true) => out::print("nothing failed\n")?,
         _ => out::tell(&table(database, &groups, results.several))?,
     }

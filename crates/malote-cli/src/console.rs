@@ -24,7 +24,7 @@ use tokio_util::sync::CancellationToken;
 ///
 /// Without --act or --users the pages only look, and answer this machine alone.
 ///
-/// With a transport it also keeps an index of what is published, without payloads, so that flows can be found after the
+/// With a transport it checks the broker, and keeps an index of what is published, without payloads, so that flows can be found after the
 /// outboxes have forgotten them. Several processes may keep one index.
 #[derive(clap::Args)]
 pub struct Args {
@@ -152,7 +152,7 @@ impl Args {
         let stop = CancellationToken::new();
         let topics: BTreeSet<String> =
             topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
-        let indexing = index.clone().zip(transport).filter(|_| !topics.is_empty()).map(|(index, transport)| {
+        let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), self.keep, stop.clone()))
         });
         if index.is_none() {
@@ -169,6 +169,7 @@ impl Args {
         let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
         let console = Console::new(list, index, topology, access)
             .with_command(command)
+            .with_transport(transport)
             .with_masks(masks)
             .with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));

@@ -7,7 +7,7 @@
 //!   arguments ─▶ database/: which ones ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
 //! ```
 //!
-//! Each subcommand has a file or folder of its name (`man` is in `completions.rs`). Those that list rows share
+//! Each subcommand has a file or folder of its name (`man` is in `completions.rs`, `resume` in `pause.rs`). Those that list rows share
 //! `listing.rs`; those that change something share `confirm.rs`.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
@@ -33,10 +33,12 @@ mod out;
 mod outbox;
 mod outcome;
 mod parked;
+mod pause;
 mod prefixes;
 mod prune;
 mod relay;
 mod replay;
+mod resolve;
 mod retry;
 mod rows;
 mod saga;
@@ -51,7 +53,7 @@ mod watch;
 mod when;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use malote_console::secrets;
+use malote_console::{acts::control::Switch, secrets};
 use std::{fmt::Display, process::ExitCode, time::Duration};
 use watch::Keep;
 
@@ -95,6 +97,14 @@ enum Command {
     Scheduled(scheduled::Args),
     Audit(audit::Args),
     Replay(replay::Args),
+    Resolve(resolve::Args),
+    /// Pause a consumer in all its processes, for example during a repair
+    ///
+    /// Within a few seconds it stops fetching and retrying, and its deadlines wait. The service keeps publishing and stays
+    /// ready. The pause survives restarts, until `malote resume`.
+    Pause(pause::Args),
+    /// Resume a paused consumer
+    Resume(pause::Args),
     Erase(erase::Args),
     Prune(prune::Args),
     Migrate(migrate::Args),
@@ -174,6 +184,9 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Scheduled(args) => args.run().await,
             Command::Audit(args) => args.run().await,
             Command::Replay(args) => args.run().await,
+            Command::Resolve(args) => args.run().await,
+            Command::Pause(args) => args.run(Switch::Pause).await,
+            Command::Resume(args) => args.run(Switch::Resume).await,
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,
             Command::Migrate(args) => migrate::run(&args).await,

@@ -1,9 +1,18 @@
 //! `malote outbox`: lists the events in the outbox.
 
 use crate::{
-    CommandError, Exit, filters::Filters, listing::Listing, out::Rank, prefixes, rows::OutboxEntry, store::Store,
+    CommandError, Exit,
+    filters::Filters,
+    listing::Listing,
+    out::{Rank, say},
+    prefixes,
+    rows::OutboxEntry,
+    store::Store,
 };
-use malote::inspect::{Filter, RowKind};
+use malote::{
+    inspect::{Filter, RowKind},
+    snapshot::read_service,
+};
 use std::collections::HashSet;
 
 /// List events in the outbox, published or not: those that wait first, then the newest
@@ -24,6 +33,9 @@ impl Args {
         let fetch = async |store: &Store, limit| {
             let filter = prefixes::expand(store, RowKind::Outbox, &filter).await?;
             let inspect = store.inspect();
+            if read_service("", inspect).await.is_ok_and(|service| service.is_relay_stopped()) {
+                say("malote: a relay is stopped, so events that count as published may not be; see `malote status`");
+            }
             let pending = Filter { pending: true, ..filter.clone() };
             // JSON is ordered by position, which scripts rely on
             let rows = match (self.pending, self.listing.is_json()) {

@@ -6,7 +6,7 @@ use crate::{
     listing::{Listing, OUTPUT},
     prefixes,
     rows::{ParkedEntry, first_failure},
-    store::Store,
+    store::{Store, details},
 };
 use chrono::TimeDelta;
 use malote::{
@@ -74,7 +74,7 @@ async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec
     let failed_attempts = store.inspect().failed_attempts(&failed).await?;
     let failed_attempts: HashMap<_, _> =
         failed_attempts.iter().map(|of| ((&*of.consumer, &*of.what), &of.history)).collect();
-    let limits = RetryLimits::of(store.inspect().settings(RetryLimits::PREFIX).await?);
+    let limits = RetryLimits::of(details("retry limits", store.inspect().settings(RetryLimits::PREFIX).await));
     let each = rows.into_iter().map(|(row, behind)| {
         let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
         let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));

@@ -9,7 +9,7 @@ use crate::{
 };
 use malote::store_url::bare;
 use malote_console::{
-    facts::{FlowLookup, gather, read_payloads, read_reasons},
+    facts::{FlowLookup, index_age, look_up, read_payloads, read_reasons},
     story::{self, Deadline, FlowState, Moment, MomentOutcome, Pending, Story},
 };
 
@@ -39,8 +39,8 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (index, topology) = (self.index.find()?, sources::topology()?);
         let services = Services::of(&self.database).await?;
-        let mut asked = gather(bare(&self.id), index.as_ref(), &services.list, &topology, clock::now()).await;
-        if let Ok(FlowLookup::One(facts)) = &mut asked {
+        let mut asked = look_up(bare(&self.id), index.as_ref(), &services.list, &topology, clock::now()).await;
+        if let Ok((FlowLookup::One(facts), _)) = &mut asked {
             match self.payload {
                 true => read_payloads(facts, &services.list).await,
                 false => read_reasons(facts, &services.list, |_| ()).await,
@@ -48,19 +48,27 @@ impl Args {
         }
         services.opened.close().await;
         let id = plain(&self.id);
-        match asked.map_err(|error| CommandError::new(&id, error))? {
+        let (found, context) = asked.map_err(|error| CommandError::new(&id, error))?;
+        match found {
             FlowLookup::Unknown { silent } => {
                 silent.iter().for_each(|(service, why)| say(&format!("malote: {service}: {why}")));
-                let hint =
-                    if index.is_none() { "; without an index, what has left the outboxes is not known" } else { "" };
-                Err(CommandError::new(id, format!("nothing here has an id or key that starts with this{hint}")))
+                let found = match silent.is_empty() {
+                    true => "nothing here has an id or key that starts with this",
+                    false => "unknown: not found, but some databases could not be searched",
+                };
+                let hint = match index {
+                    None => "; without an index, what has left the outboxes is not known".into(),
+                    Some(_) => format!("; {}", index_age(context.newest_indexed, clock::now())),
+                };
+                Err(CommandError::new(id, format!("{found}{hint}")))
             }
             FlowLookup::Several(names) => {
                 let names: Vec<_> = names.iter().map(|name| plain(name)).collect();
                 Err(CommandError::new(id, format!("several flows match: {}; type more of the id", names.join(", "))))
             }
             FlowLookup::One(facts) => {
-                let story = story::tell(&facts, &|arguments, service| self.database.command(arguments, service));
+                let story =
+                    story::tell_with(&facts, &context, &|arguments, service| self.database.command(arguments, service));
                 match (self.json, self.payload) {
                     (true, _) => json(&story),
                     // what an event says is copied as it is
@@ -80,7 +88,7 @@ fn render(story: &Story) -> String {
     rendered += &section("Traces", story.traces().into_iter().map(str::to_owned));
     match story.stands {
         FlowState::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
-        FlowState::Unknown => rendered += &format!("\n{}.\n", plain(&story.headline)),
+        _ if story.pending.is_empty() => rendered += &format!("\n{}.\n", plain(&story.headline)),
         _ => rendered += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
     }
     let expected = story.expected.iter().map(|expected| expected.says());

@@ -1,6 +1,6 @@
 //! A service's database, of either kind.
 
-use crate::{clock, demo};
+use crate::{clock, demo, out::say};
 #[cfg(not(files_only))]
 use malote::postgres::{Builder, Postgres, Problem};
 use malote::{
@@ -178,6 +178,11 @@ impl Server {
 #[cfg(not(files_only))]
 fn is(error: &StoreError, problem: impl Fn(&Problem) -> bool) -> bool {
     error.source.downcast_ref::<Problem>().is_some_and(problem)
+}
+
+/// Returns rows that only add detail to a listing. If they cannot be read, says so and returns none.
+pub fn details<T>(what: &str, rows: Result<Vec<T>, StoreError>) -> Vec<T> {
+    rows.inspect_err(|error| say(&format!("malote: {what} are unknown: {}", chain(error)))).unwrap_or_default()
 }
 
 /// An open database.

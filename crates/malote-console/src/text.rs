@@ -3,7 +3,11 @@
 //! Keys, ids and errors come from outside. On a terminal a control character could move the cursor, hide a line or paint a
 //! false one, and on any page others turn the direction of writing.
 
-use malote_core::saga::{SagaCount, Status};
+use malote_core::{
+    internal::{PartitionOwner, text},
+    saga::{SagaCount, Status},
+};
+use std::collections::BTreeMap;
 
 /// Escapes the characters that are [`unseen`].
 pub fn plain(text: &str) -> String {
@@ -28,21 +32,34 @@ pub fn quoted(word: &str) -> String {
     shlex::try_quote(word).map_or_else(|_| word.escape_default().to_string(), Into::into)
 }
 
+/// Joins the arguments of a command for a shell.
+#[doc(hidden)]
+pub fn arguments(words: &[String]) -> String {
+    words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
+}
+
+/// Each owner with its partitions, such as `paid.v1[0-2,5] sent.v1[1]`. Those without an owner come first.
+#[doc(hidden)]
+pub fn owners(partitions: &[PartitionOwner]) -> Vec<(Option<&str>, String)> {
+    let mut owners = BTreeMap::<_, BTreeMap<&str, Vec<i32>>>::new();
+    for PartitionOwner { topic, partition, member } in partitions {
+        owners.entry(member.as_deref()).or_default().entry(topic).or_default().push(*partition);
+    }
+    let describe = |(topic, mut numbers): (&str, Vec<i32>)| {
+        numbers.sort_unstable();
+        let ranges = numbers.chunk_by(|a, b| a.checked_add(1) == Some(*b)).map(|range| match range {
+            [first, .., last] => format!("{first}-{last}"),
+            one => one.iter().map(i32::to_string).collect(),
+        });
+        format!("{topic}[{}]", ranges.collect::<Vec<_>>().join(","))
+    };
+    let owners = owners.into_iter();
+    owners.map(|(owner, topics)| (owner, topics.into_iter().map(describe).collect::<Vec<_>>().join(" "))).collect()
+}
+
 /// A length of time in its two largest units.
 pub fn age(seconds: f64) -> String {
-    // a cast from a float saturates, and what is not a number is nought
-    let whole = seconds.max(0.0) as u64;
-    let (days, hours, minutes) = (whole / 86_400, whole / 3_600 % 24, whole / 60 % 60);
-    let two = |large: u64, of: &str, small: u64, than: &str| match small {
-        0 => format!("{large}{of}"),
-        small => format!("{large}{of} {small}{than}"),
-    };
-    match (days, hours, minutes) {
-        (0, 0, 0) => format!("{whole}s"),
-        (0, 0, _) => two(minutes, "m", whole % 60, "s"),
-        (0, ..) => two(hours, "h", minutes, "m"),
-        _ => two(days, "d", hours, "h"),
-    }
+    text::age(seconds)
 }
 
 /// A length of time that may be short.
@@ -57,7 +74,7 @@ pub(crate) fn millis(millis: u64) -> String {
 
 /// `1 row`, `2 rows`.
 pub fn count(count: u64, what: &str) -> String {
-    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+    text::count(count, what)
 }
 
 /// A number of sagas; `10000+` where those that have ended are counted no further.

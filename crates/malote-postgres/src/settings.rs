@@ -15,7 +15,7 @@ impl Inner {
     }
 
     pub(crate) async fn list_settings(&self, prefix: &str) -> Result<Vec<(String, i64)>, sqlx::Error> {
-        let rows = self.rows_if_allowed(self.sql.list_settings.query().bind(text(prefix))).await?;
+        let rows = self.session().await?.finish_with(self.sql.list_settings.query().bind(text(prefix))).await?;
         rows.iter().map(|row| Ok((row.try_get("name")?, row.try_get("value")?))).collect()
     }
 
@@ -32,7 +32,7 @@ impl Inner {
     }
 
     pub(crate) async fn table_relays(&self) -> Result<Vec<TableRelay>, sqlx::Error> {
-        let rows = self.rows_if_allowed(self.sql.list_table_relays.query().bind(PUBLISHES)).await?;
+        let rows = self.session().await?.finish_with(self.sql.list_table_relays.query().bind(PUBLISHES)).await?;
         let mut relays = Vec::new();
         for row in &rows {
             let (name, leads): (String, bool) = (row.try_get("name")?, row.try_get("leads")?);

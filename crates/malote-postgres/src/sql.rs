@@ -132,6 +132,7 @@ statements!(
     list_handled,
     list_incidents,
     list_open_acts,
+    list_open_flows,
     list_open_runs,
     list_outbox,
     list_parked,

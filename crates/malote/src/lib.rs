@@ -56,6 +56,8 @@ mod runtime;
 pub mod saga;
 mod service;
 mod shutdown;
+#[doc(hidden)]
+pub mod snapshot;
 mod supervise;
 mod tasks;
 pub mod telemetry;

@@ -2,18 +2,27 @@
 //!
 //! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
-use crate::{Health, State, service::Service, supervise::sleep_in_steps, telemetry};
+use crate::{Health, State, service::Service, snapshot, supervise::sleep_in_steps, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
-    inspect::{Inspect, Status, UnhandledType},
+    inspect::{FlowStatus, Inspect, Status, UnhandledType},
+    internal::diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
     saga::Status as SagaStatus,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
+    convert::Infallible,
     sync::Arc,
     time::Duration,
 };
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
+
+/// The time limit of a request to the broker.
+const BROKER_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The last known state of the broker, and of the service's consumer group if it was read.
+type BrokerState = (Broker, Option<snapshot::Group>);
 
 /// Watches one service's store in one process.
 pub(crate) struct Observer<S: Store> {
@@ -28,21 +37,55 @@ impl<S: ServiceStore> Observer<S> {
 
     /// Runs until stopped, or until the store fails. Calls `heartbeat` after each successful poll, and while it pauses.
     pub(crate) async fn run(&self, health: &Health, heartbeat: impl Fn()) -> Result<(), StoreError> {
+        // concurrently, so that an unavailable broker does not delay the store's metrics
+        let broker = watch::Sender::new((Broker::NotChecked, None));
+        tokio::select! {
+            ended = self.poll_store(health, heartbeat, &broker) => ended,
+            never = self.poll_broker(&broker) => match never {},
+        }
+    }
+
+    async fn poll_broker(&self, state: &watch::Sender<BrokerState>) -> Infallible {
+        let Service { name, transport, settings, .. } = &*self.service;
+        let topics = if settings.only_relay { Vec::new() } else { self.service.topology().topics() };
+        loop {
+            // first, so that the consumer has time to join its group
+            tokio::time::sleep(settings.timing.backlog_poll).await;
+            let broker = snapshot::read_reachability(&**transport, BROKER_TIMEOUT).await;
+            let group = match broker == Broker::Reachable && !topics.is_empty() {
+                true => Some(snapshot::read_owners(&**transport, name, &topics, BROKER_TIMEOUT).await),
+                false => None,
+            };
+            state.send_replace((broker, group));
+        }
+    }
+
+    async fn poll_store(
+        &self,
+        health: &Health,
+        heartbeat: impl Fn(),
+        broker: &watch::Sender<BrokerState>,
+    ) -> Result<(), StoreError> {
         telemetry::metrics::begin(&self.service.name);
         let mut known = BTreeSet::from([self.service.name.to_string()]);
         let (mut sagas, mut types) = (BTreeSet::new(), BTreeSet::new());
         while !self.stop.is_cancelled() {
             let status = Inspect::status(&self.service.store).await?;
-            let unhandled = self.service.store.unhandled().await?;
             heartbeat();
+            let service = snapshot::complete(&self.service.name, &self.service.store, status).await?;
+            heartbeat();
+            let status = &service.status;
             known.extend(status.consumers.iter().map(|consumer| consumer.name.clone()));
             sagas.extend(status.saga_versions.iter().map(|row| row.definition.clone()));
             sagas.extend(status.sagas.iter().map(|row| row.definition.clone()));
-            self.record_status(&status, &known);
-            record_unhandled(&unhandled, &mut types);
-            self.record_sagas(&status, &sagas);
-            self.record_flows().await?;
-            health.set(&format!("{} outbox", self.service.name), self.outbox_state(&status));
+            self.record_status(status, &known);
+            record_unhandled(&service.unhandled, &mut types);
+            self.record_sagas(status, &sagas);
+            if service.knows(Part::Flows) {
+                self.record_flows(&service.flows);
+            }
+            health.set(&format!("{} outbox", self.service.name), self.outbox_state(status));
+            record_findings(service, broker.borrow().clone());
             // the stall limit may be as short as a second
             let pause =
                 sleep_in_steps(self.service.settings.timing.observer_poll, Duration::from_millis(500), &heartbeat);
@@ -125,11 +168,7 @@ impl<S: ServiceStore> Observer<S> {
     }
 
     /// Records every expected flow, with zero if none is overdue.
-    async fn record_flows(&self) -> Result<(), StoreError> {
-        if self.service.expectations.is_empty() {
-            return Ok(());
-        }
-        let all = self.service.store.flows().await?;
+    fn record_flows(&self, all: &[FlowStatus]) {
         for expected in &self.service.expectations {
             let found = all.iter().find(|flow| (&flow.consumer, &flow.kind) == (&expected.consumer, &expected.begins));
             let found = found.cloned().unwrap_or_default();
@@ -139,7 +178,19 @@ impl<S: ServiceStore> Observer<S> {
             gauge("malote_stuck_flow_oldest_age_seconds", found.oldest_seconds.unwrap_or(0.0));
             gauge("malote_late_flows", found.late as f64);
         }
-        Ok(())
+    }
+}
+
+/// Records every kind of finding, with zero if there is none.
+fn record_findings(mut service: ServiceSnapshot, (broker, group): BrokerState) {
+    service.partitions = group.and_then(|group| group.map_err(|why| service.unknown.insert(Part::Owners, why)).ok());
+    let name = service.name.clone();
+    let findings = diagnosis::diagnose(&Snapshot { services: vec![service], broker, ..Snapshot::default() });
+    for kind in Kind::ALL {
+        let count = findings.iter().filter(|finding| finding.kind == *kind).count();
+        let (service, kind, severity) = (name.clone(), kind.as_str(), kind.severity().as_str());
+        metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity)
+            .set(count as f64);
     }
 }
 

@@ -72,14 +72,14 @@ impl EmbeddedConsole {
         let index = Index::open(&settings.data.join("console.db"))
             .inspect_err(|why| tracing::warn!("events are not kept: {why}"));
         let index = index.ok();
-        if let Some((index, transport)) = index.clone().zip(transport) {
+        if let Some((index, transport)) = index.clone().zip(transport.clone()) {
             let topics = topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics()));
             let topics: BTreeSet<String> = topics.collect();
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), KEEP, stop.clone()));
         }
         let services = topology.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
         let (access, token) = Access::inviting(&whoami::username().unwrap_or_else(|_| "demo".into()));
-        let console = Console::new(services.collect(), index, topology.clone(), access);
+        let console = Console::new(services.collect(), index, topology.clone(), access).with_transport(transport);
         let listener = listener?;
         let address = listener.local_addr().ok()?;
         tokio::spawn(pages::serve(listener, console, stop.clone()));

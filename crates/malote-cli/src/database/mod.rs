@@ -129,7 +129,11 @@ impl DatabaseArgs {
 
     /// Opens all selected services, or fails if one cannot be opened, so that no action is applied to only some.
     pub async fn open(&self) -> Result<Vec<Service>, CommandError> {
-        let services = self.services().await?;
+        self.open_these(self.services().await?).await
+    }
+
+    /// Like [`DatabaseArgs::open`], for some of the selected services.
+    pub async fn open_these(&self, services: Vec<(String, Url)>) -> Result<Vec<Service>, CommandError> {
         let several = services.len() > 1;
         let services = services.into_iter().map(async |(name, url)| match url.open().await {
             Ok((store, newer)) => {

@@ -1,6 +1,11 @@
 //! `malote relay` without a subcommand: lists the relays and their leaders.
 
-use crate::{CommandError, Exit, listing::Listing, rows::RelayWithLeader, store::Store};
+use crate::{
+    CommandError, Exit,
+    listing::Listing,
+    rows::RelayWithLeader,
+    store::{Store, details},
+};
 use malote_core::inspect::LeaderProcess;
 
 /// List which process publishes the events of a service, and how far it is
@@ -14,12 +19,12 @@ impl ListArgs {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let fetch = async |store: &Store, _| {
             let relays = store.inspect().relays().await?;
-            let leaders = store.inspect().settings(LeaderProcess::PREFIX).await?;
+            let leaders = details("the relays' processes", store.inspect().settings(LeaderProcess::PREFIX).await);
             let with_leaders = relays.into_iter().map(|row| {
                 let process = LeaderProcess::of(&leaders, row.epoch);
                 RelayWithLeader::new(row, process)
             });
-            let tables = store.inspect().table_relays().await?;
+            let tables = details("relays of adopted tables", store.inspect().table_relays().await);
             Ok(with_leaders.chain(tables.into_iter().map(RelayWithLeader::of_table)).collect())
         };
         self.listing.run(fetch).await

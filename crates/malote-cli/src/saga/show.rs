@@ -9,7 +9,6 @@ use crate::{
     CommandError, Exit,
     database::DatabaseArgs,
     out::{self, Cell, age, joined, optional, plain, plain_lines, text, time},
-    status::SILENT_SECONDS,
     watch::{Keep, Watch},
 };
 use chrono::{DateTime, Utc};
@@ -18,7 +17,7 @@ use malote::{
     saga::{Direction, LogRow, Outline, Status},
 };
 use malote_console::story::{SagaAct, saga_acts};
-use malote_core::saga::OpenAction;
+use malote_core::{internal::diagnosis::SAGA_CODE_SECONDS, saga::OpenAction};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -201,7 +200,7 @@ impl Story {
                 format!("What you may do:\n{}", lines.collect::<String>())
             }
         };
-        let silent = self.code_seen_seconds.filter(|seconds| *seconds > SILENT_SECONDS);
+        let silent = self.code_seen_seconds.filter(|seconds| *seconds > SAGA_CODE_SECONDS);
         if let Some(seconds) = silent.filter(|_| !self.status.is_final()) {
             text += &format!(
                 "No process has had the code of {name} version {version} for {}: the saga stands still, and acts on it wait, \

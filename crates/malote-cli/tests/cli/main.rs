@@ -6,6 +6,7 @@ mod common;
 
 mod console;
 mod databases;
+mod diagnosis;
 mod documented;
 mod input;
 mod map;

@@ -125,7 +125,7 @@ async fn what_waits_to_be_handled_is_told<S: TestStore>(cli: Cli, ledger: Ledger
     ledger.store.stop_clock().await;
     ledger.store.keep_backlog("ledger", 12, Duration::from_secs(120)).await.unwrap();
     assert_eq!(cli.json("status")[0]["backlogs"][0]["messages"], 12);
-    cli.prints(0, "status", &["12 messages wait to be handled by ledger, the first for 2m"]);
+    cli.prints(0, "status", &["consumer ledger has a backlog of 12 messages, the oldest for 2m"]);
 }
 
 async fn a_flow_that_stands_still_is_told<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
@@ -136,10 +136,10 @@ async fn a_flow_that_stands_still_is_told<S: TestStore>(cli: Cli, ledger: Ledger
     let status = &cli.json("status")[0];
     assert_eq!([&status["flows"][0]["stuck"], &status["flows"][0]["late"]], [2, 0], "{status:#}");
     assert_eq!([&status["stuck_flows"][0]["key"], &status["stuck_flows"][0]["type"]], ["k", "moved.v1"], "{status:#}");
-    let says = "2 flows that began with moved.v1 have not ended in time; the first began ";
+    let says = "2 overdue flows that began with moved.v1; the oldest began ";
     cli.prints(0, "status", &[says, " ago\n  malote show k\n  malote show 'order 7'\n"]);
     let check = "status --check --max-age 1h";
-    cli.complains(1, &format!("{check} --max-stuck 1"), &["2 stuck flows, more than 1"]);
+    cli.complains(1, &format!("{check} --max-stuck 1"), &["2 overdue flows"]);
     cli.ends(0, &format!("{check} --max-stuck 2"));
     assert_eq!(cli.text("prune flows --older-than 0s --reason 'it was a test' --yes"), "2 rows removed\n");
     cli.ends(0, check);
@@ -168,7 +168,7 @@ async fn what_has_come_for_a_service_that_does_not_run_is_told() {
     let (backlogs, err) = status("--transport embedded:other.db");
     assert!(backlogs == json!([]) && err.contains("there is no log other.db"), "{err}");
     cli.write("malote.toml", "relay.transport = \"embedded:other.db\"");
-    assert_eq!(status(""), (json!([]), String::new()));
+    assert!(status("").1.contains("there is no log other.db"));
     assert!(!cli.path("other.db").exists(), "looking makes nothing, whoever names the log");
 }
 
@@ -185,9 +185,9 @@ async fn everything_works_while_the_service_is_down<S: TestStore>(cli: Cli, ledg
     assert_eq!([&status[0]["outbox"]["pending"], &status[0]["consumers"][0]["dead"]], [1, 2], "{status:#}");
     assert_eq!(status[0]["outbox"]["oldest"], json!({"type": "moved.v1", "key": "c"}));
     assert!(cli.text("status").contains("nobody"));
-    cli.complains(1, "status --check --max-age 0s", &["oldest unpublished row"]);
-    cli.complains(1, "status --check --max-age 1h --max-dead 1", &["2 dead letters, more than 1"]);
-    cli.complains(1, "status --check --max-age 1h", &["2 dead letters, more than 0"]);
+    cli.complains(1, "status --check --max-age 0s", &["1 unpublished event"]);
+    cli.complains(1, "status --check --max-age 1h --max-dead 1", &["2 dead letters"]);
+    cli.complains(1, "status --check --max-age 1h", &["2 dead letters"]);
     cli.ends(0, "status --check --max-age 1h --max-dead 2");
     let pending = cli.json("outbox --pending");
     assert_eq!((rows(&pending), &pending[0]["published"]), (1, &json!(false)));

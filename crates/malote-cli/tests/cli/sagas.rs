@@ -55,7 +55,7 @@ async fn a_stuck_saga_is_found_understood_and_mended<S: TestStore>(cli: Cli, ord
         assert_eq!(rows(&cli.json(&format!("saga list {filter}"))), found, "{filter:?}");
     }
     cli.prints(0, "status", &["1 stuck saga needs a decision\n  malote saga list --stuck\n"]);
-    cli.complains(1, "status --check", &["1 stuck saga, more than 0"]);
+    cli.complains(1, "status --check", &["1 stuck saga"]);
     cli.ends(0, "status --check --max-stuck 1");
     // understood
     let shown = cli.text("saga show 7b3e");
@@ -146,7 +146,7 @@ async fn what_nobody_has_dealt_with_ends_with_4_and_is_done_later<S: TestStore>(
     orders.running.stop().await;
     let abandon = "saga abandon 7b3e --reason 'the warehouse is open' --yes --wait 0";
     cli.prints(4, abandon, &["no process has carried it out", "purchase version 1"]);
-    cli.prints(0, "status", &["1 act on sagas not carried out yet"]);
+    cli.prints(0, "status", &["1 saga action not executed yet"]);
     assert_eq!(cli.json("saga list --stuck")[0]["id"], json!(STUCK), "it stands as it did");
     let story = cli.json("saga show 7b3e");
     let awaited = ["act", "reason"].map(|field| column(&story["awaited"], field));

@@ -1,8 +1,9 @@
 //! `malote show`: somebody who knows only an id finds what is wrong and what helps, on both stores.
 
 use crate::common::*;
-use malote::{Message, Outbox, Transaction as _};
-use malote_core::{IdempotencyStore, RequestKey, StoredResponse};
+use malote::{Message, Outbox, Store as _, Transaction as _};
+use malote_console::index::Index;
+use malote_core::{Expectation, IdempotencyStore, RequestKey, StoredResponse};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::time::Duration;
@@ -82,4 +83,48 @@ async fn a_beginning_is_enough_where_only_one_has_it<S: TestStore>(cli: Cli, led
     cli.complains(2, "show order-1", &["order-17, order-18"]);
     cli.complains(2, "show nobody", &["nothing here"]);
     cli.ends(2, "show ''");
+}
+
+/// A payment whose event counts as published and was never handled; `ledger` runs, and `console.db` is an empty index.
+async fn lost_payment() -> Cli {
+    let flow = r#"{"services": [{"name": "ledger", "emits": [{"type": "moved.v1", "topic": "moved.v1"}], "routes": [
+        {"consumes": {"type": "moved.v1", "topic": "moved.v1"}, "by": "handler"}]}]}"#;
+    let (cli, ledger) = on_sqlite().await;
+    cli.write("flow.json", flow);
+    cli.write("malote.toml", "flows = ['flow.json']");
+    Index::open(&cli.path("console.db")).expect("made");
+    let expected = Expectation { consumer: "ledger".into(), begins: "moved.v1".into(), ends: Vec::new(), within: HOUR };
+    ledger.store.expect(expected);
+    // far from the outbox's latest rows
+    let later = (0..210).map(|n| moved(&format!("later-{n}"), n));
+    ledger.publish(&Vec::from_iter([moved("payment-7", 1)].into_iter().chain(later))).await;
+    let published = "UPDATE malote_outbox SET created_at = created_at - 60000;
+        INSERT INTO malote_relay (name, incarnation, epoch, expires_at, high)
+        SELECT 'ledger', '00000000-0000-7000-8000-000000000001', 1, now + 3600000, 211 FROM malote_clock";
+    cli.sql("ledger.db", published);
+    cli
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_event_that_the_index_lacks_is_shown_with_the_replay_that_repairs_it() {
+    let cli = lost_payment().await;
+    let story = cli.json("show payment-7");
+    assert_eq!([&story["stands"], &story["pending"][0]["why"]], ["under_way", "unhandled"], "{story:#}");
+    let note = "the event index is empty, and lacks 1 published event of this flow that the outboxes have";
+    assert_eq!(story["notes"], json!([note]));
+    let replay = column(&story["acts"], "command").pop().expect("a command");
+    assert_eq!(ended(&cli.shell(&format!("{replay} --yes")), 0).0, "1 row sent again\n", "{replay}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_flow_has_not_ended_while_its_service_expects_an_outcome() {
+    let cli = lost_payment().await;
+    let handled = "INSERT INTO malote_inbox (consumer, event_id, day, state, at, source)
+                   SELECT 'ledger', id, date(), 'done', created_at, 'ledger' FROM malote_outbox";
+    cli.sql("ledger.db", handled);
+    cli.prints(0, "show payment-7", &["payment-7: under way", "ledger expects an outcome of moved.v1 within"]);
+    cli.sql("ledger.db", "UPDATE malote_flow SET due_at = begun_at");
+    cli.prints(0, "show payment-7", &["payment-7: needs a person", "the flow is still open"]);
+    cli.sql("ledger.db", "DELETE FROM malote_flow");
+    assert_eq!(cli.json("show payment-7")["stands"], "ended");
 }

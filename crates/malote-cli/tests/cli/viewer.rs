@@ -76,13 +76,24 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     viewer.complains(2, "retry --all --reason x --yes", &["permission denied"]);
 
     let rights: Vec<_> = statements.iter().flat_map(|statement| rights(statement)).collect();
-    assert_eq!(rights.len(), 21, "{rights:?}");
-    // without these `status` says less
-    let says_less = ["malote.setting", "malote.release", "malote.flow", "malote.stuck_flow"];
-    for right in rights.into_iter().filter(|right| !says_less.iter().any(|name| right.ends_with(name))) {
+    assert_eq!(rights.len(), 23, "{rights:?}");
+    // without these, `status` works and reports what it could not read
+    let optional =
+        ["setting", "release", "flow", "stuck_flow", "incident", "pause"].map(|table| format!("malote.{table}"));
+    for right in rights {
         run(format!("REVOKE {right} FROM {role}")).await;
-        let fails = |look: &&str| viewer.output(look).status.code() == Some(2);
-        assert!(LOOKS.iter().any(fails), "nothing needs {right}");
+        if let Some(table) = optional.iter().find(|name| right.ends_with(*name)) {
+            let denied = format!(" {} ", table.trim_start_matches("malote."));
+            viewer.prints(0, "status", &["\nUNKNOWN ", "could not be read", &denied]);
+        } else {
+            let fails = |look: &&str| viewer.output(look).status.code() == Some(2);
+            assert!(LOOKS.iter().any(fails), "nothing needs {right}");
+        }
         run(format!("GRANT {right} TO {role}")).await;
     }
+    run(format!("REVOKE SELECT ON {} FROM {role}", optional.join(", "))).await;
+    for look in LOOKS {
+        viewer.ends(0, look);
+    }
+    viewer.complains(2, "status --check --max-age 1h --max-dead 1", &["incidents could not be read"]);
 }

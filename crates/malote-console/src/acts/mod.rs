@@ -6,6 +6,8 @@
 //!
 //! The store checks and audits each act. Whether somebody may do it is asked before, by [`Verb::needs`].
 
+#[doc(hidden)]
+pub mod control;
 mod outcome;
 mod run;
 

@@ -1,18 +1,20 @@
 //! Asks the index and every service about one id.
 
-use super::{Event, Facts, Processes, SagaFacts, Service, ServiceFacts};
+use super::{
+    Context, Event, Facts, SagaFacts, Service, ServiceFacts,
+    names::{LATEST_ROWS, Resolved, names, resolve},
+    source::Source,
+};
 use crate::index::{Index, IndexError};
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use malote::{
-    StoreError, chain,
-    inspect::{
-        AuditFilter, AuditRow, DeadRow, Filter, HandledRow, Inspect, LookupField, OutboxRow, ParkedRow, PayloadRow,
-        RequestRow, RowKind,
-    },
-    topology::Topology,
+    Clock as _, StoreError, SystemClock, chain,
+    inspect::{AuditFilter, AuditRow, DeadRow, Filter, HandledRow, Inspect, OutboxRow, ParkedRow, PayloadRow},
+    snapshot::{lease_holders, read_processes},
+    topology::{Reaction, Topology},
 };
-use malote_core::cut_reason;
+use malote_core::{cut_reason, saga::EntryKind};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -26,12 +28,6 @@ const MAX_AUDIT_ROWS: u32 = 1_000;
 /// How many events are searched for a reason at most.
 const MAX_REASONS: usize = 20;
 const MAX_CLOCK_SKEW: TimeDelta = TimeDelta::minutes(1);
-/// How many names are listed where several begin alike.
-const MAX_MATCHES: usize = 6;
-/// The shortest prefix of an id that is looked up.
-pub const MIN_ID_DIGITS: usize = 4;
-/// Digits of an id.
-const DIGITS: usize = 32;
 
 /// The result of looking up an id.
 pub enum FlowLookup {
@@ -57,40 +53,56 @@ pub async fn gather(
     topology: &Topology,
     now: DateTime<Utc>,
 ) -> Result<FlowLookup, IndexError> {
-    let mut names = names(text, index, services).await?;
-    let requests = if names.is_empty() { requests(text, index, services).await? } else { Vec::new() };
-    names.extend(requests.iter().flat_map(|(_, request)| request.names.clone()));
-    let Some(name) = names.iter().next().cloned() else {
-        let silent = join_all(
-            services.iter().map(async |service| service.store().await.err().map(|why| (service.name.clone(), why))),
-        );
-        return Ok(FlowLookup::Unknown { silent: silent.await.into_iter().flatten().collect() });
+    Ok(look_up(text, index, services, topology, now).await?.0)
+}
+
+/// Like [`gather`], with the context that a story needs.
+///
+/// # Errors
+/// When the index cannot be read.
+#[doc(hidden)]
+pub async fn look_up(
+    text: &str,
+    index: Option<&Index>,
+    services: &[Service],
+    topology: &Topology,
+    now: DateTime<Utc>,
+) -> Result<(FlowLookup, Context), IndexError> {
+    let sources = Source::all(services, index, now).await?;
+    let mut context = Context::default();
+    if let Some(index) = index {
+        context.newest_indexed = index.newest().await?;
+        context.is_index_stale = sources.iter().any(|source| !source.is_indexed);
+    }
+    let Resolved { names, requests, unsearched } = resolve(text, index, &sources).await?;
+    let Some(name) = names.first().cloned() else {
+        let failed = sources.iter().filter_map(|source| Some((source.name.to_owned(), source.error()?)));
+        return Ok((FlowLookup::Unknown { silent: failed.chain(unsearched).collect() }, context));
     };
-    let mut events = match index {
+    let events = match index {
         Some(index) => index.flow(&name).await?,
         None => Vec::new(),
     };
-    let about = FlowIds::of(&name, &events);
-    let written = join_all(services.iter().map(|service| written(service, &about, index.is_some()))).await;
-    for event in written.into_iter().flatten() {
-        if !events.iter().any(|known| known.id == event.id) {
-            events.push(event);
-        }
-    }
-    events.sort_by_key(|event| (event.at, event.id));
-    let about = FlowIds::of(&name, &events);
+    let mut facts = Facts { name, now, events, services: Vec::new(), flow: topology.clone(), indexed: index.is_some() };
+    let is_indexed: Vec<_> = sources.iter().map(|source| source.is_indexed && !facts.events.is_empty()).collect();
+    add_outbox_rows(&mut facts, sources.iter().zip(is_indexed.iter().map(|is| !is)).collect()).await;
+    let about = FlowIds::of(&facts.name, &facts.events);
     // what begins alike and belongs to one flow is one answer
     if names.iter().any(|other| !about.knows(other)) {
-        return Ok(FlowLookup::Several(names.into_iter().collect()));
+        return Ok((FlowLookup::Several(names.into_iter().collect()), context));
     }
-    let mut services = join_all(services.iter().map(|service| service_facts(service, &about))).await;
+    read_services(&sources, &mut facts, &mut context).await;
+    let suspects = sources.iter().zip(is_indexed).filter(|(source, is)| *is && may_have_more(source, &facts, &context));
+    let suspects = suspects.map(|(source, _)| (source, true)).collect();
+    if add_outbox_rows(&mut facts, suspects).await {
+        read_services(&sources, &mut facts, &mut context).await;
+    }
     for (service, request) in requests {
-        for facts in services.iter_mut().filter(|facts| facts.name == service) {
+        for facts in facts.services.iter_mut().filter(|facts| facts.name == service) {
             facts.requests.push(request.clone());
         }
     }
-    let indexed = index.is_some();
-    Ok(FlowLookup::One(Box::new(Facts { name, now, events, services, flow: topology.clone(), indexed })))
+    Ok((FlowLookup::One(Box::new(facts)), context))
 }
 
 /// The id or key that equals or begins with a text; none unless exactly one matches.
@@ -98,7 +110,7 @@ pub async fn gather(
 /// # Errors
 /// When the index cannot be read.
 pub async fn find(text: &str, index: Option<&Index>, services: &[Service]) -> Result<Option<String>, IndexError> {
-    let mut names = names(text, index, services).await?;
+    let mut names = names(text, index, &Source::all(services, index, SystemClock.now()).await?).await?;
     Ok(names.pop_first().filter(|_| names.is_empty()))
 }
 
@@ -140,81 +152,57 @@ impl FlowIds {
     }
 }
 
-/// What the text may stand for: itself where it is whole.
-async fn names(text: &str, index: Option<&Index>, services: &[Service]) -> Result<BTreeSet<String>, IndexError> {
-    let mut names: BTreeSet<String> = match index {
-        Some(index) if !text.is_empty() => index.names(text, MAX_MATCHES).await?.into_iter().collect(),
-        _ => BTreeSet::new(),
+/// Whether there is a sign that a service has published an event of the flow that the index lacks.
+fn may_have_more(source: &Source<'_>, facts: &Facts, context: &Context) -> bool {
+    let is_known = |id: Uuid| facts.events.iter().any(|event| event.id == id);
+    let Some(service) = facts.services.iter().find(|service| service.name == source.name) else { return false };
+    let routes = || facts.flow.services.iter().filter(|of| of.name == source.name).flat_map(|of| &of.routes);
+    let is_unanswered = |event: &Event| {
+        service.handled.iter().any(|row| row.event == event.id && row.state == "done")
+            && routes().any(|of| of.consumes.name == event.kind && of.by != Reaction::Saga && !of.emits.is_empty())
+            && !facts.events.iter().any(|next| next.causation == Some(event.id) && next.source == source.name)
     };
-    let is_indexed = index.is_some();
-    let live = join_all(services.iter().map(|service| live_names(service, text, names.is_empty(), is_indexed))).await;
-    names.extend(live.into_iter().flatten());
-    let matches = if names.contains(text) { BTreeSet::from([text.to_owned()]) } else { names };
-    Ok(matches.into_iter().take(MAX_MATCHES).collect())
+    let mut commands = service.sagas.iter().flat_map(|saga| &saga.log).filter(|row| row.entry.what == EntryKind::Asked);
+    context.open_flows.iter().any(|flow| flow.due_at <= facts.now)
+        || facts.events.iter().any(is_unanswered)
+        || commands.any(|row| row.entry.envelope.is_some_and(|id| !is_known(id)))
 }
 
-/// The text may be the key of a request, whose answer names what it began: those that did, each with its service and the
-/// names that are known.
-async fn requests(
-    key: &str,
-    index: Option<&Index>,
-    services: &[Service],
-) -> Result<Vec<(String, RequestRow)>, IndexError> {
-    let mut requests = Vec::new();
-    for service in services {
-        let Ok(store) = service.store().await else { continue };
-        for mut request in store.requests(key).await.unwrap_or_default() {
-            let mut known = Vec::new();
-            for name in std::mem::take(&mut request.names) {
-                known.extend(names(&name, index, services).await?.take(&name));
-            }
-            if !known.is_empty() {
-                requests.push((service.name.clone(), RequestRow { names: known, ..request }));
+/// Adds the flow's events from these outboxes, each with whether to search all of it. Returns whether any was new.
+async fn add_outbox_rows(facts: &mut Facts, sources: Vec<(&Source<'_>, bool)>) -> bool {
+    let before = facts.events.len();
+    let mut names = FlowIds::of(&facts.name, &facts.events).names;
+    let mut searched = Vec::new();
+    // an event that is found may lead to further keys
+    for _ in 0..2 {
+        let found = join_all(sources.iter().map(|(source, is_whole)| outbox_rows(source, &names, *is_whole))).await;
+        for event in found.into_iter().flatten() {
+            if !facts.events.iter().any(|known| known.id == event.id) {
+                facts.events.push(event);
             }
         }
+        facts.events.sort_by_key(|event| (event.at, event.id));
+        searched.append(&mut names);
+        // an outbox row does not show its conversation, which is usually named after its first event
+        let first = facts.events.first().filter(|event| event.place.is_none()).map(|event| event.id.to_string());
+        let all = FlowIds::of(&facts.name, &facts.events).names.into_iter().chain(first);
+        names = all.filter(|name| !searched.contains(name)).collect();
     }
-    Ok(requests)
+    facts.events.len() > before
 }
 
-/// Sagas, and what waits or was given up; what was written, too, where no index knows it.
-async fn live_names(service: &Service, text: &str, unknown: bool, is_indexed: bool) -> Vec<String> {
-    let Ok(store) = service.store().await else { return Vec::new() };
-    let mut names = Vec::new();
-    if let Some((first, last)) = id_range(text) {
-        let ids = store.saga_ids(first, last, MAX_MATCHES as u32).await.unwrap_or_default();
-        names.extend(ids.iter().map(Uuid::to_string));
+/// An outbox has no index on keys, so by default only its unpublished and its latest rows are searched.
+async fn outbox_rows(source: &Source<'_>, names: &[String], is_whole: bool) -> Vec<Event> {
+    let mut rows = Vec::new();
+    if let Some(store) = source.store().filter(|_| !is_whole && !names.is_empty()) {
+        rows = source.or_default(store.newest(&Filter::default(), LATEST_ROWS).await);
+        rows.retain(|row| names.contains(&row.key) || names.contains(&row.id));
     }
-    if unknown && !text.is_empty() {
-        // an index knows all but the latest, and going through a whole outbox takes its time
-        let latest = store.newest(&Filter::default(), MAX_ROWS).await.unwrap_or_default().into_iter();
-        names.extend(latest.flat_map(|row| [row.key, row.id]).filter(|name| name.starts_with(text)));
-        let kept = [RowKind::Parked, RowKind::Dead, RowKind::Outbox];
-        for rows in kept.into_iter().filter(|rows| !(is_indexed && matches!(rows, RowKind::Outbox))) {
-            for named in [LookupField::Key, LookupField::Event] {
-                names.extend(store.complete(rows, named, text, MAX_MATCHES as u32).await.unwrap_or_default());
-            }
-        }
+    for filter in names.iter().flat_map(|name| [of_key(name), of_event(name)]) {
+        let Some(store) = source.store() else { break };
+        rows.extend(source.or_default(store.outbox(&Filter { pending: !is_whole, ..filter }, MAX_ROWS).await));
     }
-    names
-}
-
-/// The lowest and the highest id with this prefix; none if it is no prefix of an id. Hyphens are ignored.
-pub fn id_range(text: &str) -> Option<(Uuid, Uuid)> {
-    let digits: String = text.chars().filter(|c| *c != '-').collect();
-    let fits = (MIN_ID_DIGITS..=DIGITS).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
-    let filled = |with: &str| Uuid::try_parse(&(digits.clone() + &with.repeat(DIGITS - digits.len()))).ok();
-    if fits { filled("0").zip(filled("f")) } else { None }
-}
-
-/// Events in a service's outbox: all of them, or with an index the unpublished ones. One may be found twice.
-async fn written(service: &Service, about: &FlowIds, indexed: bool) -> Vec<Event> {
-    let Ok(store) = service.store().await else { return Vec::new() };
-    let mut events = Vec::new();
-    for filter in about.filters() {
-        let rows = store.outbox(&Filter { pending: indexed, ..filter }, MAX_ROWS).await.unwrap_or_default();
-        events.extend(rows.into_iter().map(|row| event(&service.name, row)));
-    }
-    events
+    rows.into_iter().map(|row| event(source.name, row)).collect()
 }
 
 fn event(service: &str, row: OutboxRow) -> Event {
@@ -239,13 +227,13 @@ fn event(service: &str, row: OutboxRow) -> Event {
 
 /// Adds the payloads that the outboxes still have. They may be private.
 pub async fn read_payloads(facts: &mut Facts, services: &[Service]) {
-    read(&mut facts.events, services, |event, payload| event.payload = Some(payload)).await;
+    read(facts, 0, services, |event, payload| event.payload = Some(payload)).await;
 }
 
 /// Adds the field `reason` from the payloads of the latest events, after `hide` has masked them.
 pub async fn read_reasons(facts: &mut Facts, services: &[Service], hide: impl Fn(&mut Value)) {
     let first = facts.events.len().saturating_sub(MAX_REASONS);
-    read(&mut facts.events[first..], services, |event, payload| {
+    read(facts, first, services, |event, payload| {
         let mut value = serde_json::from_str::<Value>(&payload).unwrap_or_default();
         hide(&mut value);
         event.reason = value.get("reason").and_then(Value::as_str).map(cut_reason);
@@ -253,13 +241,16 @@ pub async fn read_reasons(facts: &mut Facts, services: &[Service], hide: impl Fn
     .await;
 }
 
-async fn read(events: &mut [Event], services: &[Service], take: impl Fn(&mut Event, String)) {
-    for service in services {
+/// Reads the payloads of the events from `first` on. A service that fails is marked as silent.
+async fn read(facts: &mut Facts, first: usize, services: &[Service], take: impl Fn(&mut Event, String)) {
+    for known in facts.services.iter_mut().filter(|known| known.silent.is_none() || known.has_inbox) {
+        let Some(service) = services.iter().find(|service| service.name == known.name) else { continue };
         let Ok(store) = service.store().await else { continue };
-        let own = events.iter_mut().filter(|event| event.source == service.name);
+        let own = facts.events[first..].iter_mut().filter(|event| event.source == service.name);
         let mut own: Vec<&mut Event> = own.filter(|event| event.sequence.is_some()).collect();
         let positions: Vec<i64> = own.iter().filter_map(|event| event.sequence).collect();
-        for PayloadRow { id, payload } in store.payloads(&positions).await.unwrap_or_default() {
+        let payloads = store.payloads(&positions).await.map_err(|error| known.silent = Some(chain(&error)));
+        for PayloadRow { id, payload } in payloads.unwrap_or_default() {
             if let Some(event) = own.iter_mut().find(|event| event.id.to_string() == id) {
                 take(event, payload);
             }
@@ -275,22 +266,55 @@ fn of_event(event: &str) -> Filter {
     Filter { event: Some(event.to_owned()), ..Filter::default() }
 }
 
-async fn service_facts(service: &Service, about: &FlowIds) -> ServiceFacts {
-    let mut facts = ServiceFacts { name: service.name.clone(), ..ServiceFacts::default() };
-    let result = match service.store().await {
-        Ok(store) => read_facts(store, about, &mut facts).await.map_err(|error| chain(&error)),
-        Err(why) => Err(why),
-    };
-    facts.silent = result.err();
-    facts
+/// Replaces what is known of the services.
+async fn read_services(sources: &[Source<'_>], facts: &mut Facts, context: &mut Context) {
+    let about = FlowIds::of(&facts.name, &facts.events);
+    let read = join_all(sources.iter().map(|source| service_facts(source, &about))).await;
+    context.open_flows = read.iter().flat_map(|(_, own)| own.open_flows.clone()).collect();
+    context.open_flows.sort_by_key(|flow| flow.due_at);
+    context.paused = read.iter().flat_map(|(_, own)| own.paused.clone()).collect();
+    context.notes = read.iter().flat_map(|(_, own)| own.notes.clone()).collect();
+    facts.services = read.into_iter().map(|(facts, _)| facts).collect();
 }
 
-async fn read_facts(store: &dyn Inspect, about: &FlowIds, facts: &mut ServiceFacts) -> Result<(), StoreError> {
-    let processes = Processes::with_consumers(store, &store.relays().await?).await?;
+async fn service_facts(source: &Source<'_>, about: &FlowIds) -> (ServiceFacts, Context) {
+    let mut facts = ServiceFacts { name: source.name.to_owned(), ..ServiceFacts::default() };
+    let mut context = Context::default();
+    if let Some(store) = source.store() {
+        source.or_default(read_details(store, about, &mut facts, &mut context).await);
+    }
+    if let Some(store) = source.store() {
+        source.or_default(read_facts(store, about, &mut facts).await);
+    }
+    facts.silent = source.error();
+    (facts, context)
+}
+
+/// Reads what a restricted role may lack the rights for. What is missing becomes a note.
+async fn read_details(
+    store: &dyn Inspect,
+    about: &FlowIds,
+    facts: &mut ServiceFacts,
+    context: &mut Context,
+) -> Result<(), StoreError> {
+    let mut note = |error: StoreError| context.notes.push(format!("{}: {}", facts.name, chain(&error)));
+    let relays = store.relays().await?;
+    let processes = read_processes(store, &relays).await.map_err(&mut note).unwrap_or_else(|()| lease_holders(&relays));
     facts.is_running = processes.runs;
     facts.is_published = processes.publish();
     facts.process = processes.leader().map(ToString::to_string);
-    facts.backlogs = store.backlogs().await?;
+    facts.backlogs = store.backlogs().await.map_err(&mut note).unwrap_or_default();
+    let Some(store) = store.internal() else {
+        context.notes.push(format!("{}: its store does not report open flows and pauses", facts.name));
+        return Ok(());
+    };
+    context.open_flows = store.open_flows(&about.names).await.map_err(&mut note).unwrap_or_default();
+    let pauses = store.pauses().await.map_err(&mut note).unwrap_or_default();
+    context.paused = pauses.into_iter().map(|pause| pause.consumer).collect();
+    Ok(())
+}
+
+async fn read_facts(store: &dyn Inspect, about: &FlowIds, facts: &mut ServiceFacts) -> Result<(), StoreError> {
     facts.parked = parked(store, about).await?;
     let whats: Vec<String> = facts.parked.iter().map(|row| row.what.clone()).collect();
     facts.failed_attempts = store.failed_attempts(&whats).await?;

@@ -1,19 +1,27 @@
 //! The raw facts about a flow: its events, and its rows in the services' databases.
 
 mod gather;
+mod names;
 mod processes;
+mod source;
 
-pub use gather::{FlowLookup, MIN_ID_DIGITS, find, gather, id_range, read_payloads, read_reasons};
+#[doc(hidden)]
+pub use gather::look_up;
+pub use gather::{FlowLookup, find, gather, read_payloads, read_reasons};
+pub use names::{MIN_ID_DIGITS, id_range};
 pub use processes::{Processes, Publisher};
+pub(crate) use source::{INDEX_DELAY, last_published};
 
 // its former name; see malote-core's `former_names.rs`
 #[doc(no_inline)]
 pub use self::FlowLookup as Asked;
 
+use crate::text::age;
 use chrono::{DateTime, Utc};
 use malote::{
     inspect::{
-        AuditRow, Backlog, DeadRow, FailedAttemptsRow, HandledRow, Inspect, ParkedRow, RequestRow, ScheduledRow,
+        AuditRow, Backlog, DeadRow, FailedAttemptsRow, FlowRow, HandledRow, Inspect, ParkedRow, RequestRow,
+        ScheduledRow,
     },
     saga::{LogRow, Outline, Stored},
     topology::Topology,
@@ -126,6 +134,31 @@ pub struct Facts {
     pub flow: Topology,
     /// Whether there is an index; without one only what the outboxes keep is known.
     pub indexed: bool,
+}
+
+/// What a lookup finds out beside its [`Facts`], which cannot get more fields.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Context {
+    /// The flows with these keys that a service still expects to end, the earliest deadline first.
+    pub open_flows: Vec<FlowRow>,
+    /// The paused consumers.
+    pub paused: Vec<String>,
+    /// When the newest event of the index was written.
+    pub newest_indexed: Option<DateTime<Utc>>,
+    /// Whether an outbox has published events that the index lacks.
+    pub is_index_stale: bool,
+    /// Details that could not be read.
+    pub notes: Vec<String>,
+}
+
+/// Describes how far an index reaches, given the time of its newest event.
+#[doc(hidden)]
+pub fn index_age(newest: Option<DateTime<Utc>>, now: DateTime<Utc>) -> String {
+    match newest {
+        Some(at) => format!("the event index ends {} ago", age((now - at).as_seconds_f64())),
+        None => "the event index is empty".into(),
+    }
 }
 
 /// The name of the flow whose messages wait in a lane: its key, or its saga's id where sagas share a key.

@@ -1,14 +1,12 @@
-//! Which processes a service has. Whoever publishes its events may be a relay of its own, which handles nothing.
+//! The processes of a service, for users of this crate. malote itself uses the diagnosis's types, which may change.
 
 use malote::{
     StoreError,
-    inspect::{Inspect, LeaderProcess, RelayStatus, TableRelay},
+    inspect::{Inspect, LeaderProcess, RelayStatus},
+    snapshot::read_processes,
 };
+use malote_core::internal::diagnosis;
 use serde::Serialize;
-use std::cmp::Reverse;
-
-/// Processes say about once a minute that they are at work.
-const SILENT_SECONDS: i64 = 120;
 
 /// Who publishes what a service writes, and whether the service itself runs.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -37,28 +35,9 @@ impl Processes {
     /// # Errors
     /// When the store fails.
     pub async fn of(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Self, StoreError> {
-        let (leaders, tables) = (store.settings(LeaderProcess::PREFIX).await?, store.table_relays().await?);
-        let relay = |relay: &RelayStatus| Publisher {
-            relay: relay.name.clone(),
-            leads: leads(relay),
-            process: LeaderProcess::of(&leaders, relay.epoch),
-        };
-        let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
-        // another is left of a former name
-        let mut relays: Vec<_> = relays.iter().collect();
-        relays.sort_by_key(|relay| Reverse((leads(relay), relay.high)));
-        let own: Vec<_> = relays.into_iter().map(relay).collect();
-        let runs = runs(store, &own).await?;
-        Ok(Self { runs, publishers: own.into_iter().chain(tables.into_iter().map(table)).collect() })
-    }
-
-    /// The same, and for a service without a relay whether its consumers still report.
-    pub(crate) async fn with_consumers(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Self, StoreError> {
-        let mut processes = Self::of(store, relays).await?;
-        if relays.is_empty() {
-            processes.runs = reports(store).await?;
-        }
-        Ok(processes)
+        let diagnosis::Processes { runs, publishers } = read_processes(store, relays).await?;
+        let publisher = |diagnosis::Publisher { relay, leads, process }| Publisher { relay, leads, process };
+        Ok(Self { runs, publishers: publishers.into_iter().map(publisher).collect() })
     }
 
     /// Whether somebody publishes.
@@ -71,26 +50,4 @@ impl Processes {
         let leads = self.publishers.iter().find(|one| one.leads);
         leads.or(self.publishers.first()).and_then(|one| one.process.as_ref())
     }
-}
-
-/// By the lease that a process of the service renews; or by its own word, where a relay elsewhere has that.
-async fn runs(store: &dyn Inspect, relays: &[Publisher]) -> Result<Option<bool>, StoreError> {
-    let is_relay_only = |one: &Publisher| one.process.as_ref().is_some_and(|process| process.only_relay);
-    Ok(match relays.iter().find(|one| one.leads) {
-        _ if relays.is_empty() => None,
-        Some(leader) if is_relay_only(leader) => reports(store).await?,
-        Some(_) => Some(true),
-        None => Some(!store.settings("at-work:").await?.is_empty()),
-    })
-}
-
-/// Whether a consumer has reported lately; none if none ever has.
-async fn reports(store: &dyn Inspect) -> Result<Option<bool>, StoreError> {
-    let silent = store.settings("silent:").await?;
-    Ok(silent.iter().map(|(_, seconds)| *seconds).min().map(|seconds| seconds < SILENT_SECONDS))
-}
-
-/// Whether a relay has the lease now.
-fn leads(relay: &RelayStatus) -> bool {
-    relay.lease_seconds.is_some_and(|left| left > 0.0)
 }

@@ -77,6 +77,7 @@ impl Index {
             list.lines.sort_by_key(|line| Reverse(line.latest.at));
             for line in &mut list.lines {
                 begin(connection, line)?;
+                add_earlier(connection, line)?;
             }
             Ok(Found { lines: list.lines, has_more, unindexed })
         })
@@ -199,6 +200,17 @@ fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
         }
     }
     Ok(events)
+}
+
+/// A list may be full before it reaches a flow's first events, on which the flow's state also depends.
+fn add_earlier(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {
+    let has_cause = |event: &Event| event.causation.is_none_or(|id| line.events.iter().any(|cause| cause.id == id));
+    if let Some(name) = line.events.iter().find(|event| !has_cause(event)).and_then(|event| event.correlation.clone()) {
+        let mut earlier = newest(connection, &name)?;
+        earlier.retain(|event| line.events.iter().all(|known| known.id != event.id));
+        line.events.extend(earlier);
+    }
+    Ok(())
 }
 
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {

@@ -206,6 +206,20 @@ impl Index {
         .await
     }
 
+    /// Whether it has this event.
+    pub(crate) async fn contains(&self, event: Uuid) -> Result<bool, IndexError> {
+        let sql = include_str!("../../sql/event.sql");
+        self.run(false, move |connection| connection.prepare_cached(sql)?.exists([event.to_string()])).await
+    }
+
+    /// When its newest event was written; `None` if it is empty.
+    pub(crate) async fn newest(&self) -> Result<Option<DateTime<Utc>>, IndexError> {
+        let sql = include_str!("../../sql/newest.sql");
+        let at =
+            self.run(false, |connection| connection.query_row(sql, [], |row| row.get::<_, Option<i64>>(0))).await?;
+        Ok(at.and_then(DateTime::from_timestamp_millis))
+    }
+
     /// What was read last, the latest first.
     ///
     /// # Errors

@@ -141,8 +141,7 @@ fn form(visit: &Visit, task: &ActRequest, done: &Done, title: &str, why: &ActFor
     html! {
         form.entry method="post" action=(task.link()) {
             (visit.form_token())
-            label for="reason" { "Reason (recorded in the audit log with your name)" }
-            input #reason name="reason" value=(sanitize(&why.reason)) required maxlength="500" autocomplete="off" autofocus;
+            (layout::reason(&why.reason))
             @if let Some(answer) = &done.answer {
                 label for="answer" { "What the step would have answered, as JSON of " code { (sanitize(answer)) } ". Later steps use it." }
                 textarea #answer name="answer" rows="4" required spellcheck="false" { (why.answer.as_deref().unwrap_or_default()) }

@@ -74,8 +74,8 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
             button { "Search" }
         }
         @if !rows.is_empty() { ol.panel.audit { @for (service, act) in &rows { (entry(service, act)) } } }
-        @else if is_all { p.empty { "No actions yet." } }
-        @else { p.empty { "No actions match." } }
+        @else if is_all { (layout::none("No actions yet", &silent)) }
+        @else { (layout::none("No actions match", &silent)) }
         @if !search.text.trim().is_empty() { p.facts { "Searched the latest " (MAX_SEARCHED) " actions of each service." } }
         @if has_more { (most.cut("the latest actions", "/audit", &fields.map(|(name, _, text)| (name, text)))) }
     };

@@ -2,7 +2,7 @@
 
 use super::{
     layout::{self, ago, button, flow_link},
-    live::{self, Snapshot},
+    live::{self, Rows},
     sanitize,
     visit::Visit,
 };
@@ -14,7 +14,7 @@ use axum::response::Response;
 use maud::{Markup, html};
 
 /// All groups of what these services told.
-pub(super) fn groups(live: &[Snapshot]) -> Vec<Group> {
+pub(super) fn groups(live: &[Rows]) -> Vec<Group> {
     failures::groups(live.iter().flat_map(|of| {
         let (dead, parked) = (failures::dead(&of.name, &of.dead), failures::parked(&of.name, &of.parked));
         dead.chain(failures::stuck(&of.name, &of.stuck)).chain(parked)
@@ -22,8 +22,8 @@ pub(super) fn groups(live: &[Snapshot]) -> Vec<Group> {
 }
 
 /// Says that the groups do not have everything, where that is so.
-pub(super) fn cut(live: &[Snapshot]) -> Markup {
-    let is_cut = |of: &Snapshot| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MAX_ROWS as usize;
+pub(super) fn cut(live: &[Rows]) -> Markup {
+    let is_cut = |of: &Rows| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MAX_ROWS as usize;
     html! {
         @if live.iter().any(is_cut) {
             p.notice { "There are more: this page reads at most " (live::MAX_ROWS) " failures of each kind per service. Actions cover all." }
@@ -64,7 +64,7 @@ pub(super) async fn page(visit: Visit) -> Response {
     let body = html! {
         (layout::heading("Failures", "Grouped by cause. An action covers its whole group, and shows a dry run first."))
         (layout::silent(&silent))
-        @if groups.is_empty() && silent.is_empty() { p.empty { "No failures." } }
+        @if groups.is_empty() { (layout::none("No failures", &silent)) }
         (cut(&live))
         div.cards { @for group in &groups { (card(group, &visit)) } }
     };

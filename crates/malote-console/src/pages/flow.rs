@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     acts::{ActRequest, Verb},
-    facts::{Facts, FlowLookup, gather, read_reasons},
+    facts::{Context, Facts, FlowLookup, look_up, read_reasons},
     story::{self, Pending, PendingReason, Story},
     text::count,
 };
@@ -30,28 +30,31 @@ pub(super) struct Params {
 
 pub(super) async fn page(visit: Visit, Query(Params { id }): Query<Params>) -> Response {
     match ask(&visit.console, &id).await {
-        Ok(FlowLookup::One(mut facts)) => {
+        Ok((FlowLookup::One(mut facts), context)) => {
             // why something was refused stands in what an event says
             if visit.may(Permission::ViewPayload) {
                 let hide = |payload: &mut Value| visit.console.masks.hide(payload);
                 read_reasons(&mut facts, &visit.console.services, hide).await;
             }
-            let story = story::tell(&facts, &visit.console.command);
+            let story = story::tell_with(&facts, &context, &visit.console.command);
             visit.page("/flows", &sanitize(&story.id), "", &render(&story, &facts, &visit))
         }
-        Ok(FlowLookup::Several(names)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
-        Ok(FlowLookup::Unknown { silent }) => visit.page("/flows", "Nothing found", &id, &flows::nothing(&id, &silent)),
+        Ok((FlowLookup::Several(names), _)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
+        Ok((FlowLookup::Unknown { silent }, context)) => {
+            let title = if silent.is_empty() { "Nothing found" } else { "Search incomplete" };
+            visit.page("/flows", title, &id, &flows::nothing(&id, &silent, Some(&context)))
+        }
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }
 
 /// What is known of an id.
-pub(super) async fn ask(console: &Console, id: &str) -> Result<FlowLookup, String> {
+pub(super) async fn ask(console: &Console, id: &str) -> Result<(FlowLookup, Context), String> {
     let now = SystemClock.now();
-    let about = |id| gather(id, console.index.as_ref(), &console.services, &console.topology, now);
+    let about = |id| look_up(id, console.index.as_ref(), &console.services, &console.topology, now);
     // a space around it may be part of a key, or come from pasting
     let asked = match about(id).await {
-        Ok(FlowLookup::Unknown { .. }) if id != id.trim() => about(id.trim()).await,
+        Ok((FlowLookup::Unknown { .. }, _)) if id != id.trim() => about(id.trim()).await,
         asked => asked,
     };
     asked.map_err(|error| error.to_string())

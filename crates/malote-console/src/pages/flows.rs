@@ -2,16 +2,16 @@
 
 use super::{
     Console, flow,
-    layout::{self, badge, flow_link, link, time},
+    layout::{self, flow_link, link, time},
     limit::Limit,
-    live::{self, Snapshot},
+    live::{self, Rows},
+    progress::{self, State, States},
     sanitize,
     visit::Visit,
 };
 use crate::{
-    facts::{Event, FlowLookup, Processes, find, flow_of_lane},
+    facts::{Context, FlowLookup, find, flow_of_lane, index_age},
     index::{FlowFilter, Found, IndexError, Line},
-    story::{FlowState, INBOX_RETENTION},
 };
 use axum::{
     extract::Query,
@@ -19,14 +19,13 @@ use axum::{
     response::{IntoResponse as _, Redirect, Response},
 };
 use futures::{FutureExt as _, future::join};
-use malote::{Clock as _, StoreError, SystemClock, inspect::Inspect};
+use malote::{Clock as _, SystemClock};
 use maud::{Markup, html};
 use serde::Deserialize;
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
-use uuid::Uuid;
 
 /// A search, or filters; what is empty chooses all.
 #[derive(Default, Deserialize)]
@@ -71,9 +70,11 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
         return Redirect::to(&link(&name)).into_response();
     }
     match flow::ask(&visit.console, q).await {
-        Ok(FlowLookup::One(facts)) => Redirect::to(&link(&facts.name)).into_response(),
-        Ok(FlowLookup::Several(names)) => visit.page("/flows", "Flows", q, &choice(&names)),
-        Ok(FlowLookup::Unknown { silent }) => visit.page("/flows", "Flows", q, &nothing(q, &silent)),
+        Ok((FlowLookup::One(facts), _)) => Redirect::to(&link(&facts.name)).into_response(),
+        Ok((FlowLookup::Several(names), _)) => visit.page("/flows", "Flows", q, &choice(&names)),
+        Ok((FlowLookup::Unknown { silent }, context)) => {
+            visit.page("/flows", "Flows", q, &nothing(q, &silent, Some(&context)))
+        }
         Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     }
 }
@@ -87,9 +88,19 @@ pub(super) fn choice(names: &[String]) -> Markup {
     }
 }
 
-/// No flow at all.
-pub(super) fn nothing(q: &str, silent: &[(String, String)]) -> Markup {
-    html! { (layout::silent(silent)) h1 { "Nothing found" } p { "No id or key starts with " span.id { (sanitize(q)) } "." } }
+/// A search without a result, and what it could not cover.
+pub(super) fn nothing(q: &str, silent: &[(String, String)], context: Option<&Context>) -> Markup {
+    html! {
+        h1 { @if silent.is_empty() { "Nothing found" } @else { "Search incomplete" } }
+        (layout::silent(silent))
+        p {
+            "No id or key starts with " span.id { (sanitize(q)) }
+            @if !silent.is_empty() { " in what could be read. Whether it exists is unknown" } "."
+        }
+        @if let Some(context) = context.filter(|context| context.is_index_stale) {
+            p.notice { "Note: " (index_age(context.newest_indexed, SystemClock.now())) ". Later events are only found while the outboxes keep them." }
+        }
+    }
 }
 
 async fn latest(visit: &Visit, search: &Search) -> Response {
@@ -111,33 +122,40 @@ async fn latest(visit: &Visit, search: &Search) -> Response {
     let filter = FlowFilter { among, kind: search.kind.clone(), source: search.service.clone() };
     let listed = async {
         let found = index.flows_of(filter, search.most.rows()).await?;
-        Ok::<_, IndexError>((waiting(&visit.console, &found.lines).await, found))
+        Ok::<_, IndexError>((progress::read(&visit.console, &found.lines).await, found))
     };
     let (answers, listed) = join(asked, listed).await;
-    let (waiting, Found { lines, has_more, unindexed }) = match listed {
+    let ((progress, unread), Found { lines, has_more, unindexed }) = match listed {
         Ok(flows) => flows,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
     };
     let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
     let (live, silent) = &*answers;
     let is_partial = live.iter().any(|service| is_cut(service, &search.state, read));
-    let troubles = Troubles { waiting, ..Troubles::of(live) };
+    let states = States::new(&visit.console.topology, live, progress);
+    let overdue = live.iter().filter_map(|service| Some((service.name.clone(), service.late.clone().err()?)));
+    // one error for each service
+    let silent: BTreeMap<_, _> = overdue.chain(unread).chain(silent.iter().cloned()).collect();
+    let silent = &Vec::from_iter(silent);
+    let stale = live::stale_index(&visit.console, live).await;
     let body = html! {
         (layout::heading("Flows", "Every flow across all services, the most recently changed first."))
         (layout::silent(silent))
+        (stale)
         (filters(&visit.console, search))
         @if !unindexed.is_empty() {
             p.notice { "These are in this state but not in the index, so the other filters do not apply to them:" }
             ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
         }
         @if lines.is_empty() && unindexed.is_empty() {
-            p.empty { "No flows found" @if is_partial { " among the first " (read) " rows of each service" } "." }
+            @let among = if is_partial { format!(" among the first {read} rows of each service") } else { String::new() };
+            (layout::none(&format!("No flows found{among}"), silent))
         }
         @if !lines.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
-                    thead { tr { th { "Flow" } th { "Trouble" } th { "Latest event" } th { "Began with" } th { "Last change" } } }
-                    tbody { @for line in &lines { (row(line, &troubles)) } }
+                    thead { tr { th { "Flow" } th { "State" } th { "Outcome or latest event" } th { "Began with" } th { "Last change" } } }
+                    tbody { @for line in &lines { (row(line, &states.of(line))) } }
                 }
             }
         }
@@ -147,7 +165,7 @@ async fn latest(visit: &Visit, search: &Search) -> Response {
 }
 
 /// The ids of a service's events and sagas that are in one of [`STATES`], each with the name of its flow.
-fn in_state(service: &Snapshot, state: &str) -> Vec<(String, String)> {
+fn in_state(service: &Rows, state: &str) -> Vec<(String, String)> {
     match state {
         "needs_person" => {
             let flow = |row: &malote::inspect::DeadRow| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned();
@@ -158,17 +176,17 @@ fn in_state(service: &Snapshot, state: &str) -> Vec<(String, String)> {
             let retried = service.parked.iter().filter(|row| !row.held);
             retried.map(|row| (row.what.clone(), flow_of_lane(&row.lane.key).to_owned())).collect()
         }
-        "overdue" => service.late.iter().map(|row| (row.event.to_string(), row.key.clone())).collect(),
+        "overdue" => service.late.iter().flatten().map(|row| (row.event.to_string(), row.key.clone())).collect(),
         _ => Vec::new(),
     }
 }
 
 /// Whether a service may have more in a state than the `read` rows of each kind that it was asked for.
-fn is_cut(service: &Snapshot, state: &str, read: u32) -> bool {
+fn is_cut(service: &Rows, state: &str, read: u32) -> bool {
     let longest = match state {
         "needs_person" => service.dead.len().max(service.stuck.len()),
         "retrying" => service.parked.len(),
-        "overdue" => service.late.len(),
+        "overdue" => service.late.as_ref().map_or(0, Vec::len),
         _ => 0,
     };
     longest >= read as usize
@@ -198,84 +216,12 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
     }
 }
 
-/// What stands still, by the ids of messages and the names of their flows.
-struct Troubles {
-    dead: HashSet<String>,
-    parked: HashSet<String>,
-    late: HashSet<String>,
-    /// Events that wait for a service of which no process runs, with its name.
-    waiting: HashMap<Uuid, String>,
-}
-
-impl Troubles {
-    fn of(live: &[Snapshot]) -> Self {
-        // a line has only its latest events, so messages are also known by their conversation or key
-        let dead = live.iter().flat_map(|service| &service.dead).flat_map(|row| {
-            let flow = row.correlation_id.as_deref().or(row.key.as_deref().map(flow_of_lane));
-            [Some(&*row.what), flow].into_iter().flatten().map(str::to_owned)
-        });
-        let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
-        let parked = live.iter().flat_map(|service| &service.parked);
-        let parked = parked.flat_map(|row| [&*row.what, flow_of_lane(&row.lane.key)].map(str::to_owned));
-        let late = live.iter().flat_map(|service| &service.late);
-        let late = late.flat_map(|row| [row.event.to_string(), row.key.clone()]).collect();
-        Self { dead: dead.chain(stuck).collect(), parked: parked.collect(), late, waiting: HashMap::new() }
-    }
-
-    /// How a flow stands, where that is trouble.
-    fn with(&self, line: &Line) -> Option<Markup> {
-        let has = |set: &HashSet<String>| {
-            line.names.iter().any(|name| set.contains(name))
-                || line.events.iter().any(|event| set.contains(&event.id.to_string()))
-        };
-        let waits_for = || line.events.iter().find_map(|event| self.waiting.get(&event.id));
-        match () {
-            () if has(&self.dead) => Some(badge(FlowState::NeedsPerson)),
-            () if has(&self.parked) => Some(badge(FlowState::Retrying)),
-            () if has(&self.late) && waits_for().is_none() => Some(layout::signed("badge warn", "!", "overdue")),
-            () => waits_for()
-                .map(|service| layout::signed("badge warn", "…", &format!("waits for {}", sanitize(service)))),
-        }
-    }
-}
-
-/// Events of these flows that a service should have handled of which no process runs.
-async fn waiting(console: &Console, lines: &[Line]) -> HashMap<Uuid, String> {
-    let (answered, _) = live::each(console, |name, store| {
-        let events = consumed_by(console, lines, name);
-        Box::pin(async move { Ok((name.to_owned(), unhandled_while_down(store, events).await?)) })
-    })
-    .await;
-    answered.into_iter().flat_map(|(name, events)| events.into_iter().map(move |event| (event, name.clone()))).collect()
-}
-
-/// What a service handles, by the map, and would remember.
-fn consumed_by(console: &Console, lines: &[Line], service: &str) -> Vec<Uuid> {
-    let Some(flow) = console.topology.services.iter().find(|of| of.name == service) else { return Vec::new() };
-    let comes = |event: &&Event| flow.routes.iter().any(|route| route.consumes.name == event.kind);
-    let is_recent = |event: &&Event| SystemClock.now() - event.at < INBOX_RETENTION;
-    let events = lines.iter().flat_map(|line| &line.events).filter(comes).filter(is_recent);
-    events.map(|event| event.id).collect()
-}
-
-/// Those that were not handled, where no process runs.
-async fn unhandled_while_down(store: &dyn Inspect, mut events: Vec<Uuid>) -> Result<Vec<Uuid>, StoreError> {
-    if !events.is_empty() {
-        let handled = store.handled(&events).await?;
-        events.retain(|event| !handled.iter().any(|row| row.event == *event));
-    }
-    if !events.is_empty() && Processes::with_consumers(store, &store.relays().await?).await?.runs != Some(false) {
-        events.clear();
-    }
-    Ok(events)
-}
-
-fn row(line: &Line, troubles: &Troubles) -> Markup {
+fn row(line: &Line, state: &State) -> Markup {
     html! {
         tr {
             th scope="row" { (flow_link(&line.name)) }
-            td { @if let Some(trouble) = troubles.with(line) { (trouble) } @else { span.none { "–" } } }
-            td { (sanitize(&line.latest.kind)) }
+            td { (state.badge()) }
+            td { @if state.has_ended() { strong { (sanitize(&line.latest.kind)) } } @else { (sanitize(&line.latest.kind)) } }
             td { (sanitize(&line.began_with)) }
             td { (time(line.latest.at)) }
         }

@@ -157,6 +157,19 @@ pub(super) fn button(task: &ActRequest, visit: &Visit) -> Markup {
     html! { @if visit.may(task.act.needs()) { a.button href=(task.link()) { (task.act.as_str()) } } }
 }
 
+/// The field for an action's reason.
+pub(super) fn reason(value: &str) -> Markup {
+    html! {
+        label for="reason" { "Reason (recorded in the audit log with your name)" }
+        input #reason name="reason" value=(sanitize(value)) required maxlength="500" autocomplete="off" autofocus;
+    }
+}
+
+/// Stands in for an empty list. With a service that could not be read, the list is not known to be empty.
+pub(super) fn none(what: &str, silent: &[(String, String)]) -> Markup {
+    html! { p.empty { (what) @if !silent.is_empty() { " in the services that could be read" } "." } }
+}
+
 /// A way out of a page.
 pub(super) fn back(to: &str, says: &str) -> Markup {
     html! { a href=(to) { (says) } }
@@ -176,7 +189,7 @@ pub(super) fn flow_link(id: &str) -> Markup {
 pub(super) fn silent(silent: &[(String, String)]) -> Markup {
     html! {
         @for (service, why) in silent {
-            p.notice role="alert" { strong { (sanitize(service)) " is unreachable: " } (sanitize(why)) }
+            p.notice role="alert" { strong { (sanitize(service)) " cannot be read: " } (sanitize(why)) }
         }
     }
 }

@@ -1,34 +1,37 @@
 //! Queries the present state of all services.
 
-use super::Console;
-use crate::facts::{Processes, Service};
-use futures::future::{join_all, try_join, try_join3, try_join4};
-use malote::{
-    StoreError, chain,
-    inspect::{Backlog, ConsumerProcess, DeadRow, Filter, FlowRow, Inspect, ParkedRow, Status},
-    saga::{SagaFilter, SagaRow, Status as SagaStatus},
+use super::{Console, sanitize};
+use crate::{
+    facts::{Service, index_age, last_published},
+    index::{Index, IndexError},
 };
-use malote_core::BoxFuture;
+use futures::future::{join, join_all, try_join4};
+use malote::{
+    Clock as _, StoreError, SystemClock, chain,
+    inspect::{DeadRow, Filter, FlowRow, Inspect, ParkedRow},
+    saga::{SagaFilter, SagaRow, Status as SagaStatus},
+    snapshot::{gather, read_service},
+};
+use malote_core::{BoxFuture, internal::diagnosis::Snapshot};
+use maud::{Markup, html};
 use std::time::Duration;
+use uuid::Uuid;
 
 /// Rows of one kind that a service is asked for: pages are to come fast however bad things are.
 pub(super) const MAX_ROWS: u32 = 200;
 /// The longest that a page waits for a service.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// One service, as far as it was asked.
-#[derive(Default)]
-pub(super) struct Snapshot {
+/// What stands still in one service.
+pub(super) struct Rows {
     pub name: String,
-    pub status: Status,
-    pub processes: Processes,
-    pub consumers: Vec<ConsumerProcess>,
-    pub backlogs: Vec<Backlog>,
     pub parked: Vec<ParkedRow>,
     pub dead: Vec<DeadRow>,
     pub stuck: Vec<SagaRow>,
-    /// Flows that have not ended in their time, the longest overdue first.
-    pub late: Vec<FlowRow>,
+    /// Overdue flows, the longest overdue first. A restricted role may be unable to read them.
+    pub late: Result<Vec<FlowRow>, String>,
+    /// The latest event that the index should have.
+    last_published: Option<Uuid>,
 }
 
 /// Those that could not be asked, and why.
@@ -37,68 +40,50 @@ pub(super) type Unreachable = Vec<(String, String)>;
 /// What a service answers.
 pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 
-/// Asks all services at once for everything.
-pub(super) async fn ask(console: &Console) -> (Vec<Snapshot>, Unreachable) {
-    each(console, |name, store| Box::pin(everything(name, store))).await
+/// Reads the state of all services and of the broker.
+pub(super) async fn snapshot(console: &Console) -> Snapshot {
+    let services = each(console, |name, store| Box::pin(read_service(name, store)));
+    gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await
 }
 
-/// Asks them for numbers only.
-pub(super) async fn numbers(console: &Console) -> (Vec<Snapshot>, Unreachable) {
-    each(console, |name, store| Box::pin(count(name, store))).await
-}
-
-/// Asks them only for what stands still, `limit` of each kind.
-pub(super) async fn rows(console: &Console, limit: u32) -> (Vec<Snapshot>, Unreachable) {
+/// Asks all services for what stands still, `limit` of each kind.
+pub(super) async fn rows(console: &Console, limit: u32) -> (Vec<Rows>, Unreachable) {
     each(console, move |name, store| Box::pin(list(name, store, limit))).await
 }
 
-async fn everything(name: &str, store: &dyn Inspect) -> Result<Snapshot, StoreError> {
-    let (counted, Snapshot { parked, dead, stuck, late, .. }) =
-        try_join(count(name, store), list(name, store, MAX_ROWS)).await?;
-    Ok(Snapshot { parked, dead, stuck, late, ..counted })
-}
-
-async fn count(name: &str, store: &dyn Inspect) -> Result<Snapshot, StoreError> {
-    let ((status, processes), backlogs, consumers) =
-        try_join3(status_and_processes(store), store.backlogs(), store.settings(ConsumerProcess::PREFIX)).await?;
-    let consumers = consumers.iter().filter_map(ConsumerProcess::of).collect();
-    Ok(Snapshot { name: name.to_owned(), status, processes, consumers, backlogs, ..Snapshot::default() })
-}
-
-async fn status_and_processes(store: &dyn Inspect) -> Result<(Status, Processes), StoreError> {
-    let status = store.status().await?;
-    let processes = Processes::with_consumers(store, &status.relays).await?;
-    Ok((status, processes))
-}
-
 /// Of dead letters and sagas the latest: a new trouble is not to be hidden by an old one.
-async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Snapshot, StoreError> {
+async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, StoreError> {
     let (all, stuck) = (Filter::default(), SagaFilter { statuses: vec![SagaStatus::Stuck], ..SagaFilter::default() });
     let answered = try_join4(
         store.parked(&all, limit),
         store.latest_dead(&all, limit),
         store.latest_sagas(&stuck, limit),
-        store.stuck_flows(limit),
+        last_published(store, SystemClock.now()),
     );
-    let (parked, dead, stuck, late) = answered.await?;
-    Ok(Snapshot { name: name.to_owned(), parked, dead, stuck, late, ..Snapshot::default() })
+    let (answered, late) = join(answered, store.stuck_flows(limit)).await;
+    let (parked, dead, stuck, last_published) = answered?;
+    Ok(Rows { name: name.to_owned(), parked, dead, stuck, late: late.map_err(|error| chain(&error)), last_published })
 }
 
-impl Snapshot {
-    pub fn is_down(&self) -> bool {
-        self.processes.runs == Some(false)
-    }
+/// A notice if the index lacks the latest events of a service; otherwise nothing.
+pub(super) async fn stale_index(console: &Console, live: &[Rows]) -> Markup {
+    let Some(index) = &console.index else { return Markup::default() };
+    let notice = staleness(index, live).await.unwrap_or_else(|error| Some(error.to_string()));
+    html! { @if let Some(notice) = notice { p.notice role="alert" { strong { "Flows and rates are incomplete: " } (sanitize(&notice)) "." } } }
+}
 
-    /// Its dead letters, whoever gave them up; counted up to [`Status::COUNTED`], as all is.
-    pub fn dead_letters(&self) -> u64 {
-        self.status.relay_dead + self.status.consumers.iter().map(|consumer| consumer.dead).sum::<u64>()
+async fn staleness(index: &Index, live: &[Rows]) -> Result<Option<String>, IndexError> {
+    let mut services = Vec::new();
+    for (service, event) in live.iter().filter_map(|rows| Some((&*rows.name, rows.last_published?))) {
+        if !index.contains(event).await? {
+            services.push(service);
+        }
     }
-
-    /// What waits for a person.
-    pub fn undecided(&self) -> u64 {
-        let stuck = self.status.sagas.iter().filter(|count| count.status == SagaStatus::Stuck);
-        self.dead_letters() + stuck.map(|count| count.count).sum::<u64>()
+    if services.is_empty() {
+        return Ok(None);
     }
+    let age = index_age(index.newest().await?, SystemClock.now());
+    Ok(Some(format!("{age}, and lacks the latest events of {}", services.join(", "))))
 }
 
 /// Asks all services the same. The question gets a service's name, too.

@@ -4,7 +4,7 @@ use super::{
     Console, failures,
     graph::{self, Edge},
     layout,
-    live::{self, Snapshot},
+    live::{self, Rows},
     sanitize,
     visit::Visit,
 };
@@ -37,10 +37,14 @@ struct System<'f> {
 
 pub(super) async fn page(visit: Visit) -> Response {
     let ((live, silent), rates) = join(live::rows(&visit.console, live::MAX_ROWS), rates(&visit.console)).await;
+    let stale = live::stale_index(&visit.console, &live).await;
+    // the counts of a stale index would show busy arrows as idle
+    let rates = rates.filter(|_| stale.0.is_empty());
     let systems = systems(&visit.console.topology);
     let body = html! {
         (layout::heading("Map", "Who sends events to whom, how many in the last hour, and where they fail."))
         (layout::silent(&silent))
+        (stale)
         (failures::cut(&live))
         @if systems.is_empty() { p.empty { "No flow document says who consumes and emits what; see " code { "malote map --help" } "." } }
         @for system in &systems {
@@ -122,7 +126,7 @@ struct Trouble {
 }
 
 impl Trouble {
-    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Snapshot> + Clone) -> Self {
+    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Rows> + Clone) -> Self {
         let is = |kind: &Option<String>| kind.as_deref().is_some_and(|kind| events.contains(&kind));
         Self {
             dead: at.clone().flat_map(|service| &service.dead).filter(|row| is(&row.kind)).count(),
@@ -132,7 +136,7 @@ impl Trouble {
 }
 
 /// One for each two services of which the first sends something to the second.
-fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Snapshot]) -> Vec<Edge> {
+fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Rows]) -> Vec<Edge> {
     let edge = |(from, to): (usize, usize)| {
         let (sender, receiver) = (system.services[from], system.services[to]);
         let arrows = system.arrows.iter().filter(|arrow| arrow.from.contains(&sender) && arrow.to.contains(&receiver));
@@ -154,7 +158,7 @@ fn sum(rates: &Rates, is_meant: impl Fn(&str, &str) -> bool) -> u64 {
     rates.iter().filter(|(source, kind, _)| is_meant(source, kind)).map(|(.., events)| events).sum()
 }
 
-fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Snapshot]) -> Markup {
+fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Rows]) -> Markup {
     let Trouble { dead, parked } = Trouble::of(&[arrow.event], live.iter());
     let flows = format!("/flows?{}", serde_urlencoded::to_string([("type", arrow.event)]).unwrap_or_default());
     html! {

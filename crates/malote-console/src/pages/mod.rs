@@ -11,7 +11,9 @@
 mod act;
 mod audit;
 mod chart;
+mod control;
 mod failures;
+mod findings;
 mod flow;
 mod flows;
 mod graph;
@@ -23,6 +25,7 @@ mod login;
 mod map;
 mod overview;
 mod payload;
+mod progress;
 mod relays;
 mod sagas;
 mod serve;
@@ -41,7 +44,7 @@ use axum::{
     response::Response,
     routing::{MethodRouter, get, post},
 };
-use malote::{inspect::Permission, topology::Topology};
+use malote::{Transport, inspect::Permission, snapshot::BrokerAccess, topology::Topology};
 use maud::Markup;
 use std::{sync::Arc, time::Duration};
 
@@ -53,6 +56,7 @@ pub struct Console {
     services: Vec<Service>,
     index: Option<Index>,
     topology: Topology,
+    broker: BrokerAccess,
     access: Access,
     command: Command,
     masks: Masks,
@@ -66,13 +70,20 @@ impl Console {
     /// A console for these services, with their index of events and their topology.
     pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
         let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
-        Self { services, index, topology, access, command, masks, trace_url: None, latest, timeout: None }
+        let broker = BrokerAccess::None;
+        Self { services, index, topology, broker, access, command, masks, trace_url: None, latest, timeout: None }
     }
 
     /// Sets how suggested commands are written.
     #[must_use]
     pub fn with_command(self, command: Command) -> Self {
         Self { command, ..self }
+    }
+
+    /// Sets the transport from which the broker's state, consumer lag and partition owners are read.
+    #[must_use]
+    pub fn with_transport(self, transport: Option<Arc<dyn Transport>>) -> Self {
+        Self { broker: transport.map_or(BrokerAccess::None, BrokerAccess::Transport), ..self }
     }
 
     /// Sets the fields of payloads that are hidden.
@@ -113,6 +124,7 @@ fn routes() -> Vec<Route> {
         ("/audit", Some(Permission::View), get(audit::page)),
         // some acts need more, see `Verb::needs`
         ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),
+        ("/control", Some(Permission::Act), get(control::plan).post(control::submit)),
         ("/done", Some(Permission::View), get(act::done)),
         ("/login", None, get(login::page).post(login::log_in)),
         ("/logout", None, post(login::log_out)),

@@ -1,7 +1,7 @@
 //! What the events of a flow say, without what nobody is to see.
 
 use super::{
-    flow,
+    flow, flows,
     layout::{back, link, time},
     sanitize,
     visit::Visit,
@@ -90,13 +90,17 @@ fn with_fields(text: &str) -> Option<Value> {
 
 pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Response {
     let mut facts = match flow::ask(&visit.console, &wanted.id).await {
-        Ok(FlowLookup::One(facts)) => facts,
+        Ok((FlowLookup::One(facts), _)) => facts,
+        Ok((FlowLookup::Unknown { silent }, _)) if !silent.is_empty() => {
+            return visit.page("/flows", "Search incomplete", "", &flows::nothing(&wanted.id, &silent, None));
+        }
         Ok(_) => return visit.failed(StatusCode::NOT_FOUND, "No flow has this id."),
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     };
     read_payloads(&mut facts, &visit.console.services).await;
     read_letters(&visit, &mut facts).await;
     let title = format!("Payloads of {}", sanitize(&facts.name));
+    let is_read = |name: &str| facts.services.iter().any(|service| service.name == name && service.silent.is_none());
     let body = html! {
         h1 { (title) }
         p { (back(&link(&facts.name), "Back to the flow")) }
@@ -106,6 +110,7 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Re
                 p.facts { (time(event.at)) " · " span.id { (event.id) } }
                 @match &event.payload {
                     Some(payload) => { (printed(&visit.console.masks.masked(payload))) }
+                    None if !is_read(&event.source) => { p.empty { "Unknown: the service's database could not be read." } }
                     None => { p.empty { "The service no longer has this payload." } }
                 }
             }

@@ -52,7 +52,7 @@ pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Para
                 li { a href=(format!("/sagas?state={}", one.as_str())) aria-current=[(state == Some(one)).then_some("true")] { (one.as_str()) } }
             }
         }
-        @if sagas.is_empty() { p.empty { "No sagas in this state." } }
+        @if sagas.is_empty() { (layout::none("No sagas in this state", &silent)) }
         ol.sagas { @for saga in &sagas { (entry(saga, &visit)) } }
         @if has_more {
             @let which = if have_ended { "the sagas that ended last" } else { "the sagas that have waited longest" };
@@ -117,7 +117,7 @@ fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
     }
 }
 
-fn status(status: Status) -> Markup {
+pub(super) fn status(status: Status) -> Markup {
     let (sign, class) = match status {
         Status::Stuck => ("✕", "badge bad"),
         Status::Compensating => ("↩", "badge warn"),

@@ -82,6 +82,7 @@ fn verb(moment: &Moment) -> &str {
         "stuck" => "got stuck in",
         "failed" => "failed on",
         "gave up" => "gave up on",
+        "overdue" => "has no outcome of",
         "acted" => "action by",
         what => what,
     }

@@ -3,7 +3,7 @@
 use super::{Command, Pending, PendingReason};
 use crate::{
     acts::{ActRequest, Verb},
-    facts::{Facts, SagaFacts, ServiceFacts},
+    facts::{Context, Event, Facts, INDEX_DELAY, SagaFacts, ServiceFacts},
     text::{quoted, unseen},
 };
 use malote::saga::{Outline, SagaAction, Stored};
@@ -24,7 +24,7 @@ pub struct Act {
     pub task: Option<ActRequest>,
 }
 
-pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> Vec<Act> {
+pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command: &Command<'_>) -> Vec<Act> {
     let mut acts: Vec<Act> = Vec::new();
     let mut add = |service: &str, arguments: &str, task: Option<ActRequest>, meaning: &str| {
         let reason = if task.is_some() { REASON } else { "" };
@@ -61,6 +61,10 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                 };
                 add(&one.service, "relay", None, meaning);
             }
+            PendingReason::Unhandled if context.paused.contains(&one.service) => {
+                let arguments = format!("resume {}{REASON}", quoted(&one.service));
+                add(&one.service, &arguments, None, "resume the consumer, once the repair is done");
+            }
             PendingReason::Unhandled => {
                 let service = facts.services.iter().find(|of| of.name == one.service);
                 let meaning = match service.map(|of| (of.is_running, of.backlogs.is_empty())) {
@@ -71,6 +75,10 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
                     _ => "check that the service runs, and how large its backlog is",
                 };
                 add(&one.service, "status", None, meaning);
+                if let Some(event) = maybe_lost(facts, one) {
+                    let arguments = format!("replay --event {} --consumer {}{REASON}", event.id, quoted(&one.service));
+                    add(&event.source, &arguments, None, "publish it again, in case it is no longer on its topic");
+                }
             }
             PendingReason::Held | PendingReason::Stuck | PendingReason::Unanswered => {}
         }
@@ -89,6 +97,15 @@ pub(super) fn of(facts: &Facts, pending: &[Pending], command: &Command<'_>) -> V
         acts.push(Act { command, meaning, task: None });
     }
     acts
+}
+
+/// The event of an outbox that a consumer has not handled, although it is neither down nor that far behind.
+fn maybe_lost<'f>(facts: &'f Facts, unhandled: &Pending) -> Option<&'f Event> {
+    let event = facts.events.iter().find(|event| Some(event.id) == unhandled.event && event.sequence.is_some())?;
+    let consumer = facts.services.iter().find(|of| of.name == unhandled.service && of.is_running != Some(false))?;
+    // a backlog of younger messages does not contain it
+    let behind = consumer.backlogs.iter().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
+    ((facts.now - event.at - INDEX_DELAY).as_seconds_f64() > behind).then_some(event)
 }
 
 fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str, &str, Option<ActRequest>, &str)) {

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //!   Facts ─▶ pending.rs  what stands still, the cause before those that wait for it
+//!         ─▶ evidence.rs whether it has provably ended, if nothing stands still
 //!         ─▶ moments.rs  what happened, in the order of time
 //!         ─▶ expected.rs what is still to come, by the flow's map
 //!         ─▶ acts.rs     which commands help
@@ -10,6 +11,7 @@
 //! There is no I/O here: the same facts always give the same story.
 
 mod acts;
+mod evidence;
 mod expected;
 mod moments;
 mod pending;
@@ -28,7 +30,7 @@ pub use pending::{Pending, PendingReason, saga_reason};
 pub use self::{FlowState as Standing, MomentOutcome as Grade, PendingReason as Why};
 
 use crate::{
-    facts::Facts,
+    facts::{Context, Facts},
     text::{age, one_of, quoted},
 };
 use chrono::{DateTime, Utc};
@@ -88,7 +90,7 @@ pub enum FlowState {
     UnderWay,
     /// Nothing is pending.
     Ended,
-    /// A service that would know did not answer.
+    /// Nothing is known to be pending, but nothing proves that it has ended.
     Unknown,
 }
 
@@ -118,39 +120,46 @@ pub struct Deadline {
 
 /// Tells the story.
 pub fn tell(facts: &Facts, command: &Command<'_>) -> Story {
-    let pending = pending::of(facts);
-    let stands = stands(facts, &pending);
+    tell_with(facts, &Context::default(), command)
+}
+
+/// Like [`tell`], with the context of the lookup.
+#[doc(hidden)]
+pub fn tell_with(facts: &Facts, context: &Context, command: &Command<'_>) -> Story {
+    let pending = pending::of(facts, context);
+    let (stands, headline) = state(facts, context, &pending);
     Story {
         id: facts.name.clone(),
         stands,
-        headline: headline(facts, &pending),
+        headline,
         deadlines: deadlines(facts),
         expected: expected::of(facts, &pending),
-        acts: acts::of(facts, &pending, command),
-        moments: moments::of(facts),
-        notes: notes(facts),
+        acts: acts::of(facts, context, &pending, command),
+        moments: moments::of(facts, context),
+        notes: notes(facts, context),
         pending,
     }
 }
 
-fn stands(facts: &Facts, pending: &[Pending]) -> FlowState {
+/// The state of a flow, and its headline.
+fn state(facts: &Facts, context: &Context, pending: &[Pending]) -> (FlowState, String) {
     let is = |wanted: fn(PendingReason) -> bool| pending.iter().any(|one| wanted(one.why));
-    match () {
-        () if is(PendingReason::needs_person) => FlowState::NeedsPerson,
-        () if is(|why| why == PendingReason::Failing) => FlowState::Retrying,
-        () if !pending.is_empty() => FlowState::UnderWay,
-        () if pending::unknown(facts).is_some() => FlowState::Unknown,
-        () => FlowState::Ended,
+    match (pending.first().map(|first| first.says(facts.now)), context.open_flows.first()) {
+        (Some(cause), _) if is(PendingReason::needs_person) => (FlowState::NeedsPerson, cause),
+        (Some(cause), _) if is(|why| why == PendingReason::Failing) => (FlowState::Retrying, cause),
+        (Some(cause), _) => (FlowState::UnderWay, cause),
+        (None, Some(flow)) => {
+            let state = if flow.due_at <= facts.now { FlowState::NeedsPerson } else { FlowState::UnderWay };
+            (state, evidence::open_flow(flow, facts.now))
+        }
+        (None, None) => match evidence::doubt(facts) {
+            Some(doubt) => (FlowState::Unknown, doubt),
+            None => (FlowState::Ended, outcome(facts)),
+        },
     }
 }
 
-fn headline(facts: &Facts, pending: &[Pending]) -> String {
-    if let Some(first) = pending.first() {
-        return first.says(facts.now);
-    }
-    if let Some((service, event)) = pending::unknown(facts) {
-        return format!("whether {service} has handled {event} is not known");
-    }
+fn outcome(facts: &Facts) -> String {
     let mut sagas = facts.services.iter().flat_map(|service| &service.sagas).map(|facts| &facts.saga);
     if let Some(saga) = sagas.next_back() {
         let why = saga.reason.as_ref().filter(|_| saga.status != Status::Completed);
@@ -172,10 +181,11 @@ fn deadlines(facts: &Facts) -> Vec<Deadline> {
         .collect()
 }
 
-fn notes(facts: &Facts) -> Vec<String> {
+fn notes(facts: &Facts, context: &Context) -> Vec<String> {
     let silent = facts.services.iter().filter_map(|service| Some((&service.name, service.silent.as_ref()?)));
     let mut notes: Vec<_> =
         silent.map(|(name, why)| format!("{name} could not be asked for everything: {why}")).collect();
+    notes.extend(context.notes.iter().cloned().chain(evidence::index_note(facts, context)));
     if facts.flow.services.is_empty() {
         notes.push("no flow document is found (see `malote map`), so what is still to come is not known".into());
     }

@@ -2,7 +2,7 @@
 
 use super::pending::{consumes, id_of, was_published};
 use crate::{
-    facts::{Event, Facts, SagaFacts, ServiceFacts},
+    facts::{Context, Event, Facts, SagaFacts, ServiceFacts},
     text::{count, millis},
 };
 use chrono::{DateTime, Utc};
@@ -95,7 +95,7 @@ impl Moment {
 }
 
 /// In the order of time; at one instant a cause comes before its effect.
-pub(super) fn of(facts: &Facts) -> Vec<Moment> {
+pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Moment> {
     let mut moments: Vec<Moment> = facts.events.iter().map(|event| published(facts, event)).collect();
     for service in &facts.services {
         for row in &service.failed_attempts {
@@ -126,6 +126,11 @@ pub(super) fn of(facts: &Facts) -> Vec<Moment> {
             act
         }));
     }
+    moments.extend(context.open_flows.iter().filter(|flow| flow.due_at <= facts.now).map(|flow| Moment {
+        grade: MomentOutcome::Failed,
+        detail: Some("no outcome within the deadline; the flow is still open".into()),
+        ..Moment::new(flow.due_at, &flow.consumer, "overdue", &*flow.kind)
+    }));
     let causes = facts.events.iter().map(|event| (event.id, event.causation)).collect();
     // stable: of one event, what was found first comes first
     moments.sort_by_cached_key(|moment| (moment.at, moment.cause.map(|event| depth(&causes, event))));

@@ -1,7 +1,7 @@
 //! What stands still, and what only waits for that.
 
 use crate::{
-    facts::{Event, Facts, SagaFacts, ServiceFacts},
+    facts::{Context, Event, Facts, SagaFacts, ServiceFacts},
     text::{age, count},
 };
 use chrono::{DateTime, TimeDelta, Utc};
@@ -156,7 +156,7 @@ impl Pending {
 }
 
 /// All that stands still, the cause first.
-pub(super) fn of(facts: &Facts) -> Vec<Pending> {
+pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Pending> {
     let mut pending = Vec::new();
     for service in &facts.services {
         pending.extend(parked(service));
@@ -166,6 +166,11 @@ pub(super) fn of(facts: &Facts) -> Vec<Pending> {
     let (left, kept): (Vec<_>, Vec<_>) = facts.events.iter().partition(|event| was_published(facts, event));
     pending.extend(kept.into_iter().map(|event| unpublished(facts, event)));
     pending.extend(left.into_iter().flat_map(|event| unhandled(facts, event)));
+    for one in pending.iter_mut().filter(|one| one.why == PendingReason::Unhandled) {
+        if context.paused.contains(&one.service) {
+            one.reason = Some("it is paused".into());
+        }
+    }
     pending.sort_by_key(|one| (one.why, one.since));
     pending
 }
@@ -248,18 +253,7 @@ fn last_process(service: &ServiceFacts) -> String {
     service.process.as_ref().map(|process| format!("; the last one was {process}")).unwrap_or_default()
 }
 
-/// A service and an event of which nobody can say whether the one has handled the other.
-pub(super) fn unknown(facts: &Facts) -> Option<(&str, &str)> {
-    let is_asked = |name: &str| facts.services.iter().any(|service| service.name == name && service.has_inbox);
-    let silent: Vec<_> = facts.flow.services.iter().map(|of| of.name.as_str()).filter(|name| !is_asked(name)).collect();
-    facts.events.iter().filter(|event| !is_old(facts, event)).find_map(|event| {
-        let follows = |name: &str| facts.events.iter().any(|e| e.causation == Some(event.id) && e.source == name);
-        let open = silent.iter().find(|name| consumes(facts, name, &event.kind).is_some() && !follows(name))?;
-        Some((*open, event.kind.as_str()))
-    })
-}
-
-fn is_old(facts: &Facts, event: &Event) -> bool {
+pub(super) fn is_old(facts: &Facts, event: &Event) -> bool {
     facts.now - event.at > INBOX_RETENTION
 }
 
@@ -288,7 +282,7 @@ pub(super) fn was_published(facts: &Facts, event: &Event) -> bool {
 }
 
 /// Whether it was handled, waits or was given up there; or whether something followed from it.
-fn has_received(facts: &Facts, service: &ServiceFacts, event: &Event) -> bool {
+pub(super) fn has_received(facts: &Facts, service: &ServiceFacts, event: &Event) -> bool {
     let id = event.id;
     service.handled.iter().any(|row| row.event == id)
         || service.parked.iter().any(|row| id_of(&row.what) == Some(id))

@@ -378,10 +378,17 @@ fn nothing_is_said_of_what_cannot_be_known() {
     // the inboxes have forgotten
     let mut facts = approved();
     facts.now = at(30 * 86_400);
-    assert_eq!(told(&facts).stands, FlowState::Ended);
+    assert_eq!(told(&facts).stands, FlowState::Unknown);
+    // nothing is kept of it
+    facts.events.clear();
+    assert_eq!(told(&facts).stands, FlowState::Unknown);
+    // nothing says who should handle it
+    let facts = Facts { flow: Topology::default(), ..approved() };
+    assert_eq!(told(&facts).stands, FlowState::Unknown);
     // what followed shows that it was handled
     let mut facts = approved();
     facts.events.push(event(3, "ledger", "other"));
+    facts.flow.services[2].emits.push(EventType { name: "other".into(), topic: "other".into() });
     assert_eq!(told(&facts).stands, FlowState::Ended);
     // there is no index
     facts.indexed = false;

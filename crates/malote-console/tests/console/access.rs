@@ -15,7 +15,7 @@ const VIEWER: &str = "the-token-of-a-viewer";
 const FULL: &str = "the-token-of-who-may-all";
 
 /// Which of nobody, a viewer and somebody with all rights get an answer.
-const TABLE: [(&str, &str, [bool; 3]); 19] = [
+const TABLE: [(&str, &str, [bool; 3]); 21] = [
     ("GET", "/", [false, true, true]),
     ("GET", "/flows", [false, true, true]),
     ("GET", "/flow?id=x", [false, true, true]),
@@ -28,6 +28,8 @@ const TABLE: [(&str, &str, [bool; 3]); 19] = [
     ("GET", "/act?act=redrive&service=shop&letter=1", [false, false, true]),
     ("POST", "/act?act=redrive&service=shop&letter=1", [false, false, true]),
     ("POST", "/act?act=erase&service=shop&key=x", [false, false, true]),
+    ("GET", "/control?act=pause&service=shop&target=shop", [false, false, true]),
+    ("POST", "/control?act=pause&service=shop&target=shop", [false, false, true]),
     ("GET", "/done?n=1", [false, true, true]),
     ("GET", "/login", [true; 3]),
     ("POST", "/login", [true; 3]),

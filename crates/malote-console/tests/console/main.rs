@@ -4,6 +4,7 @@
 mod access;
 mod acts;
 mod browser;
+mod diagnosis;
 mod flows;
 mod hostile;
 mod index;

@@ -35,7 +35,10 @@ async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
     assert!(browser.get("/").await.text.contains("All clear"));
     shop.file().execute("UPDATE malote_release SET seen_at = seen_at - 600000", []).unwrap();
     let page = browser.get("/").await.text;
-    assert!(page.contains("shop is not running") && page.contains("or more: a service is down"), "{page}");
+    assert!(
+        page.contains("shop: the service is not running") && page.contains("not known for every service"),
+        "{page}"
+    );
 }
 
 #[tokio::test]

@@ -39,6 +39,13 @@ impl Incident {
     pub const CONSUMER_REWOUND: &str = "consumer-rewound";
     /// The database has lost commits, and the relay continues from an earlier position.
     pub const OUTBOX_REWOUND: &str = "outbox-rewound";
+    /// The outbox's positions went back, and the relay publishes nothing until `malote relay reset`.
+    pub const OUTBOX_STOPPED: &str = "outbox-stopped";
+
+    /// Whether only `malote relay reset` may resolve it.
+    pub fn needs_reset(&self) -> bool {
+        self.kind == Self::OUTBOX_STOPPED
+    }
 }
 
 /// An open incident.

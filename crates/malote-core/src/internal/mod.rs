@@ -3,14 +3,18 @@
 //! [`Inspect::internal`](crate::inspect::Inspect::internal) gives access. A store written elsewhere has none of this, and
 //! whatever depends on it is reported as unknown.
 
+pub mod diagnosis;
 mod group;
 mod incidents;
+mod open_flows;
 mod pauses;
+pub mod text;
 
 pub use group::*;
 pub use incidents::*;
+pub use open_flows::*;
 pub use pauses::*;
 
 /// All internal store traits.
-pub trait InternalStore: Incidents + Pauses + Send + Sync {}
-impl<S: Incidents + Pauses + Send + Sync> InternalStore for S {}
+pub trait InternalStore: Incidents + OpenFlows + Pauses + Send + Sync {}
+impl<S: Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}

@@ -53,14 +53,14 @@ impl Inspect for Postgres {
         self.with_context("asking who publishes", self.inner.relays())
     }
     fn backlogs(&self) -> InspectFuture<'_, Vec<Backlog>> {
-        self.list_if_allowed("asking what waits to be handled", self.inner.sql.status_backlogs.query())
+        self.list("asking what waits to be handled", self.inner.sql.status_backlogs.query())
     }
     fn flows(&self) -> InspectFuture<'_, Vec<FlowStatus>> {
-        self.list_if_allowed("asking how flows stand", self.inner.sql.status_flows.query().bind(COUNTED + 1))
+        self.list("asking how flows stand", self.inner.sql.status_flows.query().bind(COUNTED + 1))
     }
     fn stuck_flows(&self, most: u32) -> InspectFuture<'_, Vec<FlowRow>> {
         let query = self.inner.sql.list_stuck_flows.query().bind(i64::from(most));
-        self.list_if_allowed("listing flows that stand still", query)
+        self.list("listing flows that stand still", query)
     }
     fn outbox<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         self.with_context("listing the outbox", self.inner.list_outbox(filter, 0, most))
@@ -218,11 +218,6 @@ impl Postgres {
 
     pub(crate) fn list<'a, T: FromRow + 'a>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
         self.with_context(doing, self.inner.find(query))
-    }
-
-    /// See [`Inner::rows_if_allowed`].
-    fn list_if_allowed<'a, T: FromRow>(&'a self, doing: &'a str, query: Query) -> InspectFuture<'a, Vec<T>> {
-        self.with_context(doing, async { record::read_all(&self.inner.rows_if_allowed(query).await?) })
     }
 
     /// Runs `work` only if the act can be audited.

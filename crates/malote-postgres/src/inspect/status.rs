@@ -1,6 +1,6 @@
 //! The status queries.
 
-use crate::{error::sqlstate, migrate, record, sql::Query, store::Inner};
+use crate::{migrate, record, store::Inner};
 use malote_core::inspect::{Holder, OutboxStatus, RelayStatus, Status};
 use sqlx::{PgConnection, Row, postgres::PgRow};
 
@@ -36,14 +36,6 @@ impl Inner {
 
     pub(super) async fn relays(&self) -> Result<Vec<RelayStatus>, sqlx::Error> {
         self.inspection_rows(self.sql.status_relays.query()).await?.iter().map(relay).collect()
-    }
-
-    /// Returns no rows if a read-only role lacks access to a table that was created after it.
-    pub(crate) async fn rows_if_allowed(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
-        match self.session().await?.finish_with(query).await {
-            Err(error) if sqlstate(&error).as_deref() == Some("42501") => Ok(Vec::new()),
-            rows => rows,
-        }
     }
 
     pub(super) async fn oldest_transaction(

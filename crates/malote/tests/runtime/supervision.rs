@@ -2,6 +2,7 @@
 
 use crate::common::*;
 use malote::{Runtime, Service, Transport, postgres::Postgres, retry::Backoff, telemetry::metrics::install};
+use malote_core::internal::Incident;
 use malote_testkit::{
     faults::{Fate, Faulty},
     proxy::Proxy,
@@ -18,6 +19,7 @@ use std::{
 on_each_store!(
     a_relay_that_panics_once_goes_on_and_is_counted,
     a_relay_that_always_panics_is_not_ready,
+    an_incident_is_a_metric_until_it_is_resolved,
     a_relay_that_was_fenced_moves_no_cursor_and_is_counted,
 );
 
@@ -69,6 +71,22 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     proxy.set_delay(Duration::ZERO);
     proxy.cut();
     running.until_ready().await;
+    running.stop().await;
+}
+
+async fn an_incident_is_a_metric_until_it_is_resolved<S: TestStore>(store: S) {
+    install().expect("a recorder");
+    let service = asker("incident", &store, log().await);
+    let name = service.topology().name;
+    let labels = format!("service=\"{name}\",kind=\"incident\",severity=\"critical\"");
+    let running = start(Runtime::new().with(service)).await;
+    let incident = Incident { kind: Incident::RECORDS_LOST.into(), service: name, topic: None, detail: "lost".into() };
+    let incidents = malote::inspect::Inspect::internal(&store).unwrap();
+    incidents.record_incident(&incident).await.unwrap();
+    until_metric("malote_findings", &labels, 1.0).await;
+    let audit = malote::inspect::AuditInfo { actor: "ana".into(), reason: "verified".into() };
+    incidents.resolve_incidents(&audit, &[1], false).await.unwrap();
+    wait_until("it is resolved", async || metric_sum("malote_findings", &labels), |sum| *sum == 0.0).await;
     running.stop().await;
 }
 

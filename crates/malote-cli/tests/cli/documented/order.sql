@@ -49,6 +49,7 @@ SELECT 'a5e02a39-3e9d-5bb6-b7ac-e13e5a3ee478', now - 45000 + 3600000, 'order.sag
        CAST('{"timer": "do:1:deadline:look for fraud"}' AS BLOB), now - 45000
   FROM malote_clock;
 
+INSERT INTO sqlite_sequence (name, seq) VALUES ('malote_outbox', 13);
 INSERT INTO malote_relay (name, incarnation, epoch, expires_at, high)
 SELECT 'order', '01a2b23e-36c3-7330-8f44-b784931706bc', 2, now + 4000, 13 FROM malote_clock;
 INSERT INTO malote_setting (name, value) VALUES ('leader:3333@web-1', 2);

@@ -277,6 +277,13 @@ pub const ALL: &[Metric] = &[
         &["service"],
         "1 when the inbox is not cleaned up, because it is kept for a shorter time than messages can come back after.",
     ),
+    // the diagnosis
+    gauge(
+        "malote_findings",
+        Unit::Count,
+        &["service", "kind", "severity"],
+        "Findings about the service and its broker, as `malote status` reports them.",
+    ),
     // the process
     counter("malote_task_restarts_total", &["service", "task"], "Tasks that failed or stood still, and began anew."),
     gauge("malote_build_info", Unit::Count, &["version"], "Always 1; the version of malote is its label."),

@@ -225,7 +225,7 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.finds("killed-process", &killed, &["ledger: payment.approved.v1", "not handled yet", DOWN]).await;
 
     demo.browser.open(&demo.console).await.unwrap();
-    assert!(demo.browser.text().await.unwrap().contains("ledger is not running"));
+    assert!(demo.browser.text().await.unwrap().contains("ledger: the service is not running"));
 
     for page in ["", "flows", "failures", "sagas", "map", "relays", "audit"] {
         demo.browser.open(&format!("{}{page}", demo.console)).await.unwrap();

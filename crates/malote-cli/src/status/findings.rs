@@ -1,0 +1,48 @@
+//! The findings as text.
+
+use crate::{database::DatabaseArgs, out::plain, secrets::redacted};
+use malote_console::text::arguments;
+use malote_core::internal::diagnosis::{Command, Finding, Severity};
+
+/// Writes findings, with commands that reach the same databases as this call.
+pub struct Printer<'a> {
+    pub database: &'a DatabaseArgs,
+    /// Whether commands have to name their service.
+    pub several: bool,
+}
+
+impl Printer<'_> {
+    /// A paragraph for each finding. Only says that all is well if nothing was found and nothing failed to be read.
+    pub fn text(&self, findings: &[Finding]) -> String {
+        let mut text = String::new();
+        for finding in findings {
+            let label = match finding.severity {
+                Severity::Info => "note".to_owned(),
+                severity => severity.as_str().to_uppercase(),
+            };
+            text += &format!("\n{label} {}\n", plain(&headline(finding)));
+            for line in finding.advice.iter().chain(&self.commands(finding)) {
+                text += &format!("  {}\n", plain(line));
+            }
+        }
+        text + match findings.first().map(|worst| worst.severity) {
+            None => "\nNothing needs attention.\n",
+            Some(Severity::Info) => "\nNothing needs attention in what was checked.\n",
+            Some(_) => "",
+        }
+    }
+
+    pub fn commands(&self, finding: &Finding) -> Vec<String> {
+        let command = |Command { words, is_for_service }: &Command| {
+            let service = finding.service.as_deref().filter(|_| self.several && *is_for_service);
+            self.database.command(&arguments(words), service)
+        };
+        finding.commands.iter().map(command).collect()
+    }
+}
+
+/// The service and the summary, without passwords.
+pub fn headline(finding: &Finding) -> String {
+    let service = finding.service.as_ref().map(|service| format!("{service}: ")).unwrap_or_default();
+    service + &redacted(&finding.summary)
+}

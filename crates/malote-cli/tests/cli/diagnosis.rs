@@ -1,0 +1,108 @@
+//! The findings of `malote status`, and the commands that clear them.
+
+use crate::common::*;
+use malote_core::internal::Incident;
+use serde_json::{Value, json};
+use std::time::Duration;
+
+on_each_store!(
+    an_incident_fails_the_check_until_it_is_resolved,
+    a_stopped_relay_fails_the_check_and_cannot_be_resolved,
+    a_paused_consumer_is_one_finding_until_it_is_resumed,
+);
+
+const WHY: &str = "--actor ana --reason repaired --yes";
+
+async fn record(store: &impl TestStore, kind: &str) {
+    let (service, topic, detail) = ("ledger".into(), Some("moved.v1".into()), "40 records were removed".into());
+    let incident = Incident { kind: kind.into(), service, topic, detail };
+    let store = malote::inspect::Inspect::internal(store).expect("one of malote's stores");
+    store.record_incident(&incident).await.expect("recorded");
+}
+
+fn kinds(status: &Value) -> Vec<String> {
+    column(&status[0]["findings"], "kind")
+}
+
+async fn an_incident_fails_the_check_until_it_is_resolved<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    cli.prints(0, "status --check", &["the broker was not checked", "Nothing needs attention in what was checked."]);
+    record(&ledger.store, Incident::RECORDS_LOST).await;
+    let (out, err) = cli.ends(1, "status --check --max-dead 9 --max-stuck 9");
+    assert!(
+        out.contains("\n  malote verify --since 20") && out.contains("\n  malote resolve 1 --reason TEXT\n"),
+        "{out}"
+    );
+    assert!(err.contains("incident 1 (records-lost on moved.v1)") && !out.contains("Nothing needs"), "{out}{err}");
+
+    assert_eq!(cli.text("resolve 1 --dry-run"), "1 incident would be resolved\n");
+    cli.complains(3, "resolve 1 --reason repaired", &["no terminal"]);
+    cli.prints(3, &format!("resolve 1 2 {WHY}"), &["1 incident resolved", "no open incident has this ID"]);
+    cli.ends(0, "status --check");
+    let audit = &cli.json("audit --act resolve");
+    assert_eq!((rows(audit), &audit[0]["outcome"]), (1, &json!("40 records were removed")));
+}
+
+async fn a_stopped_relay_fails_the_check_and_cannot_be_resolved<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    record(&ledger.store, Incident::OUTBOX_STOPPED).await;
+    cli.prints(3, &format!("resolve 1 {WHY}"), &["no incidents resolved", "`malote relay reset`"]);
+    let finding = &cli.json_of(1, "status --check")[0]["findings"][0];
+    assert_eq!(
+        [&finding["kind"], &finding["commands"]],
+        [&json!("outbox_stopped"), &json!(["malote relay reset --reason TEXT"])]
+    );
+}
+
+#[test]
+fn a_cursor_ahead_of_the_outbox_fails_the_check_before_a_relay_has_noticed() {
+    let cli = Cli::on_file();
+    cli.sql("a.db", "INSERT INTO malote_relay (name, epoch, expires_at, high) VALUES ('a', 1, 0, 120)");
+    cli.prints(1, "status --check", &["?        stopped", "went back to 0, and the relay's cursor is at 120"]);
+    cli.complains(0, "outbox --pending", &["a relay is stopped"]);
+}
+
+#[test]
+fn an_id_that_several_services_have_needs_the_service() {
+    let cli = Cli::new(&[]).migrated(&["data/a.db", "data/b.db"]);
+    for file in ["data/a.db", "data/b.db"] {
+        cli.sql(file, "INSERT INTO malote_incident (at, kind, service, detail) VALUES (0, 'records-lost', 's', 'd')");
+    }
+    cli.rejects(&format!("resolve 1 {WHY}"), "add --service");
+    cli.ends(0, &format!("resolve 1 --service b {WHY}"));
+    cli.prints(1, "status --check", &["malote resolve 1 --reason TEXT --service a\n"]);
+}
+
+async fn a_paused_consumer_is_one_finding_until_it_is_resumed<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    // the database may have another name than its consumer
+    ledger.store.note_release("books", &[]).await.expect("noted");
+    ledger.store.keep_backlog("books", 12, Duration::from_secs(120)).await.expect("kept");
+    cli.complains(3, &format!("pause boks {WHY}"), &["no consumer \"boks\", only books"]);
+    cli.complains(3, "pause books --reason repair", &["no terminal"]);
+    assert_eq!(cli.text("pause --dry-run"), "consumer books would be paused\n");
+    assert_eq!(cli.text(&format!("pause books {WHY}")), "consumer books paused\n");
+    assert_eq!(cli.text(&format!("pause books {WHY}")), "consumer books is already paused\n");
+
+    let status = cli.json("status --check");
+    assert_eq!(kinds(&status), ["paused", "not_checked"]);
+    assert_eq!(status[0]["pauses"][0]["actor"], "ana");
+    assert_eq!(cli.json(&format!("resume books {WHY}"))["done"], 1);
+    assert_eq!(kinds(&cli.json("status")), ["backlog", "not_checked"]);
+    assert_eq!(column(&cli.json("audit --actor ana"), "act"), ["resume", "pause"]);
+}
+
+#[test]
+fn a_consumer_is_paused_while_another_database_is_down() {
+    let settings = "[services.a]\nstore = 'a.db'\n[services.b]\nstore = 'b.db'\n";
+    let cli = Cli::new(&[("malote.toml", settings)]).migrated(&["a.db"]);
+    cli.ends(0, &format!("pause a {WHY}"));
+    cli.prints(2, "status", &["\nb        ?", "UNKNOWN b: state unknown", "consumer a was paused by ana"]);
+    assert_eq!(cli.ends(2, "dead list --group").0, "nothing failed in the other services\n");
+    cli.complains(2, "show order-7", &["unknown: not found, but some databases could not be searched"]);
+}
+
+#[test]
+fn an_unreachable_broker_fails_the_check() {
+    let cli = Cli::on_file();
+    cli.write("malote.toml", "relay.transport = 'embedded:log.db'");
+    let (out, err) = cli.ends(1, "status --check");
+    assert!(err.contains("the broker is unreachable") && !out.contains("Nothing needs attention"), "{out}{err}");
+}

@@ -1,0 +1,2 @@
+-- When the newest event was written.
+SELECT max(at) FROM event

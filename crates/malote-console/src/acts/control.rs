@@ -1,0 +1,119 @@
+//! Actions on a whole service, shared by the command and the pages: pause, resume, and resolving incidents.
+
+use malote::{
+    Class, StoreError,
+    inspect::{Acted, AuditInfo, Inspect, Refused},
+};
+use malote_core::internal::{IncidentRow, InternalStore};
+use std::collections::BTreeSet;
+
+/// Pauses or resumes a consumer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Switch {
+    /// Stops it in all its processes.
+    Pause,
+    /// Lets it continue.
+    Resume,
+}
+
+impl Switch {
+    /// The name of the action.
+    pub fn verb(self) -> &'static str {
+        match self {
+            Self::Pause => "pause",
+            Self::Resume => "resume",
+        }
+    }
+
+    /// The consumer's state afterwards.
+    pub fn done(self) -> &'static str {
+        match self {
+            Self::Pause => "paused",
+            Self::Resume => "resumed",
+        }
+    }
+
+    /// Why it changes nothing.
+    pub fn unchanged(self) -> &'static str {
+        match self {
+            Self::Pause => "is already paused",
+            Self::Resume => "is not paused",
+        }
+    }
+
+    /// What it does, for the confirmation.
+    pub fn effect(self) -> &'static str {
+        match self {
+            Self::Pause => {
+                "Within a few seconds, all its processes stop fetching and retrying messages, and its deadlines wait. \
+                 The broker keeps the backlog only as long as its retention allows."
+            }
+            Self::Resume => "Within a few seconds, its processes continue where they stopped.",
+        }
+    }
+
+    /// Applies it, and returns whether that changes anything.
+    ///
+    /// # Errors
+    /// When the store fails, or does not support pauses.
+    pub async fn apply(
+        self,
+        store: &dyn Inspect,
+        audit: &AuditInfo,
+        consumer: &str,
+        dry: bool,
+    ) -> Result<bool, StoreError> {
+        match self {
+            Self::Pause => internal(store)?.pause(audit, consumer, dry).await,
+            Self::Resume => internal(store)?.resume(audit, consumer, dry).await,
+        }
+    }
+}
+
+/// The consumers that have run on a store or are paused there. Before the first has run, it is named after the service.
+///
+/// # Errors
+/// When the store fails, or does not support pauses.
+pub async fn consumers(service: &str, store: &dyn Inspect) -> Result<BTreeSet<String>, StoreError> {
+    const REPORTED: &str = "silent:";
+    let reported = store.settings(REPORTED).await?;
+    let reported = reported.iter().filter_map(|(name, _)| name.strip_prefix(REPORTED));
+    let mut consumers: BTreeSet<String> = reported.map(str::to_owned).collect();
+    if consumers.is_empty() {
+        consumers.insert(service.to_owned());
+    }
+    consumers.extend(internal(store)?.pauses().await?.into_iter().map(|pause| pause.consumer));
+    Ok(consumers)
+}
+
+/// Returns those of these incidents that are open.
+///
+/// # Errors
+/// When the store fails, or does not support incidents.
+pub async fn open_incidents(store: &dyn Inspect, ids: &[i64]) -> Result<Vec<IncidentRow>, StoreError> {
+    let mut open = internal(store)?.incidents(u32::MAX).await?;
+    open.retain(|row| ids.contains(&row.id));
+    Ok(open)
+}
+
+/// Resolves incidents. Refuses that of a stopped relay, which may be the only record that events are not published.
+///
+/// # Errors
+/// When the store fails, or does not support incidents.
+pub async fn resolve(store: &dyn Inspect, audit: &AuditInfo, ids: &[i64], dry: bool) -> Result<Acted, StoreError> {
+    let (stopped, others): (Vec<_>, Vec<_>) =
+        open_incidents(store, ids).await?.into_iter().partition(|row| row.incident.needs_reset());
+    let why = "the relay is stopped; `malote relay reset` restarts it and resolves this incident";
+    let refused = stopped.iter().map(|row| Refused { id: row.id, why: why.into(), stale: false }).collect();
+    let ids: Vec<_> = others.iter().map(|row| row.id).collect();
+    let done = if ids.is_empty() { 0 } else { internal(store)?.resolve_incidents(audit, &ids, dry).await? };
+    Ok(Acted { done, refused })
+}
+
+fn internal(store: &dyn Inspect) -> Result<&dyn InternalStore, StoreError> {
+    store.internal().ok_or_else(|| StoreError {
+        doing: "reading incidents and pauses".into(),
+        class: Class::Final,
+        source: "this store does not support them".into(),
+    })
+}

@@ -1,0 +1,113 @@
+//! The findings of the diagnosis as cards.
+
+use super::{
+    control::{Action, Request},
+    failures,
+    layout::{self, ago, flow_link},
+    sanitize,
+    visit::Visit,
+};
+use crate::{
+    failures::{FailureKind, Group},
+    text::{arguments, count},
+};
+use malote_core::internal::diagnosis::{Finding, Kind, ServiceSnapshot, Severity, Snapshot, Subject};
+use maud::{Markup, html};
+
+/// How many overdue flows of a type are named.
+const SAMPLES: usize = 3;
+
+/// A card for each finding. Only says that all is clear if nothing was found and nothing failed to be read.
+pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
+    let (notes, findings): (Vec<_>, Vec<_>) = findings.iter().partition(|finding| finding.severity == Severity::Info);
+    html! {
+        @if findings.is_empty() {
+            section.calm {
+                span aria-hidden="true" { "✓ " }
+                "All clear" @if !notes.is_empty() { " in what was checked" } ": nothing is failing, stuck or overdue."
+            }
+        } @else {
+            section {
+                h2 { "Needs attention" }
+                div.cards { @for finding in findings { (cards(finding, snapshot, groups, visit)) } }
+            }
+        }
+        @for note in notes { (notice(note)) }
+    }
+}
+
+/// A finding in one line.
+pub(super) fn notice(finding: &Finding) -> Markup {
+    let class = if finding.severity == Severity::Info { "facts note" } else { "notice" };
+    html! { p class=(class) { "Note: " (service_prefix(finding)) (sanitize(&finding.summary)) "." } }
+}
+
+fn service_prefix(finding: &Finding) -> Markup {
+    html! { @if let Some(service) = &finding.service { (sanitize(service)) ": " } }
+}
+
+/// Failures and overdue flows get a card for each cause or type, where their rows could be read.
+fn cards(finding: &Finding, snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
+    let is_own = |service: &str| finding.service.as_deref() == Some(service);
+    let by_cause = |kind: FailureKind| {
+        let own = groups.iter().filter(|group| group.stands == kind && is_own(&group.service));
+        html! { @for group in own { (failures::card(group, visit)) } }
+    };
+    let detailed = match finding.kind {
+        Kind::DeadLetters => by_cause(FailureKind::GivenUp),
+        Kind::StuckSagas => by_cause(FailureKind::Stuck),
+        Kind::Parked => by_cause(FailureKind::Retried),
+        Kind::StuckFlows => snapshot.services.iter().find(|of| is_own(&of.name)).map(overdue).unwrap_or_default(),
+        _ => Markup::default(),
+    };
+    if detailed.0.is_empty() { card(finding, visit) } else { detailed }
+}
+
+fn card(finding: &Finding, visit: &Visit) -> Markup {
+    let (class, sign) = match (finding.severity, finding.kind) {
+        (Severity::Critical, _) | (_, Kind::ServiceDown) => ("bad", "✕"),
+        (Severity::Unknown, _) => ("warn", "?"),
+        _ => ("warn", "!"),
+    };
+    let summary = sanitize(&finding.summary);
+    let (title, detail) = summary.split_once(": ").unwrap_or((&summary, ""));
+    let request = finding.service.clone().zip(finding.subject.as_ref()).map(|(service, subject)| match subject {
+        Subject::Incident(id) => Request { act: Action::Resolve, service, target: id.to_string() },
+        Subject::Consumer(name) => Request { act: Action::Resume, service, target: name.clone() },
+    });
+    html! {
+        article.card.finding.(class) {
+            (layout::signed(&format!("badge {class}"), sign, &finding.kind.as_str().replace('_', " ")))
+            h3 { (service_prefix(finding)) (title) }
+            @if !detail.is_empty() { p.why { (detail) } }
+            @if let Some(advice) = &finding.advice { p.facts { (sanitize(advice)) } }
+            @if !finding.commands.is_empty() {
+                ul.acts {
+                    @for command in &finding.commands {
+                        @let service = finding.service.as_deref().filter(|_| command.is_for_service);
+                        li { pre tabindex="0" { code { (sanitize(&(visit.console.command)(&arguments(&command.words), service))) } } }
+                    }
+                }
+            }
+            @if let Some(request) = request { p.choice { (request.button(visit)) } }
+        }
+    }
+}
+
+fn overdue(service: &ServiceSnapshot) -> Markup {
+    html! {
+        @for kind in service.flows.iter().filter(|of| of.stuck > 0) {
+            @let flows = service.stuck_flows.iter().filter(|flow| flow.kind == kind.kind);
+            article.card.bad {
+                (layout::signed("badge bad", "!", "overdue"))
+                h3 { (sanitize(&service.name)) ": " (sanitize(&kind.kind)) }
+                p.why { "No outcome within the deadline." }
+                p.facts {
+                    strong { (count(kind.stuck, "flow")) }
+                    @if let Some(first) = flows.clone().next() { ", the oldest began " (ago(first.begun_at)) " ago" }
+                }
+                ul.samples { @for flow in flows.take(SAMPLES) { li { (flow_link(&flow.key)) } } }
+            }
+        }
+    }
+}

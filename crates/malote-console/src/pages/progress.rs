@@ -1,0 +1,204 @@
+//! The state of each flow in a list, from a few queries per service. A flow's own page looks more closely.
+
+use super::{
+    Console,
+    layout::{self, badge},
+    live::{self, Rows, Unreachable},
+    sagas, sanitize,
+};
+use crate::{
+    facts::{Event, flow_of_lane},
+    index::Line,
+    story::{FlowState, INBOX_RETENTION},
+};
+use malote::{
+    Clock as _, StoreError, SystemClock,
+    inspect::{Filter, Inspect},
+    saga::Status,
+    snapshot::read_processes,
+    topology::{Route, Topology},
+};
+use maud::Markup;
+use std::collections::{HashMap, HashSet};
+use uuid::Uuid;
+
+/// The state of a flow in a list.
+pub(super) enum State {
+    /// As on the flow's page.
+    Flow(FlowState),
+    Overdue,
+    /// It waits for a service that does not run.
+    WaitsFor(String),
+    /// Its saga has ended, with this outcome.
+    Saga(Status),
+    /// All its events are handled, but a handler may have emitted another that the index lacks.
+    Handled,
+}
+
+impl State {
+    pub fn has_ended(&self) -> bool {
+        matches!(self, Self::Flow(FlowState::Ended) | Self::Saga(_))
+    }
+
+    pub fn badge(&self) -> Markup {
+        match self {
+            Self::Flow(state) => badge(*state),
+            Self::Overdue => layout::signed("badge warn", "!", "overdue"),
+            Self::WaitsFor(service) => layout::signed("badge warn", "…", &format!("waits for {}", sanitize(service))),
+            Self::Saga(status) => sagas::status(*status),
+            Self::Handled => layout::signed("badge", "✓", "handled"),
+        }
+    }
+}
+
+/// What one service's database says about the listed flows.
+#[derive(Default)]
+pub(super) struct Progress {
+    /// Events that it has handled or discarded.
+    received: HashSet<Uuid>,
+    /// Only read if it lacks an event.
+    is_down: bool,
+    sagas: HashMap<Uuid, Status>,
+    /// The keys of its open flows and unpublished events.
+    open: HashSet<String>,
+}
+
+/// Asks every service about these flows.
+pub(super) async fn read(console: &Console, lines: &[Line]) -> (HashMap<String, Progress>, Unreachable) {
+    let events = || lines.iter().flat_map(|line| &line.events);
+    let keys = Vec::from_iter(events().map(|event| event.key.clone()).collect::<HashSet<_>>());
+    let (answers, silent) = live::each(console, |name, store| {
+        let consumed = events().filter(|event| route(&console.topology, name, event).is_some());
+        let consumed = consumed.map(|event| event.id).collect();
+        let topology = &console.topology;
+        let is_participant = topology.sagas().next().is_some() && topology.sagas().all(|(service, _)| service != name);
+        let sagas = events().filter(|_| !is_participant).filter_map(|event| event.saga).collect();
+        let progress = read_service(store, consumed, sagas, keys.clone());
+        Box::pin(async move { Ok((name.to_owned(), progress.await?)) })
+    })
+    .await;
+    (answers.into_iter().collect(), silent)
+}
+
+async fn read_service(
+    store: &dyn Inspect,
+    consumed: Vec<Uuid>,
+    sagas: HashSet<Uuid>,
+    keys: Vec<String>,
+) -> Result<Progress, StoreError> {
+    let inbox = store.handled(&consumed).await?.into_iter();
+    let received = inbox.filter(|row| !matches!(&*row.state, "parked" | "dead")).map(|row| row.event).collect();
+    let mut progress = Progress { received, ..Progress::default() };
+    if consumed.iter().any(|event| !progress.received.contains(event)) {
+        let processes = read_processes(store, &store.relays().await?).await;
+        progress.is_down = processes.is_ok_and(|processes| processes.runs == Some(false));
+    }
+    for id in sagas {
+        progress.sagas.extend(store.saga(id).await?.map(|saga| (id, saga.status)));
+    }
+    let unpublished = store.outbox(&Filter { pending: true, ..Filter::default() }, live::MAX_ROWS).await?;
+    progress.open.extend(unpublished.into_iter().map(|row| row.key));
+    if let Some(store) = store.internal() {
+        progress.open.extend(store.open_flows(&keys).await?.into_iter().map(|flow| flow.key));
+    }
+    Ok(progress)
+}
+
+fn route<'t>(topology: &'t Topology, service: &str, event: &Event) -> Option<&'t Route> {
+    let service = topology.services.iter().find(|of| of.name == service)?;
+    service.routes.iter().find(|route| route.consumes.name == event.kind)
+}
+
+/// Decides the state of each listed flow.
+pub(super) struct States<'a> {
+    topology: &'a Topology,
+    services: HashMap<String, Progress>,
+    /// Messages and flows in trouble, by their IDs and names.
+    dead: HashSet<String>,
+    parked: HashSet<String>,
+    late: HashSet<String>,
+}
+
+impl<'a> States<'a> {
+    pub fn new(topology: &'a Topology, live: &[Rows], services: HashMap<String, Progress>) -> Self {
+        // a line has only its latest events, so messages are also known by their conversation or key
+        let dead = live.iter().flat_map(|service| &service.dead).flat_map(|row| {
+            let flow = row.correlation_id.as_deref().or(row.key.as_deref().map(flow_of_lane));
+            [Some(&*row.what), flow].into_iter().flatten().map(str::to_owned)
+        });
+        let stuck = live.iter().flat_map(|service| service.stuck.iter().map(|row| row.id.to_string()));
+        let parked = live.iter().flat_map(|service| &service.parked);
+        let parked = parked.flat_map(|row| [&*row.what, flow_of_lane(&row.lane.key)].map(str::to_owned));
+        let late = live.iter().flat_map(|service| service.late.iter().flatten());
+        let late = late.flat_map(|row| [row.event.to_string(), row.key.clone()]).collect();
+        Self { topology, services, dead: dead.chain(stuck).collect(), parked: parked.collect(), late }
+    }
+
+    pub fn of(&self, line: &Line) -> State {
+        let has = |set: &HashSet<String>| {
+            line.names.iter().any(|name| set.contains(name))
+                || line.events.iter().any(|event| set.contains(&event.id.to_string()))
+        };
+        let waits = self.awaited(line);
+        let down = waits.iter().flatten().find(|name| self.services.get(**name).is_some_and(|of| of.is_down));
+        match down {
+            _ if has(&self.dead) => State::Flow(FlowState::NeedsPerson),
+            _ if has(&self.parked) => State::Flow(FlowState::Retrying),
+            Some(service) => State::WaitsFor((*service).to_owned()),
+            None if has(&self.late) => State::Overdue,
+            None if waits.iter().any(Option::is_some) || self.is_open(line) => State::Flow(FlowState::UnderWay),
+            None if !waits.is_empty() => State::Flow(FlowState::Unknown),
+            None => self.outcome(line),
+        }
+    }
+
+    /// Each event of a flow with each of its consumers, and whether the index has what that consumer emitted for it.
+    fn deliveries<'l>(&self, line: &'l Line) -> Vec<(&'l Event, &'a str, &'a Route, bool)> {
+        let mut deliveries = Vec::new();
+        for (event, service) in
+            line.events.iter().flat_map(|event| self.topology.services.iter().map(move |of| (event, of)))
+        {
+            let is_answered =
+                || line.events.iter().any(|next| next.causation == Some(event.id) && next.source == service.name);
+            let route = route(self.topology, &service.name, event);
+            deliveries.extend(route.map(|route| (event, service.name.as_str(), route, is_answered())));
+        }
+        deliveries
+    }
+
+    /// For each delivery that is not confirmed, its consumer; `None` if that consumer cannot tell.
+    fn awaited(&self, line: &Line) -> Vec<Option<&'a str>> {
+        let open = self.deliveries(line).into_iter().filter(|(.., is_answered)| !is_answered);
+        let awaited = open.filter_map(|(event, service, ..)| match self.services.get(service) {
+            Some(progress) if progress.received.contains(&event.id) => None,
+            Some(_) if SystemClock.now() - event.at < INBOX_RETENTION => Some(Some(service)),
+            _ => Some(None),
+        });
+        awaited.collect()
+    }
+
+    fn sagas(&self, line: &Line) -> Vec<Option<Status>> {
+        let status = |id| self.services.values().find_map(|of| of.sagas.get(&id).copied());
+        line.events.iter().filter_map(|event| event.saga).map(status).collect()
+    }
+
+    fn is_open(&self, line: &Line) -> bool {
+        self.sagas(line).into_iter().flatten().any(|status| !status.is_final())
+            || self.services.values().any(|of| line.events.iter().any(|event| of.open.contains(&event.key)))
+    }
+
+    /// Of a flow that nothing is known to be pending in.
+    fn outcome(&self, line: &Line) -> State {
+        let is_described =
+            self.topology.services.iter().any(|of| of.all_emitted().any(|of| of.name == line.latest.kind));
+        let are_sources_read = line.events.iter().all(|event| self.services.contains_key(&event.source));
+        let may_go_on =
+            || self.deliveries(line).iter().any(|(.., route, is_answered)| !is_answered && !route.emits.is_empty());
+        match self.sagas(line).first() {
+            Some(Some(status)) => State::Saga(*status),
+            _ if !is_described || !are_sources_read => State::Flow(FlowState::Unknown),
+            _ if may_go_on() => State::Handled,
+            _ => State::Flow(FlowState::Ended),
+        }
+    }
+}

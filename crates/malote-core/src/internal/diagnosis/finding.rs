@@ -1,0 +1,171 @@
+//! The output of the diagnosis.
+
+/// Something that needs attention, or that was not checked. Its texts are not escaped.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// The service; `None` for the broker.
+    pub service: Option<String>,
+    /// What it is about.
+    pub kind: Kind,
+    /// That of its kind, or a warning if it is within the [limits](super::Limits).
+    pub severity: Severity,
+    /// What was found, with its figures.
+    pub summary: String,
+    /// Likely causes, and what to do.
+    pub advice: Option<String>,
+    /// The commands to run next, in order.
+    pub commands: Vec<Command>,
+    /// What an operator can resolve or resume.
+    pub subject: Option<Subject>,
+}
+
+/// The target of an operator's action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// An incident that may be resolved, by its ID.
+    Incident(i64),
+    /// A paused consumer.
+    Consumer(String),
+}
+
+/// A suggested `malote` command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Command {
+    /// Its arguments, unquoted.
+    pub words: Vec<String>,
+    /// Whether it applies only to the service of its finding.
+    pub is_for_service: bool,
+}
+
+/// The severity of a finding, the lowest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// Something cannot be checked in this setup.
+    Info,
+    /// It needs attention, but does not fail `status --check`.
+    Warning,
+    /// Something could not be read. `status --check` exits with 2.
+    Unknown,
+    /// `status --check` exits with 1.
+    Critical,
+}
+
+impl Severity {
+    /// Its name in JSON and metrics.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Info => "info",
+            Self::Warning => "warning",
+            Self::Unknown => "unknown",
+            Self::Critical => "critical",
+        }
+    }
+}
+
+macro_rules! kinds {
+    ($($(#[$doc:meta])* $kind:ident = $name:literal, $severity:ident;)+) => {
+        /// The kind of a finding. Causes sort before their effects.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Kind {
+            $($(#[$doc])* $kind,)+
+        }
+
+        impl Kind {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$kind),+];
+
+            /// Its name in JSON and metrics.
+            pub fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$kind => $name,)+
+                }
+            }
+
+            /// Its severity under the default limits.
+            pub fn severity(self) -> Severity {
+                match self {
+                    $(Self::$kind => Severity::$severity,)+
+                }
+            }
+        }
+    };
+}
+
+kinds! {
+    /// The broker does not answer.
+    BrokerUnreachable = "broker_unreachable", Critical;
+    /// The outbox's positions went back, and the relay waits for a reset.
+    OutboxStopped = "outbox_stopped", Critical;
+    /// An open incident.
+    Incident = "incident", Critical;
+    /// Events are not published in time.
+    OutboxLag = "outbox_lag", Critical;
+    /// Scheduled messages are not sent in time.
+    ScheduledLate = "scheduled_late", Critical;
+    /// There are dead letters.
+    DeadLetters = "dead_letters", Critical;
+    /// There are stuck sagas.
+    StuckSagas = "stuck_sagas", Critical;
+    /// There are overdue flows.
+    StuckFlows = "stuck_flows", Critical;
+    /// A service's database could not be read.
+    DatabaseUnreadable = "database_unreadable", Unknown;
+    /// A part of a service's state could not be read.
+    Unreadable = "unreadable", Unknown;
+    /// No process of the service runs.
+    ServiceDown = "service_down", Warning;
+    /// No process publishes the service's events.
+    NoRelay = "no_relay", Warning;
+    /// A consumer is paused.
+    Paused = "paused", Warning;
+    /// No member of the consumer group owns a partition.
+    UnownedPartitions = "unowned_partitions", Warning;
+    /// A consumer is behind.
+    Backlog = "backlog", Warning;
+    /// Messages wait for a retry.
+    Parked = "parked", Warning;
+    /// Messages wait for a process with a handler for their type.
+    NoHandler = "no_handler", Warning;
+    /// No process has the code of a saga version that is in use.
+    NoSagaCode = "no_saga_code", Warning;
+    /// Operators' actions on sagas are not executed yet.
+    PendingActions = "pending_actions", Warning;
+    /// A transaction has been open for long.
+    OldTransaction = "old_transaction", Warning;
+    /// SQLite's write-ahead log is large.
+    LargeWal = "large_wal", Warning;
+    /// The tables are newer than this program.
+    NewerTables = "newer_tables", Warning;
+    /// Something cannot be checked in this setup.
+    NotChecked = "not_checked", Info;
+}
+
+impl Finding {
+    pub(super) fn new(kind: Kind, summary: impl Into<String>) -> Self {
+        let (severity, summary) = (kind.severity(), summary.into());
+        Self { service: None, kind, severity, summary, advice: None, commands: Vec::new(), subject: None }
+    }
+
+    pub(super) fn advice(self, advice: impl Into<String>) -> Self {
+        Self { advice: Some(advice.into()), ..self }
+    }
+
+    /// Adds a command for the finding's service.
+    pub(super) fn command(self, words: &[&str]) -> Self {
+        self.with_command(words, true)
+    }
+
+    /// Adds a command for all services.
+    pub(super) fn global_command(self, words: &[&str]) -> Self {
+        self.with_command(words, false)
+    }
+
+    fn with_command(mut self, words: &[&str], is_for_service: bool) -> Self {
+        self.commands.push(Command { words: words.iter().map(|&word| word.to_owned()).collect(), is_for_service });
+        self
+    }
+
+    pub(super) fn warning_if(self, is_tolerated: bool) -> Self {
+        if is_tolerated { Self { severity: Severity::Warning, ..self } } else { self }
+    }
+}

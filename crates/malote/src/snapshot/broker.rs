@@ -1,0 +1,104 @@
+//! Reads the broker: whether it answers, and each service's consumer group.
+
+use futures::future::{join, join_all};
+use malote_core::{
+    BoxFuture, PartitionBacklog, Transport, TransportError, chain,
+    inspect::Backlog,
+    internal::{
+        PartitionOwner,
+        diagnosis::{Broker, Part, ServiceSnapshot, Unknown},
+    },
+    topology::Topology,
+};
+use std::{sync::Arc, time::Duration};
+
+const UNSUPPORTED: Unknown = Unknown::Unavailable("not supported by the transport");
+
+/// The way to the broker.
+#[derive(Clone, Default)]
+pub enum BrokerAccess {
+    /// No transport is configured.
+    #[default]
+    None,
+    /// The configured transport cannot be created, with the error.
+    Failed(String),
+    /// The configured transport.
+    Transport(Arc<dyn Transport>),
+}
+
+impl BrokerAccess {
+    pub(super) async fn state(&self, timeout: Duration) -> Broker {
+        match self {
+            Self::None => Broker::NotChecked,
+            Self::Failed(why) => Broker::Unreachable(why.clone()),
+            Self::Transport(transport) => read_reachability(&**transport, timeout).await,
+        }
+    }
+
+    /// Adds each service's backlog and partition owners, if the broker is reachable.
+    pub(super) async fn read_groups(
+        &self,
+        broker: &Broker,
+        services: &mut [ServiceSnapshot],
+        topology: &Topology,
+        timeout: Duration,
+    ) {
+        if let (Self::Transport(transport), Broker::Reachable) = (self, broker) {
+            join_all(services.iter_mut().map(|service| read_group(&**transport, service, topology, timeout))).await;
+        }
+    }
+}
+
+pub(crate) async fn read_reachability(transport: &dyn Transport, timeout: Duration) -> Broker {
+    // without topics, this is only a round trip
+    request(transport, transport.ensure(&[]), timeout).await.map_or_else(Broker::Unreachable, |()| Broker::Reachable)
+}
+
+/// The partition owners of a consumer group, or why they are unknown.
+pub(crate) type Group = Result<Vec<PartitionOwner>, Unknown>;
+
+pub(crate) async fn read_owners(transport: &dyn Transport, group: &str, topics: &[String], timeout: Duration) -> Group {
+    request(transport, transport.owners(group, topics), timeout).await.map_err(Unknown::Failed)?.ok_or(UNSUPPORTED)
+}
+
+async fn read_group(transport: &dyn Transport, service: &mut ServiceSnapshot, topology: &Topology, timeout: Duration) {
+    let Some(topics) = topology.services.iter().find(|of| of.name == service.name).map(|of| of.topics()) else {
+        let why = Unknown::Unavailable("no flow document names its topics (see `malote map --help`)");
+        service.unknown.extend([(Part::Lag, why.clone()), (Part::Owners, why)]);
+        return;
+    };
+    if topics.is_empty() {
+        (service.partitions, service.is_backlog_live) = (Some(Vec::new()), true);
+        return;
+    }
+    let lag = request(transport, transport.waiting(&service.name, &topics), timeout);
+    let (lag, owners) = join(lag, read_owners(transport, &service.name, &topics, timeout)).await;
+    match lag.map_err(Unknown::Failed).and_then(|lag| lag.ok_or(UNSUPPORTED)) {
+        Ok(lag) => set_backlog(service, &lag),
+        Err(why) => drop(service.unknown.insert(Part::Lag, why)),
+    }
+    service.partitions = owners.map_err(|why| service.unknown.insert(Part::Owners, why)).ok();
+}
+
+/// Replaces the reported backlog with the sum over all partitions. Keeps the reported age if the broker has none.
+fn set_backlog(service: &mut ServiceSnapshot, lag: &[PartitionBacklog]) {
+    let reported = service.backlogs.extract_if(.., |backlog| backlog.consumer == service.name).next();
+    let oldest = lag.iter().filter_map(|partition| partition.age).max().map(|age| age.as_secs_f64());
+    service.backlogs.extend((!lag.is_empty()).then(|| Backlog {
+        consumer: service.name.clone(),
+        messages: lag.iter().map(|partition| partition.unread.records).sum(),
+        oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
+    }));
+    service.is_backlog_live = true;
+}
+
+async fn request<T>(
+    transport: &dyn Transport,
+    request: BoxFuture<'_, Result<T, TransportError>>,
+    timeout: Duration,
+) -> Result<T, String> {
+    match tokio::time::timeout(timeout, request).await {
+        Ok(answer) => answer.map_err(|error| chain(&error)),
+        Err(_) => Err(format!("no answer from {} within {timeout:?}", transport.system())),
+    }
+}

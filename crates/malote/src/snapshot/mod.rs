@@ -1,0 +1,35 @@
+//! Gathers the [`Snapshot`] for [`diagnose`](malote_core::internal::diagnosis::diagnose). No part of the public API.
+
+mod broker;
+mod processes;
+mod service;
+
+pub use broker::BrokerAccess;
+pub(crate) use broker::{Group, read_owners, read_reachability};
+pub use processes::{lease_holders, read_processes};
+pub(crate) use service::complete;
+pub use service::read_service;
+
+use futures::future::join;
+use malote_core::{
+    internal::diagnosis::{Limits, ServiceSnapshot, Snapshot},
+    topology::Topology,
+};
+use std::time::Duration;
+
+/// The services that were read, and the others with their errors.
+pub type Services = (Vec<ServiceSnapshot>, Vec<(String, String)>);
+
+/// Awaits `services`, which calls [`read_service`] for each database, and reads the broker meanwhile.
+///
+/// The topology names the topics of each service. `timeout` applies to each request to the broker.
+pub async fn gather(
+    services: impl Future<Output = Services>,
+    access: &BrokerAccess,
+    topology: &Topology,
+    timeout: Duration,
+) -> Snapshot {
+    let ((mut services, unreachable), broker) = join(services, access.state(timeout)).await;
+    access.read_groups(&broker, &mut services, topology, timeout).await;
+    Snapshot { services, unreachable, broker, limits: Limits::default() }
+}

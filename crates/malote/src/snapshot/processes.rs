@@ -1,0 +1,47 @@
+//! Reads which processes a service has. Its publisher may be a standalone relay, which says nothing about the service.
+
+use malote_core::{
+    StoreError,
+    inspect::{Inspect, LeaderProcess, RelayStatus, TableRelay},
+    internal::diagnosis::{Processes, Publisher},
+};
+use std::cmp::Reverse;
+
+/// Consumers report once a minute, and count as gone after this long.
+const SILENT_SECONDS: i64 = 120;
+
+/// Reads the processes of a service, given its relays.
+///
+/// # Errors
+/// When the store fails.
+pub async fn read_processes(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Processes, StoreError> {
+    let mut publishers = publishers(relays, &store.settings(LeaderProcess::PREFIX).await?);
+    let is_standalone = |relay: &Publisher| relay.process.as_ref().is_some_and(|process| process.only_relay);
+    let runs = match publishers.first().filter(|relay| !is_standalone(relay)) {
+        Some(relay) if relay.leads => Some(true),
+        // whether a consumer has reported since the lease ended
+        Some(_) => Some(!store.settings("at-work:").await?.is_empty()),
+        None => store.settings("silent:").await?.iter().map(|(_, seconds)| *seconds < SILENT_SECONDS).max(),
+    };
+    let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
+    publishers.extend(store.table_relays().await?.into_iter().map(table));
+    Ok(Processes { runs, publishers })
+}
+
+/// What the leases alone tell about the processes.
+pub fn lease_holders(relays: &[RelayStatus]) -> Processes {
+    Processes { runs: None, publishers: publishers(relays, &[]) }
+}
+
+/// The current relay comes first; others remain from former names of the service.
+fn publishers(relays: &[RelayStatus], leaders: &[(String, i64)]) -> Vec<Publisher> {
+    let leads = |relay: &RelayStatus| relay.lease_seconds.is_some_and(|left| left > 0.0);
+    let mut relays: Vec<_> = relays.iter().collect();
+    relays.sort_by_key(|relay| Reverse((leads(relay), relay.high)));
+    let publisher = |relay: &RelayStatus| Publisher {
+        relay: relay.name.clone(),
+        leads: leads(relay),
+        process: LeaderProcess::of(leaders, relay.epoch),
+    };
+    relays.into_iter().map(publisher).collect()
+}

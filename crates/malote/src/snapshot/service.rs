@@ -1,0 +1,53 @@
+//! Reads a service's database.
+
+use super::{lease_holders, read_processes};
+use malote_core::{
+    StoreError, chain,
+    inspect::{Inspect, Status},
+    internal::diagnosis::{Part, ServiceSnapshot, Unknown},
+};
+use std::collections::BTreeMap;
+
+/// How many overdue flows and incidents are listed.
+const MAX_ROWS: u32 = 100;
+
+/// Reads the state of a service. A [`Part`] that cannot be read, for example by a restricted role, is marked unknown.
+///
+/// # Errors
+/// When the status itself cannot be read.
+pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnapshot, StoreError> {
+    complete(name, store, store.status().await?).await
+}
+
+/// Like [`read_service`], with a status that was just read.
+pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<ServiceSnapshot, StoreError> {
+    let unhandled = store.unhandled().await?;
+    let mut service = ServiceSnapshot { name: name.to_owned(), status, unhandled, ..ServiceSnapshot::default() };
+    if service.cursor_ahead().is_some() {
+        // a status reads the outbox before the cursor, so a busy relay may have passed it meanwhile
+        service.status.outbox.last = store.status().await?.outbox.last;
+    }
+    let (unknown, relays) = (&mut service.unknown, &service.status.relays);
+    let processes = known(unknown, Part::Processes, read_processes(store, relays).await);
+    service.processes = processes.unwrap_or_else(|| lease_holders(relays));
+    service.backlogs = known(unknown, Part::Backlogs, store.backlogs().await).unwrap_or_default();
+    service.flows = known(unknown, Part::Flows, store.flows().await).unwrap_or_default();
+    if service.flows.iter().any(|of| of.stuck > 0) {
+        service.stuck_flows = known(unknown, Part::Flows, store.stuck_flows(MAX_ROWS).await).unwrap_or_default();
+    }
+    match store.internal() {
+        Some(store) => {
+            service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS).await).unwrap_or_default();
+            service.pauses = known(unknown, Part::Pauses, store.pauses().await).unwrap_or_default();
+        }
+        None => {
+            let unsupported = |part| (part, Unknown::Unavailable("not supported by its store"));
+            unknown.extend([Part::Incidents, Part::Pauses].map(unsupported));
+        }
+    }
+    Ok(service)
+}
+
+fn known<T>(unknown: &mut BTreeMap<Part, Unknown>, part: Part, read: Result<T, StoreError>) -> Option<T> {
+    read.map_err(|error| unknown.insert(part, Unknown::Failed(chain(&error)))).ok()
+}
