@@ -77,7 +77,7 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
 async fn an_incident_is_a_metric_until_it_is_resolved<S: TestStore>(store: S) {
     install().expect("a recorder");
     let service = asker("incident", &store, log().await);
-    let name = service.topology().name;
+    let name = service.topology().name.clone();
     let labels = format!("service=\"{name}\",kind=\"incident\",severity=\"critical\"");
     let running = start(Runtime::new().with(service)).await;
     let incident = Incident { kind: Incident::RECORDS_LOST.into(), service: name, topic: None, detail: "lost".into() };
