@@ -124,7 +124,7 @@ impl Sealer {
 
     /// Turns a message into an envelope. Fails if it could never be delivered.
     pub fn seal(&self, message: Message) -> Result<Envelope, InvalidEvent> {
-        let id = self.clock.new_id();
+        let id = self.clock.id_of(&message);
         let mut envelope = Envelope {
             id,
             kind: message.kind,

@@ -26,6 +26,7 @@
 mod batch_handler;
 mod clock;
 pub mod deadlines;
+mod derived_id;
 mod envelope;
 mod event;
 mod expectation;

@@ -3,7 +3,7 @@
 -- read: its size on disk is known without that.
 SELECT t.{ID}::text AS id, t.{KIND}::text AS kind, t.{TOPIC}::text AS topic, t.{KEY}::text AS key,
        CASE WHEN pg_column_size(t.{PAYLOAD}) <= {MOST} THEN {BYTES} END AS payload, t.{PAYLOAD} IS NULL AS bare,
-       coalesce({TIME}, clock_timestamp()) AS time
+       coalesce({TIME}, clock_timestamp()) AS time, {TIME} IS NOT NULL AS has_time
   FROM {TABLE} AS t
  WHERE t.{ID} IS NOT NULL AND t.{ID} <> ALL ($2::text[]::{TYPE}[]) AND coalesce(t.{TOPIC}::text, '') <> ALL ($3::text[]) {WAITING} {UNSKIPPED}
  {ORDER}

@@ -3,9 +3,11 @@
 --
 -- ONE statement, so one snapshot: with two, a row could commit between them, be too late for the one
 -- and hidden from the other, and a gap be closed over it. The same snapshot says below which id every
--- transaction has ended. The LEFT JOIN gives that answer when there are no rows, too.
+-- transaction has ended. The LEFT JOIN gives that answer when there are no rows, too. It is NULL unless {anchor} holds,
+-- which is check_anchor.sql for $6 to $8.
 WITH snapshot AS MATERIALIZED (
-    SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8 AS ended_below, current_database() AS source
+    SELECT CASE WHEN {anchor} THEN pg_snapshot_xmin(pg_current_snapshot())::text::int8 END AS ended_below,
+           current_database() AS source
 )
 SELECT s.ended_below, r.bytes, r.seq, r.id, r.type, r.topic, coalesce(nullif(r.key, ''), nullif(r.aggregate_id, '')) AS key,
        r.headers, CASE WHEN octet_length(r.payload) <= $5 THEN r.payload END AS payload, r.created_at, s.source

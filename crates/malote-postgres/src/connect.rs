@@ -12,11 +12,12 @@
 use crate::{
     Problem,
     error::invalidates_connection,
-    hosts::Hosts,
+    failover,
+    hosts::{Hosts, ServerRun},
     identifier::Identifier,
     reader::Reader,
     spares::Spares,
-    sql::Statements,
+    sql::{AnchoredStatements, Statements},
     store::{Inner, Postgres, SessionTimeouts},
     wake::Wake,
 };
@@ -151,21 +152,24 @@ impl Builder {
     pub async fn connect(self) -> Result<Postgres, StoreError> {
         let doing = "connecting to PostgreSQL";
         let schema = Identifier::new("the schema", &self.schema).map_err(|e| e.while_doing(doing))?;
-        let hosts = Hosts::of(&self.url, |url| self.options(url)).map_err(|e| e.while_doing(doing))?;
-        let failed = |problem: Problem| problem.while_doing(format!("{doing}{}", describe_hosts(hosts.all())));
+        let mut hosts = Hosts::of(&self.url, |url| self.options(url)).map_err(|e| e.while_doing(doing))?;
+        let doing = format!("{doing}{}", describe_hosts(hosts.all()));
+        let failed = |problem: Problem| problem.while_doing(&doing);
         let patience = if self.at_once { Duration::ZERO } else { self.acquire_timeout };
         let options = hosts.first(patience).await.map_err(failed)?;
         let cutoff = Arc::new(ConnectionCutoff::default());
         let session_timeouts = Arc::new(SessionTimeouts::default());
         let pool = self.pool(&options, &cutoff, &session_timeouts);
         let relay = self.relay_pool(&options, &cutoff);
-        self.check(&pool, &options).await.map_err(failed)?;
-        let lost = cutoff.lost.clone();
+        let server = self.check(&pool, &options).await.map_err(failed)?;
+        let (lost, sql) = (cutoff.lost.clone(), Statements::new(&schema));
         let inner = Arc::new(Inner {
             request_permits: Arc::new(Semaphore::new(request_permits(self.connections))),
             pool,
-            relay,
-            sql: Statements::new(&schema),
+            relay: relay.into(),
+            left_hung_server: Notify::new(),
+            anchored: AnchoredStatements::new(&sql),
+            sql,
             wake: Wake::new(&schema, (!self.behind_pooler).then_some(options)),
             schema,
             cutoff,
@@ -178,9 +182,7 @@ impl Builder {
             has_large_rows: AtomicBool::default(),
             expectations: Expectations::default(),
         });
-        if hosts.all().len() > 1 {
-            tokio::spawn(hosts.follow(Arc::downgrade(&inner), lost));
-        }
+        tokio::spawn(failover::follow(hosts, server, Arc::downgrade(&inner), lost));
         Ok(Postgres { inner })
     }
 
@@ -237,7 +239,7 @@ impl Builder {
             .before_acquire(move |_, is| Box::pin(std::future::ready(Ok(cutoff.covers(is.age)))))
     }
 
-    async fn check(&self, pool: &PgPool, options: &PgConnectOptions) -> Result<(), Problem> {
+    async fn check(&self, pool: &PgPool, options: &PgConnectOptions) -> Result<ServerRun, Problem> {
         if self.at_once {
             let answer = tokio::time::timeout(self.acquire_timeout, options.connect()).await;
             let none =
@@ -258,7 +260,7 @@ impl Builder {
         if !self.behind_pooler && shares_backend(&mut connection, options).await? {
             return Err(Problem::Pooler);
         }
-        Ok(())
+        Ok(ServerRun::of(&mut *connection).await?)
     }
 }
 
@@ -378,11 +380,16 @@ impl ConnectionCutoff {
         made >= Duration::from_micros(self.since.load(Ordering::Relaxed))
     }
 
+    /// Moves the cutoff to now.
+    pub(crate) fn advance(&self) {
+        let now = self.start.elapsed().as_micros().try_into().unwrap_or(u64::MAX);
+        self.since.fetch_max(now, Ordering::Relaxed);
+    }
+
     /// Moves the cutoff to now if the error shows that the server was lost.
     pub(crate) fn learn(&self, error: &(dyn Error + 'static)) {
         if invalidates_connection(error) {
-            let now = self.start.elapsed().as_micros().try_into().unwrap_or(u64::MAX);
-            self.since.fetch_max(now, Ordering::Relaxed);
+            self.advance();
             self.lost.notify_one();
         }
         // the current host is unreachable

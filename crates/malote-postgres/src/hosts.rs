@@ -1,24 +1,21 @@
 //! Several hosts in one URL: `postgres://user@one:5432,two:5432/shop?target_session_attrs=read-write`.
 //!
-//! The driver supports one host. This module tries each in turn and points the pools at the first suitable one, and
-//! repeats that when a connection is lost or the server becomes read-only.
+//! The driver supports one host. This module tries each in turn for the first suitable one; `failover.rs` repeats that.
 
-use crate::{Problem, connect::PROBE_TIMEOUT, store::Inner};
+use crate::{Problem, connect::PROBE_TIMEOUT};
 use sqlx::{ConnectOptions, Connection, Executor, Row, postgres::PgConnectOptions};
-use std::{
-    sync::{Arc, Weak},
-    time::{Duration, Instant},
-};
-use tokio::sync::Notify;
+use std::time::{Duration, Instant};
 
 /// The delay between attempts while no host is suitable.
-const PAUSE: Duration = Duration::from_millis(200);
+pub(crate) const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// The hosts of a URL.
 pub(crate) struct Hosts {
     all: Vec<PgConnectOptions>,
     /// Whether the host must accept writes.
     writes: bool,
+    /// The host to try first.
+    preferred: usize,
 }
 
 impl Hosts {
@@ -32,7 +29,7 @@ impl Hosts {
             Some(_) if urls.len() < 2 => false,
             Some(_) => return Err(Problem::Refused("target_session_attrs may be any, read-write or primary here")),
         };
-        Ok(Self { all: urls.iter().map(|url| options(url)).collect::<Result<_, _>>()?, writes })
+        Ok(Self { all: urls.iter().map(|url| options(url)).collect::<Result<_, _>>()?, writes, preferred: 0 })
     }
 
     pub(crate) fn all(&self) -> &[PgConnectOptions] {
@@ -40,26 +37,31 @@ impl Hosts {
     }
 
     /// Picks the initial host. A single host need not be reachable yet.
-    pub(crate) async fn first(&self, patience: Duration) -> Result<PgConnectOptions, Problem> {
+    pub(crate) async fn first(&mut self, patience: Duration) -> Result<PgConnectOptions, Problem> {
         if let ([only], false) = (&self.all[..], self.writes) {
             return Ok(only.clone());
         }
         let begun = Instant::now();
         loop {
             match self.find().await {
-                Err(_) if begun.elapsed() < patience => tokio::time::sleep(PAUSE).await,
-                done => return done,
+                Err(_) if begun.elapsed() < patience => tokio::time::sleep(RETRY_PAUSE).await,
+                done => return done.map(|(options, _)| options),
             }
         }
     }
 
-    /// Returns the first reachable and suitable host.
-    async fn find(&self) -> Result<PgConnectOptions, Problem> {
+    /// Returns the first reachable and suitable host. A primary that was found is tried first from then on, so that a
+    /// former one which wakes up is not used again.
+    pub(crate) async fn find(&mut self) -> Result<(PgConnectOptions, ServerRun), Problem> {
         let mut why = Problem::Standby;
-        for options in &self.all {
-            match tokio::time::timeout(PROBE_TIMEOUT, self.is_suitable(options)).await {
-                Ok(Ok(true)) => return Ok(options.clone()),
-                Ok(Ok(false)) => {}
+        for at in (self.preferred..self.all.len()).chain(0..self.preferred) {
+            let options = &self.all[at];
+            match tokio::time::timeout(PROBE_TIMEOUT, Box::pin(self.suitable(options))).await {
+                Ok(Ok(Some(server))) => {
+                    self.preferred = if self.writes { at } else { 0 };
+                    return Ok((options.clone(), server));
+                }
+                Ok(Ok(None)) => {}
                 // a wrong password is the same everywhere, and does not pass
                 _ if why.refuses_login() => {}
                 Ok(Err(error)) => why = error.into(),
@@ -69,30 +71,25 @@ impl Hosts {
         Err(why)
     }
 
-    async fn is_suitable(&self, options: &PgConnectOptions) -> Result<bool, sqlx::Error> {
+    async fn suitable(&self, options: &PgConnectOptions) -> Result<Option<ServerRun>, sqlx::Error> {
         let mut connection = options.connect().await?;
         // by the simple protocol, which prepares nothing
         let row = connection.fetch_one("SELECT current_setting('transaction_read_only') = 'off'").await?;
+        let server = ServerRun::of(&mut connection).await?;
         connection.close().await?;
         // text, as everything is by that protocol
-        Ok(!self.writes || row.try_get(0)?)
+        Ok((!self.writes || row.try_get(0)?).then_some(server))
     }
+}
 
-    /// Redirects the store whenever its host is lost, until the store is dropped.
-    pub(crate) async fn follow(self, store: Weak<Inner>, lost: Arc<Notify>) {
-        loop {
-            lost.notified().await;
-            loop {
-                let found = self.find().await;
-                let Some(store) = store.upgrade() else { return };
-                if let Ok(options) = &found {
-                    store.redirect_to(options);
-                    break;
-                }
-                drop(store);
-                tokio::time::sleep(PAUSE).await;
-            }
-        }
+/// Identifies one run of one server, by the time of its start.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct ServerRun(String);
+
+impl ServerRun {
+    pub(crate) async fn of<'c>(server: impl Executor<'c, Database = sqlx::Postgres>) -> Result<Self, sqlx::Error> {
+        // by the simple protocol, which prepares nothing
+        server.fetch_one("SELECT extract(epoch FROM pg_postmaster_start_time())::text").await?.try_get(0).map(Self)
     }
 }
 

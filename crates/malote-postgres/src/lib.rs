@@ -30,6 +30,7 @@ mod connect;
 mod crash_tracking;
 mod dead_letters;
 mod error;
+mod failover;
 mod flow;
 mod hosts;
 mod idempotency;

@@ -3,6 +3,7 @@
 use crate::{
     error::unwritable,
     flow,
+    internal::bind_anchor,
     record::column,
     sql::{Query, Statement},
     store::Inner,
@@ -12,6 +13,7 @@ use bytes::Bytes;
 use futures::TryStreamExt as _;
 use malote_core::{
     Envelope, Read, Row, StoreError,
+    internal::Anchor,
     relay::{Ranges, Window},
     rows::{Attributes, Written},
 };
@@ -62,10 +64,11 @@ impl Inner {
         still_open(&written).map_err(|ended| ended.while_doing(doing()))
     }
 
-    pub(crate) async fn read(&self, window: &Window) -> Result<Read, StoreError> {
+    /// `None` if the anchor does not hold.
+    pub(crate) async fn read(&self, window: &Window, anchor: Anchor) -> Result<Option<Read>, StoreError> {
         let read = async {
             let (since, mut session) = self.reader().await?;
-            let read = self.read_window(&mut session, window).await?;
+            let read = self.read_window(&mut session, window, anchor).await?;
             self.keep_reader(since, session).await.map(|()| read)
         };
         read.await.map_err(|error| self.failed("reading the outbox", error))
@@ -75,7 +78,8 @@ impl Inner {
         &self,
         connection: &mut PgConnection,
         window: &Window,
-    ) -> Result<Read, sqlx::Error> {
+        anchor: Anchor,
+    ) -> Result<Option<Read>, sqlx::Error> {
         let limit = i64::try_from(window.limit).unwrap_or(i64::MAX).max(1);
         let share = (LARGE_ROW_FACTOR * Read::BYTES / limit).min(Read::BYTES);
         let sql = &self.sql;
@@ -84,17 +88,25 @@ impl Inner {
             false => sql.read_gaps.nest("{tail}", &sql.read_tail),
         };
         if !self.has_large_rows.load(Ordering::Relaxed) {
-            let read = fetch_window(&sql.read_outbox.nest("{rows}", &rows), &mut *connection, window, share).await?;
-            if !read.cut {
+            let statement = self.anchored.read.nest("{rows}", &rows);
+            let read = fetch_window(&statement, &mut *connection, window, share, anchor).await?;
+            if read.as_ref().is_none_or(|read| !read.cut) {
                 return Ok(read);
             }
         }
-        let bounded = sql.read_outbox.nest("{rows}", &sql.read_bounded.nest("{rows}", &rows));
-        let read = fetch_window(&bounded, connection, window, Read::BYTES).await?;
+        let bounded = self.anchored.read.nest("{rows}", &sql.read_bounded.nest("{rows}", &rows));
+        let Some(read) = fetch_window(&bounded, connection, window, Read::BYTES, anchor).await? else {
+            return Ok(None);
+        };
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
         self.has_large_rows.store(read.rows.iter().any(is_large), Ordering::Relaxed);
-        Ok(read)
+        Ok(Some(read))
     }
+}
+
+/// The result of a read with the default anchor, which always holds.
+pub(crate) fn unanchored(read: Option<Read>) -> Read {
+    read.unwrap_or(Read { ended_below: 0, rows: Vec::new(), cut: false })
 }
 
 /// A row larger than this many times its share of [`Read::BYTES`] makes the next read add up the sizes.
@@ -105,18 +117,21 @@ async fn fetch_window(
     connection: &mut PgConnection,
     window: &Window,
     bytes: i64,
-) -> Result<Read, sqlx::Error> {
+    anchor: Anchor,
+) -> Result<Option<Read>, sqlx::Error> {
     let (first, last) = bounds(&window.gaps);
     let limit = i64::try_from(window.limit).unwrap_or(i64::MAX);
     let query = statement.query().bind(window.high).bind(first).bind(last).bind(limit).bind(bytes);
-    let (mut rows, mut read) = (query.fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
+    let (mut rows, mut read) =
+        (bind_anchor(query, anchor).fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
     while let Some(row) = rows.try_next().await? {
-        read.ended_below = row.try_get::<i64, _>(0)?.cast_unsigned();
+        let Some(ended_below) = row.try_get::<Option<i64>, _>(0)? else { return Ok(None) };
+        read.ended_below = ended_below.cast_unsigned();
         // the row's size (int4), or the running total (int8)
         read.cut |= row.try_get_unchecked::<Option<i64>, _>(1)?.is_some_and(|size| size >= bytes);
         read.rows.extend(decode(&row)?);
     }
-    Ok(read)
+    Ok(Some(read))
 }
 
 /// Binds the columns of one envelope.

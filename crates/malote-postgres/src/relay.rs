@@ -1,10 +1,11 @@
 //! The relay's lease and cursor: one row for each outbox, and each change of it carries incarnation and epoch.
 
 use crate::{
+    internal::bind_anchor,
     outbox::bounds,
     store::{Inner, micros},
 };
-use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, relay::Cursor};
+use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, internal::Anchor, relay::Cursor};
 use sqlx::{Row, postgres::PgRow};
 use std::time::Duration;
 
@@ -46,8 +47,9 @@ impl Inner {
         lease: &Lease,
         cursor: &Cursor,
         lasts: Duration,
+        anchor: Anchor,
     ) -> Result<SaveOutcome, StoreError> {
-        let saved = self.store_cursor(lease, cursor, lasts).await;
+        let saved = self.store_cursor(lease, cursor, lasts, anchor).await;
         let saved = saved.map_err(|error| self.failed(format!("storing the cursor of relay {}", lease.name), error))?;
         self.leads(&lease.name, matches!(saved, SaveOutcome::Kept { .. }).then_some(lasts));
         Ok(saved)
@@ -63,12 +65,18 @@ impl Inner {
         }
     }
 
-    async fn store_cursor(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, sqlx::Error> {
+    async fn store_cursor(
+        &self,
+        lease: &Lease,
+        cursor: &Cursor,
+        lasts: Duration,
+        anchor: Anchor,
+    ) -> Result<SaveOutcome, sqlx::Error> {
         let (first, last) = bounds(&cursor.gaps);
         let mut session = self.relay_session().await?;
-        let query = self.sql.save_cursor.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
+        let query = self.anchored.save.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
         let query = query.bind(cursor.high).bind(first).bind(last).bind(micros(lasts));
-        let kept = query.fetch_optional(&mut *session).await?;
+        let kept = bind_anchor(query, anchor).fetch_optional(&mut *session).await?;
         session.done().await?;
         Ok(match kept {
             Some(row) => {

@@ -68,8 +68,30 @@ macro_rules! statements {
     };
 }
 
+/// The relay's statements, with the checks of its anchor put in.
+pub(crate) struct AnchoredStatements {
+    pub(crate) read: Statement,
+    pub(crate) save: Statement,
+    pub(crate) state: Statement,
+}
+
+impl AnchoredStatements {
+    pub(crate) fn new(sql: &Statements) -> Self {
+        let build = |statement: &Statement, [server, seq, id]: [&str; 3]| {
+            let whole = statement.nest("{anchor}", &sql.check_anchor).nest("{kept}", &sql.check_anchor_row);
+            whole.nest("{strays}", &sql.check_strays).with(&[("{server}", server), ("{seq}", seq), ("{id}", id)])
+        };
+        Self {
+            read: build(&sql.read_outbox, ["$6", "$7", "$8"]),
+            save: build(&sql.save_cursor, ["$8", "$9", "$10"]),
+            state: build(&sql.load_outbox_state, ["NULL", "$1", "$2"]),
+        }
+    }
+}
+
 statements!(
     admit_events,
+    advance_sequence,
     append_outbox,
     append_outbox_one,
     append_saga_log,
@@ -78,8 +100,11 @@ statements!(
     cancel_operation,
     cancel_scheduled,
     check_adoption,
+    check_anchor,
+    check_anchor_row,
     check_partition_age,
     check_redrive_lane,
+    check_strays,
     claim_action,
     claim_custody,
     claim_due_lanes,
@@ -89,6 +114,7 @@ statements!(
     claim_unhandled_lanes,
     complete_names,
     count_scheduled_due,
+    count_strays,
     create_inbox_partition,
     create_lane,
     create_outbox_partition,
@@ -158,6 +184,7 @@ statements!(
     load_dead_letter,
     load_lanes,
     load_operations,
+    load_outbox_state,
     load_replay_limit,
     load_saga,
     lock_adopted_table,
@@ -167,10 +194,12 @@ statements!(
     lock_lane,
     lock_lanes,
     lock_operations,
+    lock_outbox,
     lock_partition_upkeep,
     lock_scheduled,
     mark_inbox,
     mark_refused,
+    move_strays,
     next_due_lane,
     next_scheduled,
     oldest_transaction,
@@ -215,6 +244,7 @@ statements!(
     remove_published,
     renew_inbox,
     request_action,
+    reset_relay,
     retry_now,
     save_backlog,
     save_cursor,

@@ -5,14 +5,16 @@ use crate::{
     connect::{ConnectionCutoff, for_relay},
     error,
     identifier::Identifier,
+    outbox::unanchored,
     reader::Reader,
     spares::Spares,
-    sql::{Query, Statements},
+    sql::{AnchoredStatements, Query, Statements},
     wake::Wake,
 };
 use malote_core::{
     Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, LeaseOutcome,
     ProcessId, Read, SaveOutcome, Sealer, Store, StoreError,
+    internal::Anchor,
     relay::{Cursor, Window},
 };
 use sqlx::{
@@ -25,12 +27,12 @@ use std::{
     error::Error,
     ops::{Deref, DerefMut},
     sync::{
-        Arc,
+        Arc, Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
 };
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 
 /// A transaction of malote's own that is idle for this long has lost its process. Longer than a transport may take
 /// to answer, for which rows of an adopted table are kept locked.
@@ -54,8 +56,11 @@ pub(crate) struct Inner {
     /// background tasks.
     pub(crate) request_permits: Arc<Semaphore>,
     /// The relay's own connections.
-    pub(crate) relay: PgPool,
+    pub(crate) relay: Mutex<PgPool>,
+    /// Signals a failover from a server that stopped answering.
+    pub(crate) left_hung_server: Notify,
     pub(crate) sql: Statements,
+    pub(crate) anchored: AnchoredStatements,
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
     pub(crate) cutoff: Arc<ConnectionCutoff>,
@@ -109,8 +114,22 @@ impl Inner {
     /// Points future connections at another host.
     pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
         self.pool.set_connect_options(options.clone());
-        self.relay.set_connect_options(for_relay(options));
+        self.relay_pool().set_connect_options(for_relay(options));
         self.wake.redirect_to(options);
+    }
+
+    /// Abandons the connections to a server that does not answer. The relay gets a new pool, because a pool waits for an
+    /// answer on each connection that it takes back.
+    pub(crate) fn leave_hung_server(&self, options: &PgConnectOptions) {
+        let pool = self.relay_pool().options().clone().connect_lazy_with(for_relay(options));
+        *self.relay.lock().unwrap_or_else(PoisonError::into_inner) = pool;
+        self.reader.release();
+        self.wake.stop_listening();
+        self.left_hung_server.notify_waiters();
+    }
+
+    pub(crate) fn relay_pool(&self) -> PgPool {
+        self.relay.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Wraps a driver error, and invalidates older connections if it shows that the server was lost.
@@ -181,7 +200,7 @@ impl Inner {
         if self.behind_pooler {
             return self.session().await;
         }
-        Ok(Session::Plain(boxed(self.relay.acquire()).await?))
+        Ok(Session::Plain(boxed(self.relay_pool().acquire()).await?))
     }
 }
 
@@ -353,11 +372,11 @@ impl Store for Postgres {
     }
 
     async fn read(&self, window: &Window) -> Result<Read, StoreError> {
-        self.inner.read(window).await
+        self.inner.read(window, Anchor::default()).await.map(unanchored)
     }
 
     async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, StoreError> {
-        self.inner.save(lease, cursor, lasts).await
+        self.inner.save(lease, cursor, lasts, Anchor::default()).await
     }
 
     async fn woken(&self) {

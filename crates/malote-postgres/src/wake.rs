@@ -39,8 +39,8 @@ const LOST: u8 = 2;
 pub(crate) struct Wake {
     heard: Arc<Notify>,
     channel: String,
-    /// The connection for `LISTEN`; `None` where a pooler makes that impossible.
-    listen: Option<PgPool>,
+    /// Where to `LISTEN`; `None` where a pooler makes that impossible.
+    listen: Option<Arc<Mutex<PgConnectOptions>>>,
     listener: Mutex<Option<JoinHandle<()>>>,
     /// Of the connection that listens.
     state: Arc<AtomicU8>,
@@ -69,11 +69,10 @@ impl Wake {
     }
 
     pub(crate) fn new(schema: &Identifier, listen: Option<PgConnectOptions>) -> Self {
-        let lasting = PgPoolOptions::new().max_connections(1).max_lifetime(None).idle_timeout(None);
         Self {
             heard: Arc::new(Notify::new()),
             channel: format!("{}.outbox", schema.as_str()),
-            listen: listen.map(|options| lasting.connect_lazy_with(options)),
+            listen: listen.map(|options| Arc::new(Mutex::new(options))),
             listener: Mutex::new(None),
             state: Arc::new(AtomicU8::new(UNUSED)),
             start: Instant::now(),
@@ -84,8 +83,15 @@ impl Wake {
 
     /// Points the listener's next connection at another host.
     pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
-        if let Some(pool) = &self.listen {
-            pool.set_connect_options(options.clone());
+        if let Some(listen) = &self.listen {
+            *listen.lock().unwrap_or_else(PoisonError::into_inner) = options.clone();
+        }
+    }
+
+    /// Drops the listener's connection. The next wait opens a new one.
+    pub(crate) fn stop_listening(&self) {
+        if let Some(listener) = self.listener.lock().unwrap_or_else(PoisonError::into_inner).take() {
+            listener.abort();
         }
     }
 
@@ -111,20 +117,22 @@ impl Wake {
     }
 
     fn keep_listening(&self) {
-        let Some(pool) = &self.listen else { return };
+        let Some(options) = &self.listen else { return };
         let mut listener = self.listener.lock().unwrap_or_else(PoisonError::into_inner);
         if listener.as_ref().is_none_or(JoinHandle::is_finished) {
-            *listener =
-                Some(tokio::spawn(listen(pool.clone(), self.channel.clone(), self.heard.clone(), self.state.clone())));
+            *listener = Some(tokio::spawn(listen(
+                options.clone(),
+                self.channel.clone(),
+                self.heard.clone(),
+                self.state.clone(),
+            )));
         }
     }
 }
 
 impl Drop for Wake {
     fn drop(&mut self) {
-        if let Some(listener) = self.listener.get_mut().unwrap_or_else(PoisonError::into_inner) {
-            listener.abort();
-        }
+        self.stop_listening();
     }
 }
 
@@ -146,10 +154,10 @@ async fn notify(unnotified: NotifyGuard) {
         let commits = wake.unnotified.load(Ordering::Acquire);
         let statement = sqlx::AssertSqlSafe(format!("NOTIFY \"{}\"", wake.channel));
         // the relay's connections are used less, and need no check when they return
-        let pool = if inner.behind_pooler { &inner.pool } else { &inner.relay };
-        if let Err(error) = pool.execute(statement).await {
+        let pool = if inner.behind_pooler { inner.pool.clone() } else { inner.relay_pool() };
+        if !matches!(tokio::time::timeout(PING_TIMEOUT, pool.execute(statement)).await, Ok(Ok(_))) {
             // polling will find the rows
-            tracing::debug!(%error, "other processes could not be notified of new rows");
+            tracing::debug!("other processes could not be notified of new rows");
         }
         if wake.unnotified.compare_exchange(commits, 0, Ordering::AcqRel, Ordering::Acquire).is_ok() {
             return;
@@ -160,10 +168,13 @@ async fn notify(unnotified: NotifyGuard) {
 }
 
 /// Listens for ever, on a connection of its own; while it has none, polling must do.
-async fn listen(pool: PgPool, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
+async fn listen(options: Arc<Mutex<PgConnectOptions>>, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
     let backoff = Backoff { first: Duration::from_millis(100), most: Duration::from_secs(10) };
     let mut attempt = 0;
     loop {
+        // a new pool each time: it never gets back a connection to a server that hangs
+        let pool = PgPoolOptions::new().max_connections(1).max_lifetime(None).idle_timeout(None);
+        let pool = pool.connect_lazy_with(options.lock().unwrap_or_else(PoisonError::into_inner).clone());
         let error = receive_notifications(&pool, &channel, &heard, &state).await;
         // told once, not with each attempt to come back
         if state.swap(LOST, Ordering::Relaxed) == LISTENING {

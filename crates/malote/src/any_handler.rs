@@ -103,7 +103,7 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> HandleBatch<S> for Typed<M, H>
                 return Err(Failure::reject(why));
             }
             let of_each = envelopes.iter().zip(caused).map(|(envelope, events)| {
-                tx.sealer().cause = cause_of(envelope);
+                set_cause(tx, envelope);
                 seal_events(tx, events)
             });
             of_each.collect()
@@ -140,6 +140,12 @@ where
 pub(crate) fn cause_of(envelope: &Envelope) -> Causation {
     let cause = Causation::of(envelope);
     Causation { trace: telemetry::current().or(cause.trace), ..cause }
+}
+
+/// Makes a message the cause of what is published next, which also determines the ids.
+pub(crate) fn set_cause(tx: &mut impl Transaction, envelope: &Envelope) {
+    tx.sealer().cause = cause_of(envelope);
+    tx.sealer().derive_ids_from(Some(envelope));
 }
 
 /// A permanent failure, for a message that cannot be read or written: no retry would change that.

@@ -50,6 +50,7 @@ mod health;
 mod janitor;
 mod observer;
 mod outbox;
+mod pause;
 mod relay;
 mod retention;
 mod runtime;

@@ -92,14 +92,15 @@ struct TaskMonitor {
 
 impl TaskMonitor {
     fn heartbeat(&self) -> Heartbeat {
-        Heartbeat(Arc::new(HeartbeatState {
+        let state = Arc::new(HeartbeatState {
             name: self.part.name(),
             part: self.part.clone(),
             health: self.health.clone(),
             stop: self.stop.clone(),
             grace: self.grace,
             last: Mutex::new(LastHeartbeat { heartbeat: Instant::now(), idle: 0 }),
-        }))
+        });
+        Heartbeat(state, self.stop.clone())
     }
 
     async fn run(self, start: Box<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send>) {
@@ -165,7 +166,7 @@ pub(crate) async fn sleep_in_steps(total: Duration, step: Duration, heartbeat: i
 
 /// A task's handle for reporting progress and observing shutdown. Clones share state.
 #[derive(Clone)]
-pub(crate) struct Heartbeat(Arc<HeartbeatState>);
+pub(crate) struct Heartbeat(Arc<HeartbeatState>, CancellationToken);
 
 struct HeartbeatState {
     part: Part,
@@ -245,7 +246,12 @@ impl Heartbeat {
 
     /// Cancelled when the shutdown begins.
     pub(crate) fn stop(&self) -> &CancellationToken {
-        &self.0.stop
+        &self.1
+    }
+
+    /// The same heartbeat, for a task that `stop` ends before the shutdown.
+    pub(crate) fn stopped_by(&self, stop: CancellationToken) -> Self {
+        Self(self.0.clone(), stop)
     }
 
     /// How long a task may take to finish after the shutdown begins: half of the grace period, which leaves time to

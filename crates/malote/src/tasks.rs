@@ -7,13 +7,14 @@ use crate::{
     consumer::{Consumer, Retrier},
     janitor::Janitor,
     observer::Observer,
-    relay::Relay,
+    pause::{PauseGate, StartTask},
+    relay::{Position, Relay},
     saga::ActionWorker,
     service::Service,
     supervise::{Ended, Heartbeat, Part, Supervisor},
     timer::TimerTask,
 };
-use malote_core::{ClaimSource, ProcessId, ServiceStore, Store, retry::Backoff};
+use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, retry::Backoff};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Notify;
 
@@ -40,9 +41,13 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     let patient = attempt.max(stall * 20);
     let part = |task, limit| Part { service: service.name.clone(), task, limit, backoff: service.settings.backoff };
     let shared_service = || service.clone();
+    let mut tasks = StoreTasks { tasks, store: &service.store, pause: PauseGate::new(service.clone()) };
     if service.settings.relay {
         let (service, limit) = (shared_service(), stall.max(service.settings.lease * 2));
-        tasks.keep(part("relay", limit), move |heartbeat| relay(service.clone(), process_id, heartbeat));
+        let position = Position::new(service.store.clone(), S::internal);
+        tasks.keep(part("relay", limit), move |heartbeat| {
+            relay(service.clone(), position.clone(), process_id, heartbeat)
+        });
     }
     let observed = shared_service();
     tasks.keep(part("observer", stall), move |heartbeat| observe(observed.clone(), heartbeat));
@@ -52,15 +57,15 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     if !service.routes.is_empty() {
         let parked = Arc::new(Notify::new());
         let (service, on_parked) = (shared_service(), parked.clone());
-        tasks.keep(part("consumer", attempt), move |heartbeat| {
+        tasks.keep_unless_paused(part("consumer", attempt), move |heartbeat| {
             consume(service.clone(), process_id, heartbeat, on_parked.clone())
         });
         let service = shared_service();
-        tasks.keep(part("retries", attempt), move |heartbeat| {
+        tasks.keep_unless_paused(part("retries", attempt), move |heartbeat| {
             retry(service.clone(), process_id, heartbeat, parked.clone())
         });
         let service = shared_service();
-        tasks.keep(part("backlog", stall), move |heartbeat| monitor_backlog(service.clone(), heartbeat));
+        tasks.keep_unless_paused(part("backlog", stall), move |heartbeat| monitor_backlog(service.clone(), heartbeat));
     }
     if let Some(sagas) = &service.sagas {
         let (coordinator, limit) = (sagas.coordinator().clone(), service.settings.retry.deadline);
@@ -70,9 +75,45 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
         });
     }
     let service = shared_service();
-    tasks.keep(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
+    tasks.keep_unless_paused(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
     let service = shared_service();
     tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
+}
+
+/// Starts tasks that use a store.
+struct StoreTasks<'a, S: ServiceStore> {
+    tasks: &'a mut Supervisor,
+    store: &'a S,
+    pause: Arc<PauseGate<S>>,
+}
+
+impl<S: ServiceStore> StoreTasks<'_, S> {
+    /// Like [`Supervisor::keep`]. Also restarts the task when the store leaves a server that hangs, since the task may be
+    /// waiting for it.
+    fn keep<F>(&mut self, part: Part, start: impl Fn(Heartbeat) -> F + Send + 'static)
+    where
+        F: Future<Output = Ended> + Send + 'static,
+    {
+        let store = self.store.clone();
+        self.tasks.keep(part, move |heartbeat| until_failover(store.clone(), Box::pin(start(heartbeat))));
+    }
+
+    /// The same for a task that rests while an operator has paused the consumer.
+    fn keep_unless_paused<F>(&mut self, part: Part, start: impl Fn(Heartbeat) -> F + Send + Sync + 'static)
+    where
+        F: Future<Output = Ended> + Send + 'static,
+    {
+        let (pause, start): (_, StartTask) = (self.pause.clone(), Arc::new(move |beat| Box::pin(start(beat))));
+        self.keep(part, move |heartbeat| pause.clone().run(heartbeat, start.clone()));
+    }
+}
+
+async fn until_failover<S: ServiceStore>(store: S, task: BoxFuture<'static, Ended>) -> Ended {
+    let Some(store) = store.internal() else { return task.await };
+    tokio::select! {
+        ended = task => ended,
+        () = store.left_hung_server() => Err("the database has failed over to another server".into()),
+    }
 }
 
 /// How long a task that runs handlers may go without a heartbeat. An attempt may use its whole deadline, and then wait as
@@ -104,9 +145,14 @@ pub(crate) fn start_claims<C: ClaimSource>(
     });
 }
 
-async fn relay<S: Store>(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Ended {
+async fn relay<S: Store>(
+    service: Arc<Service<S>>,
+    position: Position<S>,
+    process_id: ProcessId,
+    heartbeat: Heartbeat,
+) -> Ended {
     ensure(&service, service.topology().emitted_topics(), &heartbeat).await?;
-    Ok(Relay::new(service, process_id, heartbeat).run().await?)
+    Ok(Relay::new(service, position, process_id, heartbeat).run().await?)
 }
 
 async fn consume<S: ServiceStore>(

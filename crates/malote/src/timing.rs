@@ -21,6 +21,8 @@ pub struct Timing {
     pub timer_poll: Duration,
     /// The interval between polls for operators' actions on sagas.
     pub saga_poll: Duration,
+    /// The interval between polls for an operator's pause.
+    pub pause_poll: Duration,
     /// The longest interval between claims of parked messages. Parking in this process wakes the retrier sooner.
     pub retry_poll: Duration,
     /// The interval between checks of a record that another transaction has locked.
@@ -66,6 +68,7 @@ impl Timing {
         backlog_poll: Duration::from_millis(750),
         timer_poll: Duration::from_millis(100),
         saga_poll: Duration::from_millis(100),
+        pause_poll: Duration::from_millis(500),
         retry_poll: Duration::from_millis(200),
         lock_poll: Duration::from_millis(50),
         outbox_poll: Duration::from_millis(200),
@@ -98,6 +101,7 @@ impl Default for Timing {
             backlog_poll: Duration::from_secs(15),
             timer_poll: Duration::from_secs(1),
             saga_poll: Duration::from_secs(1),
+            pause_poll: Duration::from_secs(3),
             retry_poll: Duration::from_secs(3),
             lock_poll: Duration::from_millis(500),
             outbox_poll: Duration::from_millis(2500),

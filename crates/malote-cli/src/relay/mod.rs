@@ -3,6 +3,7 @@
 mod list;
 mod open;
 mod ready;
+mod reset;
 mod run;
 mod settings;
 #[cfg(not(files_only))]
@@ -14,7 +15,7 @@ use malote::Transport;
 pub use settings::{Process, Settings};
 use std::{path::Path, sync::Arc};
 
-/// List which process publishes the events of a service, and how far it is; or be such a process (`run`)
+/// Show relay status, or run or reset a relay
 #[derive(clap::Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub struct Args {
@@ -28,6 +29,7 @@ pub struct Args {
 enum Command {
     Run(Box<run::Args>),
     Ready(ready::Args),
+    Reset(reset::Args),
 }
 
 /// Where events go: as it was said, or as `malote.toml` tells relays; none where neither says it.
@@ -59,6 +61,7 @@ impl Args {
             None => self.list.run().await,
             Some(Command::Run(args)) => args.run().await,
             Some(Command::Ready(args)) => args.run().await,
+            Some(Command::Reset(args)) => args.run().await,
         }
     }
 }

@@ -14,6 +14,7 @@ mod messages;
 mod migrate;
 mod on_call;
 mod relay_page;
+mod relay_reset;
 mod relay_run;
 mod sagas;
 mod show;

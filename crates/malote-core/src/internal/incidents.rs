@@ -7,6 +7,10 @@ use crate::{
 use chrono::{DateTime, Utc};
 use serde::Serialize;
 
+/// The attribute of an event from an adopted table whose id is not a UUID, and whose time is that of its row. It lets
+/// consumers notice [`Incident::IDS_REUSED`].
+pub const ROW_TIME: &str = "maloterowtime";
+
 /// The incidents of a store.
 pub trait Incidents {
     /// Stores an incident, unless an equal one is open.
@@ -41,6 +45,8 @@ impl Incident {
     pub const OUTBOX_REWOUND: &str = "outbox-rewound";
     /// The outbox's positions went back, and the relay publishes nothing until `malote relay reset`.
     pub const OUTBOX_STOPPED: &str = "outbox-stopped";
+    /// New events of an adopted table had the ids of earlier ones, and were skipped as duplicates.
+    pub const IDS_REUSED: &str = "ids-reused";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

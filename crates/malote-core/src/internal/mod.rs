@@ -4,17 +4,21 @@
 //! whatever depends on it is reported as unknown.
 
 pub mod diagnosis;
+mod failover;
 mod group;
 mod incidents;
 mod open_flows;
+mod outbox;
 mod pauses;
 pub mod text;
 
+pub use failover::*;
 pub use group::*;
 pub use incidents::*;
 pub use open_flows::*;
+pub use outbox::*;
 pub use pauses::*;
 
 /// All internal store traits.
-pub trait InternalStore: Incidents + OpenFlows + Pauses + Send + Sync {}
-impl<S: Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}
+pub trait InternalStore: AnchoredOutbox + Failovers + Incidents + OpenFlows + Pauses + Send + Sync {}
+impl<S: AnchoredOutbox + Failovers + Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}

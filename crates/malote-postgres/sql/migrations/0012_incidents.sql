@@ -23,3 +23,7 @@ BEGIN
 END $$;
 
 SELECT malote.grant_like('malote.incident', 'malote.dead');
+
+-- When the cursor was saved: a row behind it that is younger was never published. Earlier releases change `high` alone,
+-- so the time counts only while `saved_high` equals it.
+ALTER TABLE malote.relay ADD COLUMN saved_high bigint, ADD COLUMN saved_at timestamptz;

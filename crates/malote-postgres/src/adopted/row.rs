@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
-use malote_core::{Envelope, Read, ReadRow};
+use malote_core::{Envelope, Read, ReadRow, internal::ROW_TIME};
 use serde::de::IgnoredAny;
 use sqlx::{Row, postgres::PgRow};
 use uuid::Uuid;
@@ -85,6 +85,11 @@ impl RowDefaults {
         let own = id
             .parse()
             .unwrap_or_else(|_| Uuid::new_v5(&Uuid::NAMESPACE_URL, format!("{}/{id}", self.source).as_bytes()));
+        // where readers of Debezium's events look for it
+        let mut headers = vec![("id".into(), id.to_owned())];
+        if id.parse::<Uuid>().is_err() && row.try_get("has_time").map_err(|error| error.to_string())? {
+            headers.push((ROW_TIME.into(), "true".into()));
+        }
         let envelope = Envelope {
             id: own,
             kind,
@@ -98,8 +103,7 @@ impl RowDefaults {
             trace: None,
             hop: None,
             sequence: None,
-            // where readers of Debezium's events look for it
-            headers: vec![("id".into(), id.to_owned())],
+            headers,
             payload,
         };
         envelope.check().map_err(|unfit| unfit.to_string())?;

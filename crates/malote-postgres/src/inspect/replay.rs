@@ -3,11 +3,13 @@
 //! In steps, each a short transaction with its row in `audit`. A long one would hold a gap open between any two rows that
 //! others write meanwhile, until the relay has as many gaps as it keeps and takes no new rows.
 
+use crate::outbox::unanchored;
 use crate::store::{Inner, seconds};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Read, StoreError,
     inspect::{Acted, AuditInfo, Filter, Replay, Replaying},
+    internal::Anchor,
     relay::Window,
 };
 use sqlx::Row;
@@ -50,7 +52,7 @@ impl Inner {
 
     async fn rows_of(&self, window: &Window) -> Result<Read, sqlx::Error> {
         let mut session = self.session().await?;
-        let read = self.read_window(&mut session, window).await?;
+        let read = unanchored(self.read_window(&mut session, window, Anchor::default()).await?);
         session.done().await.map(|()| read)
     }
 

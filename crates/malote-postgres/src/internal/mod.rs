@@ -2,4 +2,7 @@
 
 mod incidents;
 mod open_flows;
+mod outbox;
 mod pauses;
+
+pub(crate) use outbox::bind_anchor;

@@ -80,7 +80,10 @@ fn statement(read: &str) -> String {
     if read == "read_bounded" {
         rows = text(include_str!("../../sql/read_bounded.sql")).replace("{rows}", &rows);
     }
-    text(include_str!("../../sql/read_outbox.sql")).replace("{rows}", &rows)
+    let anchor = text(include_str!("../../sql/check_anchor.sql"));
+    let anchor = anchor.replace("{kept}", &text(include_str!("../../sql/check_anchor_row.sql")));
+    let anchor = anchor.replace("{server}", "NULL").replace("{seq}", "$1").replace("{id}", "NULL");
+    text(include_str!("../../sql/read_outbox.sql")).replace("{rows}", &rows).replace("{anchor}", &anchor)
 }
 
 /// A connection with 100,000 rows in the outbox, on which they are prepared.
@@ -128,7 +131,11 @@ async fn reading_walks_along_the_key() {
             connection.execute(sqlx::AssertSqlSafe(format!("SET plan_cache_mode = {mode}"))).await.unwrap();
             let plan = explain(&mut connection, read, "50000, '{1,7,40000}', '{3,7,40001}', 1000").await;
             let text = plan.join("\n");
-            let walks = |line: &&String| line.contains("Seq Scan") && !line.contains("never executed");
+            let walks = |line: &&String| {
+                line.contains("Seq Scan on outbox_")
+                    && !line.contains("outbox_seq_seq")
+                    && !line.contains("never executed")
+            };
             assert_eq!(plan.iter().filter(walks).count(), 0, "{text}");
             let longest_sort = plan.iter().filter(|line| line.contains("->  Sort")).filter_map(|line| rows(line));
             assert!(longest_sort.fold(0.0, f64::max) <= 6.0, "only rows found in gaps are sorted: {text}");

@@ -147,8 +147,8 @@ async fn pages(store: &Postgres, statement: &str, high: i64, limit: i64) -> i64 
          DEALLOCATE ALL; PREPARE reading (int8, int8[], int8[], int8, int8) AS {statement}"
     );
     connection.execute(sqlx::AssertSqlSafe(prepare)).await.unwrap();
-    let explain =
-        format!("EXPLAIN (ANALYZE, BUFFERS, TIMING OFF) EXECUTE reading ({high}, '{{}}', '{{}}', {limit}, 4000000)");
+    let arguments = format!("{high}, '{{}}', '{{}}', {limit}, 4000000, NULL, {high}, NULL");
+    let explain = format!("EXPLAIN (ANALYZE, BUFFERS, TIMING OFF) EXECUTE reading ({arguments})");
     let rows = connection.fetch_all(sqlx::AssertSqlSafe(explain)).await.unwrap();
     connection.close_on_drop();
     let plan: Vec<String> = rows.iter().map(|row| row.get(0)).collect();

@@ -49,6 +49,7 @@ use classify::failed;
 use malote_core::{
     Admission, Admitted, Class, DeadLetter, Envelope, Expectation, Expectations, FlowKey, Lease, LeaseOutcome,
     ProcessId, Read, SaveOutcome, Sealer, Store, StoreError,
+    internal::Anchor,
     relay::{Cursor, Window},
 };
 use sqlx::{
@@ -310,7 +311,7 @@ impl Store for Sqlite {
         Ok(read)
     }
     async fn save(&self, lease: &Lease, cursor: &Cursor, lasts: Duration) -> Result<SaveOutcome, StoreError> {
-        relay::save(self, lease, cursor, lasts).await
+        relay::save(self, lease, cursor, lasts, Anchor::default()).await
     }
     async fn woken(&self) {
         self.0.appended.notified().await;

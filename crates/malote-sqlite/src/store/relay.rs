@@ -1,7 +1,7 @@
 //! A relay's lease and cursor.
 
-use super::{Sqlite, WriterKind, failed, outbox};
-use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, relay::Cursor};
+use super::{Sqlite, WriterKind, failed, outbox, record::Query};
+use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, internal::Anchor, relay::Cursor};
 use sqlx::Row;
 use std::time::Duration;
 
@@ -64,17 +64,19 @@ pub(super) async fn save(
     lease: &Lease,
     cursor: &Cursor,
     lasts: Duration,
+    anchor: Anchor,
 ) -> Result<SaveOutcome, StoreError> {
     let doing = format!("storing the cursor of relay {:?}", lease.name);
     // no sync: an older cursor only resends rows, which the inbox deduplicates
     let save = || {
-        sqlx::query(include_str!("../../sql/save_cursor.sql"))
+        let save = sqlx::query(include_str!("../../sql/save_cursor.sql"))
             .bind(&lease.name)
             .bind(lease.who.0.to_string())
             .bind(lease.epoch)
             .bind(cursor.high)
             .bind(outbox::ranges_to_json(&cursor.gaps))
-            .bind(millis(lasts))
+            .bind(millis(lasts));
+        bind_anchor(save, anchor)
     };
     let saved = store.write_uncounted(WriterKind::Task, &doing, save).await?;
     if store.0.poll_cache.cursor_moved(cursor) {
@@ -82,4 +84,9 @@ pub(super) async fn save(
     }
     // one writer: there is no transaction that could still fill a gap, so any bound will do
     Ok(if saved == 1 { SaveOutcome::Kept { bound: 0 } } else { SaveOutcome::Fenced })
+}
+
+/// Binds an anchor as the next two parameters. Its id has no hyphens, since other programs may spell it either way.
+pub(super) fn bind_anchor(query: Query<'_>, anchor: Anchor) -> Query<'_> {
+    query.bind(anchor.seq).bind(anchor.id.map(|id| id.simple().to_string()))
 }

@@ -220,6 +220,8 @@ impl<S: ServiceStore> Consumer<S> {
         let reply_to = self.service.routes.get(&envelope.kind)?.reply_to.as_deref();
         let (notice, attributes) = crate::saga::given_up(envelope, reply_to, dead.class, &dead.reason)?;
         tx.sealer().cause = cause_of(envelope);
+        // a command that is redriven and given up again needs a second notice
+        tx.sealer().derive_ids_from(None);
         crate::saga::seal(tx, notice, attributes).ok()
     }
 

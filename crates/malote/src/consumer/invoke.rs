@@ -7,7 +7,7 @@ use super::{
     sequence::BatchMember,
 };
 use crate::{
-    any_handler::cause_of,
+    any_handler::set_cause,
     saga::UnitOfWork,
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
@@ -29,7 +29,7 @@ impl<S: ServiceStore> Consumer<S> {
         let events = match &message.target {
             Target::Handler(envelope, handler) => {
                 let handled = async {
-                    tx.sealer().cause = cause_of(envelope);
+                    set_cause(tx, envelope);
                     let mut own = UnitOfWork::new(&self.service.store, &self.service.name);
                     let events = match shared {
                         Some(unit) => handler.handle(envelope, tx, unit).await?,
@@ -47,6 +47,7 @@ impl<S: ServiceStore> Consumer<S> {
                 let handled = async {
                     // what it publishes itself has no single cause
                     tx.sealer().cause = Causation { trace: telemetry::current(), ..Causation::default() };
+                    tx.sealer().derive_ids_from(None);
                     let events = handler.handle(&all, tx).await?;
                     tx.check().map_err(Failure::from)?;
                     Ok(events)
@@ -68,7 +69,7 @@ impl<S: ServiceStore> Consumer<S> {
         message: &RoutedMessage<'_, S>,
         envelope: &Envelope,
     ) -> Result<Vec<Envelope>, HandlerError> {
-        tx.sealer().cause = cause_of(envelope);
+        set_cause(tx, envelope);
         let record = message.call_result().take();
         let record = record.ok_or_else(|| HandlerError::new(Class::Conflict, "its call is still to be made"))?;
         // not the effect's own deadline: missing a short one here would repeat the call

@@ -37,6 +37,7 @@ mod progress;
 mod receive;
 mod releases;
 mod retry;
+mod reused_ids;
 mod route;
 mod sequence;
 mod shards;

@@ -12,6 +12,7 @@
 use super::{
     Consumer,
     failure::{ExecutionError, FailureAction, HandlerError},
+    reused_ids,
     route::RoutedMessage,
     sequence::{BatchMember, MessageOutcome, Sequence},
 };
@@ -59,8 +60,10 @@ impl<S: ServiceStore> Consumer<S> {
         let mut tx = self.begin_within(timeout.saturating_add(Duration::from_secs(1))).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
         let begun = self.tx_time();
+        let mut suspects = Vec::new();
         let work = async {
             let members = self.admit(&mut tx, messages).await?;
+            suspects = reused_ids::suspects(messages, &members);
             let duplicates = (messages.len() - members.len()) as u64;
             // also for a known failure: a message that is parked in a lane which is just ending would never be retried
             let lanes = self.lanes(&mut tx, members.iter().map(|member| member.message)).await?;
@@ -94,6 +97,7 @@ impl<S: ServiceStore> Consumer<S> {
             *self.transaction_size() = size.after(messages.len(), self.tx_time() - begun);
         }
         self.count_committed(written.handled, written.duplicates);
+        self.report_reused_ids(&suspects).await;
         if !written.park.is_empty() {
             self.parked.notify_one();
         }

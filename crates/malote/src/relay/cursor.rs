@@ -1,6 +1,7 @@
 //! The cursor in the store, and the lease that is renewed when it is saved.
 
 use super::{
+    Position,
     reads::is_full,
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
@@ -84,7 +85,7 @@ impl StoredCursor {
         now: Instant,
         at_the_end: bool,
         scheduler: &mut SendScheduler,
-        store: &S,
+        position: &Position<S>,
     ) {
         let is_due = now >= self.next_save(scheduler).min(self.ours_until);
         if !self.saving.is_none() || !(is_due || at_the_end && (self.dirty || scheduler.wants_bound())) {
@@ -92,10 +93,10 @@ impl StoredCursor {
         }
         let (ticket, cursor, asked) = (scheduler.ask_bound(), scheduler.cursor(), Instant::now());
         (self.dirty, self.saved_before, self.last_save) = (false, true, asked);
-        let (store, lease, lease_ttl) = (store.clone(), self.lease.clone(), self.lease_ttl);
+        let (position, lease, lease_ttl) = (position.clone(), self.lease.clone(), self.lease_ttl);
         self.saving.begin(async move {
             let outcome =
-                with_deadline("saving the cursor", STORE_TIMEOUT, store.save(&lease, &cursor, lease_ttl)).await;
+                with_deadline("saving the cursor", STORE_TIMEOUT, position.save(&lease, &cursor, lease_ttl)).await;
             Save { ticket, cursor, asked, outcome }
         });
     }

@@ -28,7 +28,7 @@ const READS: usize = 3;
 pub(super) enum End {
     /// A shutdown; all reports that arrived are saved.
     Stopped,
-    /// Somebody else has the lease.
+    /// Somebody else has the lease, or the cursor in memory no longer describes the database.
     Fenced,
 }
 
@@ -96,7 +96,7 @@ impl<S: Store> Leader<'_, S> {
                 relay.heartbeat.failing("the database does not answer, and the relay's lease may be another's by now");
             }
             let drained = self.is_drained(now) && events.is_empty();
-            self.cursor.save_if_due(now, drained, &mut self.scheduler, store);
+            self.cursor.save_if_due(now, drained, &mut self.scheduler, &relay.position);
             if drained && self.cursor.saving.is_none() {
                 self.senders.abort().await;
                 return Ok(End::Stopped);
@@ -113,7 +113,13 @@ impl<S: Store> Leader<'_, S> {
                         return Ok(End::Fenced);
                     }
                 }
-                (window, read) = self.reads.reading.result() => self.on_read(&window, read?),
+                (window, read) = self.reads.reading.result() => {
+                    let Some(read) = read? else {
+                        self.senders.abort().await;
+                        return Ok(End::Fenced);
+                    };
+                    self.on_read(&window, read);
+                }
                 written = self.dead_letters.writing.result() => {
                     self.scheduler.dead_lettered(&written?);
                     self.cursor.dirty = true;
@@ -153,9 +159,9 @@ impl<S: Store> Leader<'_, S> {
     }
 
     fn start_read_and_upkeep(&mut self, now: Instant) {
-        let (relay, store) = (self.relay, &self.relay.service.store);
+        let relay = self.relay;
         if self.may_read() && self.shutdown_deadline.is_none() {
-            self.reads.read_if_due(now, &self.scheduler, store);
+            self.reads.read_if_due(now, &self.scheduler, &relay.position);
         }
         if self.upkeep.running.is_none() && now >= self.upkeep.next && self.cursor.is_ours(now) {
             self.upkeep.begin(relay, &self.cursor.stored, &self.scheduler);
@@ -214,6 +220,7 @@ impl<S: Store> Leader<'_, S> {
 
     /// Lets the scheduler decide which rows of a read go out, and queues them by sender. Unreadable ones become dead letters.
     fn on_read(&mut self, window: &Window, read: Read) {
+        self.relay.position.advance(&read.rows);
         let gaps = self.scheduler.gaps();
         let mut sender = |row: &Row| row.envelope.as_ref().ok().map(|envelope| self.scheduler.sender(&envelope.topic));
         let senders: Vec<(i64, Option<usize>)> = read.rows.iter().map(|row| (row.seq, sender(row))).collect();

@@ -10,7 +10,7 @@
 //!
 //! One relay is active per outbox, whatever its name; the others stand by, and take over when its lease ends.
 //! [`malote_core::relay::SendScheduler`] decides what to read, what is settled, which gaps close, and which rows wait
-//! for their sender.
+//! for their sender. `position.rs` checks each read and save against the database.
 //!
 //! The loop in `leader.rs` leads a row through these:
 //!
@@ -28,6 +28,7 @@ mod counters;
 mod cursor;
 mod dead_letters;
 mod leader;
+mod position;
 mod reads;
 mod sender;
 mod settings;
@@ -44,6 +45,7 @@ use leader::End;
 use malote_core::{
     Causation, Failure, Lease, LeaseOutcome, ProcessId, Store, StoreError, TransportError, inspect::LeaderProcess,
 };
+pub(crate) use position::Position;
 pub(crate) use settings::RelaySettings;
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
@@ -52,6 +54,7 @@ use tokio_util::sync::CancellationToken;
 pub(crate) struct Relay<S: Store> {
     service: Arc<Service<S>>,
     outbox: Outbox<S>,
+    position: Position<S>,
     process_id: ProcessId,
     heartbeat: Heartbeat,
     stop: CancellationToken,
@@ -67,20 +70,21 @@ pub(crate) enum RelayError {
     #[error(transparent)]
     Transport(#[from] TransportError),
     #[error(
-        "the outbox has handed out positions up to {last}, and the relay had already come to {high}: the positions \
-         have gone back (a restored copy, a reset sequence). Nothing is published, so that nothing is skipped. To \
-         go on, set high in the relay's row to the last position from before that, and gaps to empty: what came later is \
-         published, and consumers pass over what they remember. Do not set high = 0 where the outbox holds rows that are \
-         older than a few days: what consumers have forgotten takes effect again"
+        "the positions have gone back: {0}. Nothing is published, so that nothing is skipped. To continue, run `malote relay reset`"
     )]
-    PositionsWentBack { last: i64, high: i64 },
+    PositionsWentBack(String),
 }
 
 impl<S: Store> Relay<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Self {
+    pub(crate) fn new(
+        service: Arc<Service<S>>,
+        position: Position<S>,
+        process_id: ProcessId,
+        heartbeat: Heartbeat,
+    ) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let counters = Counters::new(service.name.clone(), outbox.sealer(Causation::default()).clock);
-        Self { service, outbox, process_id, heartbeat, stop, counters }
+        Self { service, outbox, position, process_id, heartbeat, stop, counters }
     }
 
     /// Runs until stopped. Stands by while another holds the lease.
@@ -91,16 +95,17 @@ impl<S: Store> Relay<S> {
             let asked = tokio::time::Instant::now();
             match self.service.store.take_lease(&self.service.name, self.process_id, settings.lease).await? {
                 LeaseOutcome::Theirs(left) => {
+                    self.position.stand_by(&self.service.name).await?;
                     self.heartbeat.standby();
                     self.counters.leads(false);
                     let wait = left.clamp(Duration::from_millis(50), settings.lease / 2);
                     self.pause(wait.min(settings.timing.standby_poll)).await;
                 }
-                LeaseOutcome::Mine { cursor, last, .. } if last < cursor.high => {
-                    return Err(RelayError::PositionsWentBack { last, high: cursor.high });
-                }
-                LeaseOutcome::Mine { lease, cursor, .. } => {
+                LeaseOutcome::Mine { lease, cursor, last } => {
                     let (service, epoch, high) = (&self.service.name, lease.epoch, cursor.high);
+                    if !self.position.resume(service, &cursor, last).await? {
+                        continue;
+                    }
                     tracing::info!(%service, epoch, high, "this process now publishes the outbox");
                     self.counters.leads(true);
                     let ended = tokio::select! {
@@ -112,7 +117,7 @@ impl<S: Store> Relay<S> {
                         Ok(End::Stopped) => self.release_lease(&lease).await,
                         Ok(End::Fenced) => {
                             self.counters.fenced();
-                            tracing::warn!(%service, epoch, "lost the relay's lease: another process publishes now");
+                            tracing::warn!(%service, epoch, "lost the relay's lease: another process has it, or the database has changed");
                             // if that is an earlier release, this process still holds the lease under its own name
                             self.release_lease(&lease).await;
                         }

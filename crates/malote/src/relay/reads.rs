@@ -1,6 +1,9 @@
 //! When the outbox is read, and how much of it.
 
-use super::store_task::{STORE_TIMEOUT, StoreTask, with_deadline};
+use super::{
+    Position,
+    store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
+};
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,
     relay::{ResendBudget, SendScheduler, Window},
@@ -19,7 +22,7 @@ const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
 
 /// The reads of one leader, one at a time.
 pub(super) struct Reads {
-    pub(super) reading: StoreTask<(Window, Result<Read, StoreError>)>,
+    pub(super) reading: StoreTask<(Window, Result<Option<Read>, StoreError>)>,
     /// When the tail is read next.
     pub(super) next: Instant,
     /// When the tail was last read.
@@ -92,7 +95,7 @@ impl Reads {
     }
 
     /// Starts a read if there may be rows to send, or if gaps must close before more can be read.
-    pub(super) fn read_if_due<S: Store>(&mut self, now: Instant, scheduler: &SendScheduler, store: &S) {
+    pub(super) fn read_if_due<S: Store>(&mut self, now: Instant, scheduler: &SendScheduler, position: &Position<S>) {
         let (limit, full) = (self.limit(), is_full(scheduler));
         let again = self.resends.budget.allows(now - self.resends.began);
         let due = now >= self.next;
@@ -104,11 +107,11 @@ impl Reads {
         if tail {
             (self.pace.announced, self.pace.woken, self.last) = (self.pace.woken, false, now);
         }
-        let (mut window, store) = (scheduler.window(limit, tail, again), store.clone());
+        let (mut window, position) = (scheduler.window(limit, tail, again), position.clone());
         self.reading.begin(async move {
-            let read = with_deadline("reading the outbox", STORE_TIMEOUT, store.read(&window)).await;
+            let read = with_deadline("reading the outbox", STORE_TIMEOUT, position.read(&window)).await;
             // a read cut short by size counts as one that reached its limit
-            if let Ok(Read { rows, cut: true, .. }) = &read {
+            if let Ok(Some(Read { rows, cut: true, .. })) = &read {
                 window.limit = rows.len();
             }
             (window, read)

@@ -191,7 +191,8 @@ fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Sup
     let mut tasks = Supervisor::new(health.clone(), LEASE);
     let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };
     tasks.keep(part, move |heartbeat| {
-        let relay = Relay::new(service.clone(), ProcessId(Uuid::now_v7()), heartbeat);
+        let position = super::Position::new(service.store.clone(), |_| None);
+        let relay = Relay::new(service.clone(), position, ProcessId(Uuid::now_v7()), heartbeat);
         async move { Ok(relay.run().await?) }
     });
     (health, tasks)

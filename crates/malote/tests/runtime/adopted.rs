@@ -21,6 +21,7 @@ on_postgres!(
     a_producer_lives_as_long_as_its_relay,
     rows_of_two_tables_with_the_same_ids_are_different_events,
     rows_that_stay_in_their_table_are_told,
+    running_ids_that_come_again_are_reported,
 );
 
 /// A typical outbox table, with no constraint that keeps a row from being bad.
@@ -210,4 +211,35 @@ async fn rows_that_stay_in_their_table_are_told(db: Postgres) {
     let running = Running::spawn(Runtime::new().with_claim_relay("shop", relay));
     running.until_failing("shop outbox", "3 rows are not published").await;
     running.stop().await;
+}
+
+#[derive(serde::Serialize, serde::Deserialize)]
+struct Placed {
+    n: i64,
+}
+malote::event!(Placed = "order.placed.v1"; key = |event| event.n);
+
+async fn placed(_: Placed, _: &mut malote::postgres::Tx) -> malote::Outcome {
+    Ok(())
+}
+
+/// A row that is sent twice is a duplicate; a new row with an old id is not.
+async fn running_ids_that_come_again_are_reported(db: Postgres) {
+    create_table(&db, "outbox").await;
+    let (transport, _) = transport(|_| Fate::Pass).await;
+    let relay = start_relay(&db, Layout::published_at("outbox"), &transport).await;
+    let consumer = serve(malote::Service::new("reader", db.clone(), Arc::new(transport.clone())).on(placed)).await;
+    let handled = "SELECT count(DISTINCT event_id) FROM malote.inbox";
+    insert(&db, "outbox", 1, 3).await;
+    db.until_count(handled, 3).await;
+    db.execute("UPDATE outbox SET published_at = NULL").await;
+    // these have the same keys, so the repeats come first
+    insert(&db, "outbox", 6, 8).await;
+    db.until_count(handled, 6).await;
+    assert_eq!(db.count("SELECT count(*) FROM malote.incident").await, 0);
+
+    db.execute("DELETE FROM outbox").await;
+    insert(&db, "outbox", 2, 3).await;
+    db.until_count("SELECT count(DISTINCT detail) FROM malote.incident WHERE kind = 'ids-reused'", 1).await;
+    stop_all([relay, consumer]).await;
 }

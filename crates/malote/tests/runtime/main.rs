@@ -35,6 +35,7 @@ mod relay;
 mod relay_faults;
 mod relay_gaps;
 mod releases;
+mod restore;
 mod retries;
 mod sagas;
 mod savepoints;

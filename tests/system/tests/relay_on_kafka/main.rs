@@ -4,6 +4,7 @@
 #[path = "../../../../crates/malote/tests/common/mod.rs"]
 mod common;
 
+mod failover;
 mod own_broker;
 mod standby;
 mod topics;

@@ -2,4 +2,5 @@
 
 mod incidents;
 mod open_flows;
+mod outbox;
 mod pauses;

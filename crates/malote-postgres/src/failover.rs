@@ -1,0 +1,69 @@
+//! Follows a failover: points all connections at the server that the URL leads to now.
+//!
+//! A server that crashes or is demoted makes statements fail. One that hangs does not, so a pooled connection is probed
+//! as well. If a new connection then reaches another server, calls that are pending on the old one must be dropped.
+
+use crate::{
+    connect::PROBE_TIMEOUT,
+    hosts::{Hosts, RETRY_PAUSE, ServerRun},
+    store::Inner,
+};
+use std::{
+    sync::{Arc, Weak},
+    time::{Duration, Instant},
+};
+use tokio::{
+    sync::Notify,
+    time::{sleep, timeout},
+};
+
+/// The interval between probes.
+const PROBE_INTERVAL: Duration = Duration::from_secs(3);
+
+/// Runs until the store is dropped or closed. `lost` signals a failed connection.
+pub(crate) async fn follow(mut hosts: Hosts, mut server: ServerRun, store: Weak<Inner>, lost: Arc<Notify>) {
+    let pause = if hosts.all().len() > 1 { RETRY_PAUSE } else { PROBE_INTERVAL };
+    let open = || store.upgrade().filter(|store| !store.pool.is_closed());
+    let mut answered = Instant::now();
+    loop {
+        let is_lost = timeout(PROBE_INTERVAL, lost.notified()).await.is_ok();
+        let Some(inner) = open() else { return };
+        // one host has no alternative, and its connections are replaced already
+        if !(is_lost && hosts.all().len() > 1) {
+            let asked = Instant::now();
+            if probe(&inner).await.as_ref() == Some(&server) {
+                answered = asked;
+                continue;
+            }
+        }
+        drop(inner);
+        let (options, found) = loop {
+            match hosts.find().await {
+                Ok(found) => break found,
+                Err(_) if open().is_none() => return,
+                Err(_) => sleep(pause).await,
+            }
+        };
+        let Some(inner) = open() else { return };
+        inner.redirect_to(&options);
+        if std::mem::replace(&mut server, found) != server {
+            let hung = inner.cutoff.covers(answered.elapsed());
+            inner.cutoff.advance();
+            if hung {
+                tracing::warn!(
+                    host = options.get_host(),
+                    port = options.get_port(),
+                    "connected to another database server"
+                );
+                inner.leave_hung_server(&options);
+            }
+            answered = Instant::now();
+        }
+    }
+}
+
+/// The server that answers on a pooled connection in time.
+async fn probe(store: &Inner) -> Option<ServerRun> {
+    let asked = timeout(PROBE_TIMEOUT, ServerRun::of(&store.pool)).await.ok()?;
+    asked.inspect_err(|error| store.cutoff.learn(error)).ok()
+}

@@ -1,0 +1,94 @@
+//! The relay's anchored reads and saves, and the reset of an outbox whose positions have gone back.
+
+use crate::{Postgres, record, sql::Query, store::Inner};
+use chrono::{DateTime, Utc};
+use malote_core::{
+    BoxFuture, Lease, Read, SaveOutcome,
+    inspect::{AuditInfo, InspectFuture},
+    internal::{Anchor, AnchoredOutbox, Failovers, OutboxState, ResetRefusal},
+    relay::{Cursor, Window},
+};
+use sqlx::{Executor, PgConnection, Row};
+use std::time::Duration;
+
+impl AnchoredOutbox for Postgres {
+    fn outbox_state(&self, earlier: Anchor) -> InspectFuture<'_, OutboxState> {
+        self.with_context("checking the outbox's positions", async move {
+            let mut session = self.inner.relay_session().await?;
+            let state = self.inner.outbox_state(&mut session, earlier).await?;
+            session.done().await.map(|()| state)
+        })
+    }
+
+    fn read_anchored<'a>(&'a self, window: &'a Window, anchor: Anchor) -> InspectFuture<'a, Option<Read>> {
+        Box::pin(self.inner.read(window, anchor))
+    }
+
+    fn save_anchored<'a>(
+        &'a self,
+        lease: &'a Lease,
+        cursor: &'a Cursor,
+        lasts: Duration,
+        anchor: Anchor,
+    ) -> InspectFuture<'a, SaveOutcome> {
+        Box::pin(self.inner.save(lease, cursor, lasts, anchor))
+    }
+
+    fn reset_outbox<'a>(
+        &'a self,
+        audit: &'a AuditInfo,
+        since: Option<DateTime<Utc>>,
+        dry: bool,
+    ) -> InspectFuture<'a, Result<u64, ResetRefusal>> {
+        self.action(audit, "resetting the relay", self.inner.reset_outbox(audit, since, dry))
+    }
+}
+
+impl Failovers for Postgres {
+    fn left_hung_server(&self) -> BoxFuture<'_, ()> {
+        Box::pin(self.inner.left_hung_server.notified())
+    }
+}
+
+impl Inner {
+    async fn outbox_state(&self, connection: &mut PgConnection, earlier: Anchor) -> Result<OutboxState, sqlx::Error> {
+        let row = self.anchored.state.query().bind(earlier.seq).bind(earlier.id).fetch_one(connection).await?;
+        record::read(&row)
+    }
+
+    async fn reset_outbox(
+        &self,
+        audit: &AuditInfo,
+        since: Option<DateTime<Utc>>,
+        dry: bool,
+    ) -> Result<Result<u64, ResetRefusal>, sqlx::Error> {
+        let mut tx = self.begin().await?;
+        if !dry {
+            tx.execute(self.sql.lock_outbox.text()).await?;
+        }
+        let state = self.outbox_state(&mut tx, Anchor::default()).await?;
+        let since = match state.strays_since(since) {
+            Ok(since) => since,
+            Err(refusal) => return tx.rollback().await.map(|()| Err(refusal)),
+        };
+        let strays = self.sql.count_strays.query().bind(since).fetch_one(&mut *tx).await?;
+        let first: Option<DateTime<Utc>> = strays.try_get("first")?;
+        let moved = strays.try_get::<i64, _>("rows")?.cast_unsigned();
+        if dry {
+            return tx.rollback().await.map(|()| Ok(moved));
+        }
+        let needed = state.high.max(state.top);
+        if state.last < needed {
+            self.sql.advance_sequence.query().bind(needed).execute(&mut *tx).await?;
+        }
+        self.sql.move_strays.query().bind(first).execute(&mut *tx).await?;
+        self.sql.reset_relay.query().execute(&mut *tx).await?;
+        self.note(&mut tx, audit, "relay reset", "outbox", &format!("{moved} rows moved")).await?;
+        tx.commit().await.map(|()| Ok(moved))
+    }
+}
+
+/// Binds an anchor as the next three parameters.
+pub(crate) fn bind_anchor(query: Query, anchor: Anchor) -> Query {
+    query.bind(anchor.server).bind(anchor.seq).bind(anchor.id)
+}

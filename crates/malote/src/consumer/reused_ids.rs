@@ -1,0 +1,64 @@
+//! Notices events of an adopted table that are skipped as duplicates only because the table's running ids have started
+//! again, as after a restore. Such an event's row was written after the inbox row with its id.
+
+use super::{Consumer, route::RoutedMessage, sequence::BatchMember};
+use malote_core::{
+    Envelope, Failure, Identity, ServiceStore, Store, StoreError,
+    internal::{Incident, ROW_TIME},
+};
+use std::{
+    collections::{BTreeMap, HashMap},
+    ptr,
+};
+use uuid::Uuid;
+
+/// The duplicates among `messages` whose id may have been reused. `new` are the others, in the same order.
+pub(super) fn suspects<'m, S: Store>(
+    messages: &'m [RoutedMessage<'_, S>],
+    new: &[BatchMember<'_, S>],
+) -> Vec<&'m Envelope> {
+    let mut new = new.iter().peekable();
+    let duplicates = messages.iter().filter(|message| new.next_if(|new| ptr::addr_eq(new.message, *message)).is_none());
+    duplicates.filter_map(RoutedMessage::envelope).filter(|event| attribute(event, ROW_TIME).is_some()).collect()
+}
+
+fn attribute<'e>(event: &'e Envelope, name: &str) -> Option<&'e str> {
+    event.headers.iter().find(|(other, _)| other == name).map(|(_, value)| value.as_str())
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Records an incident for those of these committed duplicates that are new events.
+    pub(super) async fn report_reused_ids(&self, duplicates: &[&Envelope]) {
+        if !duplicates.is_empty()
+            && let Err(error) = self.try_report_reused_ids(duplicates).await
+        {
+            tracing::warn!("could not check duplicates for reused ids: {}", Failure::from(error));
+        }
+    }
+
+    async fn try_report_reused_ids(&self, duplicates: &[&Envelope]) -> Result<(), StoreError> {
+        let (store, service) = (&self.service.store, &*self.service.name);
+        let ids: Vec<Uuid> = duplicates.iter().map(|event| event.id).collect();
+        let rows = store.handled(&ids).await?.into_iter().filter(|row| row.consumer == service);
+        // of several rows for one event, the latest counts
+        let handled: HashMap<_, _> = rows.map(|row| ((row.event, row.source), row.at)).collect();
+        let mut reused: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
+        for event in duplicates {
+            if handled.get(&(event.id, Some(Identity::of(event).source))).is_some_and(|at| *at < event.time) {
+                reused.entry((&event.source, &event.topic)).or_default().extend(attribute(event, "id"));
+            }
+        }
+        for ((source, topic), rows) in reused {
+            let detail = format!(
+                "new rows of {source} have the ids of events that were handled earlier, and were skipped as duplicates. \
+                 Advance the table's sequence past all ids that it ever assigned, and insert those rows again"
+            );
+            tracing::error!(service, topic, ?rows, "{detail}");
+            if let Some(store) = store.internal() {
+                let (kind, service, topic) = (Incident::IDS_REUSED.into(), service.into(), Some(topic.into()));
+                store.record_incident(&Incident { kind, service, topic, detail }).await?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,81 @@
+//! Carries out an operator's pause: the tasks that handle messages stop as at a shutdown, and start again on resume.
+//!
+//! The consumer leaves its group meanwhile, so that the group's offsets can be changed.
+
+use crate::{
+    service::Service,
+    supervise::{Ended, Heartbeat},
+};
+use malote_core::{BoxFuture, ServiceStore, StoreError};
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::Mutex,
+    time::{Instant, sleep},
+};
+
+/// Creates a task.
+pub(crate) type StartTask = Arc<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send + Sync>;
+
+/// Whether a service's consumer is paused. Its tasks share the polls.
+pub(crate) struct PauseGate<S: ServiceStore> {
+    service: Arc<Service<S>>,
+    interval: Duration,
+    last_poll: Mutex<Option<(Instant, bool)>>,
+}
+
+impl<S: ServiceStore> PauseGate<S> {
+    pub(crate) fn new(service: Arc<Service<S>>) -> Arc<Self> {
+        Arc::new(Self { interval: service.settings.timing.pause_poll, service, last_poll: Mutex::new(None) })
+    }
+
+    /// Runs the task that `start` creates whenever the consumer is not paused.
+    pub(crate) async fn run(self: Arc<Self>, heartbeat: Heartbeat, start: StartTask) -> Ended {
+        if self.service.routes.is_empty() {
+            return start(heartbeat).await;
+        }
+        loop {
+            match heartbeat.stop().run_until_cancelled(self.until_resumed(&heartbeat)).await {
+                Some(resumed) => resumed?,
+                None => return Ok(()),
+            }
+            let stop = heartbeat.stop().child_token();
+            let mut task = start(heartbeat.stopped_by(stop.clone()));
+            tokio::select! {
+                ended = &mut task => return ended,
+                () = self.until_paused() => stop.cancel(),
+            }
+            task.await?;
+        }
+    }
+
+    async fn until_resumed(&self, heartbeat: &Heartbeat) -> Result<(), StoreError> {
+        while self.is_paused().await? {
+            heartbeat.standby();
+            heartbeat.idle(sleep(self.interval)).await;
+        }
+        Ok(())
+    }
+
+    /// A failed poll changes nothing: the task reports a database that is down itself.
+    async fn until_paused(&self) {
+        while !matches!(self.is_paused().await, Ok(true)) {
+            sleep(self.interval).await;
+        }
+    }
+
+    async fn is_paused(&self) -> Result<bool, StoreError> {
+        let Some(store) = self.service.store.internal() else { return Ok(false) };
+        let mut last_poll = self.last_poll.lock().await;
+        if let Some((_, is_paused)) = last_poll.filter(|(at, _)| at.elapsed() < self.interval) {
+            return Ok(is_paused);
+        }
+        let (service, asked) = (&self.service.name, Instant::now());
+        let is_paused = store.pauses().await?.iter().any(|pause| *pause.consumer == **service);
+        match (last_poll.replace((asked, is_paused)).is_some_and(|(_, was_paused)| was_paused), is_paused) {
+            (false, true) => tracing::warn!(%service, "the consumer is paused until `malote resume`"),
+            (true, false) => tracing::info!(%service, "the consumer is resumed"),
+            _ => {}
+        }
+        Ok(is_paused)
+    }
+}

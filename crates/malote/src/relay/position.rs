@@ -1,0 +1,108 @@
+//! Checks the relay's position against the database; see [`malote_core::internal::Anchor`].
+
+use super::RelayError;
+use malote_core::{
+    Lease, Read, Row, SaveOutcome, Store, StoreError,
+    internal::{Anchor, Incident, InternalStore, OutboxState},
+    relay::{Cursor, Window},
+};
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+/// A store, and how far this process has read its outbox. Clones share the anchor, so that it outlives a relay's restart.
+#[derive(Clone)]
+pub(crate) struct Position<S> {
+    store: S,
+    internal: fn(&S) -> Option<&dyn InternalStore>,
+    anchor: Arc<Mutex<Anchor>>,
+}
+
+impl<S: Store> Position<S> {
+    /// Without an internal store, only the sequence is checked, when a lease begins.
+    pub(crate) fn new(store: S, internal: fn(&S) -> Option<&dyn InternalStore>) -> Self {
+        Self { store, internal, anchor: Arc::default() }
+    }
+
+    /// Anchors a new lease at its cursor, with the sequence at `last`. False if the cursor is out of date already.
+    pub(super) async fn resume(&self, service: &str, cursor: &Cursor, last: i64) -> Result<bool, RelayError> {
+        let high = cursor.high;
+        let Some(store) = (self.internal)(&self.store) else {
+            let fault = format!("the outbox's sequence is at {last}, behind the relay's cursor at {high}");
+            return if last < high { Err(RelayError::PositionsWentBack(fault)) } else { Ok(true) };
+        };
+        let state = self.report_lost_commits(store, service).await?;
+        if let Some(fault) = state.fault() {
+            // stored, because the sequence passes the cursor again as rows are written
+            if !state.is_stopped {
+                store.record_incident(&incident(Incident::OUTBOX_STOPPED, service, fault.clone())).await?;
+            }
+            return Err(RelayError::PositionsWentBack(fault));
+        }
+        *self.anchor() = state.anchor();
+        Ok(state.high == high)
+    }
+
+    /// Another process leads. It cannot know what this one had read.
+    pub(super) async fn stand_by(&self, service: &str) -> Result<(), StoreError> {
+        let has_read = self.anchor().seq > 0;
+        match (self.internal)(&self.store).filter(|_| has_read) {
+            Some(store) => self.report_lost_commits(store, service).await.map(drop),
+            None => Ok(()),
+        }
+    }
+
+    /// Records an incident if the anchor's row is lost, and drops the anchor.
+    async fn report_lost_commits(&self, store: &dyn InternalStore, service: &str) -> Result<OutboxState, StoreError> {
+        let anchor = *self.anchor();
+        let state = store.outbox_state(anchor).await?;
+        if state.lost_anchor && state.fault().is_none() {
+            let detail = format!(
+                "the database has lost commits: the relay had read the outbox up to position {}, and continues after {}. \
+                 Events of the lost transactions may have been published",
+                anchor.seq, state.high
+            );
+            tracing::error!(%service, "{detail}");
+            store.record_incident(&incident(Incident::OUTBOX_REWOUND, service, detail)).await?;
+        }
+        *self.anchor() = Anchor::default();
+        Ok(state)
+    }
+
+    /// Notes the rows of a read, before the cursor covers them.
+    pub(super) fn advance(&self, rows: &[Row]) {
+        self.anchor().advance(rows);
+    }
+
+    /// `None` if the database has gone back, or is another.
+    pub(super) async fn read(&self, window: &Window) -> Result<Option<Read>, StoreError> {
+        let anchor = *self.anchor();
+        match (self.internal)(&self.store) {
+            Some(store) => store.read_anchored(window, anchor).await,
+            None => self.store.read(window).await.map(Some),
+        }
+    }
+
+    /// Also fenced if the database has gone back, or is another.
+    pub(super) async fn save(
+        &self,
+        lease: &Lease,
+        cursor: &Cursor,
+        lasts: Duration,
+    ) -> Result<SaveOutcome, StoreError> {
+        let anchor = *self.anchor();
+        match (self.internal)(&self.store) {
+            Some(store) => store.save_anchored(lease, cursor, lasts, anchor).await,
+            None => self.store.save(lease, cursor, lasts).await,
+        }
+    }
+
+    fn anchor(&self) -> MutexGuard<'_, Anchor> {
+        self.anchor.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn incident(kind: &str, service: &str, detail: String) -> Incident {
+    Incident { kind: kind.into(), service: service.into(), topic: None, detail }
+}
