@@ -71,6 +71,7 @@ pub async fn look_up(
     let sources = Source::all(services, index, now).await?;
     let mut context = Context::default();
     if let Some(index) = index {
+        context.has_index = true;
         context.newest_indexed = index.newest().await?;
         context.is_index_stale = sources.iter().any(|source| !source.is_indexed);
     }

@@ -144,6 +144,8 @@ pub struct Context {
     pub open_flows: Vec<FlowRow>,
     /// The paused consumers.
     pub paused: Vec<String>,
+    /// Whether an index was read, which the next two fields describe.
+    pub has_index: bool,
     /// When the newest event of the index was written.
     pub newest_indexed: Option<DateTime<Utc>>,
     /// Whether an outbox has published events that the index lacks.

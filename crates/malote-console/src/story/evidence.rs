@@ -62,7 +62,7 @@ fn may_be_involved(facts: &Facts, service: &ServiceFacts) -> bool {
 pub(super) fn index_note(facts: &Facts, context: &Context) -> Option<String> {
     let is_missing = |event: &&Event| event.published && event.place.is_none() && facts.now - event.at > INDEX_DELAY;
     let missing = facts.events.iter().filter(is_missing).count() as u64;
-    let index = facts.indexed.then(|| index_age(context.newest_indexed, facts.now))?;
+    let index = context.has_index.then(|| index_age(context.newest_indexed, facts.now))?;
     match (context.is_index_stale, missing) {
         (false, 0) => None,
         (_, 0) => Some(format!("{index}, and lacks later events; the outboxes were searched instead")),

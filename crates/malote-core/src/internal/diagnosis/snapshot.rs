@@ -175,7 +175,9 @@ impl ServiceSnapshot {
 
     /// Whether the backlog is current. A service reports it only while it runs and reaches the broker.
     pub fn knows_backlog(&self, broker: &Broker) -> bool {
-        let is_reported = self.knows(Part::Backlogs) && !self.is_down() && !matches!(broker, Broker::Unreachable(_));
+        let is_reported = self.knows(Part::Backlogs)
+            && self.processes.runs == Some(true)
+            && !matches!(broker, Broker::Unreachable(_));
         self.is_backlog_live || is_reported
     }
 
