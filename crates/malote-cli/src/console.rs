@@ -40,6 +40,9 @@ pub struct Args {
     /// Link each flow to its trace, by a URL in which {trace} stands for the trace id
     #[arg(long, value_name = "URL", env = "MALOTE_TRACE_URL", hide_env_values = true)]
     trace_url: Option<String>,
+    /// The time between two background verifications (see malote verify); 0 turns them off
+    #[arg(long, value_name = "AGE", default_value = "10m", value_parser = when::age)]
+    verify_every: Duration,
     #[command(flatten)]
     index: IndexArgs,
     #[command(flatten)]
@@ -150,6 +153,8 @@ impl Args {
         let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;
         let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
         let stop = CancellationToken::new();
+        let (verifier, verified) = crate::verify::verifier(&self.database, transport.clone()).await?;
+        let verification = (!self.verify_every.is_zero()).then(|| verifier.spawn(self.verify_every, stop.clone()));
         let topics: BTreeSet<String> =
             topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
         let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
@@ -171,6 +176,7 @@ impl Args {
             .with_command(command)
             .with_transport(transport)
             .with_masks(masks)
+            .with_verification(verification)
             .with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
@@ -180,6 +186,7 @@ impl Args {
             let _ = indexing.await;
         }
         opened.close().await;
+        verified.close().await;
         Ok(Exit::Fine)
     }
 }

@@ -133,7 +133,7 @@ impl AuditFilters {
 type Span = (Option<DateTime<Utc>>, Option<DateTime<Utc>>);
 
 /// Checks `--since` and `--until`, and prints them if UTC was assumed.
-fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, CommandError> {
+pub fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, CommandError> {
     let times = [("from", since), ("before", until)];
     let times = times.map(|(word, time)| time.map(|time| format!("{word} {}", when::exact(time.at))));
     let times = times.into_iter().flatten().collect::<Vec<_>>().join(", ");

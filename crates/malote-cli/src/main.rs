@@ -49,6 +49,7 @@ mod sources;
 mod status;
 mod store;
 mod usage;
+mod verify;
 mod watch;
 mod when;
 
@@ -68,7 +69,7 @@ struct Cli {
 const HELP: &str = "\
 Exit codes:
   0  success
-  1  something is wrong with what was checked (map, doctor, status --check)
+  1  something is wrong with what was checked (map, doctor, verify, status --check)
   2  wrong usage, or something could not be read
   3  an act that was refused (also in part), found nothing or was not confirmed
   4  recorded, but not carried out yet; or waited for in vain (--wait, --follow)
@@ -96,6 +97,7 @@ enum Command {
     Relay(relay::Args),
     Scheduled(scheduled::Args),
     Audit(audit::Args),
+    Verify(verify::Args),
     Replay(replay::Args),
     Resolve(resolve::Args),
     /// Pause a consumer in all its processes, for example during a repair
@@ -183,6 +185,7 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Relay(args) => args.run().await,
             Command::Scheduled(args) => args.run().await,
             Command::Audit(args) => args.run().await,
+            Command::Verify(args) => args.run().await,
             Command::Replay(args) => args.run().await,
             Command::Resolve(args) => args.run().await,
             Command::Pause(args) => args.run(Switch::Pause).await,

@@ -19,3 +19,5 @@ pub mod pages;
 pub mod secrets;
 pub mod story;
 pub mod text;
+#[doc(hidden)]
+pub mod verify;

@@ -51,6 +51,8 @@ mod store;
 pub mod store_url;
 pub mod topology;
 mod transport;
+#[doc(hidden)]
+pub mod verify;
 pub mod wire;
 
 pub use batch_handler::{BatchHandler, ForEach};

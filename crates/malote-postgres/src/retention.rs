@@ -40,7 +40,13 @@ impl Inner {
             return self.count_old(what, most).await;
         }
         match what {
-            Prune::Inbox(keep) => self.prune_inbox(keep, most).await,
+            Prune::Inbox(keep) => {
+                let pruned = self.prune_inbox(keep, most).await?;
+                if pruned.rows > 0 {
+                    self.execute(self.sql.save_inbox_pruned.query().bind(micros(keep))).await?;
+                }
+                Ok(pruned)
+            }
             Prune::Dead(keep) => {
                 let mut tx = self.begin().await?;
                 let gone = self.sql.prune_dead.query().bind(micros(keep)).bind(i64::from(most));

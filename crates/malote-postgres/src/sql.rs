@@ -249,6 +249,7 @@ statements!(
     save_backlog,
     save_cursor,
     save_failed_attempts,
+    save_inbox_pruned,
     save_letter_place,
     save_replay_limit,
     save_saga,
@@ -271,5 +272,10 @@ statements!(
     take_lease,
     take_over_request,
     uncount_runs,
+    verify_extent,
+    verify_inbox,
+    verify_outbox,
+    verify_releases,
+    verify_window,
     unskip_row,
 );

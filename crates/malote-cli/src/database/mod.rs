@@ -8,6 +8,7 @@
 //! ```
 
 mod advice;
+mod unfiltered;
 
 use crate::{
     CommandError, Exit, completions, demo, map,

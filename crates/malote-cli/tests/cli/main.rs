@@ -19,6 +19,7 @@ mod relay_run;
 mod sagas;
 mod show;
 mod terminal;
+mod verify;
 mod versions;
 mod viewer;
 mod watch;

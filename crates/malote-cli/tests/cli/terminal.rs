@@ -6,7 +6,7 @@ use rustix::{
 };
 use std::{
     fs::File,
-    io::{BufRead as _, BufReader, Write as _},
+    io::{BufRead as _, BufReader, Read as _, Write as _},
     process::{Child, Command},
 };
 
@@ -32,6 +32,16 @@ impl Terminal {
     /// The lines that it shows, until the command ends. Linux reports that end as an error.
     pub fn lines(&mut self) -> impl Iterator<Item = String> {
         (&mut self.0).lines().map_while(Result::ok)
+    }
+
+    /// Reads until it has shown this text, which need not end a line.
+    pub fn read_until(&mut self, text: &str) {
+        let mut shown = Vec::new();
+        while !shown.ends_with(text.as_bytes()) {
+            let mut byte = [0];
+            self.0.read_exact(&mut byte).unwrap_or_else(|_| panic!("{text:?} in {}", String::from_utf8_lossy(&shown)));
+            shown.extend(byte);
+        }
     }
 
     pub fn read_to_end(&mut self) -> String {

@@ -20,19 +20,24 @@ const SAMPLES: usize = 3;
 /// A card for each finding. Only says that all is clear if nothing was found and nothing failed to be read.
 pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
     let (notes, findings): (Vec<_>, Vec<_>) = findings.iter().partition(|finding| finding.severity == Severity::Info);
+    let verification = super::verify::brief(visit);
     html! {
-        @if findings.is_empty() {
+        @if findings.is_empty() && verification.card.is_none() {
             section.calm {
                 span aria-hidden="true" { "✓ " }
-                "All clear" @if !notes.is_empty() { " in what was checked" } ": nothing is failing, stuck or overdue."
+                "All clear" @if !notes.is_empty() || verification.is_partial { " in what was checked" } ": nothing is failing, stuck or overdue."
             }
         } @else {
             section {
                 h2 { "Needs attention" }
-                div.cards { @for finding in findings { (cards(finding, snapshot, groups, visit)) } }
+                div.cards {
+                    @if let Some(card) = verification.card { (card) }
+                    @for finding in findings { (cards(finding, snapshot, groups, visit)) }
+                }
             }
         }
         @for note in notes { (notice(note)) }
+        (verification.note)
     }
 }
 

@@ -15,13 +15,14 @@ use malote::{Clock as _, SystemClock};
 use maud::{DOCTYPE, Markup, html};
 
 /// Path, name, and an icon as an SVG path of 16 by 16.
-const PAGES: [(&str, &str, &str); 7] = [
+const PAGES: [(&str, &str, &str); 8] = [
     ("/", "Overview", "M2 2h5v6H2zM10 2h4v3h-4zM10 8h4v6h-4zM2 11h5v3H2z"),
     ("/flows", "Flows", "M2 3h7M5 8h7M8 13h6"),
     ("/failures", "Failures", "M8 2l6.5 12h-13zM8 7v2.5M8 11.7v.1"),
     ("/sagas", "Sagas", "M2 14v-4h4V6h4V2h4"),
     ("/map", "Map", "M6 2h4v3H6zM1 11h4v3H1zM11 11h4v3h-4zM8 5v3M3 11V8h10v3"),
     ("/relays", "Processes", "M2 2h12v5H2zM2 9h12v5H2zM5 4.5h.1M5 11.5h.1"),
+    ("/verify", "Verify", "M2 8.5l4 4 8-9"),
     ("/audit", "Audit", "M3 2h10v12H3zM6 6h4M6 10h4"),
 ];
 const LOGO: &str = "M2 4h12v9H2zM2 4l6 5 6-5";

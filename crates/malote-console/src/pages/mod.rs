@@ -31,6 +31,7 @@ mod sagas;
 mod serve;
 mod timeline;
 mod trace;
+mod verify;
 mod visit;
 
 pub use payload::Masks;
@@ -62,6 +63,7 @@ pub struct Console {
     masks: Masks,
     trace_url: Option<TraceUrl>,
     latest: act::RecentActs,
+    verification: Option<crate::verify::Latest>,
     /// Replaces the time for which a page waits for a service or an act.
     timeout: Option<Duration>,
 }
@@ -71,7 +73,19 @@ impl Console {
     pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
         let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
         let broker = BrokerAccess::None;
-        Self { services, index, topology, broker, access, command, masks, trace_url: None, latest, timeout: None }
+        Self {
+            services,
+            index,
+            topology,
+            broker,
+            access,
+            command,
+            masks,
+            trace_url: None,
+            latest,
+            verification: None,
+            timeout: None,
+        }
     }
 
     /// Sets how suggested commands are written.
@@ -98,6 +112,13 @@ impl Console {
         Self { trace_url, ..self }
     }
 
+    /// Sets the background verification whose results are shown.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_verification(self, verification: Option<crate::verify::Latest>) -> Self {
+        Self { verification, ..self }
+    }
+
     /// For malote's own tests: how long a page waits for a service or an act.
     #[doc(hidden)]
     #[must_use]
@@ -121,6 +142,7 @@ fn routes() -> Vec<Route> {
         ("/sagas", Some(Permission::View), get(sagas::page)),
         ("/map", Some(Permission::View), get(map::page)),
         ("/relays", Some(Permission::View), get(relays::page)),
+        ("/verify", Some(Permission::View), get(verify::page)),
         ("/audit", Some(Permission::View), get(audit::page)),
         // some acts need more, see `Verb::needs`
         ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),

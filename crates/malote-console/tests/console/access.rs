@@ -15,7 +15,7 @@ const VIEWER: &str = "the-token-of-a-viewer";
 const FULL: &str = "the-token-of-who-may-all";
 
 /// Which of nobody, a viewer and somebody with all rights get an answer.
-const TABLE: [(&str, &str, [bool; 3]); 21] = [
+const TABLE: [(&str, &str, [bool; 3]); 22] = [
     ("GET", "/", [false, true, true]),
     ("GET", "/flows", [false, true, true]),
     ("GET", "/flow?id=x", [false, true, true]),
@@ -24,6 +24,7 @@ const TABLE: [(&str, &str, [bool; 3]); 21] = [
     ("GET", "/sagas", [false, true, true]),
     ("GET", "/map", [false, true, true]),
     ("GET", "/relays", [false, true, true]),
+    ("GET", "/verify", [false, true, true]),
     ("GET", "/audit", [false, true, true]),
     ("GET", "/act?act=redrive&service=shop&letter=1", [false, false, true]),
     ("POST", "/act?act=redrive&service=shop&letter=1", [false, false, true]),

@@ -12,3 +12,4 @@ mod markup;
 mod pages;
 mod released;
 mod shop;
+mod verify;

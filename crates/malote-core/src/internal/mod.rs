@@ -3,6 +3,7 @@
 //! [`Inspect::internal`](crate::inspect::Inspect::internal) gives access. A store written elsewhere has none of this, and
 //! whatever depends on it is reported as unknown.
 
+mod deliveries;
 pub mod diagnosis;
 mod failover;
 mod group;
@@ -12,6 +13,7 @@ mod outbox;
 mod pauses;
 pub mod text;
 
+pub use deliveries::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
@@ -20,5 +22,8 @@ pub use outbox::*;
 pub use pauses::*;
 
 /// All internal store traits.
-pub trait InternalStore: AnchoredOutbox + Failovers + Incidents + OpenFlows + Pauses + Send + Sync {}
-impl<S: AnchoredOutbox + Failovers + Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}
+pub trait InternalStore:
+    AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Pauses + Send + Sync
+{
+}
+impl<S: AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}

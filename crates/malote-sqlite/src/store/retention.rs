@@ -69,6 +69,10 @@ impl RetentionStore for Sqlite {
                 go.execute(&mut *tx).await.map_err(failed(doing()))?.rows_affected()
             }
         };
+        if rows > 0 && matches!(what, Prune::Inbox(_)) {
+            let save = sqlx::query(include_str!("../../sql/save_inbox_pruned.sql")).bind(keep);
+            save.execute(&mut *tx).await.map_err(failed(doing()))?;
+        }
         tx.commit(&doing(), || ()).await?;
         Ok(Pruned { rows, more: rows >= u64::from(most) && most > 0 })
     }

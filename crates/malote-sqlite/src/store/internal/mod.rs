@@ -1,5 +1,6 @@
 //! The traits of [`malote_core::internal`].
 
+mod deliveries;
 mod incidents;
 mod open_flows;
 mod outbox;

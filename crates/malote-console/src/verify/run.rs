@@ -1,0 +1,215 @@
+//! One verification: reads all cursors, scans each outbox once, and waits for what is still pending.
+
+use super::{
+    Report, Step, Verifier,
+    progress::{Progress, REMEASURE_AFTER},
+};
+use crate::{facts::Service, secrets::redacted};
+use futures::future::join_all;
+use malote::inspect::Inspect;
+use malote_core::{
+    internal::{Extent, InternalStore, ReleaseRow},
+    verify::{CatchUp, Comparison, Consumer, ConsumerStore, Lookup, Unknown, consumers},
+};
+use std::collections::{BTreeMap, BTreeSet};
+use tokio::time::{Instant, sleep, timeout};
+
+/// Outbox rows per statement, and events per inbox lookup.
+const PAGE: u32 = 500;
+/// The most rows that a statement passes while it looks for those of the period.
+const WINDOW: u32 = 20_000;
+
+/// A store that has answered.
+struct OpenStore<'v> {
+    service: &'v str,
+    inspect: &'v dyn Inspect,
+    internal: &'v dyn InternalStore,
+    extent: Extent,
+    releases: Vec<ReleaseRow>,
+    has_adopted_tables: bool,
+}
+
+struct Run<'r> {
+    verifier: &'r Verifier,
+    stores: &'r [OpenStore<'r>],
+    comparison: Comparison,
+    progress: Progress<'r>,
+    /// The first error of each service or consumer.
+    errors: BTreeMap<String, String>,
+    /// Consumers whose inbox failed. They are not asked again.
+    failed: BTreeSet<usize>,
+}
+
+pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) -> Report {
+    let opened = join_all(verifier.services.iter().map(|service| open(verifier, service))).await;
+    let (mut stores, mut errors) = (Vec::new(), BTreeMap::new());
+    for (service, opened) in verifier.services.iter().zip(opened) {
+        match opened {
+            Ok(store) => stores.push(store),
+            Err(error) => _ = errors.insert(service.name.clone(), error),
+        }
+    }
+    let comparison = Comparison::new(find_consumers(verifier, &stores), verifier.listed);
+    let (progress, failed) = (Progress::new(verifier), BTreeSet::new());
+    let mut run = Run { verifier, stores: &stores, comparison, progress, errors, failed };
+    run.scan_all(on_step).await;
+    run.await_pending(on_step).await;
+    run.finish()
+}
+
+async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
+    let inspect = timeout(verifier.timeout, service.store()).await.map_err(|_| verifier.no_answer())??;
+    let internal = inspect.internal().ok_or("this kind of store cannot be verified")?;
+    Ok(OpenStore {
+        service: &service.name,
+        inspect,
+        internal,
+        extent: verifier.query(internal.extent()).await?,
+        releases: verifier.query(internal.all_releases()).await?,
+        has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
+    })
+}
+
+fn find_consumers(verifier: &Verifier, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
+    let stores = stores.iter().enumerate().map(|(index, OpenStore { service, extent, releases, .. })| ConsumerStore {
+        index,
+        service,
+        extent,
+        releases,
+    });
+    consumers(&verifier.topology, &stores.collect::<Vec<_>>())
+}
+
+impl OpenStore<'_> {
+    /// The position before the first row.
+    fn start(&self) -> i64 {
+        self.extent.first.map_or(self.extent.last, |(first, _)| first.saturating_sub(1))
+    }
+
+    fn positions(&self) -> u64 {
+        self.extent.last.abs_diff(self.start())
+    }
+}
+
+impl<'r> Run<'r> {
+    fn publishers(&self) -> Vec<&'r OpenStore<'r>> {
+        let only = self.verifier.publisher.as_deref();
+        self.stores.iter().filter(|store| only.is_none_or(|only| only == store.service)).collect()
+    }
+
+    async fn scan_all(&mut self, on_step: &(dyn Fn(Step) + Sync)) {
+        let publishers = self.publishers();
+        let (mut before, total) = (0, publishers.iter().map(|store| store.positions()).sum::<u64>());
+        for store in publishers {
+            let on_position =
+                move |at: i64| on_step(Step::Scanning { done: before + at.abs_diff(store.start()), total });
+            if let Err(error) = self.scan(store, &on_position).await {
+                self.errors.entry(store.service.to_owned()).or_insert(error);
+            }
+            before += store.positions();
+        }
+    }
+
+    async fn scan(&mut self, store: &OpenStore<'_>, on_position: &(dyn Fn(i64) + Sync)) -> Result<(), String> {
+        let (verifier, last) = (self.verifier, store.extent.last);
+        let outbox = self.comparison.add_outbox(store.service, &store.extent, verifier.period);
+        let (mut above, mut window_end) = (store.start(), store.start());
+        while above < last {
+            let started = Instant::now();
+            if above == window_end {
+                let end = verifier.query(store.internal.outbox_window(above, WINDOW)).await?;
+                window_end = end.map_or(last, |end| end.min(last));
+            }
+            let page = verifier.query(store.internal.outbox_page(above, window_end, verifier.period, PAGE)).await?;
+            above = page.get(PAGE as usize - 1).map_or(window_end, |entry| entry.row.seq);
+            for lookup in self.comparison.plan(outbox, page) {
+                self.look_up(lookup).await;
+            }
+            on_position(above);
+            self.pause(started).await;
+        }
+        Ok(())
+    }
+
+    async fn pause(&self, started: Instant) {
+        if self.verifier.slowdown > 0 {
+            sleep(started.elapsed() * self.verifier.slowdown).await;
+        }
+    }
+
+    fn store_of(&self, consumer: usize) -> Option<&'r OpenStore<'r>> {
+        self.stores.get(self.comparison.consumers().get(consumer)?.store?)
+    }
+
+    async fn look_up(&mut self, lookup: Lookup) {
+        let name = self.comparison.consumers()[lookup.consumer].name.clone();
+        if let Some(store) = self.store_of(lookup.consumer).filter(|_| !self.failed.contains(&lookup.consumer)) {
+            // before the inbox is read: what is acknowledged by now has its row there
+            for topic in lookup.topics() {
+                self.progress.measure(&name, store.inspect, topic).await;
+            }
+            let rows = lookup.rows();
+            match self.verifier.query(store.internal.inbox_entries(&name, &rows)).await {
+                Ok(inbox) => return self.comparison.record(lookup, inbox, |topic| self.progress.get(&name, topic)),
+                Err(error) => _ = self.errors.entry(name).or_insert(error),
+            }
+        }
+        self.failed.insert(lookup.consumer);
+        self.comparison.record(lookup, Vec::new(), |_| CatchUp::Unknown);
+    }
+
+    /// Looks pending events up again until none is left or the time is up.
+    async fn await_pending(&mut self, on_step: &(dyn Fn(Step) + Sync)) {
+        let deadline = Instant::now() + self.verifier.wait;
+        while Instant::now() < deadline {
+            let lookups = self.comparison.pending(PAGE as usize);
+            if lookups.is_empty() {
+                return;
+            }
+            on_step(Step::Waiting);
+            sleep(REMEASURE_AFTER).await;
+            for lookup in lookups {
+                let started = Instant::now();
+                self.look_up(lookup).await;
+                self.pause(started).await;
+            }
+        }
+    }
+
+    fn finish(self) -> Report {
+        let notes = self.unread_sources();
+        let unknown = |name: String, error: &str| Unknown { name, reason: redacted(error) };
+        let errors = self.errors.into_iter().map(|(name, error)| unknown(name, &error)).collect();
+        let mut report = self.comparison.finish(errors, notes);
+        // the offsets matter only for events that are absent
+        if let Some(error) = self.progress.error.filter(|_| report.total.unknown > 0) {
+            report
+                .unknown
+                .push(unknown("transport".into(), &format!("the consumers' offsets cannot be read: {error}")));
+        }
+        if self.verifier.transport.is_none() && report.total.missing + report.total.pending > 0 {
+            let note = "Without a transport, missing and pending events are told apart by the backlogs that running \
+                        consumers record. With --transport, their offsets decide.";
+            report.notes.push(note.into());
+        }
+        report
+    }
+
+    /// Names the sources of events that have no outbox here.
+    fn unread_sources(&self) -> Vec<String> {
+        let Verifier { services, topology, publisher, .. } = self.verifier;
+        let adopted = self.publishers().into_iter().filter(|store| store.has_adopted_tables);
+        let mut notes: Vec<_> = adopted
+            .map(|store| format!("{}: events from its adopted tables are not checked.", store.service))
+            .collect();
+        let configured = || topology.services.iter().filter(|of| services.iter().any(|known| known.name == of.name));
+        let emitted: BTreeSet<_> = configured().flat_map(|of| of.all_emitted()).map(|event| &*event.name).collect();
+        let consumed = configured().flat_map(|of| &of.routes).map(|route| &*route.consumes.name);
+        let foreign: BTreeSet<_> = consumed.filter(|kind| !emitted.contains(kind)).collect();
+        if publisher.is_none() && !foreign.is_empty() {
+            let foreign = Vec::from_iter(foreign).join(", ");
+            notes.push(format!("Not checked unless they are written to one of these outboxes: {foreign}."));
+        }
+        notes
+    }
+}

@@ -1,0 +1,176 @@
+//! A verification in progress. Its memory does not grow with the number of rows.
+//!
+//! ```text
+//!   outbox page ──▶ plan ──▶ a lookup per consumer ──▶ record ──▶ counted, or kept as absent ──▶ finish
+//!                                    ▲                                           │
+//!                                    └───────────────── pending ◀────────────────┘
+//! ```
+
+use super::{
+    CatchUp, Consumer, Report, Unknown, Verdict,
+    event::{Event, Stage},
+    report::{OutboxSummary, Tally},
+};
+use crate::{
+    Admission, Identity,
+    internal::{Extent, InboxEntry, OutboxEntry, Period},
+};
+use std::{
+    collections::{BTreeSet, HashMap, hash_map::Entry},
+    sync::Arc,
+};
+
+/// How many absent events are kept, to look them up again and to recognise their copies. Further ones are only counted.
+pub(super) const MAX_ABSENT: usize = if cfg!(test) { 200 } else { 50_000 };
+
+/// Compares outboxes with inboxes, a page at a time.
+pub struct Comparison {
+    consumers: Vec<Consumer>,
+    outboxes: Vec<(Extent, OutboxSummary)>,
+    absent: HashMap<(usize, Identity), Absent>,
+    tally: Tally,
+}
+
+/// An event that a consumer's inbox lacks.
+struct Absent {
+    /// Its first row, from which a repair starts.
+    first: Arc<Event>,
+    /// The row that decides its verdict: the first, or a copy.
+    deciding: Arc<Event>,
+    verdict: Verdict,
+}
+
+/// Events to look up in one consumer's inbox.
+pub struct Lookup {
+    /// The consumer's index in [`Comparison::consumers`].
+    pub consumer: usize,
+    events: Vec<Arc<Event>>,
+}
+
+impl Lookup {
+    /// The topics of its events.
+    pub fn topics(&self) -> BTreeSet<&str> {
+        self.events.iter().map(|event| &*event.topic).collect()
+    }
+
+    /// The inbox rows to read.
+    pub fn rows(&self) -> Vec<Admission> {
+        self.events.iter().flat_map(|event| &event.rows).copied().collect()
+    }
+}
+
+impl Comparison {
+    /// Starts a comparison that lists up to `listed` missing events.
+    pub fn new(consumers: Vec<Consumer>, listed: usize) -> Self {
+        Self { consumers, outboxes: Vec::new(), absent: HashMap::new(), tally: Tally::new(listed) }
+    }
+
+    /// The consumers.
+    pub fn consumers(&self) -> &[Consumer] {
+        &self.consumers
+    }
+
+    /// Adds an outbox and returns its index. `extent` must be from before any consumer's progress is measured.
+    pub fn add_outbox(&mut self, service: &str, extent: &Extent, period: Period) -> usize {
+        self.outboxes.push((extent.clone(), OutboxSummary::new(service, extent, period)));
+        self.outboxes.len() - 1
+    }
+
+    /// Takes the next page of an outbox, and returns what to look up.
+    pub fn plan(&mut self, outbox: usize, page: Vec<OutboxEntry>) -> Vec<Lookup> {
+        let mut lookups: Vec<_> =
+            (0..self.consumers.len()).map(|consumer| Lookup { consumer, events: Vec::new() }).collect();
+        for entry in page {
+            let Some(event) = self.read(outbox, entry) else { continue };
+            let mut has_consumer = false;
+            for (consumer, lookup) in self.consumers.iter().zip(&mut lookups).filter(|(of, _)| event.is_for(of)) {
+                has_consumer = true;
+                match consumer.store {
+                    None => self.tally.add(&event, lookup.consumer, Verdict::Unknown),
+                    _ if event.written_at < consumer.horizon => {
+                        self.tally.add(&event, lookup.consumer, Verdict::TooOld)
+                    }
+                    _ => lookup.events.push(event.clone()),
+                }
+            }
+            self.outboxes[outbox].1.without_consumer += u64::from(!has_consumer);
+        }
+        lookups.retain(|lookup| !lookup.events.is_empty());
+        lookups
+    }
+
+    /// Counts a row. Returns its event, unless the row does not identify one.
+    fn read(&mut self, outbox: usize, OutboxEntry { row, created_at, refused }: OutboxEntry) -> Option<Arc<Event>> {
+        let (extent, summary) = self.outboxes.get_mut(outbox)?;
+        summary.rows += 1;
+        // in structured mode, consumers take the id from the payload
+        let is_structured = |content_type: &str| content_type.to_ascii_lowercase().contains("application/cloudevents");
+        let Some(envelope) = row.envelope.ok().filter(|envelope| !is_structured(&envelope.content_type)) else {
+            summary.unidentified += 1;
+            return None;
+        };
+        let stage = match row.seq <= extent.high && !extent.gaps.contains(row.seq) {
+            _ if refused => Stage::Refused,
+            true => Stage::Published,
+            false => Stage::Unpublished,
+        };
+        Some(Arc::new(Event::new(outbox, row.seq, created_at, stage, envelope)))
+    }
+
+    /// Records the result of a lookup. `catch_up` gives the consumer's progress on a topic, as measured before `inbox`
+    /// was read.
+    pub fn record(&mut self, lookup: Lookup, inbox: Vec<InboxEntry>, catch_up: impl Fn(&str) -> CatchUp) {
+        let inbox: HashMap<_, _> = inbox.into_iter().map(|entry| (entry.row, entry)).collect();
+        for event in lookup.events {
+            match event.find(&inbox) {
+                Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
+                None => {
+                    let verdict = event.explain_absence(&self.consumers[lookup.consumer], catch_up(&event.topic));
+                    self.record_absent(event, lookup.consumer, verdict);
+                }
+            }
+        }
+    }
+
+    fn record_found(&mut self, event: &Event, consumer: usize, verdict: Verdict) {
+        let was_absent = !self.absent.is_empty() && self.absent.remove(&(consumer, event.identity.clone())).is_some();
+        // an addressed copy was counted with its original
+        if was_absent || event.only_for.is_none() {
+            self.tally.add(event, consumer, verdict);
+        }
+    }
+
+    fn record_absent(&mut self, event: Arc<Event>, consumer: usize, verdict: Verdict) {
+        let is_full = self.absent.len() >= MAX_ABSENT;
+        match self.absent.entry((consumer, event.identity.clone())) {
+            Entry::Occupied(mut known) => {
+                let known = known.get_mut();
+                if Arc::ptr_eq(&known.deciding, &event) || verdict >= known.verdict {
+                    (known.deciding, known.verdict) = (event, verdict);
+                }
+            }
+            Entry::Vacant(_) if is_full => self.tally.add(&event, consumer, verdict),
+            Entry::Vacant(new) => _ = new.insert(Absent { first: event.clone(), deciding: event, verdict }),
+        }
+    }
+
+    /// Returns the pending events, to look them up again, at most `size` per lookup.
+    pub fn pending(&self, size: usize) -> Vec<Lookup> {
+        let mut by_consumer = vec![Vec::new(); self.consumers.len()];
+        for ((consumer, _), absent) in self.absent.iter().filter(|(_, absent)| absent.verdict == Verdict::Pending) {
+            by_consumer[*consumer].push(absent.deciding.clone());
+        }
+        let lookups = by_consumer.iter().enumerate().flat_map(|(consumer, events)| {
+            events.chunks(size.max(1)).map(move |events| Lookup { consumer, events: events.to_vec() })
+        });
+        lookups.collect()
+    }
+
+    /// Ends the comparison. `unknown` is what could not be read, and `notes` what else was not compared.
+    pub fn finish(mut self, unknown: Vec<Unknown>, notes: Vec<String>) -> Report {
+        for ((consumer, _), absent) in self.absent {
+            self.tally.add(&absent.first, consumer, absent.verdict);
+        }
+        self.tally.report(&self.consumers, self.outboxes, unknown, notes)
+    }
+}

@@ -1,0 +1,158 @@
+//! Which consumer should have received which event.
+//!
+//! A consumer's store says which types its deployed releases handle, and since when. The topology adds the topics, and
+//! stands in for a store that has recorded nothing or cannot be read.
+
+use crate::{
+    Release,
+    inspect::Replay,
+    internal::{Extent, ReleaseRow},
+    topology::{ServiceTopology, Topology},
+};
+use chrono::{DateTime, TimeDelta, Utc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+/// The only type that all coordinators handle, each on its own topics.
+const SAGA_NOTICE: &str = "malote.saga.given-up.v1";
+
+/// What a service's store says about its consumers.
+pub struct ConsumerStore<'a> {
+    /// The caller's index of the store.
+    pub index: usize,
+    /// The service's name in the configuration.
+    pub service: &'a str,
+    /// What it covers.
+    pub extent: &'a Extent,
+    /// The releases that it has recorded.
+    pub releases: &'a [ReleaseRow],
+}
+
+/// A consumer, and what it handles.
+#[derive(Clone, Debug)]
+pub struct Consumer {
+    /// Its name in the inbox and on the transport.
+    pub name: String,
+    /// The index of its store; `None` if that is not configured or cannot be read.
+    pub store: Option<usize>,
+    /// Its inbox may have forgotten events from before this time.
+    pub(super) horizon: DateTime<Utc>,
+    handlers: BTreeMap<String, Handler>,
+}
+
+#[derive(Clone, Debug)]
+struct Handler {
+    /// When the first release with it started, if known.
+    since: Option<DateTime<Utc>>,
+    /// The topics on which it receives its type; any topic if they are not known.
+    topics: Option<BTreeSet<String>>,
+}
+
+/// Finds all consumers, by name.
+pub fn consumers(topology: &Topology, stores: &[ConsumerStore<'_>]) -> Vec<Consumer> {
+    let declared = topology.services.iter().filter(|service| !service.routes.is_empty()).map(|service| &*service.name);
+    let recorded = stores.iter().flat_map(|store| store.recent().map(|release| &*release.consumer));
+    let names: BTreeSet<&str> = declared.chain(recorded).collect();
+    let consumer = |name: &str| {
+        let last_seen = |store: &ConsumerStore<'_>| store.releases_of(name).map(|release| release.seen_at).max();
+        let candidates = stores.iter().filter(|store| store.service == name || last_seen(store).is_some());
+        let store = candidates.max_by_key(|store| (store.service == name, last_seen(store)));
+        Consumer::new(name, topology.services.iter().find(|service| service.name == name), store)
+    };
+    let mut consumers: Vec<_> = names.into_iter().map(consumer).collect();
+    restrict_saga_notices(&mut consumers);
+    consumers
+}
+
+/// With several coordinators, a notice on an unknown topic may be for any of them.
+fn restrict_saga_notices(consumers: &mut [Consumer]) {
+    if consumers.iter().filter(|consumer| consumer.handlers.contains_key(SAGA_NOTICE)).count() < 2 {
+        return;
+    }
+    for Consumer { name, handlers, .. } in consumers {
+        if let Some(handler) = handlers.get_mut(SAGA_NOTICE) {
+            handler.topics.get_or_insert_with(|| [format!("{name}.saga-timer.v1")].into());
+        }
+    }
+}
+
+impl ConsumerStore<'_> {
+    fn releases_of<'s>(&'s self, consumer: &'s str) -> impl Iterator<Item = &'s ReleaseRow> {
+        self.releases.iter().filter(move |release| release.consumer == consumer)
+    }
+
+    fn recent(&self) -> impl Iterator<Item = &ReleaseRow> {
+        self.releases.iter().filter(|release| self.age(release.seen_at) < Release::REMEMBERED)
+    }
+
+    fn age(&self, at: DateTime<Utc>) -> Duration {
+        (self.extent.now - at).to_std().unwrap_or_default()
+    }
+
+    /// The types that a consumer accepts now. It would skip a replayed event of a retired type.
+    fn types(&self, consumer: &str) -> BTreeSet<String> {
+        let release = |row: &ReleaseRow| Release {
+            types: row.types.clone(),
+            age: self.age(row.since),
+            silent: self.age(row.seen_at),
+        };
+        let releases: Vec<_> = self.recent().filter(|row| row.consumer == consumer).map(release).collect();
+        let types = releases.iter().flat_map(|release| &release.types);
+        types.filter(|kind| Release::handle(&releases, kind)).cloned().collect()
+    }
+
+    fn first_handled(&self, consumer: &str, kind: &str) -> Option<DateTime<Utc>> {
+        let releases = self.releases_of(consumer).filter(|release| release.types.iter().any(|known| known == kind));
+        releases.map(|release| release.since).min()
+    }
+
+    /// Earlier releases do not record what they delete, but keep at least a day more than may be replayed.
+    fn horizon(&self) -> DateTime<Utc> {
+        let kept = before(self.extent.replayable_since(), TimeDelta::days(1));
+        self.extent.inbox_pruned.map_or(kept, |pruned| pruned.max(kept))
+    }
+}
+
+impl Extent {
+    /// `malote replay` refuses earlier events without `--although-forgotten`.
+    pub(super) fn replayable_since(&self) -> DateTime<Utc> {
+        before(self.now, TimeDelta::from_std(self.replayable.unwrap_or(Replay::YOUNG)).unwrap_or(TimeDelta::MAX))
+    }
+}
+
+fn before(at: DateTime<Utc>, delta: TimeDelta) -> DateTime<Utc> {
+    at.checked_sub_signed(delta).unwrap_or(DateTime::<Utc>::MIN_UTC)
+}
+
+impl Consumer {
+    fn new(name: &str, declared: Option<&ServiceTopology>, store: Option<&ConsumerStore<'_>>) -> Self {
+        let declared_types: BTreeSet<String> =
+            declared.iter().flat_map(|service| &service.routes).map(|route| route.consumes.name.clone()).collect();
+        let recorded = store.map(|store| store.types(name)).filter(|types| !types.is_empty());
+        let handler = |kind: &String| {
+            // the topology may be older than the deployed release
+            let declared = declared.filter(|_| declared_types.contains(kind) || kind == SAGA_NOTICE);
+            let topics = declared.map(|service| service.topics().into_iter().collect());
+            (kind.clone(), Handler { since: store.and_then(|store| store.first_handled(name, kind)), topics })
+        };
+        Self {
+            name: name.to_owned(),
+            store: store.map(|store| store.index),
+            horizon: store.map_or(DateTime::<Utc>::MIN_UTC, ConsumerStore::horizon),
+            handlers: recorded.as_ref().unwrap_or(&declared_types).iter().map(handler).collect(),
+        }
+    }
+
+    /// Whether it handles this type on this topic.
+    pub(super) fn receives(&self, kind: &str, topic: &str) -> bool {
+        let handler = self.handlers.get(kind);
+        handler.is_some_and(|handler| handler.topics.as_ref().is_none_or(|topics| topics.contains(topic)))
+    }
+
+    /// Whether it got its handler for this type only after `at`.
+    pub(super) fn lacked_handler(&self, kind: &str, at: DateTime<Utc>) -> bool {
+        self.handlers.get(kind).and_then(|handler| handler.since).is_some_and(|since| at < since)
+    }
+}

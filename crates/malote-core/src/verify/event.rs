@@ -1,0 +1,109 @@
+//! One outbox row, and what became of it at one consumer.
+
+use super::{CatchUp, Consumer};
+use crate::{
+    Admission, Envelope, Identity,
+    inbox::{self, Arrival},
+    inspect::ONLY_FOR,
+    internal::InboxEntry,
+};
+use chrono::{DateTime, Utc};
+use std::collections::HashMap;
+
+/// Keys are only shown, and may be as large as an event.
+const MAX_KEY_BYTES: usize = 200;
+
+/// What became of an event at a consumer. Of two rows of one event, the one with the later verdict decides.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    /// The relay has dead-lettered it, so it was never published.
+    Refused,
+    /// The inbox may have forgotten it.
+    TooOld,
+    /// It was written before the consumer had a handler for its type.
+    BeforeHandler,
+    /// It was published, the consumer has passed it, and the inbox has no row for it.
+    Missing,
+    /// The inbox or the consumer's progress could not be read.
+    Unknown,
+    /// It is not published yet, or may be in the consumer's backlog.
+    Pending,
+    /// An operator has discarded or erased it.
+    Discarded,
+    /// It is a dead letter.
+    Dead,
+    /// It is parked.
+    Parked,
+    /// It was handled.
+    Handled,
+}
+
+/// How far the relay had come with a row when the verification began.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stage {
+    Unpublished,
+    Published,
+    Refused,
+}
+
+/// An outbox row, reduced to what the comparison needs.
+#[derive(Debug)]
+pub(super) struct Event {
+    /// The index of its outbox.
+    pub outbox: usize,
+    pub position: i64,
+    pub identity: Identity,
+    pub kind: String,
+    pub topic: String,
+    pub key: String,
+    pub written_at: DateTime<Utc>,
+    /// The event's own time. In a replayed copy it is that of the original.
+    pub time: DateTime<Utc>,
+    /// The consumer that a replay has addressed it to.
+    pub only_for: Option<String>,
+    /// The inbox rows that may record it.
+    pub rows: Vec<Admission>,
+    stage: Stage,
+}
+
+impl Event {
+    pub fn new(outbox: usize, position: i64, written_at: DateTime<Utc>, stage: Stage, envelope: Envelope) -> Self {
+        let (identity, mut rows) = (Identity::of(&envelope), Arrival::of(&envelope).places());
+        // the row under the day of its time is for release 0.1.0, and does not follow changes of state: it comes last
+        if let [_, dated, own] = &mut rows[..] {
+            std::mem::swap(dated, own);
+        }
+        let Envelope { kind, topic, key, time, headers, .. } = envelope;
+        let key = key[..key.floor_char_boundary(MAX_KEY_BYTES)].to_owned();
+        let only_for = headers.into_iter().find(|(name, _)| name == ONLY_FOR).map(|(_, consumer)| consumer);
+        Self { outbox, position, identity, kind, topic, key, written_at, time, only_for, rows, stage }
+    }
+
+    pub fn is_for(&self, consumer: &Consumer) -> bool {
+        self.only_for.as_ref().is_none_or(|name| *name == consumer.name) && consumer.receives(&self.kind, &self.topic)
+    }
+
+    /// Its state in an inbox, if it has a row there.
+    pub fn find(&self, inbox: &HashMap<Admission, InboxEntry>) -> Option<Verdict> {
+        let is_own = |entry: &&InboxEntry| entry.source.as_ref().is_none_or(|source| *source == self.identity.source);
+        let entry = self.rows.iter().filter_map(|row| inbox.get(row)).find(is_own)?;
+        Some(match entry.state.as_str() {
+            inbox::PARKED => Verdict::Parked,
+            inbox::DEAD => Verdict::Dead,
+            inbox::DISCARDED => Verdict::Discarded,
+            _ => Verdict::Handled,
+        })
+    }
+
+    /// Explains why a consumer's inbox has no row for it. `catch_up` must be from before the inbox was read.
+    pub fn explain_absence(&self, consumer: &Consumer, catch_up: CatchUp) -> Verdict {
+        match (self.stage, catch_up) {
+            (Stage::Refused, _) => Verdict::Refused,
+            (Stage::Unpublished, _) | (_, CatchUp::Behind) => Verdict::Pending,
+            (_, CatchUp::Unknown) => Verdict::Unknown,
+            _ if self.time < consumer.horizon => Verdict::TooOld,
+            _ if consumer.lacked_handler(&self.kind, self.written_at) => Verdict::BeforeHandler,
+            _ => Verdict::Missing,
+        }
+    }
+}

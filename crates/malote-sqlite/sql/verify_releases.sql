@@ -1,0 +1,2 @@
+-- The releases of all consumers.
+SELECT consumer, types, since, seen_at FROM malote_release
