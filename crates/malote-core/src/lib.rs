@@ -39,6 +39,8 @@ pub mod inspect;
 pub mod internal;
 pub mod isolation;
 mod macros;
+#[doc(hidden)]
+pub mod outage;
 pub mod parallel;
 pub mod partition;
 pub mod planted;

@@ -179,6 +179,7 @@ impl Builder {
             keep_outbox: self.keep_outbox,
             reader: Reader::default(),
             spares: Spares::default(),
+            connect_failure: Default::default(),
             has_large_rows: AtomicBool::default(),
             expectations: Expectations::default(),
         });

@@ -94,6 +94,9 @@ pub enum Problem {
     /// The request cannot be carried out, for the reason given.
     #[error("{0}")]
     Refused(&'static str),
+    /// The pool's timeout has passed, for the reason given.
+    #[error("no connection to the database: {0}")]
+    NoConnection(String),
     /// The database's own error.
     #[error(transparent)]
     Database(sqlx::Error),
@@ -123,6 +126,7 @@ impl Problem {
     fn class(&self) -> Class {
         match self {
             Self::Statements(error) | Self::Aborted(error) | Self::Database(error) => class_of(error),
+            Self::NoConnection(_) => Class::Transient,
             Self::Url
             | Self::Name { .. }
             | Self::Old(_)

@@ -27,6 +27,7 @@
 mod adopted;
 mod claim;
 mod connect;
+mod connect_failure;
 mod crash_tracking;
 mod dead_letters;
 mod error;
@@ -58,6 +59,8 @@ mod wake;
 
 pub use adopted::{Adopted, Adoption, Layout, Mark, Topic};
 pub use connect::Builder;
+#[doc(hidden)]
+pub use connect_failure::is_unavailable;
 pub use error::Problem;
 pub use store::Postgres;
 pub use tx::Tx;

@@ -33,15 +33,18 @@ impl Postgres {
     /// Migrates malote's tables to this version, and returns the number of migrations applied.
     ///
     /// Idempotent, and safe to run from several processes at once; an interrupted migration rolls back. A database with
-    /// a newer schema is left unchanged.
+    /// a newer schema is left unchanged. If there is nothing to apply it only reads, and needs no DDL privileges.
     ///
     /// # Errors
-    /// Fails if the server is a standby or a statement fails. The role must own the schema or be allowed to create it.
+    /// Fails if the server is a standby or a statement fails. To apply a migration, the role must own the schema or
+    /// be allowed to create it.
     pub async fn migrate(&self) -> Result<u32, StoreError> {
         // what a standby answers to a statement that writes looks as if it would pass
         Store::takes_writes(self).await?;
         let mut taken = 0;
-        for (version, name, sql) in MIGRATIONS {
+        let applied = self.inner.applied().await;
+        let applied = applied.map_err(|error| self.inner.failed("reading the version of malote's tables", error))?;
+        for (version, name, sql) in MIGRATIONS.iter().filter(|(version, ..)| !applied.contains(version)) {
             let doing = || format!("running migration {version:04}_{name}");
             let took = loop {
                 match self.inner.migrate(*version, name, sql).await {
@@ -59,6 +62,25 @@ impl Postgres {
 }
 
 impl Inner {
+    /// The migrations that were applied.
+    async fn applied(&self) -> Result<Vec<i32>, sqlx::Error> {
+        let mut tx = self.begin().await?;
+        let mut rows = Vec::new();
+        if self.has_migration_table(&mut tx).await? {
+            rows =
+                tx.fetch_all(AssertSqlSafe(format!("SELECT version FROM {}.migration", self.schema.quoted()))).await?;
+        }
+        tx.commit().await?;
+        rows.iter().map(|row| row.try_get(0)).collect()
+    }
+
+    /// Asks the catalogue: `CREATE TABLE IF NOT EXISTS` needs DDL privileges, and logs a notice.
+    async fn has_migration_table(&self, tx: &mut PgConnection) -> Result<bool, sqlx::Error> {
+        let schema = self.schema.as_str();
+        let exists = format!("SELECT FROM pg_tables WHERE schemaname = '{schema}' AND tablename = 'migration'");
+        Ok(tx.fetch_optional(AssertSqlSafe(exists)).await?.is_some())
+    }
+
     /// Returns `false` if the migration was already applied.
     async fn migrate(&self, version: i32, name: &str, sql: &str) -> Result<bool, sqlx::Error> {
         let mut tx = self.begin().await?;
@@ -95,10 +117,12 @@ impl Inner {
             tx.execute(AssertSqlSafe(format!("CREATE SCHEMA {schema}"))).await?;
         }
         let table = format!(
-            "CREATE TABLE IF NOT EXISTS {schema}.migration \
+            "CREATE TABLE {schema}.migration \
              (version integer PRIMARY KEY, name text NOT NULL, applied_at timestamptz NOT NULL DEFAULT clock_timestamp())"
         );
-        tx.execute(AssertSqlSafe(table)).await?;
+        if !self.has_migration_table(tx).await? {
+            tx.execute(AssertSqlSafe(table)).await?;
+        }
         let asked = format!("SELECT count(*) FROM {schema}.migration WHERE version = {version}");
         let row = tx.fetch_one(AssertSqlSafe(asked)).await?;
         Ok(row.try_get::<i64, _>(0)? > 0)

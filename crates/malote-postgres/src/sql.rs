@@ -125,6 +125,7 @@ statements!(
     doctor_default_partitions,
     doctor_server,
     doctor_slots,
+    doctor_space,
     doctor_tables,
     doctor_version,
     drop_partitions,

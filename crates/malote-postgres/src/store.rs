@@ -64,6 +64,7 @@ pub(crate) struct Inner {
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
     pub(crate) cutoff: Arc<ConnectionCutoff>,
+    pub(crate) connect_failure: crate::connect_failure::ConnectFailure,
     pub(crate) session_timeouts: Arc<SessionTimeouts>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
@@ -135,7 +136,7 @@ impl Inner {
     /// Wraps a driver error, and invalidates older connections if it shows that the server was lost.
     pub(crate) fn failed(&self, doing: impl Into<String>, error: sqlx::Error) -> StoreError {
         self.cutoff.learn(&error);
-        Problem::from(error).while_doing(doing)
+        self.connect_failure.explain(&self.pool, error).while_doing(doing)
     }
 
     /// Waits for an external caller's permit, with the pool's timeout.

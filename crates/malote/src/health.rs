@@ -2,6 +2,7 @@
 //!
 //! A part is ready when it makes progress. After a failure it counts as failing until it has worked for a probation
 //! period, so that a task in a crash loop never looks healthy.
+//! An auxiliary part, such as the janitor, is listed and logged like the others, but does not count for readiness.
 //!
 //! ```text
 //!   Starting ──▶ Working ──fails──▶ Failing ──works──▶ on probation, shown as Failing ──period ends──▶ Working
@@ -9,7 +10,10 @@
 //!                                      └────────── fails ────────┘  (the period doubles)
 //! ```
 
-use malote_core::retry::Backoff;
+use malote_core::{
+    outage::{Notice, Outage},
+    retry::Backoff,
+};
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -19,6 +23,7 @@ use tokio::{
     sync::watch,
     time::{Instant, timeout},
 };
+use tracing::Level;
 
 /// The state of a part of the runtime.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +55,8 @@ pub struct Health {
 struct PartHealth {
     reported: State,
     failure: Option<RecentFailure>,
+    outage: Outage,
+    is_auxiliary: bool,
 }
 
 /// A part's latest failure, until it expires.
@@ -68,25 +75,56 @@ impl Health {
     /// Sets the state of a part immediately, without a probation period. Use it for observed facts, such as the age of
     /// a row; tasks are reported by their supervisor.
     pub fn set(&self, part: &str, state: State) {
-        let known = self.lock().insert(part.to_owned(), PartHealth { reported: state.clone(), failure: None });
-        self.notify(known.as_ref().is_none_or(|known| known.failure.is_some() || known.reported != state));
-        log(part, known.map(|known| known.reported), &state);
+        self.update(part, state, None, Level::WARN);
     }
 
     /// Records the state a task reports. After a failure, the probation period grows with `backoff`.
     pub(crate) fn report(&self, part: &str, state: State, backoff: Backoff) {
-        let before = {
-            let mut parts = self.lock();
-            let known = parts.entry(part.to_owned()).or_insert(PartHealth { reported: State::Starting, failure: None });
-            known.record(&state, backoff, Instant::now());
-            std::mem::replace(&mut known.reported, state.clone())
-        };
-        self.notify(before != state);
-        log(part, Some(before), &state);
+        self.update(part, state, Some(backoff), Level::WARN);
     }
 
-    fn notify(&self, changed: bool) {
-        if changed {
+    /// Records that a task has exited or stalled. If that begins an outage, it is logged as an error.
+    pub(crate) fn report_exit(&self, part: &str, why: String, backoff: Backoff) {
+        self.update(part, State::Failing(why), Some(backoff), Level::ERROR);
+    }
+
+    /// Adds a part that does not count for readiness.
+    pub(crate) fn add_auxiliary(&self, part: &str) {
+        self.lock().insert(part.to_owned(), PartHealth { is_auxiliary: true, ..PartHealth::new() });
+    }
+
+    /// Logs a reminder if a part's outage is due for one.
+    pub(crate) fn remind(&self, part: &str) {
+        let now = Instant::now().into_std();
+        let due = self.lock().get_mut(part).and_then(|known| Some((known.outage.remind(now)?, known.reported.clone())));
+        if let Some((summary, State::Failing(why))) = due {
+            log_failure(part, Notice::Continues(summary), &why, Level::WARN);
+        }
+    }
+
+    /// Logs outages, because the readiness endpoint gives no reasons.
+    fn update(&self, part: &str, state: State, backoff: Option<Backoff>, level: Level) {
+        let (mut parts, now) = (self.lock(), Instant::now());
+        let mut is_changed = !parts.contains_key(part);
+        let known = parts.entry(part.to_owned()).or_insert_with(PartHealth::new);
+        match backoff {
+            Some(backoff) => known.record(&state, backoff, now),
+            None => is_changed |= known.failure.take().is_some(),
+        }
+        is_changed |= std::mem::replace(&mut known.reported, state.clone()) != state;
+        let (notice, ended) = match &state {
+            State::Failing(_) => (known.outage.failed(now.into_std()), None),
+            State::Working | State::Standby => (None, known.outage.recovered(now.into_std())),
+            State::Starting => (None, None),
+        };
+        drop(parts);
+        if let (Some(notice), State::Failing(why)) = (notice, &state) {
+            log_failure(part, notice, why, level);
+        }
+        if let Some(summary) = ended {
+            tracing::info!(part, "working again after {summary}");
+        }
+        if is_changed {
             self.changed.send_replace(());
         }
     }
@@ -97,17 +135,17 @@ impl Health {
         self.lock().iter().map(|(name, part)| (name.clone(), part.state(now))).collect()
     }
 
-    /// Returns whether every part is working or on standby.
+    /// Returns whether the process can do its work: every part but the janitor is working or on standby.
     pub fn is_ready(&self) -> bool {
         self.is_ready_at(Instant::now())
     }
 
     pub(crate) fn is_ready_at(&self, now: Instant) -> bool {
         let parts = self.lock();
-        !parts.is_empty() && parts.values().all(|part| part.state(now).is_healthy())
+        !parts.is_empty() && parts.values().all(|part| part.is_auxiliary || part.state(now).is_healthy())
     }
 
-    /// Waits until every part is working or on standby.
+    /// Waits until the process [is ready](Self::is_ready).
     pub async fn ready(&self) {
         let mut changes = self.changed.subscribe();
         while !self.is_ready() {
@@ -129,17 +167,19 @@ impl Health {
     }
 }
 
-/// Logs the start and the end of a failure, because the readiness endpoint gives no reasons.
-fn log(part: &str, before: Option<State>, now: &State) {
-    match (before, now) {
-        (Some(State::Failing(_)), State::Failing(_)) => {}
-        (_, State::Failing(why)) => tracing::warn!(part, "it is not at work: {why}"),
-        (Some(State::Failing(_)), State::Working | State::Standby) => tracing::info!(part, "it is at work again"),
-        _ => {}
+fn log_failure(part: &str, notice: Notice, why: &str, level: Level) {
+    match notice {
+        Notice::Began if level == Level::ERROR => tracing::error!(part, "failing, and will be restarted: {why}"),
+        Notice::Began => tracing::warn!(part, "failing: {why}"),
+        Notice::Continues(summary) => tracing::warn!(part, "still failing after {summary}: {why}"),
     }
 }
 
 impl PartHealth {
+    fn new() -> Self {
+        Self { reported: State::Starting, failure: None, outage: Outage::NONE, is_auxiliary: false }
+    }
+
     fn record(&mut self, state: &State, backoff: Backoff, now: Instant) {
         self.failure = self.failure.take().filter(|failure| !failure.is_forgotten(now));
         match (state, &mut self.failure) {
@@ -164,7 +204,7 @@ impl PartHealth {
     fn state(&self, now: Instant) -> State {
         match &self.failure {
             Some(failure) if self.reported.is_healthy() && failure.left(now).is_some() => State::Failing(format!(
-                "at work again, and watched for {:?}, after: {}",
+                "working again, on probation for {:?}, after: {}",
                 failure.probation, failure.why
             )),
             _ => self.reported.clone(),
@@ -195,7 +235,7 @@ mod tests {
 
     impl TestPart {
         fn new() -> Self {
-            Self(PartHealth { reported: State::Starting, failure: None }, Instant::now())
+            Self(PartHealth::new(), Instant::now())
         }
         fn reported(&mut self, state: State) {
             self.0.record(&state, BACKOFF, self.1);

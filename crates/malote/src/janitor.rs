@@ -9,8 +9,8 @@
 //! partitions only for a service whose relay runs elsewhere and so does not know about the inbox's.
 
 use crate::{service::Service, supervise::sleep_in_steps};
-use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, ServiceStore, StoreError, relay::Cursor};
-use std::{sync::Arc, time::Duration};
+use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, Pruned, ServiceStore, StoreError, chain, relay::Cursor};
+use std::{ops::ControlFlow, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 /// The interval between rounds doubles while nothing is deleted, up to this multiple of the shortest.
@@ -29,30 +29,40 @@ pub(crate) struct Janitor<S: ServiceStore> {
     stop: CancellationToken,
 }
 
+/// The result of a round.
+#[derive(Default)]
+struct Round {
+    removed: u64,
+    /// One message per kind of clean-up that failed.
+    failures: Vec<String>,
+}
+
 impl<S: ServiceStore> Janitor<S> {
     pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, stop: CancellationToken) -> Self {
         Self { service, process_id, stop }
     }
 
-    /// Runs until stopped, or until the store fails. Calls `heartbeat` between steps, and `refused` once a round: with
-    /// the reason, if the inbox must not be pruned.
-    pub(crate) async fn run(&self, heartbeat: impl Fn(), refused: impl Fn(Option<&str>)) -> Result<(), StoreError> {
+    /// Runs until stopped, or until the lease cannot be read. Calls `heartbeat` between steps, and `report` once a
+    /// round: with the reasons, if something was refused or has failed.
+    pub(crate) async fn run(&self, heartbeat: impl Fn(), report: impl Fn(Option<&str>)) -> Result<(), StoreError> {
         let shortest = self.service.settings.timing.janitor_interval;
         let (name, mut interval) = (format!("janitor {}", self.service.name), shortest);
         while !self.stop.is_cancelled() {
             heartbeat();
             let replayable = self.replayable().await;
             let taken = self.service.store.take_lease(&name, self.process_id, LEASE).await?;
-            refused(replayable.as_ref().err().map(String::as_str));
             metrics::gauge!("malote_janitor_refused", "service" => self.service.name.to_string())
                 .set(if replayable.is_err() { 1.0 } else { 0.0 });
-            let mut removed = u64::from(replayable.is_err());
+            let mut round = Round::default();
+            round.failures.extend(replayable.as_ref().err().map(|why| format!("the inbox is not cleaned up: {why}")));
             if let LeaseOutcome::Mine { lease, .. } = taken {
-                let done = self.round(&lease, replayable.ok(), &heartbeat).await;
+                let done = self.round(&lease, replayable.ok(), &mut round, &heartbeat).await;
                 self.service.store.release_lease(&lease).await?;
-                removed += done?;
+                done?;
             }
-            interval = if removed > 0 { shortest } else { (interval * 2).min(shortest * MAX_SLOWDOWN) };
+            report((!round.failures.is_empty()).then(|| round.failures.join("; ")).as_deref());
+            let is_idle = round.removed == 0 && round.failures.is_empty();
+            interval = if is_idle { (interval * 2).min(shortest * MAX_SLOWDOWN) } else { shortest };
             // jitter, so that the processes of a service do not all come at once
             let wait = interval.mul_f64(0.75 + fastrand::f64() / 2.0);
             self.stop.run_until_cancelled(sleep_in_steps(wait, Duration::from_secs(1), &heartbeat)).await;
@@ -67,47 +77,64 @@ impl<S: ServiceStore> Janitor<S> {
         let topics = service.topology().topics();
         match service.transport.keeps(&topics).await {
             Ok(keeps) => service.settings.retention.check(keeps, retries.unwrap_or_default()),
-            Err(error) => Err(format!("nobody can say how long records are kept: {}", malote_core::chain(&error))),
+            Err(error) => Err(format!("nobody can say how long records are kept: {}", chain(&error))),
         }
     }
 
-    /// Prunes each kind in turn while the lease is held. Returns the number of deleted rows.
+    /// Prunes each kind in turn while the lease is held. A kind that fails does not keep the others from their turn.
     async fn round(
         &self,
         lease: &Lease,
         replayable: Option<Duration>,
+        round: &mut Round,
         heartbeat: &impl Fn(),
-    ) -> Result<u64, StoreError> {
-        let mut all = 0;
-        if let Some(max_age) = replayable {
-            self.service.store.keep_replayable(max_age).await?;
+    ) -> Result<(), StoreError> {
+        let (store, failures_before) = (&self.service.store, round.failures.len());
+        if let Some(max_age) = replayable
+            && let Err(error) = store.keep_replayable(max_age).await
+        {
+            self.record_failure(round, "settings", &error);
         }
         for kind in self.service.settings.retention.prunes(replayable.is_some()) {
-            let Some(removed) = self.prune(lease, kind, heartbeat).await? else { return Ok(all) };
-            all += removed;
-            if removed > 0 {
-                tracing::debug!(service = %self.service.name, "removed {removed} rows of {}", kind.name());
+            if self.prune(lease, kind, round, heartbeat).await?.is_break() {
+                return Ok(());
             }
         }
         if !self.service.settings.relay {
             // with an empty cursor, no outbox row is deleted
-            let summary = self.service.store.upkeep(&Cursor::default()).await?;
-            tracing::debug!(service = %self.service.name, "upkeep: {summary}");
+            match store.upkeep(&Cursor::default()).await {
+                Ok(summary) => tracing::debug!(service = %self.service.name, "upkeep: {summary}"),
+                Err(error) => self.record_failure(round, "partitions", &error),
+            }
         }
-        metrics::counter!("malote_janitor_rounds_total", "service" => self.service.name.to_string()).increment(1);
-        Ok(all)
+        // an alarm fires when no round succeeds
+        let succeeded = u64::from(round.failures.len() == failures_before);
+        metrics::counter!("malote_janitor_rounds_total", "service" => self.service.name.to_string())
+            .increment(succeeded);
+        Ok(())
     }
 
-    /// Returns the number of deleted rows, or `None` if the lease was lost.
-    async fn prune(&self, lease: &Lease, kind: Prune, heartbeat: &impl Fn()) -> Result<Option<u64>, StoreError> {
-        let mut removed = 0;
+    /// Breaks if the lease was lost.
+    async fn prune(
+        &self,
+        lease: &Lease,
+        kind: Prune,
+        round: &mut Round,
+        heartbeat: &impl Fn(),
+    ) -> Result<ControlFlow<()>, StoreError> {
         for _ in 0..MAX_STEPS {
             heartbeat();
             if !self.renew(lease).await? {
-                return Ok(None);
+                return Ok(ControlFlow::Break(()));
             }
-            let pruned = self.service.store.prune(kind, ROWS_PER_STEP, false).await?;
-            removed += pruned.rows;
+            let pruned = self.service.store.prune(kind, ROWS_PER_STEP, false).await.unwrap_or_else(|error| {
+                self.record_failure(round, kind.name(), &error);
+                Pruned::default()
+            });
+            round.removed += pruned.rows;
+            if pruned.rows > 0 {
+                tracing::debug!(service = %self.service.name, "removed {} rows of {}", pruned.rows, kind.name());
+            }
             metrics::counter!("malote_janitor_removed_total", "service" => self.service.name.to_string(), "kind" => kind.name())
                 .increment(pruned.rows);
             if !pruned.more || self.stop.is_cancelled() {
@@ -115,7 +142,13 @@ impl<S: ServiceStore> Janitor<S> {
             }
             tokio::time::sleep(PAUSE).await;
         }
-        Ok(Some(removed))
+        Ok(ControlFlow::Continue(()))
+    }
+
+    fn record_failure(&self, round: &mut Round, kind: &'static str, error: &StoreError) {
+        metrics::counter!("malote_janitor_failures_total", "service" => self.service.name.to_string(), "kind" => kind)
+            .increment(1);
+        round.failures.push(chain(error));
     }
 
     /// Renews the lease. It counts as lost if another process held it in between.
@@ -153,7 +186,7 @@ mod tests {
         let janitor = Janitor::new(Arc::new(service), ProcessId(Uuid::now_v7()), CancellationToken::new());
         let taken = store.take_lease("janitor asker", janitor.process_id, LEASE).await.expect("asked");
         let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };
-        janitor.round(&lease, None, &|| ()).await.expect("a round");
+        janitor.round(&lease, None, &mut Round::default(), &|| ()).await.expect("a round");
         let left = store.audit(10).await.expect("listed");
         assert_eq!(left.len(), 1, "answers went first, and the lease with them");
     }

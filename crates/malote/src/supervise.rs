@@ -26,8 +26,14 @@ use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 /// Longer limits mean no limit, and could overflow the clock.
 const NO_LIMIT: Duration = Duration::from_secs(365 * 24 * 3600);
 
+/// How often a task's outage is checked for a due reminder.
+const REMINDER_POLL: Duration = Duration::from_secs(10);
+
 /// How a task ends.
 pub(crate) type Ended = Result<(), Box<dyn Error + Send + Sync>>;
+
+/// Creates one run of a task.
+type Start = Box<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send>;
 
 /// The name and limits of a supervised task.
 #[derive(Clone)]
@@ -74,6 +80,11 @@ impl Supervisor {
         self.tasks.spawn(monitor.run(Box::new(move |heartbeat| Box::pin(start(heartbeat)))));
     }
 
+    /// Excludes a task from readiness: the process can do its work without it. Call it before [`keep`](Self::keep).
+    pub(crate) fn mark_auxiliary(&self, part: &Part) {
+        self.health.add_auxiliary(&part.name());
+    }
+
     /// Stops all tasks, and waits for at most the grace period. False if some had to be aborted.
     pub(crate) async fn stop(mut self) -> bool {
         self.stop.cancel();
@@ -103,7 +114,22 @@ impl TaskMonitor {
         Heartbeat(state, self.stop.clone())
     }
 
-    async fn run(self, start: Box<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send>) {
+    async fn run(self, start: Start) {
+        let name = self.part.name();
+        // a task may report a failure once, and then wait in silence
+        let remind = async {
+            loop {
+                sleep(REMINDER_POLL).await;
+                self.health.remind(&name);
+            }
+        };
+        tokio::select! {
+            () = self.restart_until_stopped(start) => {}
+            () = remind => {}
+        }
+    }
+
+    async fn restart_until_stopped(&self, start: Start) {
         let mut attempt = 0u32;
         while !self.stop.is_cancelled() {
             let (started, heartbeat) = (Instant::now(), self.heartbeat());
@@ -115,10 +141,10 @@ impl TaskMonitor {
             let ran_well = started.elapsed() > self.part.backoff.most.max(self.part.limit);
             attempt = if ran_well { 1 } else { attempt.saturating_add(1) };
             let wait = self.part.backoff.wait(attempt, fastrand::f64());
-            tracing::error!(part = heartbeat.0.name, "starts again in {wait:.1?}: {why}");
+            tracing::debug!(part = heartbeat.0.name, "restarts in {wait:.1?}: {why}");
             let labels = [("service", self.part.service.to_string()), ("task", self.part.task.to_owned())];
             metrics::counter!("malote_task_restarts_total", &labels).increment(1);
-            heartbeat.failing(why);
+            heartbeat.exited(why);
             self.stop.run_until_cancelled(sleep(wait)).await;
         }
     }
@@ -132,9 +158,8 @@ async fn watch(heartbeat: &Heartbeat, task: BoxFuture<'static, Ended>) -> String
         ended = &mut task => exit_reason(ended),
         () = heartbeat.overdue() => {
             let why = format!("it did not advance for {:?}", heartbeat.0.part.limit);
-            // log first: a task that blocks its thread cannot be aborted until it yields
-            tracing::error!(part = heartbeat.0.name, "{why}: it is being stopped, and starts again once it has ended");
-            heartbeat.failing(&*why);
+            // report first: a task that blocks its thread cannot be aborted until it yields
+            heartbeat.exited(why.clone());
             task.abort();
             // two instances of a task must never overlap
             match (&mut task).await {
@@ -204,6 +229,10 @@ impl Heartbeat {
     /// Reports that the task runs but makes no progress.
     pub(crate) fn failing(&self, why: impl Into<String>) {
         self.report(State::Failing(why.into()));
+    }
+
+    fn exited(&self, why: String) {
+        self.0.health.report_exit(&self.0.name, why, self.0.part.backoff);
     }
 
     fn report(&self, state: State) {

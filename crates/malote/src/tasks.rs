@@ -76,8 +76,9 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     }
     let service = shared_service();
     tasks.keep_unless_paused(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
-    let service = shared_service();
-    tasks.keep(part("janitor", patient), move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
+    let (service, janitor) = (shared_service(), part("janitor", patient));
+    tasks.tasks.mark_auxiliary(&janitor);
+    tasks.keep(janitor, move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
 }
 
 /// Starts tasks that use a store.
@@ -181,11 +182,11 @@ async fn fire_timers<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heart
 }
 
 async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Ended {
-    let refused = |why: Option<&str>| match why {
+    let report = |why: Option<&str>| match why {
         None => heartbeat.working(),
-        Some(why) => heartbeat.failing(format!("the inbox is not cleaned up: {why}")),
+        Some(why) => heartbeat.failing(why),
     };
-    Ok(Janitor::new(service, process_id, heartbeat.stop().clone()).run(|| heartbeat.advanced(), refused).await?)
+    Ok(Janitor::new(service, process_id, heartbeat.stop().clone()).run(|| heartbeat.advanced(), report).await?)
 }
 
 async fn monitor_backlog<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {

@@ -44,7 +44,8 @@ impl Database for malote::postgres::Postgres {
         let db = Self::connect(location).await?;
         db.migrate().await?;
         // two `CREATE TABLE IF NOT EXISTS` at once may collide. Statements that are sent together are one transaction
-        let schema = format!("SELECT pg_advisory_xact_lock(hashtextextended('schema', 0)); {schema}");
+        let lock = "SELECT pg_advisory_xact_lock(hashtextextended('schema', 0))";
+        let schema = format!("{lock}; SET LOCAL client_min_messages = warning; {schema}");
         let made = sqlx::raw_sql(sqlx::AssertSqlSafe(schema)).execute(db.pool()).await;
         made.map_err(|error| failed(&db, "making the service's tables", error))?;
         Ok(db)

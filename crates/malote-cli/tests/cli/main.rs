@@ -13,6 +13,7 @@ mod map;
 mod messages;
 mod migrate;
 mod on_call;
+mod operating;
 mod relay_page;
 mod relay_reset;
 mod relay_run;

@@ -2,7 +2,7 @@
 
 use crate::{
     Admission, Row,
-    inspect::InspectFuture,
+    inspect::{Finding, InspectFuture, Severity},
     relay::Ranges,
     rows::{Columns, FromRow, Unreadable},
 };
@@ -51,6 +51,24 @@ pub struct Extent {
     pub replayable: Option<Duration>,
     /// Inbox rows from before this time were deleted.
     pub inbox_pruned: Option<DateTime<Utc>>,
+}
+
+impl Extent {
+    /// Compares the outbox's sequence with the relay's cursor, for `doctor`.
+    pub fn check_cursor(&self) -> Finding {
+        let Self { high, sequence, .. } = self;
+        let (grade, says) = match high > sequence {
+            true => (
+                Severity::Fault,
+                format!(
+                    "the relay's cursor ({high}) is ahead of the outbox's sequence ({sequence}), as after a restore or a \
+                     move by logical replication: new events are not published. Run `malote relay reset`"
+                ),
+            ),
+            false => (Severity::Fine, "not ahead of the outbox's sequence".into()),
+        };
+        Finding { grade, what: "cursor".into(), says }
+    }
 }
 
 impl FromRow for Extent {

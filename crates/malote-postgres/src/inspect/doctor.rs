@@ -1,15 +1,17 @@
 //! Checks of the server, its settings and the connection.
 
 use super::doctor_tables::CheckResult;
-use crate::{connect::shares_backend, store::Inner};
+use crate::{connect::shares_backend, error::sqlstate, store::Inner};
 use malote_core::inspect::{Finding, Severity};
-use sqlx::{ConnectOptions, Connection, Row, postgres::PgRow};
+use sqlx::{ConnectOptions, Connection, Executor, Row, postgres::PgRow};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// A clock that is off by more than this makes what people read misleading; nothing is decided by it.
 const CLOCK_SECONDS: f64 = 5.0;
 /// Connections of one process beside its pool: the relay's two, and the one that listens.
 const EXTRA_CONNECTIONS: u32 = 3;
+/// The pool of a service with default settings. The command's own is smaller.
+const DEFAULT_POOL: u32 = 10;
 
 pub(super) fn fine(what: &str, says: impl Into<String>) -> Finding {
     Finding { grade: Severity::Fine, what: what.into(), says: says.into() }
@@ -33,13 +35,15 @@ impl Inner {
                 return vec![fault("connection", format!("the server cannot be asked: {error}"))];
             }
         };
-        let checks: [(&str, CheckResult<'_>); 6] = [
+        let checks: [(&str, CheckResult<'_>); 8] = [
             ("pooler", Box::pin(self.check_pooler())),
             ("tables", Box::pin(self.check_tables())),
             ("partitions", Box::pin(self.check_partitions())),
             ("transactions", Box::pin(self.check_old_transactions())),
             ("slots", Box::pin(self.check_slots())),
             ("gaps", Box::pin(self.check_gaps())),
+            ("cursor", Box::pin(self.check_cursor())),
+            ("space", Box::pin(self.check_space())),
         ];
         for (what, check) in checks {
             let findings = check.await.unwrap_or_else(|error| {
@@ -78,21 +82,38 @@ impl Inner {
         let (most, reserved, used): (i64, i64, i64) =
             (row.try_get("most")?, row.try_get("reserved")?, row.try_get("used")?);
         let ours = i64::from(self.pool.options().get_max_connections() + EXTRA_CONNECTIONS);
-        let says = format!("{used} of {} connections are in use; this process may take {ours}", most - reserved);
+        let usual = i64::from(DEFAULT_POOL + EXTRA_CONNECTIONS);
+        let says = format!(
+            "{used} of {} connections are in use; a service's process may take {usual} by default, this one {ours}",
+            most - reserved
+        );
         Ok(if self.behind_pooler {
             fine("connections", format!("{says} of the pooler's"))
         } else if ours > most - reserved {
             fault("connections", format!("{says}: raise max_connections, or lower Builder::connections"))
-        } else if ours * 3 > most - reserved {
+        } else if ours.max(usual) * 3 > most - reserved {
             warning(
                 "connections",
                 format!(
-                    "{says}: three processes like it are too many. Raise max_connections, or lower Builder::connections"
+                    "{says}: three such processes are too many. Raise max_connections, or lower Builder::connections"
                 ),
             )
         } else {
             fine("connections", says)
         })
+    }
+
+    async fn check_space(&self) -> Result<Vec<Finding>, sqlx::Error> {
+        let mut tx = self.begin().await?;
+        let written = tx.execute(self.sql.doctor_space.text()).await;
+        tx.rollback().await?;
+        Ok(vec![match written {
+            Ok(_) => fine("space", "a test write of 1 MiB succeeded"),
+            Err(error) if sqlstate(&error).as_deref() == Some("53100") => {
+                fault("space", "the server's disk is full: nothing can be written or handled until there is room")
+            }
+            Err(error) => return Err(error),
+        }])
     }
 
     async fn check_pooler(&self) -> Result<Vec<Finding>, sqlx::Error> {

@@ -1,8 +1,8 @@
 //! Checks of malote's tables, and of other sessions' effects on them.
 
 use super::doctor::{fault, fine, warning};
-use crate::{migrate, store::Inner};
-use malote_core::{BoxFuture, inspect::Finding};
+use crate::{migrate, record, store::Inner};
+use malote_core::{BoxFuture, inspect::Finding, internal::Extent};
 use sqlx::Row;
 
 /// The findings of one check.
@@ -13,7 +13,7 @@ const OLD_SECONDS: f64 = 300.0;
 /// More log than this kept for a slot is worth a look.
 const MUCH_LOG: i64 = 1 << 30;
 
-const TABLES: [&str; 23] = [
+const TABLES: &[&str] = &[
     "migration",
     "outbox",
     "relay",
@@ -37,12 +37,14 @@ const TABLES: [&str; 23] = [
     "release",
     "flow",
     "recovered",
+    "incident",
+    "pause",
 ];
 
 impl Inner {
     pub(super) async fn check_tables(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
-        let query = self.sql.doctor_tables.query().bind(&TABLES[..]).bind(self.schema.as_str());
+        let query = self.sql.doctor_tables.query().bind(TABLES).bind(self.schema.as_str());
         let rows = query.fetch_all(&mut *session).await?;
         let lacking = |name: &str| {
             let lacks = rows.iter().filter(|row| row.try_get(name).is_ok_and(|is: bool| !is));
@@ -166,6 +168,11 @@ impl Inner {
             })
         };
         rows.iter().map(slot).collect()
+    }
+
+    pub(super) async fn check_cursor(&self) -> Result<Vec<Finding>, sqlx::Error> {
+        let extent: Extent = record::read(&self.fetch_one(self.sql.verify_extent.query()).await?)?;
+        Ok(vec![extent.check_cursor()])
     }
 
     pub(super) async fn check_gaps(&self) -> Result<Vec<Finding>, sqlx::Error> {

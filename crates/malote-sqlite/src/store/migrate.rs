@@ -28,10 +28,17 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
 /// The version of the tables that this library knows.
 pub(super) const KNOWN: i64 = MIGRATIONS[MIGRATIONS.len() - 1].0;
 
+const VERSION: &str = "SELECT coalesce(max(number), 0) FROM malote_migration";
+
 impl Sqlite {
     /// Migrates malote's tables to this version, and returns the number of migrations applied. Idempotent, and safe to
-    /// run from several processes at once.
+    /// run from several processes at once. If there is nothing to apply it only reads.
     pub async fn migrate(&self) -> Result<u32, StoreError> {
+        // it fails if there are no tables yet; the steps report any other cause
+        let version = sqlx::query_scalar::<_, i64>(VERSION).fetch_one(&self.0.readers).await;
+        if version.is_ok_and(|version| version >= KNOWN) {
+            return Ok(0);
+        }
         let mut applied = 0;
         while step(self).await? {
             applied += 1;
@@ -46,10 +53,7 @@ async fn step(store: &Sqlite) -> Result<bool, StoreError> {
     let mut tx = store.lock(WriterKind::Request).await?;
     let connection = &mut *tx;
     connection.execute(include_str!("../../sql/migrations.sql")).await.map_err(failed(doing))?;
-    let done: i64 = sqlx::query_scalar("SELECT coalesce(max(number), 0) FROM malote_migration")
-        .fetch_one(&mut *connection)
-        .await
-        .map_err(failed(doing))?;
+    let done: i64 = sqlx::query_scalar(VERSION).fetch_one(&mut *connection).await.map_err(failed(doing))?;
     let Some((number, name, sql)) = MIGRATIONS.iter().find(|(number, ..)| *number > done) else {
         tx.rollback(doing).await?;
         return Ok(false);

@@ -1,6 +1,6 @@
 //! The transaction of an HTTP request: its changes, events and response commit together.
 
-use super::{Idempotency, Problem, fingerprint, stored_response::BufferedResponse};
+use super::{Idempotency, Problem, fingerprint, outage::log_failure, stored_response::BufferedResponse};
 use axum::{
     extract::FromRequestParts,
     response::{IntoResponse, Response},
@@ -189,7 +189,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
                 match tx.commit().await {
                     Ok(()) => Stage::Committed(buffered),
                     Err(error) => {
-                        tracing::error!(error = malote_core::chain(&error), "a request's commit failed");
+                        log_failure("a request's commit failed", &error);
                         match error.class {
                             class @ (Class::Conflict | Class::Final) => Stage::Failed(class),
                             _ => Stage::Unknown,
@@ -202,7 +202,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
                 rolled_back(tx, Stage::Lost).await
             }
             Err(error) => {
-                tracing::error!(error = malote_core::chain(&error), "a request's answer could not be written");
+                log_failure("a request's answer could not be written", &error);
                 rolled_back(tx, Stage::Failed(error.class)).await
             }
         }
@@ -212,7 +212,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
 async fn rolled_back(tx: impl Transaction, stage: Stage) -> Stage {
     if let Err(error) = tx.rollback().await {
         // the database does it too, as soon as it sees that the connection is gone
-        tracing::warn!(error = malote_core::chain(&error), "a request could not be rolled back in order");
+        log_failure("a request could not be rolled back", &error);
     }
     stage
 }

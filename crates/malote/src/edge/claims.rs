@@ -1,7 +1,11 @@
 //! The edge's calls to the store. Each has a timeout, so that an unresponsive database cannot hang a client.
 
-use super::{Problem, execution::Execution};
-use malote_core::{Class, IdempotencyStore, RequestClaim, StoreError, chain, retry::Backoff};
+use super::{
+    Problem,
+    execution::Execution,
+    outage::{log_failure, log_unavailable},
+};
+use malote_core::{Class, IdempotencyStore, RequestClaim, StoreError, retry::Backoff};
 use tokio::time::timeout;
 use uuid::Uuid;
 
@@ -20,11 +24,11 @@ impl<S: IdempotencyStore> Execution<S> {
         let class = match timeout(time, claiming).await {
             Ok(Ok(claim)) => return Ok(claim),
             Ok(Err(error)) => {
-                tracing::error!(error = chain(&error), "a request could not be claimed");
+                log_failure("a request could not be claimed", &error);
                 error.class
             }
             Err(_) => {
-                tracing::error!("a request could not be claimed within {time:?}");
+                log_unavailable("a request could not be claimed", &format!("no answer within {time:?}"));
                 Class::Transient
             }
         };
@@ -59,21 +63,19 @@ impl<S: IdempotencyStore> Execution<S> {
     pub(super) async fn release(&self, owner: Uuid) {
         let execution = self.clone();
         let releasing = tokio::spawn(async move { execution.try_release(owner).await });
-        if !matches!(timeout(self.edge.limits.work_time, releasing).await, Ok(Ok(true))) {
-            tracing::error!(scope = self.request.scope, "a claim could not be released: it ends with its lease");
+        let what = "a claim could not be released, and ends with its lease";
+        match timeout(self.edge.limits.work_time, releasing).await {
+            Ok(Ok(Some(false)) | Err(_)) => tracing::error!(scope = self.request.scope, "{what}"),
+            Ok(Ok(_)) => {}
+            Err(_) => log_unavailable(what, "the database does not answer"),
         }
     }
 
-    /// Returns whether there was a claim to release. Gives up after the lease, whose expiry releases it anyway.
-    async fn try_release(&self, owner: Uuid) -> bool {
-        match timeout(self.edge.limits.lease, self.edge.outbox.store().release(&self.request, owner)).await {
-            Ok(Ok(released)) => released,
-            Ok(Err(error)) => {
-                tracing::warn!(error = chain(&error), "a claim could not be released");
-                false
-            }
-            Err(_) => false,
-        }
+    /// Returns whether there was a claim to release, or `None` after an error. Gives up after the lease, whose expiry
+    /// releases it anyway.
+    async fn try_release(&self, owner: Uuid) -> Option<bool> {
+        let released = timeout(self.edge.limits.lease, self.edge.outbox.store().release(&self.request, owner)).await;
+        released.ok()?.inspect_err(|error| log_failure("a claim could not be released", error)).ok()
     }
 
     /// Resolves a commit whose outcome is unknown: `Won` if it did not commit (the key is then free), `Done` if it did,
@@ -87,7 +89,7 @@ impl<S: IdempotencyStore> Execution<S> {
             loop {
                 match self.resolve_commit(owner).await {
                     Ok(found) => return found,
-                    Err(error) => tracing::warn!(error = chain(&error), "an unknown commit could not be looked up yet"),
+                    Err(error) => log_failure("an unknown commit could not be looked up yet", &error),
                 }
                 tokio::time::sleep(Backoff::default().wait(attempt, fastrand::f64())).await;
                 attempt += 1;

@@ -53,6 +53,7 @@ mod health_routes;
 mod idempotency;
 mod json;
 mod key;
+mod outage;
 mod problem;
 #[cfg(feature = "redis")]
 mod redis;

@@ -140,7 +140,10 @@ impl IntoResponse for Problem {
     fn into_response(self) -> Response {
         let ProblemFields { status, kind, title, detail, mut members, headers, source } = *self.0;
         if let Some(ErrorCause(error)) = &source {
-            tracing::error!(status = status.as_u16(), error = chain(error.as_ref()), "a request failed");
+            match super::outage::is_unavailable(error.as_ref()) {
+                true => super::outage::log_unavailable("a request failed", &chain(error.as_ref())),
+                false => tracing::error!(status = status.as_u16(), error = chain(error.as_ref()), "a request failed"),
+            }
         }
         let title = title.unwrap_or(status.canonical_reason().unwrap_or("Error").into());
         members.insert("type".into(), kind.into());

@@ -1,7 +1,7 @@
 //! Old rows are deleted however busy the service is.
 
 use crate::common::*;
-use malote::{Service, Transport, postgres::Postgres, sqlite::Sqlite};
+use malote::{Retention, Runtime, Service, Transport, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{servers, soak};
 use std::{
     sync::Arc,
@@ -132,5 +132,29 @@ async fn a_service_without_a_relay_has_partitions_ahead() {
     assert_eq!(store.count(days).await, all - 1);
     let running = serve(asker(&store, log().await).without_relay()).await;
     store.until_count(days, all).await;
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refused_clean_up_leaves_the_process_ready() {
+    let retention = Retention { inbox: HOUR, ..Retention::default() };
+    let running = Running::spawn(Runtime::new().with(asker(&sqlite().await, log().await).retention(retention)));
+    running.until_failing("asker janitor", "the inbox is not cleaned up").await;
+    running.until_ready().await;
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failing_clean_up_leaves_the_process_ready_and_the_others_run() {
+    let store = sqlite().await;
+    let old = "INSERT INTO malote_idempotency (caller, scope, key, fingerprint, owner, lease_until)
+               VALUES ('', '', '', x'', '', 0);
+               INSERT INTO malote_audit (at, actor, act, target, reason, outcome) VALUES (0, '', '', '', '', '');
+               CREATE TRIGGER refuse BEFORE DELETE ON malote_idempotency BEGIN SELECT RAISE(ABORT, 'not now'); END";
+    store.execute(old).await;
+    let running = Running::spawn(Runtime::new().with(asker(&store, log().await)));
+    running.until_failing("asker janitor", "not now").await;
+    assert_eq!(store.count("select count(*) from malote.audit").await, 0, "its turn comes after the failing one");
+    running.until_ready().await;
     running.stop().await;
 }

@@ -8,6 +8,7 @@ use crate::network_fs;
 use malote_core::{
     Class, StoreError,
     inspect::{Finding, Severity},
+    internal::Deliveries as _,
 };
 use sqlx::SqliteConnection;
 use std::{os::unix::fs::MetadataExt, path::Path, time::Duration};
@@ -21,6 +22,8 @@ const LOCK_TIMEOUT: Duration = Duration::from_secs(2);
 const LARGE_LOG: u64 = 64 << 20;
 /// Below this the file may not grow for long.
 const LITTLE_SPACE: u64 = 256 << 20;
+/// Below this the write-ahead log cannot grow.
+const NO_SPACE: u64 = 1 << 20;
 /// What clocks of one machine may differ by.
 const MAX_CLOCK_OFFSET: i64 = 1_000;
 
@@ -37,6 +40,8 @@ pub(super) async fn doctor(store: &Sqlite) -> Result<Vec<Finding>, StoreError> {
     findings.push(tables(&mut reader).await);
     findings.push(clock(&mut reader).await);
     drop(reader);
+    let unchecked = |error| finding(Severity::Warning, "cursor", format!("not checked: {error}"));
+    findings.push(store.extent().await.map_or_else(unchecked, |extent| extent.check_cursor()));
     findings.push(lock(store).await);
     Ok(findings)
 }
@@ -65,7 +70,8 @@ fn space(store: &Sqlite) -> Finding {
     };
     let says = format!("{} MiB are free", free >> 20);
     match free {
-        0..LITTLE_SPACE => {
+        0..NO_SPACE => finding(Severity::Fault, "space", format!("{says}: the disk is full, and commits fail")),
+        NO_SPACE..LITTLE_SPACE => {
             finding(Severity::Warning, "space", format!("{says}: make room before nothing can be written"))
         }
         _ => finding(Severity::Fine, "space", says),

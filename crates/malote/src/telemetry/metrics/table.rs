@@ -269,7 +269,8 @@ pub const ALL: &[Metric] = &[
         "By how much the oldest due envelope is late; 0 when none is.",
     ),
     counter("malote_scheduled_fired_total", &["service"], "Envelopes that were due and went to the outbox."),
-    counter("malote_janitor_rounds_total", &["service"], "Rounds of the clean-up that came to their end."),
+    counter("malote_janitor_rounds_total", &["service"], "Rounds of the clean-up that finished without an error."),
+    counter("malote_janitor_failures_total", &["service", "kind"], "Clean-ups of one kind of row that failed."),
     counter("malote_janitor_removed_total", &["service", "kind"], "Rows removed because they were kept long enough."),
     gauge(
         "malote_janitor_refused",

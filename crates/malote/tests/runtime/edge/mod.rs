@@ -8,6 +8,7 @@ mod cases;
 mod fixture;
 mod handler;
 mod headers;
+mod outage;
 mod overload;
 pub mod proxy;
 mod slow;

@@ -1,0 +1,69 @@
+//! Finds out why the pool has no connection.
+//!
+//! The driver's pool retries a refused connection, a server that is starting and one that is full until its timeout,
+//! and then reports only the timeout. A connection of our own shows the cause.
+
+use crate::{Problem, connect::PROBE_TIMEOUT, error::invalidates_connection};
+use sqlx::{ConnectOptions as _, Connection as _, PgPool};
+use std::{
+    error::Error,
+    iter::successors,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+
+/// The least time between two probes.
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long the result of a probe explains timeouts.
+const VALID_FOR: Duration = Duration::from_secs(60);
+
+/// The result of the latest probe.
+#[derive(Clone, Default)]
+pub(crate) struct ConnectFailure(Arc<Mutex<Probe>>);
+
+#[derive(Default)]
+struct Probe {
+    started: Option<Instant>,
+    error: Option<String>,
+}
+
+impl ConnectFailure {
+    /// Replaces a pool timeout with its known cause. A lost connection starts a probe too, so that the cause is known
+    /// by the first timeout.
+    pub(crate) fn explain(&self, pool: &PgPool, error: sqlx::Error) -> Problem {
+        let is_timeout = matches!(error, sqlx::Error::PoolTimedOut);
+        if !is_timeout && !invalidates_connection(&error) {
+            return error.into();
+        }
+        let cause = self.probe(pool).unwrap_or_else(|| "all are in use, or the server does not answer".into());
+        if is_timeout { Problem::NoConnection(cause) } else { error.into() }
+    }
+
+    /// Starts a probe if one is due, and returns the error of the one before.
+    fn probe(&self, pool: &PgPool) -> Option<String> {
+        let mut probe = self.lock();
+        let age = probe.started.map_or(Duration::MAX, |started| started.elapsed());
+        probe.error.take_if(|_| age > VALID_FOR);
+        if let Some(runtime) = tokio::runtime::Handle::try_current().ok().filter(|_| age > PROBE_INTERVAL) {
+            probe.started = Some(Instant::now());
+            let (this, options) = (self.clone(), pool.connect_options());
+            runtime.spawn(async move {
+                let connect = async { options.connect().await?.close().await };
+                let error = tokio::time::timeout(PROBE_TIMEOUT, connect).await.ok().and_then(Result::err);
+                this.lock().error = error.map(|error| format!("the last attempt to connect failed: {error}"));
+            });
+        }
+        probe.error.clone()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Probe> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Whether a driver error, or one that it caused, shows that the server is unavailable.
+#[doc(hidden)]
+pub fn is_unavailable(error: &(dyn Error + 'static)) -> bool {
+    let is_timeout = |error: &(dyn Error + 'static)| matches!(error.downcast_ref(), Some(sqlx::Error::PoolTimedOut));
+    invalidates_connection(error) || successors(Some(error), |&error| error.source()).any(is_timeout)
+}
