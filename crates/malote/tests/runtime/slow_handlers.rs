@@ -190,7 +190,9 @@ async fn when_most_wait_for_a_lock_the_others_have_connections(TwentyKeys { stor
     let holder = lock_account(&store).await;
     let waits = Log::default();
     let worker = Service::new("worker", store.clone(), log).on(with(waits.clone(), all_but_one_wait));
-    let running = serve_with(IMPATIENT, worker.retry(without_deadline().attempts(u32::MAX))).await;
+    // each timeout replaces a connection, and the first transaction of a new one is several times slower
+    let timing = Timing { retry_tx_timeout: Duration::from_millis(500), ..Timing::QUICK };
+    let running = serve_with(timing, worker.retry(without_deadline().attempts(u32::MAX))).await;
     let waiting =
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
     store.until_count("SELECT count(*) FROM effect", 1).await;
