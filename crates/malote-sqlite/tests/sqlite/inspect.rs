@@ -81,7 +81,7 @@ async fn the_doctor_finds_what_is_wrong() {
     wait_until("all is fine", unwell, Option::is_none).await;
     let findings = healthy.doctor().await.unwrap();
     let names: Vec<&str> = findings.iter().map(|finding| finding.what.as_str()).collect();
-    assert_eq!(names, ["file", "space", "journal", "log size", "integrity", "tables", "clock", "write lock"]);
+    assert_eq!(names, ["file", "space", "journal", "log size", "integrity", "tables", "clock", "cursor", "write lock"]);
 
     let grade = async |store: &Sqlite, what: &str| {
         store.doctor().await.unwrap().into_iter().find(|finding| finding.what == what).unwrap().grade
