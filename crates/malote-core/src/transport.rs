@@ -1,6 +1,9 @@
 //! The port to the message broker. A [`Transport`] creates publishers for the relay, and subscriptions for consumers.
 
-use crate::{Envelope, internal::PartitionOwner};
+use crate::{
+    Envelope,
+    internal::{PartitionOwner, Tracked},
+};
 use bytes::Bytes;
 use std::{error::Error, future::Future, pin::Pin, time::Duration};
 
@@ -16,7 +19,8 @@ pub trait Transport: Send + Sync + 'static {
     /// transport was configured with; never changes an existing one.
     fn ensure<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<(), TransportError>>;
 
-    /// Returns the longest retention among the topics, which bounds how late a record can be redelivered.
+    /// Returns the longest retention among the topics, which bounds how late a record can be redelivered. Topics
+    /// that are kept for ever count only if all are.
     fn keeps<'a>(&'a self, _topics: &'a [String]) -> BoxFuture<'a, Result<TopicRetention, TransportError>> {
         Box::pin(std::future::ready(Ok(TopicRetention::Unknown)))
     }
@@ -65,6 +69,16 @@ pub trait Transport: Send + Sync + 'static {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Box<dyn Subscription>, TransportError>>;
+
+    /// Like [`subscribe`](Self::subscribe), for a consumer that stores its offsets and decides where its partitions start.
+    #[doc(hidden)]
+    fn subscribe_tracked<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Tracked, TransportError>> {
+        Box::pin(async move { Ok((self.subscribe(group, topics).await?, None)) })
+    }
 }
 
 /// How long records are kept; see [`Transport::keeps`].

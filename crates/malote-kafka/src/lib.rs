@@ -15,6 +15,8 @@
 //!   grows changes nothing until the count is raised on purpose.
 //! - **Receiving**: a thread per member polls whatever the handlers do. Acknowledgements count only
 //!   under the assignment in which a record was delivered.
+//! - **Rights**: with ACLs, a service needs `Write` on the topics that it publishes to, `Read` and `DescribeConfigs` on
+//!   those that it consumes, and `Read` on the group of its name. It needs `Create` only for topics that are missing.
 //!
 //! ```no_run
 //! # async fn example() -> Result<(), Box<dyn std::error::Error>> {
@@ -32,6 +34,7 @@
 mod config;
 mod lag;
 mod log;
+mod owners;
 mod publisher;
 mod subscription;
 mod topics;
@@ -40,6 +43,7 @@ pub use config::{Builder, ConfigError};
 
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
+    internal::{PartitionOwner, Tracked},
 };
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -144,8 +148,34 @@ impl Transport for Kafka {
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Box<dyn Subscription>, TransportError>> {
         Box::pin(async move {
-            let joined = subscription::KafkaSubscription::join(&self.shared, group, topics).await?;
+            let joined = subscription::KafkaSubscription::join(&self.shared, group, topics, false).await?;
             Ok(Box::new(joined) as Box<dyn Subscription>)
+        })
+    }
+
+    fn subscribe_tracked<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Tracked, TransportError>> {
+        Box::pin(async move {
+            let joined = subscription::KafkaSubscription::join(&self.shared, group, topics, true).await?;
+            let control = joined.control(&self.shared, group);
+            Ok((Box::new(joined) as Box<dyn Subscription>, Some(control)))
+        })
+    }
+
+    fn owners<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionOwner>>, TransportError>> {
+        Box::pin(async move {
+            let doing = format!("listing the members of the group {group:?}");
+            let (admin, group, topics) = (self.shared.topics.admin(), group.to_owned(), topics.to_vec());
+            let found = tokio::task::spawn_blocking(move || owners::find(&admin, &group, &topics)).await;
+            let found = found.map_err(|e| TransportError::transient(&doing, e))?;
+            Ok(found.map_err(|e| TransportError::transient(&doing, e))?.map(|found| found.partitions))
         })
     }
 }

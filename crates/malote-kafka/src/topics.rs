@@ -10,7 +10,10 @@ use crate::{
 };
 use malote_core::{TopicRetention, TransportError};
 use rdkafka::{
-    admin::{AdminClient, AdminOptions, ConfigResource, NewTopic, ResourceSpecifier, TopicReplication},
+    admin::{
+        AdminClient, AdminOptions, ConfigResource, NewTopic, OwnedResourceSpecifier, ResourceSpecifier,
+        TopicReplication,
+    },
     error::{KafkaError, RDKafkaErrorCode},
 };
 use std::{
@@ -29,6 +32,24 @@ pub(crate) struct Topics {
     partitions: u32,
     replication: i32,
     known: Arc<Mutex<BTreeMap<String, u32>>>,
+    /// What is not to be warned of again.
+    warned: Arc<Mutex<BTreeSet<(String, Risk)>>>,
+}
+
+/// A way in which a topic can lose records.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Risk {
+    Compacted,
+    Unreplicated,
+}
+
+/// A topic's partitions.
+struct Layout {
+    count: u32,
+    /// Whether each has a leader.
+    is_led: bool,
+    /// Whether one has a single replica, although there are several brokers.
+    is_unreplicated: bool,
 }
 
 impl Topics {
@@ -39,6 +60,7 @@ impl Topics {
             partitions: config.partitions,
             replication: config.replication,
             known: Arc::default(),
+            warned: Arc::default(),
         })
     }
 
@@ -79,25 +101,26 @@ impl Topics {
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
+        self.warn_of_compaction(topics);
         Ok(())
     }
 
     /// Checks topics against the brokers' metadata, and returns those that are missing or not ready.
     pub(crate) async fn find_missing(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
-        let partition_counts = self.partition_counts().await?;
+        let layouts = self.layouts().await?;
         let mut missing = Vec::new();
         for topic in topics {
-            match partition_counts.get(topic) {
+            match layouts.get(topic) {
                 None => missing.push(topic.clone()),
-                Some((count, _)) if *count < self.partitions => {
+                Some(Layout { count, .. }) if *count < self.partitions => {
                     let why = format!(
                         "it has {count} partitions and {} are configured: raise the topic's count, or configure {count}",
                         self.partitions
                     );
                     return Err(TransportError::permanent(format!("checking the topic {topic:?}"), why));
                 }
-                Some((count, led)) if led < count => missing.push(topic.clone()),
-                Some((count, _)) => self.note(topic, *count),
+                Some(Layout { is_led: false, .. }) => missing.push(topic.clone()),
+                Some(layout) => self.note(topic, layout),
             }
         }
         Ok(missing)
@@ -105,29 +128,79 @@ impl Topics {
 
     /// How long the brokers keep what is sent to these topics, by the topics' own settings.
     pub(crate) async fn keeps(&self, topics: &[String]) -> Result<TopicRetention, TransportError> {
-        let doing = "asking how long topics keep their records";
+        let mut configs = self.configs(topics).await?;
+        // The client drops a topic's error and returns no settings, both for a missing topic and for a missing right.
+        if configs.iter().any(|topic| topic.entries.is_empty()) {
+            let existing = self.partitions(topics).await?.into_iter().map(|(topic, _)| topic);
+            let existing: Vec<String> = existing.collect();
+            let denied = self.denied(&existing).await?;
+            if !denied.is_empty() {
+                let why = "the broker returned no settings: grant DescribeConfigs on them to this service's principal";
+                return Err(TransportError::permanent(format!("reading the retention of the topics {denied:?}"), why));
+            }
+            configs = self.configs(topics).await?;
+        }
+        Ok(configs.iter().map(kept).reduce(longer).unwrap_or(TopicRetention::For(Duration::ZERO)))
+    }
+
+    /// Those of these existing topics whose settings the brokers do not show. A broker may learn of a new topic late, so
+    /// they are asked several times.
+    async fn denied(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
+        let mut denied = topics.to_vec();
+        for pause in [0, 200, 1800].map(Duration::from_millis) {
+            if denied.is_empty() {
+                break;
+            }
+            tokio::time::sleep(pause).await;
+            denied =
+                self.configs(&denied).await?.iter().filter(|topic| topic.entries.is_empty()).filter_map(name).collect();
+        }
+        Ok(denied)
+    }
+
+    async fn configs(&self, topics: &[String]) -> Result<Vec<ConfigResource>, TransportError> {
+        let doing = "reading the settings of topics";
         let asked: Vec<_> = topics.iter().map(|topic| ResourceSpecifier::Topic(topic)).collect();
         if asked.is_empty() {
-            return Ok(TopicRetention::For(Duration::ZERO));
+            return Ok(Vec::new());
         }
         let options = AdminOptions::new().request_timeout(Some(REQUEST_TIMEOUT));
         let configs = self.admin.describe_configs(&asked, &options).await;
-        let configs = configs.map_err(|error| TransportError::transient(doing, error))?;
-        let mut longest = TopicRetention::For(Duration::ZERO);
-        for topic in configs {
-            let topic = topic.map_err(|code| TransportError::transient(doing, KafkaError::AdminOp(code)))?;
-            longest = longer(longest, kept(&topic));
+        let configs = configs.map_err(|error| TransportError::transient(doing, error))?.into_iter();
+        configs.map(|topic| topic.map_err(|code| TransportError::transient(doing, KafkaError::AdminOp(code)))).collect()
+    }
+
+    /// Warns once for each of these topics that is compacted. Without the right to read its settings, nothing is known.
+    fn warn_of_compaction(&self, topics: &[String]) {
+        let new = topics.iter().filter(|topic| lock(&self.warned).insert(((*topic).clone(), Risk::Compacted)));
+        let (this, new) = (self.clone(), new.cloned().collect::<Vec<_>>());
+        if new.is_empty() {
+            return;
         }
-        Ok(longest)
+        // in the background, because a send may be waiting
+        tokio::spawn(async move {
+            let configs = this.configs(&new).await.unwrap_or_default();
+            for topic in configs.iter().filter(|topic| has_policy(topic, "compact") == Some(true)).filter_map(name) {
+                tracing::warn!(target: "malote::kafka", topic,
+                    "the topic is compacted: a consumer that falls behind misses all but the last event of a key, \
+                     and cannot notice that; set cleanup.policy=delete");
+            }
+        });
     }
 
     /// How many partitions each of these topics has, of those that there are.
     pub(crate) async fn partitions(&self, topics: &[String]) -> Result<Vec<(String, u32)>, TransportError> {
-        let partition_counts = self.partition_counts().await?;
-        Ok(topics.iter().filter_map(|topic| Some((topic.clone(), partition_counts.get(topic)?.0))).collect())
+        let layouts = self.layouts().await?;
+        Ok(topics.iter().filter_map(|topic| Some((topic.clone(), layouts.get(topic)?.count))).collect())
     }
 
-    fn note(&self, topic: &str, count: u32) {
+    fn note(&self, topic: &str, layout: &Layout) {
+        if layout.is_unreplicated && lock(&self.warned).insert((topic.to_owned(), Risk::Unreplicated)) {
+            tracing::warn!(target: "malote::kafka", topic,
+                "the topic has one replica on a cluster of several brokers: the loss of one disk loses published events; \
+                 raise its replication factor");
+        }
+        let count = layout.count;
         let before = lock(&self.known).insert(topic.to_owned(), count);
         if count > self.partitions && before != Some(count) {
             tracing::warn!(
@@ -141,19 +214,23 @@ impl Topics {
         }
     }
 
-    /// All topics, each with the number of its partitions and of those that have a leader. All are
-    /// asked for, since asking for one by name makes some brokers create it.
-    async fn partition_counts(&self) -> Result<BTreeMap<String, (u32, u32)>, TransportError> {
+    /// All topics. All are asked for, since asking for one by name makes some brokers create it.
+    async fn layouts(&self) -> Result<BTreeMap<String, Layout>, TransportError> {
         let admin = self.admin.clone();
         let asked = tokio::task::spawn_blocking(move || {
             let metadata = admin.inner().fetch_metadata(None, REQUEST_TIMEOUT)?;
             let whole = metadata.topics().iter().filter(|t| t.error().is_none() && !t.partitions().is_empty());
             let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
-            let counted = whole.map(|topic| {
-                let led = topic.partitions().iter().filter(|p| p.leader() >= 0).count();
-                (topic.name().to_owned(), (count(topic.partitions().len()), count(led)))
+            let layouts = whole.map(|topic| {
+                let partitions = topic.partitions();
+                let layout = Layout {
+                    count: count(partitions.len()),
+                    is_led: partitions.iter().all(|p| p.leader() >= 0),
+                    is_unreplicated: metadata.brokers().len() > 1 && partitions.iter().any(|p| p.replicas().len() == 1),
+                };
+                (topic.name().to_owned(), layout)
             });
-            Ok::<_, KafkaError>(counted.collect())
+            Ok::<_, KafkaError>(layouts.collect())
         });
         let doing = "asking Kafka for its topics";
         asked.await.map_err(|e| TransportError::transient(doing, e))?.map_err(|e| TransportError::transient(doing, e))
@@ -206,9 +283,8 @@ impl Topics {
 /// compacted topic's latest record of each key. A record goes with its whole segment, when the newest one in that is old
 /// enough, and a segment takes records for `segment.ms`.
 fn kept(topic: &ConfigResource) -> TopicRetention {
-    let setting = |name: &str| topic.get(name).and_then(|entry| entry.value.as_deref());
-    let deletes = setting("cleanup.policy").is_none_or(|policy| policy.split(',').any(|p| p.trim() == "delete"));
-    let millis = |name: &str| setting(name)?.parse::<i64>().ok();
+    let deletes = has_policy(topic, "delete").unwrap_or(true);
+    let millis = |name: &str| setting(topic, name)?.parse::<i64>().ok();
     match (millis("retention.ms"), millis("segment.ms")) {
         _ if !deletes => TopicRetention::Always,
         (Some(..0), _) => TopicRetention::Always,
@@ -219,10 +295,24 @@ fn kept(topic: &ConfigResource) -> TopicRetention {
     }
 }
 
+fn setting<'t>(topic: &'t ConfigResource, name: &str) -> Option<&'t str> {
+    topic.get(name)?.value.as_deref()
+}
+
+fn has_policy(topic: &ConfigResource, policy: &str) -> Option<bool> {
+    Some(setting(topic, "cleanup.policy")?.split(',').any(|one| one.trim() == policy))
+}
+
+fn name(topic: &ConfigResource) -> Option<String> {
+    let OwnedResourceSpecifier::Topic(name) = &topic.specifier else { return None };
+    Some(name.clone())
+}
+
+/// A topic that is kept for ever sets no limit, and must not hide the limit of another.
 fn longer(a: TopicRetention, b: TopicRetention) -> TopicRetention {
     match (a, b) {
         (TopicRetention::Unknown, _) | (_, TopicRetention::Unknown) => TopicRetention::Unknown,
-        (TopicRetention::Always, _) | (_, TopicRetention::Always) => TopicRetention::Always,
+        (TopicRetention::Always, other) | (other, TopicRetention::Always) => other,
         (TopicRetention::For(a), TopicRetention::For(b)) => TopicRetention::For(a.max(b)),
     }
 }

@@ -7,6 +7,7 @@ use crate::wait::STALL_LIMIT;
 use malote_core::{
     BoxFuture, Delivery, Envelope, PartitionBacklog, PartitionLag, Publisher, RecordOffset, Report, Reports,
     Subscription, TopicRetention, Transport, TransportError,
+    internal::{PartitionOwner, Tracked},
 };
 use std::sync::{
     Arc,
@@ -143,6 +144,12 @@ impl Faulty {
     pub fn publishers(&self) -> usize {
         self.publishers.load(Ordering::SeqCst)
     }
+
+    fn wrap(&self, inner: Box<dyn Subscription>) -> Box<dyn Subscription> {
+        let late =
+            self.late.clone().map(|(topic, gate)| Late { open: gate.open.subscribe(), topic, gate, held: vec![] });
+        Box::new(FaultySubscription { inner, gate: self.gate.clone(), apart: self.apart, late })
+    }
 }
 
 fn real_backlog<'a>(transport: &'a dyn Transport, group: &'a str, topics: &'a [String]) -> WaitingRecords<'a> {
@@ -191,13 +198,30 @@ impl Transport for Faulty {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Box<dyn Subscription>, TransportError>> {
+        Box::pin(async move { Ok(self.wrap(self.inner.subscribe(group, topics).await?)) })
+    }
+
+    fn subscribe_tracked<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Tracked, TransportError>> {
         Box::pin(async move {
-            let inner = self.inner.subscribe(group, topics).await?;
-            let late =
-                self.late.clone().map(|(topic, gate)| Late { open: gate.open.subscribe(), topic, gate, held: vec![] });
-            let (gate, apart) = (self.gate.clone(), self.apart);
-            Ok(Box::new(FaultySubscription { inner, gate, apart, late }) as Box<dyn Subscription>)
+            // offsets that are spread apart cannot be compared with the log's
+            if self.apart > 1 {
+                return Ok((self.subscribe(group, topics).await?, None));
+            }
+            let (inner, control) = self.inner.subscribe_tracked(group, topics).await?;
+            Ok((self.wrap(inner), control))
         })
+    }
+
+    fn owners<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionOwner>>, TransportError>> {
+        self.inner.owners(group, topics)
     }
 }
 

@@ -56,6 +56,11 @@ impl Retention {
         deduplication.chain(rest).chain(self.dead.map(Prune::Dead)).collect()
     }
 
+    /// Up to which age the inbox is certain to remember a record. Its rows are kept by whole days.
+    pub(crate) fn remembered(&self) -> Duration {
+        self.inbox.saturating_sub(DAY).max(self.inbox / 2)
+    }
+
     /// Returns the maximum age of a replayed event, or why pruning the inbox is unsafe with these settings. `retries`
     /// is the longest time from the first to the last attempt of any handler.
     pub(crate) fn check(&self, keeps: TopicRetention, retries: Duration) -> Result<Duration, String> {

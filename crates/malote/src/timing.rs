@@ -35,6 +35,9 @@ pub struct Timing {
     pub cursor_save: Duration,
     /// Acknowledgements are gathered for this long, because each costs the transport a commit.
     pub ack_interval: Duration,
+    /// How long a consumer begins transactions without checking that its database has not gone back. No failover is
+    /// quicker.
+    pub offset_check: Duration,
     /// The retry interval for a database that is unreachable at startup.
     pub startup_retry: Duration,
     /// The shortest interval between the janitor's rounds.
@@ -75,6 +78,7 @@ impl Timing {
         standby_poll: Duration::from_millis(100),
         cursor_save: Duration::from_millis(250),
         ack_interval: Duration::from_millis(100),
+        offset_check: Duration::from_secs(1),
         startup_retry: Duration::from_millis(50),
         janitor_interval: HOUR,
         outage_grace: Duration::from_millis(200),
@@ -108,6 +112,7 @@ impl Default for Timing {
             standby_poll: Duration::MAX,
             cursor_save: Duration::from_millis(250),
             ack_interval: Duration::from_millis(100),
+            offset_check: Duration::from_secs(1),
             startup_retry: Duration::from_secs(1),
             janitor_interval: Duration::from_secs(60),
             outage_grace: malote_core::deadlines::SETTLED,

@@ -66,6 +66,7 @@ const QUIET: Timing = Timing {
     release_cache: HOUR,
     cursor_save: HOUR,
     ack_interval: HOUR,
+    offset_check: HOUR,
     ..Timing::QUICK
 };
 

@@ -8,22 +8,29 @@ pub mod diagnosis;
 mod failover;
 mod group;
 mod incidents;
+mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;
+mod start;
 pub mod text;
 
 pub use deliveries::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
+pub use offsets::*;
 pub use open_flows::*;
 pub use outbox::*;
 pub use pauses::*;
+pub use start::*;
 
 /// All internal store traits.
 pub trait InternalStore:
-    AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Pauses + Send + Sync
+    AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Send + Sync
 {
 }
-impl<S: AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Pauses + Send + Sync> InternalStore for S {}
+impl<S: AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Send + Sync> InternalStore
+    for S
+{
+}

@@ -116,6 +116,21 @@ impl Builder {
         config.set("enable.partition.eof", "true").set("queued.min.messages", "1").set("fetch.wait.max.ms", "10");
         config
     }
+
+    /// For reading a group's offsets, the bounds of its partitions, and topic ids.
+    pub(crate) fn inspector(&self, group: &str) -> ClientConfig {
+        let mut config = self.reader(group);
+        // or a log would end at its oldest open transaction, and an operator may reset a group to beyond that
+        config.set("isolation.level", "read_uncommitted");
+        track(&mut config);
+        config
+    }
+}
+
+/// Makes a consumer log topic ids, and report an offset that is out of range instead of skipping to another.
+pub(crate) fn track(config: &mut ClientConfig) {
+    let debug = config.get("debug").map_or_else(|| "metadata".to_owned(), |asked| format!("{asked},metadata"));
+    config.set("debug", debug).set("auto.offset.reset", "error").set_log_level(RDKafkaLogLevel::Debug);
 }
 
 /// Sets a value and removes its alias: given both, librdkafka would use either.

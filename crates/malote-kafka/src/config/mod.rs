@@ -6,7 +6,7 @@
 mod clients;
 mod settings;
 
-pub(crate) use clients::refused;
+pub(crate) use clients::{refused, track};
 
 use crate::Kafka;
 use std::{collections::BTreeMap, fmt, time::Duration};

@@ -1,12 +1,17 @@
 //! The consumer's rebalance and commit callbacks.
 
-use super::shared::{SharedState, TopicPartition};
+use super::{
+    events::Events,
+    shared::{SharedState, TopicPartition},
+};
 use crate::{lock, log::LogLimiter};
+use malote_core::internal::Membership;
 use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
     config::RDKafkaLogLevel,
-    consumer::{BaseConsumer, CommitMode, Consumer, ConsumerContext, Rebalance, base_consumer::PartitionQueue},
+    consumer::{BaseConsumer, CommitMode, Consumer, ConsumerContext, base_consumer::PartitionQueue},
     error::{KafkaError, KafkaResult, RDKafkaErrorCode},
+    types::RDKafkaRespErr,
 };
 use std::{
     collections::HashMap,
@@ -24,6 +29,7 @@ pub(super) struct GroupContext {
     pub(super) group: String,
     pub(super) shared_state: Arc<SharedState>,
     pub(super) limiter: LogLimiter,
+    pub(super) events: Events,
     /// The consumer that this is the context of.
     pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
     queues: Mutex<PartitionQueues>,
@@ -34,9 +40,9 @@ pub(super) struct GroupContext {
 
 impl GroupContext {
     /// `thread` is woken when a partition has records.
-    pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread) -> Self {
+    pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread, events: Events) -> Self {
         let (limiter, consumer, queues, assignments) = Default::default();
-        Self { group, shared_state, limiter, consumer, queues, assignments, thread }
+        Self { group, shared_state, limiter, events, consumer, queues, assignments, thread }
     }
 
     pub(super) fn assignments(&self) -> u32 {
@@ -47,12 +53,14 @@ impl GroupContext {
         lock(&self.queues)
     }
 
-    /// Each partition gets a queue of its own before its first record comes.
-    fn assigned(&self, list: &TopicPartitionList) {
+    /// Each partition gets a queue of its own before its first record comes. Returns the partitions to fetch at once:
+    /// none if the consumer decides where they start.
+    fn assigned(&self, list: &TopicPartitionList) -> TopicPartitionList {
         self.assignments.fetch_add(1, Relaxed);
-        let Some(consumer) = self.consumer.get().and_then(Weak::upgrade) else { return };
+        let consumer = self.consumer.get().and_then(Weak::upgrade);
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());
+            let Some(consumer) = &consumer else { break };
             self.shared_state.assign(at.clone());
             if let Some(mut queue) = consumer.split_partition_queue(&at.0, at.1) {
                 let thread = self.thread.clone();
@@ -60,23 +68,42 @@ impl GroupContext {
                 self.queues().insert(at, Arc::new(queue));
             }
         }
+        self.shared_state.set_membership(Membership::Joined);
+        if self.shared_state.tracked { TopicPartitionList::new() } else { list.clone() }
     }
 
-    /// What was acknowledged is committed while the partitions are still ours; then they are forgotten.
-    fn revoked(&self, consumer: &BaseConsumer<Self>, list: &TopicPartitionList) {
-        let mut due = Vec::new();
+    /// What was acknowledged is committed while the partitions are still ours; then they are forgotten. Returns those
+    /// that the client was fetching.
+    fn revoked(&self, consumer: &BaseConsumer<Self>, list: &TopicPartitionList) -> TopicPartitionList {
+        let (mut due, mut fetched) = (Vec::new(), TopicPartitionList::new());
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());
             let queue = self.queues().remove(&at);
             drop(queue);
+            if self.shared_state.is_reading(&at) {
+                fetched.add_partition(&at.0, at.1);
+            }
             due.extend(self.shared_state.revoke(&at).map(|offset| (at, offset)));
         }
-        if due.is_empty() || consumer.assignment_lost() {
-            return;
-        }
-        if let Err(error) = consumer.commit(&offsets(&due), CommitMode::Sync) {
+        if consumer.assignment_lost() {
+            self.shared_state.set_membership(Membership::Lost);
+        } else if !due.is_empty()
+            && let Err(error) = consumer.commit(&self.commits(&due), CommitMode::Sync)
+        {
             self.limiter.warn("commit on revoke", format_args!("{error}; the next owner handles some records again"));
         }
+        fetched
+    }
+
+    /// Offsets to commit, marked if the consumer has stored them.
+    pub(super) fn commits(&self, due: &[(TopicPartition, i64)]) -> TopicPartitionList {
+        let list = offsets(due);
+        for (mut element, ((topic, _), offset)) in list.elements().into_iter().zip(due) {
+            if let Some(marker) = self.shared_state.marker(topic, *offset) {
+                element.set_metadata(marker);
+            }
+        }
+        list
     }
 }
 
@@ -85,21 +112,27 @@ pub(super) fn offsets(due: &[(TopicPartition, i64)]) -> TopicPartitionList {
     let mut list = TopicPartitionList::with_capacity(due.len());
     for ((topic, partition), offset) in due {
         // fails only for offsets that no record has
-        let _ = list.add_partition_offset(topic, *partition, Offset::Offset(*offset));
+        let _ = list.add_partition(topic, *partition).set_offset(Offset::Offset(*offset));
     }
     list
 }
 
 impl ConsumerContext for GroupContext {
-    fn pre_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
-        match rebalance {
-            Rebalance::Assign(list) => self.assigned(list),
-            Rebalance::Revoke(list) => self.revoked(consumer, list),
-            Rebalance::Error(error) => self.limiter.warn("rebalance", format_args!("{error}")),
+    /// The client needs an answer to each event, also an empty one. It keeps the group's assignment apart from the
+    /// partitions that it fetches, so these can be added later.
+    fn rebalance(&self, consumer: &BaseConsumer<Self>, event: RDKafkaRespErr, list: &mut TopicPartitionList) {
+        self.events.count();
+        let answered = match event {
+            RDKafkaRespErr::RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS => consumer.incremental_assign(&self.assigned(list)),
+            _ => consumer.incremental_unassign(&self.revoked(consumer, list)),
+        };
+        if let Err(error) = answered {
+            self.shared_state.fail(format!("rebalancing: {error}"));
         }
     }
 
     fn commit_callback(&self, result: KafkaResult<()>, list: &TopicPartitionList) {
+        self.events.count();
         let elements = list.elements();
         let failed = elements.iter().filter(|element| result.is_err() || element.error().is_err());
         let failed: Vec<_> = failed.map(|element| (element.topic().to_owned(), element.partition())).collect();
@@ -113,11 +146,17 @@ impl ConsumerContext for GroupContext {
 
 impl ClientContext for GroupContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        self.limiter.on_log(level, facility, text);
+        let announced = self.events.on_log(&self.limiter, level, facility, text);
+        if let Some((topic, id)) = announced.filter(|_| self.shared_state.tracked) {
+            self.shared_state.observe_topic_id(topic, &id);
+        }
     }
 
     fn error(&self, error: KafkaError, why: &str) {
-        self.limiter.on_error(&error, why);
+        // the consumer reports what this one means
+        if error.rdkafka_error_code() != Some(RDKafkaErrorCode::AutoOffsetReset) {
+            self.limiter.on_error(&error, why);
+        }
         let lasting = [
             RDKafkaErrorCode::Fatal,
             RDKafkaErrorCode::FencedInstanceId,

@@ -1,4 +1,4 @@
-//! Detects records that were deleted before the group read them.
+//! Detects records that were deleted before the group read them, for a member that stores no offsets.
 //!
 //! The client silently skips to the oldest remaining record, so the first record of each assignment is compared with
 //! the committed offset. Transaction markers and compaction leave holes, so only offsets below the partition's start

@@ -11,15 +11,16 @@
 
 use super::{
     context::{GroupContext, offsets},
+    events::Events,
     lost_records,
-    shared::SharedState,
+    shared::{self, SharedState, TopicPartition},
     unassigned::UnassignedWatch,
 };
 use malote_core::{Delivery, RawRecord, RecordOffset};
 use rdkafka::{
-    ClientConfig, Message,
-    consumer::{BaseConsumer, CommitMode, Consumer},
-    error::{KafkaError, KafkaResult},
+    ClientConfig, Message, Offset,
+    consumer::{BaseConsumer, CommitMode, Consumer, base_consumer::PartitionQueue},
+    error::{KafkaError, RDKafkaErrorCode},
     message::{BorrowedMessage, Headers},
 };
 use std::{
@@ -37,12 +38,14 @@ use tokio::sync::oneshot;
 const EVERY: Duration = Duration::from_millis(50);
 /// How many records of one partition are read before the next one gets its turn.
 const STRIDE: usize = 200;
-/// Events that may wait in the main queue behind one another.
-const EVENTS: usize = 16;
+/// The same in bytes.
+const STRIDE_BYTES: usize = 256 << 10;
+/// How often the client's positions are compared with the last records.
+const POSITIONS_EVERY: Duration = Duration::from_secs(1);
 
 /// A handle on the thread. Dropped, it lets the thread leave the group by itself.
 pub(super) struct MemberThread {
-    thread: Thread,
+    pub(super) thread: Thread,
     stop: Arc<AtomicBool>,
     gone: oneshot::Receiver<()>,
 }
@@ -53,7 +56,8 @@ impl MemberThread {
         topics: Vec<String>,
         shared_state: Arc<SharedState>,
         commit_every: Duration,
-        unowned: Option<UnassignedWatch>,
+        unowned: UnassignedWatch,
+        events: Events,
     ) -> Result<Self, String> {
         let stop = Arc::new(AtomicBool::new(false));
         let (ready, is_ready) = oneshot::channel();
@@ -62,7 +66,7 @@ impl MemberThread {
         let thread = thread::Builder::new()
             .name("malote-kafka-in".into())
             .spawn(move || {
-                let joined = join(&config, &topics, shared_state);
+                let joined = join(&config, &topics, shared_state, events);
                 let _ = ready.send(joined.as_ref().map(|_| ()).map_err(Clone::clone));
                 if let Ok(consumer) = joined {
                     serve(consumer, &asked, commit_every, unowned);
@@ -97,9 +101,14 @@ impl Drop for MemberThread {
 
 type GroupClient = Arc<BaseConsumer<GroupContext>>;
 
-fn join(config: &ClientConfig, topics: &[String], shared_state: Arc<SharedState>) -> Result<GroupClient, String> {
+fn join(
+    config: &ClientConfig,
+    topics: &[String],
+    shared_state: Arc<SharedState>,
+    events: Events,
+) -> Result<GroupClient, String> {
     let group = config.get("group.id").unwrap_or_default().to_owned();
-    let context = GroupContext::new(group, shared_state, thread::current());
+    let context = GroupContext::new(group, shared_state, thread::current(), events);
     let refused = |e: KafkaError| crate::config::refused(e).to_string();
     let mut consumer: BaseConsumer<GroupContext> = config.create_with_context(context).map_err(refused)?;
     let me = thread::current();
@@ -112,20 +121,21 @@ fn join(config: &ClientConfig, topics: &[String], shared_state: Arc<SharedState>
     Ok(consumer)
 }
 
-fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut unowned: Option<UnassignedWatch>) {
-    let (mut committed, mut turn) = (Instant::now(), 0);
+fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut unowned: UnassignedWatch) {
+    let (mut committed, mut positioned, mut turn) = (Instant::now(), Instant::now(), 0);
     while !stop.load(SeqCst) {
-        for _ in 0..EVENTS {
-            if let Some(polled) = consumer.poll(Duration::ZERO) {
-                receive(&consumer, polled);
-            }
-        }
+        serve_events(&consumer);
+        start_partitions(&consumer);
         let more = read(&consumer, &mut turn);
         if committed.elapsed() >= commit_every {
             commit(&consumer, CommitMode::Async);
             committed = Instant::now();
         }
-        unowned.take_if(|unowned| unowned.check(&consumer));
+        if consumer.context().shared_state.tracked && positioned.elapsed() >= POSITIONS_EVERY {
+            note_positions(&consumer);
+            positioned = Instant::now();
+        }
+        unowned.check(&consumer);
         if !more {
             thread::park_timeout(EVERY);
         }
@@ -137,46 +147,123 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut u
     drop(consumer);
 }
 
+fn serve_events(consumer: &GroupClient) {
+    consumer.context().events.drain(consumer, |polled| match polled {
+        Ok(message) => buffer(consumer, delivery(&message)),
+        Err(error) => report(consumer, &error),
+    });
+}
+
+/// Has the client fetch the partitions that the consumer has started.
+fn start_partitions(consumer: &GroupClient) {
+    let context = consumer.context();
+    let starting = context.shared_state.take_starting();
+    if starting.is_empty() {
+        return;
+    }
+    for queue in starting.iter().filter_map(|(at, _)| context.queues().get(at).cloned()) {
+        // the client drops the records of an earlier assignment, but not its errors
+        while queue.poll(Duration::ZERO).is_some() {}
+    }
+    if let Err(error) = consumer.incremental_assign(&offsets(&starting)) {
+        context.shared_state.fail(format!("starting partitions: {error}"));
+    }
+}
+
+/// Stops a partition whose offset is not in the log, until the consumer starts it again.
+fn stop_partition(consumer: &GroupClient, at: &TopicPartition) {
+    note_positions(consumer);
+    let shared_state = &consumer.context().shared_state;
+    if shared_state.reject(at)
+        && let Err(error) = consumer.incremental_unassign(&offsets(&[(at.clone(), 0)]))
+    {
+        shared_state.fail(format!("stopping a partition: {error}"));
+    }
+}
+
+fn note_positions(consumer: &GroupClient) {
+    let Ok(positions) = consumer.position() else { return };
+    // as for records: a position may be in a recreated topic
+    serve_events(consumer);
+    for (at, position) in positions.to_topic_map() {
+        if let Offset::Offset(position) = position {
+            consumer.context().shared_state.set_position(&at, position);
+        }
+    }
+}
+
 /// Moves records from the partitions' queues to the buffer while there is room; says whether there
 /// may be more. The partition that found none has the first turn when there is room again.
 fn read(consumer: &GroupClient, turn: &mut usize) -> bool {
     let shared_state = &consumer.context().shared_state;
     let queues = consumer.context().queues();
     let open = queues.iter().filter(|(at, _)| !shared_state.is_held(at));
-    let mut open: Vec<_> = open.map(|(_, queue)| queue.clone()).collect();
+    let mut open: Vec<_> = open.map(|(at, queue)| (at.clone(), queue.clone())).collect();
     drop(queues);
     let first = *turn % open.len().max(1);
     open.rotate_left(first);
     let mut more = false;
-    for (after, queue) in open.into_iter().enumerate() {
+    for (after, (at, queue)) in open.into_iter().enumerate() {
         if shared_state.is_full() {
             *turn = first + after;
             break;
         }
-        let mut taken = 0;
-        while taken < STRIDE && !shared_state.is_full() {
-            match queue.poll(Duration::ZERO) {
-                Some(polled) => receive(consumer, polled),
-                None => break,
-            }
-            taken += 1;
-        }
-        more |= taken == STRIDE;
+        more |= read_partition(consumer, &at, &queue);
     }
     more
 }
 
-fn receive(consumer: &GroupClient, polled: KafkaResult<BorrowedMessage<'_>>) {
-    let context = consumer.context();
-    match polled {
-        // one of a former assignment finds no place and is dropped
-        Ok(message) => {
-            let delivery = delivery(&message);
-            lost_records::warn(consumer, &context.group, &context.shared_state, &delivery);
-            context.shared_state.push(delivery);
+/// Buffers one stride of a partition. Returns whether there may be more.
+fn read_partition(consumer: &GroupClient, at: &TopicPartition, queue: &Arc<PartitionQueue<GroupContext>>) -> bool {
+    let (mut records, mut bytes, mut rejected) = (Vec::new(), 0, false);
+    let more = loop {
+        match queue.poll(Duration::ZERO) {
+            Some(Ok(message)) => {
+                let record = delivery(&message);
+                bytes += shared::size(&record);
+                records.push(record);
+            }
+            Some(Err(error)) => {
+                rejected = error.rdkafka_error_code() == Some(RDKafkaErrorCode::AutoOffsetReset);
+                if !rejected {
+                    report(consumer, &error);
+                }
+                break true;
+            }
+            None => break false,
         }
-        Err(KafkaError::MessageConsumptionFatal(code)) => context.shared_state.fail(code.to_string()),
-        Err(error) => context.limiter.warn("receiving", format_args!("{error}")),
+        if records.len() >= STRIDE || bytes >= STRIDE_BYTES {
+            break true;
+        }
+    };
+    if records.is_empty() && !rejected {
+        return more;
+    }
+    // The client goes on at the old offset in a recreated topic. It logs the new id first, so that has to be seen first.
+    serve_events(consumer);
+    let is_same_assignment = consumer.context().queues().get(at).is_some_and(|current| Arc::ptr_eq(current, queue));
+    if is_same_assignment {
+        records.into_iter().for_each(|record| buffer(consumer, record));
+        if rejected {
+            stop_partition(consumer, at);
+        }
+    }
+    more
+}
+
+fn buffer(consumer: &GroupClient, delivery: Delivery) {
+    let context = consumer.context();
+    if !context.shared_state.tracked {
+        lost_records::warn(consumer, &context.group, &context.shared_state, &delivery);
+    }
+    // one of a former assignment finds no place and is dropped
+    context.shared_state.push(delivery);
+}
+
+fn report(consumer: &GroupClient, error: &KafkaError) {
+    match error {
+        KafkaError::MessageConsumptionFatal(code) => consumer.context().shared_state.fail(code.to_string()),
+        error => consumer.context().limiter.warn("receiving", format_args!("{error}")),
     }
 }
 
@@ -186,7 +273,7 @@ fn commit(consumer: &GroupClient, mode: CommitMode) {
     if due.is_empty() {
         return;
     }
-    if let Err(error) = consumer.commit(&offsets(&due), mode) {
+    if let Err(error) = consumer.commit(&context.commits(&due), mode) {
         context.limiter.warn("commit", format_args!("{error}; it is tried again"));
         context.shared_state.undo(due.into_iter().map(|(at, _)| at));
     }

@@ -5,16 +5,22 @@
 //! client's own queues, which are bounded too, and the broker is asked for no more.
 
 mod context;
+mod control;
+mod events;
+mod inspect;
 mod lost_records;
 mod member;
 mod read_ahead;
 mod shared;
+mod topic_id;
 mod unassigned;
 
 pub(crate) use read_ahead::ReadAhead;
 
 use crate::KafkaShared;
-use malote_core::{BoxFuture, Delivery, RecordOffset, Subscription, TransportError};
+use control::Control;
+use events::Events;
+use malote_core::{BoxFuture, Delivery, RecordOffset, Subscription, TransportError, internal::PartitionControl};
 use member::MemberThread;
 use read_ahead::Reservation;
 use shared::SharedState;
@@ -31,19 +37,39 @@ pub(crate) struct KafkaSubscription {
 }
 
 impl KafkaSubscription {
-    pub(crate) async fn join(shared: &KafkaShared, group: &str, topics: &[String]) -> Result<Self, TransportError> {
-        let shared_state = Arc::new(SharedState::new(shared.assignments.clone()));
+    /// Joins a group. If `tracked`, partitions wait until they are started through [`control`](Self::control).
+    pub(crate) async fn join(
+        shared: &KafkaShared,
+        group: &str,
+        topics: &[String],
+        tracked: bool,
+    ) -> Result<Self, TransportError> {
+        let shared_state = Arc::new(SharedState::new(shared.assignments.clone(), tracked));
         let partitions =
             topics.iter().map(|topic| shared.topics.count(topic).unwrap_or(shared.config.partitions)).sum();
         let read_ahead = shared.read_ahead.take();
-        let config = shared.config.consumer(group, read_ahead.of_each(partitions));
-        let named = config.get("group.instance.id").is_some();
-        let unowned = named.then(|| UnassignedWatch::new(shared.topics.admin(), topics.to_vec()));
-        let member =
-            MemberThread::start(config, topics.to_vec(), shared_state.clone(), shared.config.commit_every, unowned)
-                .await
-                .map_err(|e| TransportError::permanent(format!("joining the group {group:?}"), e))?;
+        let mut config = shared.config.consumer(group, read_ahead.of_each(partitions));
+        let events = Events::new(config.get("debug").is_some());
+        if tracked {
+            crate::config::track(&mut config);
+        }
+        let unowned = UnassignedWatch::new(shared.topics.admin(), topics.to_vec());
+        let member = MemberThread::start(
+            config,
+            topics.to_vec(),
+            shared_state.clone(),
+            shared.config.commit_every,
+            unowned,
+            events,
+        )
+        .await
+        .map_err(|e| TransportError::permanent(format!("joining the group {group:?}"), e))?;
         Ok(Self { shared_state, member, _read_ahead: read_ahead })
+    }
+
+    pub(crate) fn control(&self, shared: &KafkaShared, group: &str) -> Arc<dyn PartitionControl> {
+        let (shared_state, member) = (self.shared_state.clone(), self.member.thread.clone());
+        Arc::new(Control { shared_state, member, inspector: shared.config.inspector(group) })
     }
 }
 

@@ -8,6 +8,7 @@ mod common;
 mod conformance;
 mod offsets;
 mod own_broker;
+mod owners;
 mod quick;
 mod receiving;
 mod relay;

@@ -115,5 +115,8 @@ async fn a_topic_keeps_records_for_its_time_and_that_of_a_segment() {
     let name = unique("kept");
     create(&bootstrap, &name, &[("retention.ms", "3600000"), ("segment.ms", "600000")]).await;
     let kafka = builder(&bootstrap).connect().unwrap();
-    assert_eq!(kafka.keeps(&[name]).await.unwrap(), TopicRetention::For(Duration::from_secs(70 * 60)));
+    let topics = [unique("always"), name];
+    create(&bootstrap, &topics[0], &[("retention.ms", "-1")]).await;
+    assert_eq!(kafka.keeps(&topics[..1]).await.unwrap(), TopicRetention::Always);
+    assert_eq!(kafka.keeps(&topics).await.unwrap(), TopicRetention::For(Duration::from_secs(70 * 60)));
 }

@@ -1,9 +1,13 @@
-//! What the publisher promises when a real broker is frozen.
+//! What needs a broker of its own: one that is frozen, or checks ACLs.
 
 use crate::{common::*, relay::Relay};
 use malote_core::Transport;
 use malote_testkit::servers;
-use std::time::Duration;
+use std::{
+    io::{Read, Write},
+    net::TcpStream,
+    time::Duration,
+};
 
 /// The broker is frozen for longer than the delivery limit and thawed, in a loop, under load. Whatever
 /// has no report is sent again by a new publisher: the set on the topic is the set sent, and the order
@@ -45,4 +49,32 @@ async fn frozen_brokers_leave_no_gap() {
         let of_key: Vec<_> = on_topic.iter().filter(|n| **n % 7 == key).collect();
         assert!(of_key.is_sorted(), "key {key}");
     }
+}
+
+/// Allows everybody to read a topic, which denies everything else on it. The client has no call for ACLs.
+fn allow_only_reading(bootstrap: &str, topic: &str) {
+    let text = |text: &str| [&i16::try_from(text.len()).unwrap().to_be_bytes(), text.as_bytes()].concat();
+    // CreateAcls (30) version 1, without a client id; one ACL: topic (2), literal (3), read (3), allow (3)
+    let header = [0, 30, 0, 1, 0, 0, 0, 1, 255, 255, 0, 0, 0, 1];
+    let request = [&header[..], &[2], &text(topic), &[3], &text("User:*"), &text("*"), &[3, 3]].concat();
+    let mut broker = TcpStream::connect(bootstrap).unwrap();
+    broker.write_all(&[&u32::try_from(request.len()).unwrap().to_be_bytes(), &request[..]].concat()).unwrap();
+    let mut answer = [0; 18];
+    broker.read_exact(&mut answer).unwrap();
+    assert_eq!(answer[16..], [0, 0], "the error code");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_retention_that_may_not_be_read_is_an_error_that_names_the_right() {
+    let Some(_installed) = servers::kafka() else { return };
+    let acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n\
+                allow.everyone.if.no.acl.found=true\n";
+    let broker = servers::Kafka::start_with(acls).unwrap();
+    let kafka = builder(broker.bootstrap()).connect().unwrap();
+    let topics = [new_topic(&kafka).await];
+    assert!(kafka.keeps(&[topics[0].clone(), "missing".into()]).await.is_ok(), "a missing topic lacks no right");
+    allow_only_reading(broker.bootstrap(), &topics[0]);
+    let keeps = async || kafka.keeps(&topics).await.map_err(|error| error.to_string());
+    let why = wait_until("the settings are hidden", keeps, Result::is_err).await.unwrap_err();
+    assert!(why.contains("DescribeConfigs") && why.contains(&topics[0]), "{why}");
 }

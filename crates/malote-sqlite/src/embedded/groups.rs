@@ -14,7 +14,7 @@ use super::{
     assign::{self, PartitionOwner},
     writer::LogTx,
 };
-use malote_core::{PartitionBacklog, PartitionLag};
+use malote_core::{PartitionBacklog, PartitionLag, internal};
 use rusqlite::{Connection, OptionalExtension};
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
@@ -56,6 +56,7 @@ pub(super) fn join(
     let member = log.connection.last_insert_rowid();
     for name in topics {
         let topic = append::ensure_topic(log, name, partitions)?;
+        log.run(include_str!("../../sql/embedded/identify_topic.sql"), [topic.id])?;
         log.run(include_str!("../../sql/embedded/join_topic.sql"), (member, topic.id))?;
         log.run(include_str!("../../sql/embedded/assign_topic.sql"), (group, topic.id))?;
     }
@@ -136,9 +137,15 @@ fn changed(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
 }
 
 /// Moves the group's position to the offset given with each partition, where the member still has it.
-pub(super) fn acknowledge(log: &LogTx<'_>, who: Membership, handled: &[(Assignment, i64)]) -> rusqlite::Result<()> {
+pub(super) fn acknowledge(
+    log: &LogTx<'_>,
+    who: Membership,
+    handled: &[(Assignment, i64)],
+    tracked: bool,
+) -> rusqlite::Result<()> {
     for (Assignment { partition, epoch }, next) in handled {
-        log.run(include_str!("../../sql/embedded/acknowledge.sql"), (who.group, partition, who.member, epoch, next))?;
+        let values = (who.group, partition, who.member, epoch, next, tracked);
+        log.run(include_str!("../../sql/embedded/acknowledge.sql"), values)?;
     }
     Ok(())
 }
@@ -150,6 +157,16 @@ pub(super) fn waiting(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Re
         let (partition, offset, records) = (row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.cast_unsigned());
         let age = row.get::<_, Option<i64>>(3)?.map(|age| Duration::from_millis(age.max(0).cast_unsigned()));
         Ok(PartitionBacklog { unread: PartitionLag { topic: row.get(4)?, partition, offset, records }, age })
+    })?;
+    found.collect()
+}
+
+/// The partitions of these topics, a JSON array, with their owners in a group.
+pub(super) fn owners(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<internal::PartitionOwner>> {
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_owners.sql"))?;
+    let found = statement.query_map([name, topics], |row| {
+        let member = row.get::<_, Option<i64>>(2)?.map(|id| format!("member {id}"));
+        Ok(internal::PartitionOwner { topic: row.get(0)?, partition: row.get(1)?, member })
     })?;
     found.collect()
 }
@@ -204,10 +221,10 @@ mod tests {
             move |who: Membership, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "the second member took over");
         let late = own.clone();
-        within(&queue, move |log| acknowledge(log, first, &late)).await;
+        within(&queue, move |log| acknowledge(log, first, &late, false)).await;
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "a former owner moved a position");
         // not under the new owner's name either: the epoch is over
-        within(&queue, move |log| acknowledge(log, second, &own)).await;
+        within(&queue, move |log| acknowledge(log, second, &own, false)).await;
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "a former epoch moved a position");
         let (alive, _) = within(&queue, move |log| renew(log.connection, &[first, second], LONG)).await;
         assert_eq!(alive, [second.member].into(), "the first one learns of it");
@@ -222,7 +239,7 @@ mod tests {
         for (acknowledged, stands) in [(7, 7), (3, 7), (9, 9)] {
             within(&queue, move |log| {
                 let (partition, _, epoch, _) = positions(log)[0];
-                acknowledge(log, who, &[(Assignment { partition, epoch }, acknowledged)])
+                acknowledge(log, who, &[(Assignment { partition, epoch }, acknowledged)], false)
             })
             .await;
             assert_eq!(within(&queue, |log| Ok(positions(log)[0].3)).await, stands);

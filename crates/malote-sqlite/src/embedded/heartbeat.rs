@@ -213,6 +213,7 @@ fn assign(members: &[Arc<Member>], groups: &HashSet<i64>, connection: &Connectio
         })?;
         let assigned = rows.collect::<rusqlite::Result<Vec<_>>>()?;
         member.state().assign(assigned);
+        member.changed.notify_one();
     }
     Ok(())
 }

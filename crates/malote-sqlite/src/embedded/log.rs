@@ -103,11 +103,11 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
     let (application, version) = (number("PRAGMA application_id")?, number("PRAGMA user_version")?);
     let tables = number("SELECT count(*) FROM sqlite_schema")?;
     match (application, version, tables) {
-        (APPLICATION, VERSION, _) => Ok(()),
+        (APPLICATION, VERSION, _) => add_tracking(tx).map_err(failed),
         (0, 0, 0) => {
             tx.execute_batch(include_str!("../../sql/embedded/schema.sql")).map_err(failed)?;
             tx.pragma_update(None, "application_id", APPLICATION).map_err(failed)?;
-            tx.commit().map_err(failed)
+            add_tracking(tx).map_err(failed)
         }
         (APPLICATION, newer, _) => Err(TransportError::permanent(
             format!("opening the log {}", path.display()),
@@ -118,6 +118,14 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
             "this SQLite file is something else, a service's database perhaps: give the log a file of its own",
         )),
     }
+}
+
+/// Adds the columns of `add_tracking.sql` if they are missing, and commits.
+fn add_tracking(tx: rusqlite::Transaction<'_>) -> rusqlite::Result<()> {
+    if !tx.prepare("SELECT 1 FROM pragma_table_info('topic') WHERE name = 'uid'")?.exists([])? {
+        tx.execute_batch(include_str!("../../sql/embedded/add_tracking.sql"))?;
+    }
+    tx.commit()
 }
 
 pub(super) fn is_locked(error: &rusqlite::Error) -> bool {

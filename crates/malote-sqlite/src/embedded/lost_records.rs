@@ -1,4 +1,4 @@
-//! Detects records that were deleted before the group read them.
+//! Detects records that were deleted before the group read them, for a member that stores no offsets.
 //!
 //! Retention never deletes records that a group needs, and a new group starts at the oldest. But an operator may delete
 //! records or restore an older file. Offsets are contiguous, so the loss is detected, and the group continues at the

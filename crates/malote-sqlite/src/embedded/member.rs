@@ -12,7 +12,7 @@ use super::{
     groups::{Assignment, Membership},
 };
 use bytes::Bytes;
-use malote_core::{Delivery, RawRecord, RecordOffset, TransportError};
+use malote_core::{Delivery, RawRecord, RecordOffset, TransportError, internal::AssignedPartition};
 use std::{
     collections::{BTreeMap, HashMap, HashSet, VecDeque},
     ops::Bound,
@@ -34,12 +34,16 @@ pub(super) struct Member {
     state: Mutex<MemberState>,
     /// There is something for `next()`.
     pub(super) ready: Notify,
+    /// A partition may be waiting for its start.
+    pub(super) changed: Notify,
 }
 
 #[derive(Default)]
 pub(super) struct MemberState {
     /// None before it has joined and after it has left.
     pub(super) who: Option<Membership>,
+    /// Whether the consumer stores its offsets, and decides where partitions start.
+    pub(super) tracked: bool,
     owned: BTreeMap<i64, Owned>,
     buffer: VecDeque<BufferedRecord>,
     bytes: usize,
@@ -72,6 +76,17 @@ struct Owned {
     acknowledged: i64,
     /// Since when another member should have it.
     leaving: Option<Instant>,
+    phase: Phase,
+}
+
+/// Whether a partition is read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    /// It waits for its start.
+    Assigned,
+    Reading,
+    /// The record at this offset is gone. The partition waits for a new start once the earlier ones are acknowledged.
+    Hole(i64),
 }
 
 /// A row of the member's assignments.
@@ -98,10 +113,18 @@ fn size(record: &RawRecord) -> usize {
     length(&record.key) + headers + length(&record.payload)
 }
 
+impl Owned {
+    /// Whether more of it may be buffered.
+    fn is_open(&self) -> bool {
+        self.phase == Phase::Reading && self.leaving.is_none()
+    }
+}
+
 impl Member {
-    pub(super) fn new(group: &str, topics: &[String]) -> Self {
+    pub(super) fn new(group: &str, topics: &[String], tracked: bool) -> Self {
         let (group, topics) = (group.to_owned(), topics.to_vec());
-        Self { group, topics, state: Mutex::default(), ready: Notify::new() }
+        let state = Mutex::new(MemberState { tracked, ..MemberState::default() });
+        Self { group, topics, state, ready: Notify::new(), changed: Notify::new() }
     }
 
     pub(super) fn state(&self) -> MutexGuard<'_, MemberState> {
@@ -128,6 +151,31 @@ impl Member {
         let any = self.state().buffer_rows(range, rows, more);
         if any {
             self.ready.notify_one();
+        }
+        self.notify_of_holes();
+    }
+
+    /// Stops a partition whose next record, the first of `range`, is gone.
+    pub(super) fn removed(&self, range: ReadRange) {
+        if let Some(owned) = self.state().owned.get_mut(&range.partition) {
+            let is_current = (owned.epoch, owned.fetch, owned.phase) == (range.epoch, range.from, Phase::Reading);
+            if is_current {
+                owned.phase = Phase::Hole(range.from);
+            }
+            owned.behind = true;
+        }
+        self.notify_of_holes();
+    }
+
+    /// Takes note of what was acknowledged.
+    pub(super) fn acknowledged(&self, handled: &[(Assignment, i64)]) {
+        self.state().acknowledged(handled);
+        self.notify_of_holes();
+    }
+
+    fn notify_of_holes(&self) {
+        if self.state().owned.values().any(|owned| matches!(owned.phase, Phase::Hole(_))) {
+            self.changed.notify_one();
         }
     }
 }
@@ -181,9 +229,8 @@ impl MemberState {
         if !Self::has_room(records, bytes) {
             return None;
         }
-        let behind = |(partition, owned): &(&i64, &Owned)| {
-            owned.behind && owned.leaving.is_none() && !self.paused.contains(partition)
-        };
+        let behind =
+            |(partition, owned): &(&i64, &Owned)| owned.behind && owned.is_open() && !self.paused.contains(partition);
         let after = self.owned.range((Bound::Excluded(self.turn), Bound::Unbounded)).find(behind);
         after.or_else(|| self.owned.range(..=self.turn).find(behind)).map(|(partition, _)| *partition)
     }
@@ -228,7 +275,7 @@ impl MemberState {
         for Appended { partition, offset, record } in records {
             let is_open = !self.paused.contains(partition) && Self::has_room(waiting, bytes);
             let Some(owned) = self.owned.get_mut(partition).filter(|owned| owned.fetch <= *offset) else { continue };
-            if owned.fetch < *offset || !is_open || owned.leaving.is_some() {
+            if owned.fetch < *offset || !is_open || !owned.is_open() {
                 owned.behind = true;
                 continue;
             }
@@ -244,7 +291,7 @@ impl MemberState {
         };
         owned.behind |= more;
         // what was read ahead has been dropped meanwhile
-        if owned.fetch < range.from || owned.leaving.is_some() {
+        if owned.fetch < range.from || !owned.is_open() {
             owned.behind = true;
             return false;
         }
@@ -252,6 +299,12 @@ impl MemberState {
         let fetch = owned.fetch;
         let mut any = false;
         for (offset, record) in rows.into_iter().filter(|(offset, _)| *offset >= fetch) {
+            if let Some(owned) =
+                self.owned.get_mut(&range.partition).filter(|owned| self.tracked && owned.fetch < offset)
+            {
+                owned.phase = Phase::Hole(owned.fetch);
+                break;
+            }
             any = true;
             self.push(range.partition, offset, record);
         }
@@ -289,6 +342,7 @@ impl MemberState {
                 delivered: a.next,
                 acknowledged: a.next,
                 leaving: None,
+                phase: if self.tracked { Phase::Assigned } else { Phase::Reading },
             });
             match (a.leaving, owned.leaving) {
                 (true, None) => {
@@ -299,6 +353,45 @@ impl MemberState {
                 _ => {}
             }
         }
+    }
+
+    /// The partitions that wait for their start.
+    pub(super) fn unstarted(&self) -> Vec<AssignedPartition> {
+        let unstarted = self.owned.values().filter(|owned| match owned.phase {
+            Phase::Assigned => true,
+            Phase::Reading => false,
+            Phase::Hole(offset) => owned.acknowledged >= offset,
+        });
+        let describe = |Owned { topic, number, epoch, .. }: &Owned| AssignedPartition {
+            topic: topic.clone(),
+            partition: *number,
+            assignment: *epoch as u64,
+            rejected: false,
+        };
+        unstarted.map(describe).collect()
+    }
+
+    /// The offset at which a partition has met a hole.
+    pub(super) fn hole(&self, partition: i64) -> Option<i64> {
+        let Phase::Hole(offset) = self.owned.get(&partition)?.phase else { return None };
+        Some(offset)
+    }
+
+    /// Starts to read partitions at these offsets.
+    pub(super) fn start(&mut self, starts: &[(Assignment, i64)]) {
+        for (held, offset) in starts {
+            if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
+                (owned.delivered, owned.acknowledged, owned.phase) = (*offset, *offset, Phase::Reading);
+                self.drop_buffered(held.partition);
+            }
+        }
+    }
+
+    /// A partition, if the member has it under this assignment.
+    pub(super) fn find(&self, topic: &str, number: i32, assignment: u64) -> Option<Assignment> {
+        let is_it = |owned: &Owned| owned.number == number && owned.topic == topic && owned.epoch as u64 == assignment;
+        let (partition, owned) = self.owned.iter().find(|(_, owned)| is_it(owned))?;
+        Some(Assignment { partition: *partition, epoch: owned.epoch })
     }
 
     /// Forgets what was read ahead of a partition and not delivered.
@@ -312,6 +405,9 @@ impl MemberState {
         self.bytes -= freed;
         if let Some(owned) = self.owned.get_mut(&partition) {
             (owned.fetch, owned.behind) = (owned.delivered, true);
+            if matches!(owned.phase, Phase::Hole(_)) {
+                owned.phase = Phase::Reading;
+            }
         }
     }
 
@@ -330,19 +426,15 @@ impl MemberState {
     pub(super) fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
         let mut handled: HashMap<i64, (Assignment, i64)> = HashMap::new();
         for place in places {
-            let own = self.owned.iter().find(|(_, owned)| {
-                owned.number == place.partition && owned.topic == place.topic && owned.epoch as u64 == place.assignment
-            });
-            if let Some((&partition, owned)) = own {
-                let entry = handled.entry(partition).or_insert((Assignment { partition, epoch: owned.epoch }, 0));
+            if let Some(held) = self.find(&place.topic, place.partition, place.assignment) {
+                let entry = handled.entry(held.partition).or_insert((held, 0));
                 entry.1 = entry.1.max(place.offset + 1);
             }
         }
         handled.into_values().collect()
     }
 
-    /// Takes note of what was acknowledged.
-    pub(super) fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
+    fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
         for (held, next) in handled {
             if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
                 owned.acknowledged = owned.acknowledged.max(*next);

@@ -18,6 +18,7 @@
 
 mod append;
 mod assign;
+mod control;
 mod frame;
 mod groups;
 mod heartbeat;
@@ -33,8 +34,11 @@ mod writer;
 
 use malote_core::{
     BoxFuture, Envelope, PartitionBacklog, PartitionLag, Publisher, Report, Reports, Subscription, TopicRetention,
-    Transport, TransportError, wire,
+    Transport, TransportError,
+    internal::{PartitionOwner, Tracked},
+    wire,
 };
+use member::Member;
 use std::{path::Path, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
 
@@ -189,6 +193,20 @@ impl Transport for Embedded {
         })
     }
 
+    fn owners<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Option<Vec<PartitionOwner>>, TransportError>> {
+        Box::pin(async move {
+            let (name, topics) = (group.to_owned(), serde_json::json!(topics).to_string());
+            let owners = self.0.writer.ask(false, move |log| groups::owners(log, &name, &topics)).await;
+            owners
+                .map(Some)
+                .map_err(|e| TransportError::transient(format!("listing the members of group {group:?}"), e))
+        })
+    }
+
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         let publisher: Box<dyn Publisher> = Box::new(LogPublisher { log: self.clone() });
         Box::pin(async move { Ok(publisher) })
@@ -199,7 +217,20 @@ impl Transport for Embedded {
         group: &'a str,
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Box<dyn Subscription>, TransportError>> {
-        Box::pin(subscription::subscribe(self.0.clone(), group, topics))
+        Box::pin(subscription::subscribe(self.0.clone(), Arc::new(Member::new(group, topics, false))))
+    }
+
+    fn subscribe_tracked<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Tracked, TransportError>> {
+        Box::pin(async move {
+            let member = Arc::new(Member::new(group, topics, true));
+            let subscription = subscription::subscribe(self.0.clone(), member.clone()).await?;
+            let tracked: Tracked = (subscription, Some(Arc::new(control::Control { inner: self.0.clone(), member })));
+            Ok(tracked)
+        })
     }
 }
 

@@ -71,9 +71,15 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
     for member in members.list() {
         let Some(range) = member.state().next_read() else { continue };
         any = true;
-        match records(connection, range) {
-            Ok((rows, more)) => {
-                if let Some((topic, number)) = member.state().name(range.partition) {
+        let tracked = member.state().tracked;
+        let read = records(connection, range).and_then(|(rows, more)| {
+            let removed = tracked && rows.is_empty() && is_removed(connection, range)?;
+            Ok((rows, more, removed))
+        });
+        match read {
+            Ok((_, _, true)) => member.removed(range),
+            Ok((rows, more, false)) => {
+                if let Some((topic, number)) = member.state().name(range.partition).filter(|_| !tracked) {
                     lost_records::warn(&member.group, topic, number, range.from, &rows);
                 }
                 member.buffer_rows(range, rows, more);
@@ -86,6 +92,12 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
         }
     }
     any
+}
+
+/// Whether the first record of a range was written and is gone.
+fn is_removed(connection: &Connection, range: ReadRange) -> rusqlite::Result<bool> {
+    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/is_removed.sql"))?;
+    statement.query_row([range.partition, range.from], |row| row.get(0))
 }
 
 /// Reads a range, and returns whether more records may follow.

@@ -7,12 +7,11 @@ use tokio::sync::oneshot;
 
 pub(super) async fn subscribe(
     inner: Arc<LogInner>,
-    group: &str,
-    topics: &[String],
+    member: Arc<Member>,
 ) -> Result<Box<dyn Subscription>, TransportError> {
-    let (member, joining) = (Arc::new(Member::new(group, topics)), inner.clone());
+    let (group, joining) = (member.group.clone(), inner.clone());
     let (partitions, lease) = (inner.settings.partitions, inner.settings.lease);
-    let (name, topics) = (group.to_owned(), topics.to_vec());
+    let (name, topics) = (group.clone(), member.topics.clone());
     let join = move |log: &mut LogTx<'_>| groups::join(log, &name, &topics, partitions, lease);
     // created by the writer, so that it leaves the group at once if the caller is gone
     let joined = inner.writer.ask_then(true, join, move |who| {
@@ -63,17 +62,17 @@ impl Subscription for Subscriber {
 
     fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
         Box::pin(async move {
-            let (who, own) = {
+            let (who, own, tracked) = {
                 let state = self.member.state();
-                (state.who, state.handled(handled))
+                (state.who, state.handled(handled), state.tracked)
             };
             let Some(who) = who.filter(|_| !own.is_empty()) else { return Ok(()) };
             let (positions, member) = (own.clone(), self.member.clone());
             // a position that a power cut takes back means records once more, which the inbox knows
             let moved = self.inner.writer.ask_then(
                 false,
-                move |log| groups::acknowledge(log, who, &positions),
-                move |()| member.state().acknowledged(&own),
+                move |log| groups::acknowledge(log, who, &positions, tracked),
+                move |()| member.acknowledged(&own),
             );
             moved
                 .await

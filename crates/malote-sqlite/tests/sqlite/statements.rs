@@ -17,7 +17,7 @@ fn compiled_again(folder: &str, database: &Path) -> Vec<String> {
     for file in Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).read_dir().unwrap() {
         let file = file.unwrap().path();
         let name = file.file_name().unwrap().to_str().unwrap().to_owned();
-        if file.is_dir() || ["schema.sql", "migrations.sql"].contains(&&*name) {
+        if file.is_dir() || ["schema.sql", "add_tracking.sql", "migrations.sql"].contains(&&*name) {
             continue;
         }
         let text = std::fs::read_to_string(&file).unwrap();

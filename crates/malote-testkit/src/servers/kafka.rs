@@ -39,6 +39,14 @@ impl Kafka {
     /// When the jars or Java are missing, or Kafka does not start; the message
     /// holds the end of its log.
     pub fn start() -> io::Result<Self> {
+        Self::start_with("")
+    }
+
+    /// As [`start`](Self::start), with further lines for its `server.properties`.
+    ///
+    /// # Errors
+    /// As [`start`](Self::start).
+    pub fn start_with(settings: &str) -> io::Result<Self> {
         let libs = libs()?;
         let (port, controller) = (Port::claim()?, Port::claim()?);
         let scratch = Scratch::new("kafka")?;
@@ -47,7 +55,7 @@ impl Kafka {
             .replace("{port}", &port.number().to_string())
             .replace("{controller}", &controller.number().to_string())
             .replace("{data}", &data.to_string_lossy());
-        fs::write(scratch.path().join("server.properties"), properties)?;
+        fs::write(scratch.path().join("server.properties"), properties + settings)?;
 
         let mut format = java(&libs, scratch.path())?;
         format.args(["kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", "server.properties"]);

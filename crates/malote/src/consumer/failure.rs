@@ -278,6 +278,7 @@ impl<S: ServiceStore> Consumer<S> {
     async fn stalled(&self, unavailable: &ExecutionError, wait: Duration) -> ControlFlow<()> {
         tracing::warn!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", unavailable.why());
         self.heartbeat.failing(unavailable.why());
+        self.doubt_offsets();
         match self.stop.run_until_cancelled(tokio::time::sleep(wait)).await {
             Some(()) => ControlFlow::Continue(()),
             None => ControlFlow::Break(()),

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A slow call blocks only its own lane. Records are acknowledged up to the oldest unfinished one, so a crash leaves at
-//! most one batch per partition to redeliver.
+//! most one batch per partition to redeliver, and another whose offsets were being saved.
 
 use super::{
     Consumer, batches,
@@ -79,9 +79,10 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Whether the shards can use more messages. Suspects end first: their runs and locks would pass for the previous owner's.
-    pub(super) fn has_room(&self) -> bool {
+    /// Their offsets are saved first too, so that a record that crashes the process becomes a suspect in the end.
+    pub(super) fn has_room(&self, is_saving: bool) -> bool {
         if self.has_suspects {
-            return self.shards.len() == 0;
+            return self.shards.len() == 0 && !is_saving;
         }
         self.shards.has_room(self.consumer.transaction_size().0.min(self.consumer.service.settings.batch))
     }
@@ -94,7 +95,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     pub(super) fn add(&mut self, RoutedBatch { messages, ignored }: RoutedBatch<'c, S>) {
         ignored.iter().for_each(|place| self.progress.done(place));
         if messages.is_empty() && self.is_empty() {
-            self.consumer.heartbeat.working();
+            self.consumer.working();
         }
         self.has_suspects = messages.iter().any(|message| message.suspect);
         for message in messages {
@@ -200,7 +201,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
 
     fn done(&mut self, messages: &[RoutedMessage<'c, S>]) {
         if !messages.is_empty() {
-            self.consumer.heartbeat.working();
+            self.consumer.working();
         }
         messages.iter().filter_map(|message| message.place.as_ref()).for_each(|place| self.progress.done(place));
     }

@@ -1,7 +1,7 @@
 //! The consumer: handles each record in a transaction of the service's store, and deduplicates through the inbox.
 //!
 //! ```text
-//!   receive ──▶ route ──▶ run in a transaction ──▶ commit ──▶ acknowledge
+//!   receive ──▶ route ──▶ run in a transaction ──▶ commit ──▶ save the offset ──▶ acknowledge
 //!                           │ any failure: ROLLBACK, and smaller chunks (core::isolation)
 //!                           ▼
 //!                         parked with its lane ──due──▶ retry ──▶ handled, parked again, or a dead letter
@@ -19,8 +19,8 @@
 //! | `invoke` | `invoke.rs` | adds deadline, trace and metrics |
 //! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's `Handler` |
 //!
-//! What is committed is marked in `progress.rs`, and the loop acknowledges it. An effect leaves its batch for a lane
-//! (`run_lane`), and joins the path at `commit_next`; `effects.rs` makes its call.
+//! What is committed is marked in `progress.rs`, saved in `offsets/`, and then acknowledged by the loop. An effect leaves
+//! its batch for a lane (`run_lane`), and joins the path at `commit_next`; `effects.rs` makes its call.
 //!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
 //! (batch handlers), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
@@ -33,6 +33,7 @@ mod effects;
 mod failure;
 mod in_flight;
 mod invoke;
+mod offsets;
 mod progress;
 mod receive;
 mod releases;
@@ -50,7 +51,12 @@ pub(crate) use retry::Retrier;
 
 use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
-use malote_core::{Causation, ProcessId, ServiceStore, Store, StoreError, TransportError, isolation::TransactionSize};
+use malote_core::{
+    Causation, ProcessId, ServiceStore, Store, StoreError, TransportError, internal::Tracked,
+    isolation::TransactionSize,
+};
+use offsets::Tracker;
+use receive::Ended;
 use releases::Releases;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
@@ -76,6 +82,8 @@ pub(crate) struct Consumer<S: Store> {
     /// Whether transactions have conflicted since the last batch ended.
     had_conflict: AtomicBool,
     releases: Releases,
+    /// The offsets of the current subscription, if store and transport can track them.
+    tracker: Mutex<Option<Arc<Tracker>>>,
 }
 
 impl<S: ServiceStore> Consumer<S> {
@@ -88,7 +96,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let (lane_permits, suspect_permit) =
             (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
-        let (transaction_size, had_conflict, releases) = Default::default();
+        let (transaction_size, had_conflict, releases, tracker) = Default::default();
         Self {
             service,
             outbox,
@@ -101,6 +109,7 @@ impl<S: ServiceStore> Consumer<S> {
             transaction_size,
             had_conflict,
             releases,
+            tracker,
         }
     }
 
@@ -110,15 +119,33 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         let topics = self.service.topology().topics();
-        let joining = self.service.transport.subscribe(&self.service.name, &topics);
-        let Some(subscription) = self.stop.run_until_cancelled(joining).await else { return Ok(()) };
-        let mut subscription = subscription?;
-        self.heartbeat.working();
-        let ended = self.receive(&mut *subscription).await;
-        subscription.close().await;
-        // if this fails, the next owner only treats the first records as crash suspects
-        let _ = self.service.store.give_back(&self.service.name, self.process_id).await;
-        ended
+        loop {
+            let Some(subscribed) = self.stop.run_until_cancelled(self.subscribe(&topics)).await else { return Ok(()) };
+            let (mut subscription, control) = subscribed?;
+            let ended = Box::pin(self.receive(&mut *subscription, control)).await;
+            self.heartbeat.idle(subscription.close()).await;
+            // if this fails, the next owner only treats the first records as crash suspects
+            let _ = self.service.store.give_back(&self.service.name, self.process_id).await;
+            if ended? == Ended::Stopped {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn subscribe(&self, topics: &[String]) -> Result<Tracked, TransportError> {
+        let Service { name, store, transport, .. } = &*self.service;
+        match store.internal() {
+            Some(_) => transport.subscribe_tracked(name, topics).await,
+            None => Ok((transport.subscribe(name, topics).await?, None)),
+        }
+    }
+
+    /// Reports progress, and readiness unless the consumer cannot receive.
+    fn working(&self) {
+        match self.tracker().is_none_or(|tracker| tracker.is_receiving()) {
+            true => self.heartbeat.working(),
+            false => self.heartbeat.advanced(),
+        }
     }
 
     /// Resolves when the grace period of a shutdown is over.
@@ -147,9 +174,19 @@ impl<S: ServiceStore> Consumer<S> {
     /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
     async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
         let limit = self.service.longest().max(self.timing().min_statement_timeout).min(limit);
-        let begun = self.service.store.begin_bounded(self.outbox.sealer(Causation::default()), limit);
-        // waiting for SQLite's write lock is no stall
-        self.heartbeat.idle(begun).await
+        let mut is_first = true;
+        loop {
+            self.check_offsets_if_due().await?;
+            let asked = Instant::now();
+            let begun = self.service.store.begin_bounded(self.outbox.sealer(Causation::default()), limit);
+            // waiting for SQLite's write lock is no stall
+            let tx = self.heartbeat.idle(begun).await?;
+            // A long wait for a connection may have spanned a failover. The check needs a connection of its own.
+            if !(std::mem::take(&mut is_first) && asked.elapsed() > self.timing().offset_check && self.can_fail_over())
+            {
+                return Ok(tx);
+            }
+        }
     }
 
     fn count_committed(&self, handled: u64, duplicates: u64) {

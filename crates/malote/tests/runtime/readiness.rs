@@ -140,15 +140,17 @@ const CHECKS: i64 = 14;
 /// Its first records are acknowledged while it runs, and a backlog that moves has not stalled.
 async fn a_batch_that_takes_long_turns_nothing_red<S: TestStore>(b: S) {
     async fn hold_the_last<T: Transaction>(ping: Ping, _: &mut T, gate: &Arc<Semaphore>) -> Outcome {
-        if ping.n == 119 {
+        if ping.n == 0 {
             gate.acquire().await?.forget();
         }
         Ok(())
     }
     let (log, gate) = (log().await, Arc::new(Semaphore::new(0)));
     let worker = Service::new("worker", b.clone(), log.clone()).on(with(gate.clone(), hold_the_last::<S::Tx>));
+    // SQLite saves offsets only between transactions: there the last record lies beyond two batches
+    let count = if b.parallel() > 1 { 120 } else { 1200 };
     // all lie there when it begins
-    deliver(&log, (0..120).map(|n| ping("k", n))).await;
+    deliver(&log, (0..count).rev().map(|n| ping("k", n))).await;
     let running = Running::spawn(Runtime::new().with(worker.retry(Policy::default().deadline(HOUR))));
     let topics = [Ping::topic().to_owned()];
     let first = async || log.unread("worker", &topics).await.unwrap().unwrap().first().map(|first| first.offset);

@@ -1,4 +1,4 @@
-//! The runtime's tests of kills and rollouts, on Kafka instead of the embedded log.
+//! The runtime's tests of kills, rollouts and recovery, on Kafka instead of the embedded log.
 #![allow(missing_docs)]
 
 #[path = "../../../../crates/malote/tests/common/mod.rs"]
@@ -10,7 +10,10 @@ mod fixture;
 mod killed;
 #[path = "../../../../crates/malote/tests/runtime/offsets/kills.rs"]
 mod kills;
+mod offsets;
 mod prefixed;
+#[path = "../../../../crates/malote/tests/runtime/offsets/recovery.rs"]
+mod recovery;
 #[allow(dead_code)]
 #[path = "../../../../crates/malote/tests/runtime/releases/rollout.rs"]
 mod rollout;

@@ -1,7 +1,7 @@
 //! Gives a test topics and groups of its own on the shared broker.
 
 use malote::{Envelope, Transport, TransportError, kafka::Kafka};
-use malote_core::{BoxFuture, Publisher, Reports, Subscription};
+use malote_core::{BoxFuture, Publisher, Reports, Subscription, internal::Tracked};
 
 /// Puts a prefix before the name of every topic and group.
 pub struct Prefixed<T> {
@@ -41,6 +41,14 @@ impl Transport for Prefixed<Kafka> {
         topics: &'a [String],
     ) -> BoxFuture<'a, Result<Box<dyn Subscription>, TransportError>> {
         Box::pin(async move { self.inner.subscribe(&self.name(group), &self.names(topics)).await })
+    }
+
+    fn subscribe_tracked<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Tracked, TransportError>> {
+        Box::pin(async move { self.inner.subscribe_tracked(&self.name(group), &self.names(topics)).await })
     }
 }
 

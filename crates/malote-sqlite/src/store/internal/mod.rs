@@ -2,6 +2,7 @@
 
 mod deliveries;
 mod incidents;
+mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;

@@ -7,10 +7,11 @@ mod fairness;
 mod idempotency;
 mod identity;
 mod inbox;
+mod offsets;
 mod outbox;
 mod relay;
 
-pub use self::{fairness::*, idempotency::*, identity::*, inbox::*, outbox::*, relay::*};
+pub use self::{fairness::*, idempotency::*, identity::*, inbox::*, offsets::*, outbox::*, relay::*};
 pub use super::former_names::store::*;
 pub use super::{clock::*, crash_tracking::*, parking::*, release::*, retention::*, saga::*, timer::*};
 
@@ -89,6 +90,7 @@ macro_rules! store_conformance {
             the_longest_overdue_comes_first
             the_budget_is_shared
             what_only_waited_takes_nothing_of_the_budget
+            offsets_advance_only_for_their_owner
             custody_tells_of_a_death
             runs_are_counted_until_they_end
             a_run_is_counted_before_it_begins

@@ -6,8 +6,9 @@
 
 mod groups;
 mod records;
+mod tracking;
 
-pub use self::{groups::*, records::*};
+pub use self::{groups::*, records::*, tracking::*};
 pub use super::former_names::transport::*;
 
 use crate::clock::WallClock;
@@ -44,6 +45,8 @@ macro_rules! transport_conformance {
             partitions_get_on_side_by_side
             two_members_share_and_take_over
             an_acknowledgement_from_before_changes_nothing
+            each_partition_is_listed_with_its_owner
+            a_tracked_partition_starts_where_it_is_told
         }
     };
     (@each $open:path: $($name:ident)+) => {

@@ -1,6 +1,8 @@
-//! An offset is acknowledged only when all concurrent calls before it are done.
+//! Offsets: when they are acknowledged, and where a consumer goes on after its database or its log has changed.
 
+mod embedded;
 mod kills;
+mod recovery;
 
 use crate::common::*;
 

@@ -1,5 +1,7 @@
 //! State shared between the member's thread and the consumer: buffered records and per-partition offsets.
 
+mod tracking;
+
 use crate::lock;
 use malote_core::{Delivery, RecordOffset, TransportError};
 use std::{
@@ -10,6 +12,7 @@ use std::{
     },
 };
 use tokio::sync::Notify;
+use tracking::{Phase, Tracking};
 
 /// The buffer is full with this many records …
 const RECORDS: usize = 5_000;
@@ -21,6 +24,10 @@ pub(super) type TopicPartition = (String, i32);
 pub(super) struct SharedState {
     locked: Mutex<Partitions>,
     arrived: Notify,
+    /// Whether the consumer stores its offsets, and decides where partitions start.
+    pub(super) tracked: bool,
+    /// The member's status may have changed.
+    pub(super) changed: Notify,
     /// Shared by all subscriptions of a transport, so that no two assignments have one number.
     assignments: Arc<AtomicU64>,
 }
@@ -35,6 +42,7 @@ struct Partitions {
     held_size: (usize, usize),
     assigned: HashMap<TopicPartition, PartitionProgress>,
     failed: Option<String>,
+    tracking: Tracking,
 }
 
 /// How far a partition is under its present assignment.
@@ -44,13 +52,16 @@ struct PartitionProgress {
     acknowledged: Option<i64>,
     /// The one that was committed, or is on its way.
     committed: Option<i64>,
-    /// Whether a record of it has come.
-    has_received: bool,
+    /// The offset after the last record that was buffered, or where the partition started.
+    received: Option<i64>,
+    /// The offset that the client reads next, as last seen.
+    position: Option<i64>,
+    phase: Phase,
 }
 
 impl SharedState {
-    pub(super) fn new(assignments: Arc<AtomicU64>) -> Self {
-        Self { locked: Mutex::default(), arrived: Notify::new(), assignments }
+    pub(super) fn new(assignments: Arc<AtomicU64>, tracked: bool) -> Self {
+        Self { locked: Mutex::default(), arrived: Notify::new(), tracked, changed: Notify::new(), assignments }
     }
 
     fn locked(&self) -> MutexGuard<'_, Partitions> {
@@ -60,9 +71,8 @@ impl SharedState {
     /// The partition is this member's from now on.
     pub(super) fn assign(&self, at: TopicPartition) {
         let assignment = self.assignments.fetch_add(1, Ordering::Relaxed) + 1;
-        self.locked()
-            .assigned
-            .insert(at, PartitionProgress { assignment, acknowledged: None, committed: None, has_received: false });
+        let phase = if self.tracked { Phase::Assigned } else { Phase::Reading };
+        self.locked().assigned.insert(at, PartitionProgress::new(assignment, phase));
     }
 
     /// Revokes a partition: drops its buffered records and ignores later acknowledgements. Returns the offset still to
@@ -73,19 +83,23 @@ impl SharedState {
         locked.buffer.retain(|delivery| !is_of(&delivery.place, at));
         locked.bytes = locked.buffer.iter().map(size).sum();
         locked.count_held();
+        self.changed.notify_one();
         progress.and_then(|progress| progress.due())
     }
 
-    /// Returns `true` once per assignment, for the partition's first record.
+    /// Whether no record of the partition has come under this assignment.
     pub(super) fn is_first(&self, at: &TopicPartition) -> bool {
-        self.locked().assigned.get_mut(at).is_some_and(|progress| !std::mem::replace(&mut progress.has_received, true))
+        self.locked().assigned.get(at).is_some_and(|progress| progress.received.is_none())
     }
 
     /// Takes in a record. False if it is not of a present assignment.
     pub(super) fn push(&self, mut delivery: Delivery) -> bool {
         let mut locked = self.locked();
         let at = (delivery.place.topic.clone(), delivery.place.partition);
-        let Some(progress) = locked.assigned.get(&at) else { return false };
+        let is_current = !locked.tracking.recreated.contains(&at.0);
+        let progress = locked.assigned.get_mut(&at).filter(|progress| is_current && progress.phase == Phase::Reading);
+        let Some(progress) = progress else { return false };
+        progress.received = Some(delivery.place.offset + 1);
         delivery.place.assignment = progress.assignment;
         let size = size(&delivery);
         locked.bytes += size;
@@ -154,6 +168,9 @@ impl SharedState {
             if progress.assignment == place.assignment {
                 progress.acknowledged = progress.acknowledged.max(Some(place.offset + 1));
             }
+            if progress.phase == Phase::Rejected || !locked.tracking.recreated.is_empty() {
+                self.changed.notify_one();
+            }
         }
     }
 
@@ -208,6 +225,10 @@ impl Partitions {
 }
 
 impl PartitionProgress {
+    fn new(assignment: u64, phase: Phase) -> Self {
+        Self { assignment, acknowledged: None, committed: None, received: None, position: None, phase }
+    }
+
     fn due(&self) -> Option<i64> {
         self.acknowledged.filter(|_| self.acknowledged > self.committed)
     }
@@ -221,7 +242,7 @@ fn is_of(place: &RecordOffset, at: &TopicPartition) -> bool {
     place.partition == at.1 && place.topic == at.0
 }
 
-fn size(delivery: &Delivery) -> usize {
+pub(super) fn size(delivery: &Delivery) -> usize {
     let record = &delivery.record;
     let headers: usize = record.headers.iter().map(|(name, value)| name.len() + value.len() + 48).sum();
     let bytes = |b: &Option<_>| b.as_ref().map_or(0, bytes::Bytes::len);
@@ -234,7 +255,7 @@ mod tests {
     use malote_core::RawRecord;
 
     fn shared_state() -> SharedState {
-        let shared_state = SharedState::new(Arc::default());
+        let shared_state = SharedState::new(Arc::default(), false);
         shared_state.assign(("t".into(), 0));
         shared_state
     }

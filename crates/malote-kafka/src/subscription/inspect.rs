@@ -1,0 +1,110 @@
+//! Reads the state of partitions: topic id, committed offset, and the bounds of the log.
+//!
+//! Each query has a new client. It has no cached metadata of a topic that was since recreated, and it does not hold up the
+//! member's thread.
+
+use super::{events::Events, topic_id};
+use crate::{lock, log::LogLimiter};
+use malote_core::internal::{AssignedPartition, PartitionState};
+use rdkafka::{
+    ClientConfig, ClientContext, Offset, TopicPartitionList,
+    config::RDKafkaLogLevel,
+    consumer::{BaseConsumer, Consumer, ConsumerContext},
+    error::{KafkaError, KafkaResult},
+};
+use std::{
+    collections::{BTreeSet, HashMap},
+    sync::{Arc, Mutex},
+    time::{Duration, SystemTime},
+};
+
+/// How long the broker may take for each answer.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
+
+struct InspectContext {
+    limiter: LogLimiter,
+    events: Events,
+    topic_ids: Mutex<HashMap<String, String>>,
+}
+
+impl ConsumerContext for InspectContext {}
+
+impl ClientContext for InspectContext {
+    fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
+        if let Some((topic, id)) = self.events.on_log(&self.limiter, level, facility, text) {
+            lock(&self.topic_ids).insert(topic.to_owned(), id);
+        }
+    }
+
+    /// The member's client reports the same errors, and requests return their own.
+    fn error(&self, _: KafkaError, _: &str) {}
+}
+
+/// A client outside the group. Its calls block, and so does dropping it.
+pub(super) struct Inspector(Arc<BaseConsumer<InspectContext>>);
+
+impl Inspector {
+    pub(super) fn new(config: &ClientConfig) -> KafkaResult<Self> {
+        let (limiter, topic_ids) = Default::default();
+        let context = InspectContext { limiter, events: Events::new(false), topic_ids };
+        Ok(Self(Arc::new(config.create_with_context(context)?)))
+    }
+
+    /// Leaves out partitions that have no leader.
+    pub(super) fn inspect(
+        &self,
+        partitions: &[AssignedPartition],
+        recent: Duration,
+    ) -> KafkaResult<Vec<PartitionState>> {
+        // the client logs the ids of those topics only of which it holds a partition
+        let _held: Vec<_> = partitions.iter().map(|at| self.0.split_partition_queue(&at.topic, at.partition)).collect();
+        let partitions = self.with_leader(partitions)?;
+        if partitions.is_empty() {
+            return Ok(Vec::new());
+        }
+        // ids before offsets: if a topic is recreated in between, the member sees another id and starts again
+        let context = self.0.context();
+        context.events.drain(&self.0, |_| ());
+        let topic_ids = lock(&context.topic_ids).clone();
+
+        let all = |offset| {
+            let mut list = TopicPartitionList::with_capacity(partitions.len());
+            partitions.iter().try_for_each(|at| list.add_partition_offset(&at.topic, at.partition, offset))?;
+            Ok::<_, KafkaError>(list)
+        };
+        let committed = self.0.committed_offsets(all(Offset::Invalid)?, QUERY_TIMEOUT)?;
+        let since = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().saturating_sub(recent);
+        let since = Offset::Offset(i64::try_from(since.as_millis()).unwrap_or(i64::MAX));
+        let at_time = |time| self.0.offsets_for_times(all(time)?, QUERY_TIMEOUT);
+        let (first, recent, end) = (at_time(Offset::Beginning)?, at_time(since)?, at_time(Offset::End)?);
+
+        let state = |assigned: &&AssignedPartition| {
+            let topic_id = topic_ids.get(&assigned.topic).cloned();
+            let commit = committed.find_partition(&assigned.topic, assigned.partition)?;
+            let group = absolute(&committed, assigned)?;
+            let group = group.and_then(|offset| topic_id::committed(offset, commit.metadata(), topic_id.as_deref()));
+            let (first, end) = (absolute(&first, assigned)??, absolute(&end, assigned)??);
+            let recent = absolute(&recent, assigned)?.unwrap_or(end);
+            Some(PartitionState { assigned: (*assigned).clone(), topic_id, group, first, recent, end })
+        };
+        Ok(partitions.iter().filter_map(state).collect())
+    }
+
+    fn with_leader<'p>(&self, partitions: &'p [AssignedPartition]) -> KafkaResult<Vec<&'p AssignedPartition>> {
+        let mut led = Vec::new();
+        for topic in partitions.iter().map(|at| &at.topic).collect::<BTreeSet<_>>() {
+            let metadata = self.0.fetch_metadata(Some(topic), QUERY_TIMEOUT)?;
+            let found = metadata.topics().iter().flat_map(|topic| topic.partitions());
+            let numbers: BTreeSet<i32> = found.filter(|found| found.leader() >= 0).map(|found| found.id()).collect();
+            led.extend(partitions.iter().filter(|at| at.topic == *topic && numbers.contains(&at.partition)));
+        }
+        Ok(led)
+    }
+}
+
+/// A partition's offset in an answer: `None` after an error, `Some(None)` if there is no such offset.
+fn absolute(answer: &TopicPartitionList, at: &AssignedPartition) -> Option<Option<i64>> {
+    let element = answer.find_partition(&at.topic, at.partition)?;
+    element.error().ok()?;
+    Some(element.offset().to_raw().filter(|offset| *offset >= 0))
+}

@@ -1,0 +1,62 @@
+//! Partitions without an owner, and offsets that the broker rejects.
+
+use crate::common::*;
+use malote_core::Transport;
+use malote_testkit::servers;
+use rdkafka::{
+    Offset, TopicPartitionList,
+    admin::{AdminOptions, NewPartitions},
+};
+use std::time::Duration;
+
+/// The group's leader has assigned by metadata that lacks a partition, as when its broker learns of a new topic late.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_without_a_name_notices_a_partition_that_nobody_owns() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = builder(&bootstrap).set("topic.metadata.refresh.interval.ms", "3600000").connect().unwrap();
+    let topic = filled(&kafka, 1).await;
+    let mut member = subscribe(&kafka, &unique("late"), &topic).await;
+    let first = read(&mut member, 1).await;
+    admin(&bootstrap).create_partitions(&[NewPartitions::new(&topic, 4)], &AdminOptions::new()).await.unwrap();
+    member.acknowledge(&places(&first)).await.unwrap();
+    let grown = builder(&bootstrap).partitions(4).connect().unwrap();
+    wait_until("the broker shows it", async || grown.ensure(std::slice::from_ref(&topic)).await.is_ok(), |ok| *ok)
+        .await;
+    store(&mut grown.publisher().await.unwrap(), vec![envelope(&topic, &key_of(3, 4), 1)]).await;
+    // if the check after the assignment came too early, the next one is half a minute away
+    let late = async { while !member.next(9).await.unwrap().iter().any(|record| record.place.partition == 3) {} };
+    tokio::time::timeout(3 * STALL_LIMIT, late).await.expect("the new partition is read");
+    member.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn owners_are_an_error_while_the_broker_is_away() {
+    let away = Away::new();
+    let kafka = builder(&away.address).connect().unwrap();
+    assert!(soon("an answer", kafka.owners("group", &["topic".into()])).await.is_err());
+}
+
+/// Records are removed under a member that has the partition.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_tracked_member_skips_nothing_by_itself() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = builder(&bootstrap).connect().unwrap();
+    let topics = [filled(&kafka, 300).await];
+    let (mut member, control) = kafka.subscribe_tracked(&unique("held"), &topics).await.unwrap();
+    let control = control.unwrap();
+    let first = async || {
+        let states = control.inspect(&control.status().waiting, Duration::MAX).await.unwrap_or_default();
+        states.into_iter().find(|state| state.assigned.partition == 0)
+    };
+    let before = wait_until("it is assigned", &first, Option::is_some).await.unwrap();
+    let mut until = TopicPartitionList::new();
+    until.add_partition_offset(&topics[0], 0, Offset::Offset(7)).unwrap();
+    admin(&bootstrap).delete_records(&until, &AdminOptions::new()).await.unwrap();
+    control.start(&[(before, 0)]).await.unwrap();
+
+    let after = wait_until("it waits again", &first, Option::is_some).await.unwrap();
+    assert_eq!((after.assigned.rejected, after.first), (true, 7));
+    control.start(&[(after, 7)]).await.unwrap();
+    assert_eq!(read(&mut member, 1).await[0].place.offset, 7);
+    member.close().await;
+}

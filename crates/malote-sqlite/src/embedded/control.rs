@@ -1,0 +1,120 @@
+//! Lets a consumer decide where its partitions start.
+
+use super::{
+    LogInner,
+    groups::{Assignment, Membership},
+    log,
+    member::Member,
+    writer::LogTx,
+};
+use malote_core::{
+    BoxFuture, TransportError,
+    internal::{self, AssignedPartition, GroupOffset, MemberStatus, PartitionControl, PartitionState},
+};
+use rusqlite::OptionalExtension;
+use std::{sync::Arc, time::Duration};
+
+pub(super) struct Control {
+    pub(super) inner: Arc<LogInner>,
+    pub(super) member: Arc<Member>,
+}
+
+impl PartitionControl for Control {
+    fn status(&self) -> MemberStatus {
+        // an expired member rejoins in the same step in which it notices
+        let membership = internal::Membership::Joined;
+        MemberStatus { membership, waiting: self.member.state().unstarted(), ..MemberStatus::default() }
+    }
+
+    fn changed(&self) -> BoxFuture<'_, ()> {
+        Box::pin(self.member.changed.notified())
+    }
+
+    fn inspect<'a>(
+        &'a self,
+        partitions: &'a [AssignedPartition],
+        recent: Duration,
+    ) -> BoxFuture<'a, Result<Vec<PartitionState>, TransportError>> {
+        Box::pin(async move {
+            let (who, found) = {
+                let state = self.member.state();
+                let find = |at: &AssignedPartition| {
+                    let held = state.find(&at.topic, at.partition, at.assignment)?;
+                    Some((at.clone(), held.partition, state.hole(held.partition)))
+                };
+                (state.who, partitions.iter().filter_map(find).collect::<Vec<_>>())
+            };
+            let Some(who) = who else { return Ok(Vec::new()) };
+            let inspected = self.inner.writer.ask(false, move |log| {
+                let states = found.iter().map(|(at, partition, hole)| inspect(log, who, at, *partition, *hole, recent));
+                states.filter_map(Result::transpose).collect()
+            });
+            let doing = || format!("reading the offsets of group {:?}", self.member.group);
+            inspected.await.map_err(|e| TransportError::transient(doing(), e))
+        })
+    }
+
+    fn start<'a>(&'a self, starts: &'a [(PartitionState, i64)]) -> BoxFuture<'a, Result<(), TransportError>> {
+        Box::pin(async move {
+            let (who, starts) = {
+                let state = self.member.state();
+                let find = |(PartitionState { assigned: at, .. }, offset): &(PartitionState, i64)| {
+                    Some((state.find(&at.topic, at.partition, at.assignment)?, *offset))
+                };
+                (state.who, starts.iter().filter_map(find).collect::<Vec<_>>())
+            };
+            let Some(who) = who else { return Ok(()) };
+            let (offsets, member) = (starts.clone(), self.member.clone());
+            let commit = move |log: &mut LogTx<'_>| {
+                offsets.iter().try_for_each(|(Assignment { partition, epoch }, offset)| {
+                    let values = (who.group, partition, who.member, epoch, offset);
+                    log.run(include_str!("../../sql/embedded/start_partition.sql"), values).map(drop)
+                })
+            };
+            let started = self.inner.writer.ask_then(false, commit, move |()| member.state().start(&starts)).await;
+            self.inner.members.wake_reader(std::slice::from_ref(&self.member));
+            started.map_err(|e| TransportError::transient(format!("starting in group {:?}", self.member.group), e))
+        })
+    }
+
+    fn owns(&self, topic: &str, partition: i32, assignment: u64) -> bool {
+        self.member.state().find(topic, partition, assignment).is_some()
+    }
+}
+
+/// For a member that has met a `hole`, the log begins behind it. `None` if the group was deleted.
+fn inspect(
+    log: &LogTx<'_>,
+    who: Membership,
+    assigned: &AssignedPartition,
+    partition: i64,
+    hole: Option<i64>,
+    recent: Duration,
+) -> rusqlite::Result<Option<PartitionState>> {
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/inspect_partition.sql"))?;
+    let row = statement.query_row([who.group, partition], |row| {
+        let origin = if row.get(2)? { GroupOffset::Tracked } else { GroupOffset::External };
+        Ok((row.get(0)?, row.get::<_, Option<i64>>(1)?.map(origin), row.get(3)?))
+    });
+    let Some((topic_id, group, end)) = row.optional()? else { return Ok(None) };
+    let first = find_record(log, partition, hole.unwrap_or(0), end)?.map_or(end, |(offset, _)| offset);
+    // a binary search, because the log has no index by time
+    let (mut low, mut high) = (first, end);
+    while low < high {
+        let middle = low + (high - low) / 2;
+        match find_record(log, partition, middle, high)? {
+            Some((offset, age)) if age > recent => low = offset + 1,
+            _ => high = middle,
+        }
+    }
+    Ok(Some(PartitionState { assigned: assigned.clone(), topic_id, group, first, recent: low, end }))
+}
+
+/// The offset and the age of the first record in `from..until`.
+fn find_record(log: &LogTx<'_>, partition: i64, from: i64, until: i64) -> rusqlite::Result<Option<(i64, Duration)>> {
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/find_record.sql"))?;
+    let found = statement.query_row([log::at(partition, from), log::at(partition, until)], |row| {
+        Ok((log::offset(row.get(0)?), Duration::from_millis(row.get::<_, i64>(1)?.max(0).cast_unsigned())))
+    });
+    found.optional()
+}
