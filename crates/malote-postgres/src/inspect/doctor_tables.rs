@@ -38,6 +38,7 @@ const TABLES: &[&str] = &[
     "flow",
     "recovered",
     "incident",
+    "consumer_offset",
     "pause",
 ];
 

@@ -11,10 +11,11 @@ use std::time::Duration;
 pub async fn each_partition_is_listed_with_its_owner(fixture: &impl TransportFixture) {
     let (transport, _, topic) = with_topic(fixture).await;
     let (group, topics) = (fresh("group"), [topic]);
-    let owners = async || transport.owners(&group, &topics).await.expect("an answer");
-    let Some(before) = owners().await else { return };
+    // a new broker answers with an error while it loads its groups
+    let owners = async || transport.owners(&group, &topics).await.map_err(|error| error.to_string());
+    let Ok(Some(before)) = wait_until("it answers", &owners, Result::is_ok).await else { return };
     assert!(before.len() > 1 && before.iter().all(|at| at.member.is_none() && at.topic == topics[0]), "{before:?}");
-    let owned = async || Some(owners().await?.iter().filter(|at| at.member.is_some()).count());
+    let owned = async || Some(owners().await.ok()??.iter().filter(|at| at.member.is_some()).count());
     let member = join(&transport, &group, &[&topics[0]]).await;
     wait_until("all have an owner", &owned, |owned| *owned == Some(before.len())).await;
     member.close().await;
