@@ -49,6 +49,8 @@ pub mod relay;
 pub mod retry;
 pub mod rows;
 pub mod saga;
+#[doc(hidden)]
+pub mod sequence;
 mod store;
 pub mod store_url;
 pub mod topology;

@@ -4,38 +4,10 @@
 //!   a1 b1 a2 b2 a3      a: handled in batches, b: one by one; numbers: keys
 //!   a1 a2 a3│b1 b2      brought together where that leaves the order of each key
 //! ```
-//!
-//! When a batch fails, it is bisected until the failing message is found.
 
-use super::{
-    route::{RoutedMessage, Target},
-    sequence::BatchMember,
-};
+use super::route::RoutedMessage;
 use malote_core::Store;
 use std::{collections::HashMap, hash::Hash};
-
-/// The part of a transaction's messages that is being bisected.
-pub(super) struct Suspects {
-    /// The failing message is before this index.
-    end: usize,
-}
-
-impl Suspects {
-    /// Suspects the first `messages`.
-    pub(super) fn first(messages: usize) -> Self {
-        Self { end: messages }
-    }
-
-    /// The messages before `end` have failed together.
-    pub(super) fn narrow_to(&mut self, end: usize) {
-        self.end = end;
-    }
-
-    /// How many messages may run together, starting at `from`.
-    fn max_run(&self, from: usize) -> usize {
-        if from < self.end { ((self.end - from) / 2).max(1) } else { usize::MAX }
-    }
-}
 
 /// Groups the messages of each batched type. Messages of one key keep their order.
 pub(super) fn gather<S: Store>(messages: Vec<RoutedMessage<'_, S>>) -> Vec<RoutedMessage<'_, S>> {
@@ -64,27 +36,6 @@ fn runs<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) 
         *run
     });
     run.collect()
-}
-
-/// How many of the leading `members` go to their handler in one call. `at` is the first one's index in the transaction.
-pub(super) fn batch_len<S: Store>(
-    members: &[BatchMember<'_, S>],
-    at: usize,
-    suspects: &Suspects,
-    is_run: impl Fn(&BatchMember<'_, S>) -> bool,
-) -> usize {
-    let [BatchMember { message: first, .. }, others @ ..] = members else { return 0 };
-    if !first.is_batched() || first.has_failed() {
-        return 1;
-    }
-    let joins = |member: &&BatchMember<'_, S>| {
-        let message = member.message;
-        matches!(message.target, Target::Batch(..))
-            && message.kind() == first.kind()
-            && !message.has_failed()
-            && is_run(member)
-    };
-    1 + others.iter().take(suspects.max_run(at) - 1).take_while(joins).count()
 }
 
 #[cfg(test)]
