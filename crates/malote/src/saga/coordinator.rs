@@ -272,9 +272,16 @@ impl<S: ServiceStore> Coordinator<S> {
 }
 
 /// Seals a command, and records its envelope's id in the history.
+///
+/// The id is random. A restored coordinator may have read the reply before it sends the command again, and only a command
+/// that passes the participant's inbox gets the stored reply once more.
 fn seal_command<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<Envelope> {
     let operation = send.address.operation.clone();
-    let envelope = seal(tx, send.message, send.address.headers())?;
+    let clock = tx.sealer().clock.clone();
+    tx.sealer().derive_ids_from(None);
+    let envelope = seal(tx, send.message, send.address.headers());
+    tx.sealer().clock = clock;
+    let envelope = envelope?;
     let intent = |entry: &&mut Entry| {
         entry.what == EntryKind::Asked
             && entry.envelope.is_none()

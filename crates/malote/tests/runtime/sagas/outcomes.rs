@@ -3,8 +3,10 @@ use super::shop::*;
 use crate::common::*;
 use malote::{
     Event,
+    inspect::{Filter, Replay},
     saga::{Saga, Status, step},
 };
+use malote_testkit::conformance::messages::act;
 
 on_each_store!(
     a_saga_is_carried_out_to_its_end,
@@ -12,6 +14,7 @@ on_each_store!(
     a_late_success_is_undone_once,
     a_compensation_that_fails_stops_no_other_and_the_end_tells_the_truth,
     a_second_start_begins_nothing,
+    a_restored_coordinator_gets_the_replies_again,
     a_compensation_that_is_refused_is_tried_again_and_then_shown,
     a_command_that_is_given_up_is_known_at_once,
     a_definition_that_cannot_be_meant_is_refused_at_start,
@@ -152,4 +155,27 @@ async fn a_definition_that_cannot_be_meant_is_refused_at_start<S: TestStore>(sho
         let error = runtime.run_until(std::future::pending::<()>()).await.unwrap_err().to_string();
         assert!(error.contains(says), "{error}");
     }
+}
+
+/// It reads the second reply before the first, and ignores it as one to a step that it has not reached.
+async fn a_restored_coordinator_gets_the_replies_again<S: TestStore>(shop: Shop<S>) {
+    let gate = shop.script.hold(1, Reserve::TYPE);
+    let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
+    shop.order.execute("CREATE TABLE backup AS SELECT * FROM malote.saga").await;
+    gate.add_permits(1);
+    ended(&sagas, id, Status::Completed).await;
+    for restore in [
+        "DELETE FROM malote.saga_log",
+        "DELETE FROM malote.saga",
+        "INSERT INTO malote.saga SELECT * FROM backup",
+        "DELETE FROM malote.inbox WHERE source = 'stock'",
+    ] {
+        shop.order.execute(restore).await;
+    }
+    shop.stock.until_count("SELECT count(*) FROM malote.outbox_status WHERE published", 1).await;
+    let how = Replay { dry: false, topic: None, consumer: None, most: 1, although_forgotten: false };
+    shop.stock.replay(&act(), &Filter::default(), how).await.unwrap();
+    ended(&sagas, id, Status::Completed).await;
+    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
+    running.stop().await;
 }
