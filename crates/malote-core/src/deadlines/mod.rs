@@ -15,6 +15,7 @@ use crate::{PartitionLag, Schedule};
 use chrono::{DateTime, Utc};
 use std::{
     collections::{HashMap, VecDeque},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -69,12 +70,16 @@ impl Outage {
     }
 }
 
+/// Topics, partitions and their end offsets.
+type Ends = Arc<[(String, i32, i64)]>;
+
 /// The end offsets, at one moment, of the partitions that had unread records.
 #[derive(Debug)]
 struct Watermark {
     at: Instant,
     clock: DateTime<Utc>,
-    ends: Vec<(String, i32, i64)>,
+    /// `None` during an outage.
+    ends: Option<Ends>,
 }
 
 impl Deadlines {
@@ -108,12 +113,15 @@ impl Deadlines {
 
     /// Decides which due envelopes may fire. `unread` is the consumer's lag, queried after the schedule.
     pub fn firing(&mut self, at: Instant, schedule: &Schedule, unread: &[PartitionLag]) -> Option<Firing> {
-        let advanced = self.mark(at, schedule.now, unread);
-        let until = self.handled?;
         let ends = self.outage.map_or(at, |outage| outage.ends(self.grace()));
+        self.mark(at, schedule.now, unread);
         if at < ends {
+            // lag that is seen now proves nothing: after a restore, the consumer has yet to go back
+            self.marks.iter_mut().for_each(|mark| mark.ends = None);
             return None;
         }
+        let advanced = self.advance(at, unread);
+        let until = self.handled?;
         let left = (ends + self.spread()).saturating_duration_since(at).as_secs();
         let spread = self.outage.is_some() && left > 0;
         match spread {
@@ -123,20 +131,30 @@ impl Deadlines {
         }
     }
 
-    /// Records a watermark and the progress towards earlier ones. Returns whether there was progress.
-    fn mark(&mut self, at: Instant, clock: DateTime<Utc>, unread: &[PartitionLag]) -> bool {
+    /// Records a watermark, and gives the current end offsets to those that have none.
+    fn mark(&mut self, at: Instant, clock: DateTime<Utc>, unread: &[PartitionLag]) {
         if unread.is_empty() || self.marks.back().is_none_or(|last| at >= last.at + WATERMARK_INTERVAL) {
-            let end = |first: &PartitionLag| first.offset.saturating_add_unsigned(first.records);
-            let ends = unread.iter().map(|first| (first.topic.clone(), first.partition, end(first))).collect();
-            self.marks.push_back(Watermark { at, clock, ends });
+            self.marks.push_back(Watermark { at, clock, ends: None });
         }
+        let end = |first: &PartitionLag| first.offset.saturating_add_unsigned(first.records);
+        let ends: Ends = unread.iter().map(|first| (first.topic.clone(), first.partition, end(first))).collect();
+        for mark in &mut self.marks {
+            mark.ends.get_or_insert_with(|| ends.clone());
+        }
+    }
+
+    /// Drops the watermarks that the consumer has passed. Returns whether there were any.
+    fn advance(&mut self, at: Instant, unread: &[PartitionLag]) -> bool {
         let first: HashMap<_, _> =
             unread.iter().map(|first| ((&*first.topic, first.partition), first.offset)).collect();
         let passed = |(topic, partition, end): &(String, i32, i64)| {
             first.get(&(&**topic, *partition)).is_none_or(|offset| offset >= end)
         };
         let mut advanced = false;
-        while let Some(mark) = self.marks.pop_front_if(|mark| at >= mark.at + LAG || mark.ends.iter().all(passed)) {
+        let is_over = |mark: &mut Watermark| {
+            at >= mark.at + LAG || mark.ends.as_ref().is_some_and(|ends| ends.iter().all(passed))
+        };
+        while let Some(mark) = self.marks.pop_front_if(is_over) {
             (self.handled, advanced) = (Some(mark.clock), true);
         }
         advanced

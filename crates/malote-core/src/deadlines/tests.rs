@@ -132,3 +132,16 @@ proptest! {
         prop_assert!(service.fired.iter().all(|(due, at)| at >= due));
     }
 }
+
+/// At the first poll the group is still at the end of the log.
+#[test]
+fn deadlines_wait_for_a_restored_consumer_that_goes_back() {
+    let mut service = Simulation { second: 100, ..Simulation::new(vec![50]) };
+    service.look(false);
+    service.handled = 10;
+    service.look_for(120, true);
+    assert_eq!(service.fired, []);
+    service.handled = u64::MAX;
+    service.look(true);
+    assert_eq!(service.fired.len(), 1);
+}
