@@ -1,9 +1,10 @@
 # Each target is one script in scripts/ or one command; `make` lists them.
 
 MINUTES ?= 10
+SEED ?= 1
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint test-system check mutants up down soak bench browser
+.PHONY: help demo test lint test-system check mutants up down soak gate bench browser
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -37,6 +38,9 @@ down: ## Stop what `make up` started
 
 soak: ## The soak tests; make soak MINUTES=60
 	@scripts/soak $(MINUTES)
+
+gate: ## Random faults on a replicated PostgreSQL and three brokers; make gate MINUTES=30 SEED=2
+	@scripts/gate $(MINUTES) $(SEED)
 
 bench: ## Ratios side by side, in release mode; make bench BENCH=bad-keys for one
 	@scripts/bench $(BENCH)

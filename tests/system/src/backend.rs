@@ -35,6 +35,8 @@ pub struct Backend {
     pub(crate) own_postgres: Option<Postgres>,
     pub(crate) kafka: Option<Kafka>,
     redis: Option<Redis>,
+    /// The addresses of PostgreSQL and Kafka, if they are the test's.
+    given: Option<(String, String)>,
 }
 
 impl Backend {
@@ -50,7 +52,15 @@ impl Backend {
             Transport::Kafka => Some(Kafka::start_or_skip()?),
         };
         let folder = tempfile::tempdir().expect("a folder");
-        Some(Self { folder, postgres, suffix: servers::unique("system"), own_postgres, kafka, redis: None })
+        Some(Self {
+            folder,
+            postgres,
+            suffix: servers::unique("system"),
+            own_postgres,
+            kafka,
+            redis: None,
+            given: None,
+        })
     }
 
     /// SQLite and the embedded log.
@@ -62,6 +72,12 @@ impl Backend {
     pub fn servers() -> Option<Self> {
         let redis = Some(Redis::start_or_skip()?);
         Some(Self { redis, ..Self::new(Store::OwnPostgres, Transport::Kafka)? })
+    }
+
+    /// Servers that the test runs itself. `postgres` is a URL without a database, `kafka` a list of brokers.
+    pub fn given(admin: &PostgresAt, postgres: &str, kafka: &str) -> Self {
+        let given = Some((postgres.to_owned(), kafka.to_owned()));
+        Self { postgres: Some(admin.clone()), given, ..Self::files() }
     }
 
     /// SQLite and then the shared PostgreSQL, each with the embedded log.
@@ -86,7 +102,7 @@ impl Backend {
 
     /// The file of the embedded log, if that is the transport.
     pub fn log(&self) -> Option<PathBuf> {
-        self.kafka.is_none().then(|| self.path("log.db"))
+        self.brokers().is_none().then(|| self.path("log.db"))
     }
 
     /// The path or URL of the databases, in which `{service}` stands for the service.
@@ -96,10 +112,20 @@ impl Backend {
 
     /// The path or URL of a service's database.
     pub fn location(&self, service: &str) -> String {
-        match &self.postgres {
-            Some(server) => server.url(&format!("{service}_{}", self.suffix)),
-            None => self.path(&format!("{service}.db")).display().to_string(),
+        match (&self.given, &self.postgres) {
+            (Some((server, _)), _) => format!("{server}/{}", self.database(service)),
+            (None, Some(server)) => server.url(&self.database(service)),
+            (None, None) => self.path(&format!("{service}.db")).display().to_string(),
         }
+    }
+
+    /// The name of a service's database on PostgreSQL.
+    pub fn database(&self, service: &str) -> String {
+        format!("{service}_{}", self.suffix)
+    }
+
+    fn brokers(&self) -> Option<&str> {
+        self.given.as_ref().map(|(_, brokers)| brokers.as_str()).or(self.kafka.as_ref().map(Kafka::bootstrap))
     }
 
     /// Connects to a service's database.
@@ -109,8 +135,8 @@ impl Backend {
 
     /// Reads all records of all topics.
     pub async fn topics(&self) -> Topics {
-        match &self.kafka {
-            Some(kafka) => read_kafka(kafka.bootstrap()).expect("Kafka is up"),
+        match self.brokers() {
+            Some(brokers) => read_kafka(brokers).expect("Kafka is up"),
             None => read_log(&self.path("log.db")).await.expect("the log is there"),
         }
     }
@@ -118,7 +144,7 @@ impl Backend {
     /// A service creates its own file, but not its own database on a server.
     pub(crate) fn create_database(&self, service: &str) {
         if let Some(server) = &self.postgres {
-            server.create_database(&format!("{service}_{}", self.suffix)).expect("a database");
+            server.create_database(&self.database(service)).expect("a database");
         }
     }
 
@@ -126,7 +152,7 @@ impl Backend {
     pub(crate) fn settings(&self) -> Vec<(&'static str, String)> {
         let mut settings = vec![("MALOTE_DATA", self.folder().display().to_string())];
         settings.extend(self.is_postgres().then(|| ("MALOTE_STORE", self.databases())));
-        settings.extend(self.kafka.iter().map(|kafka| ("MALOTE_TRANSPORT", format!("kafka://{}", kafka.bootstrap()))));
+        settings.extend(self.brokers().map(|brokers| ("MALOTE_TRANSPORT", format!("kafka://{brokers}"))));
         settings.extend(self.redis.iter().map(|redis| ("MALOTE_REDIS", redis.url())));
         settings
     }

@@ -1,7 +1,10 @@
 //! The orders example: its interface, its provider, a load and the final check.
 
 use crate::{Client, Edge, Load, System, redelivery};
-use checker::orders::{Expected, Lines, Locations, Placed, Snapshot, check};
+use checker::{
+    orders::{Expected, Lines, Locations, Placed, Snapshot, check},
+    topics::Topics,
+};
 use malote_testkit::wait::wait_until;
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -85,6 +88,12 @@ pub fn load(system: &System) -> Load<Order> {
     Load::new(system.edge("order"), customer)
 }
 
+/// Like [`load`], with orders whose outcome follows from their request alone, so that handling them again changes nothing.
+pub fn plain_load(system: &System) -> Load<Order> {
+    // of every 60 customers, these have a card that is accepted or declined at once, and do not cancel
+    Load::new(system.edge("order"), |edge, number| customer(edge, number / 5 * 60 + [0, 1, 2, 4, 6][number % 5]))
+}
+
 async fn customer(edge: Edge, number: usize) -> Order {
     let mut dice = fastrand::Rng::with_seed(number as u64);
     let lines: Lines = (0..dice.usize(1..=2)).map(|_| (item(dice.usize(..ITEMS)), dice.i64(1..=2))).collect();
@@ -137,21 +146,28 @@ pub async fn open_sagas(system: &System) -> BTreeMap<String, usize> {
 
 /// Waits until the four services have no work left.
 pub async fn until_idle(system: &System) {
-    let pending = async || {
-        let mut pending = Snapshot::pending_work(&locations(system)).await.expect("the databases are there");
-        pending.extend(redelivery::unread(&system.backend).await);
-        pending
-    };
-    wait_until("the order services are idle", pending, Vec::is_empty).await;
+    wait_until("the order services are idle", || pending_work(system), Vec::is_empty).await;
+}
+
+/// The work that the four services have left, in words.
+pub async fn pending_work(system: &System) -> Vec<String> {
+    let mut pending = Snapshot::pending_work(&locations(system)).await.expect("the databases are there");
+    pending.extend(redelivery::unread(&system.backend).await);
+    pending
 }
 
 /// What the checker finds in an idle system that began with `stock`, where customers saw exactly these orders accepted.
 pub async fn violations(system: &System, accepted: &[Order], stock: Lines) -> Vec<String> {
-    let snapshot = Snapshot::read(&locations(system)).await.expect("the databases are there");
     let topics = system.backend.topics().await;
+    [violations_among(system, accepted, stock, &topics).await, system.topic_violations(&topics).await].concat()
+}
+
+/// The same with these events, and without comparing them with the outboxes.
+pub async fn violations_among(system: &System, accepted: &[Order], stock: Lines, topics: &Topics) -> Vec<String> {
+    let snapshot = Snapshot::read(&locations(system)).await.expect("the databases are there");
     println!("{} orders, {} duplicates: {}", accepted.len(), topics.duplicates, snapshot.summary());
     let accepted = accepted.iter().map(|order| (order.key.clone(), order.placed.clone())).collect();
-    [check(&Expected { accepted, stock }, &snapshot, &topics), system.topic_violations(&topics).await].concat()
+    check(&Expected { accepted, stock }, &snapshot, topics)
 }
 
 /// Waits until the services are idle, and asserts that there are no [`violations`].

@@ -188,6 +188,12 @@ impl System {
         self.fleet.ready(self.index(process)).await;
     }
 
+    /// Starts a killed process again, without waiting until it is ready.
+    pub async fn revive(&mut self, process: &str) {
+        self.expire_claims(process).await;
+        self.fleet.restart(self.index(process));
+    }
+
     /// Expires the claims in the databases of a killed process: on idempotency keys, and on parked messages. Claims
     /// outlast the time limit of their work, and a limit short enough to wait for would stop a slow machine.
     pub(crate) async fn expire_claims(&self, process: &str) {

@@ -27,7 +27,7 @@ pub struct Kafka {
     bootstrap: String,
     port: Port,
     // Kept for as long as the node may come back to it.
-    _controller: Port,
+    controller: Port,
     libs: PathBuf,
     scratch: Scratch,
 }
@@ -51,18 +51,19 @@ impl Kafka {
         let (port, controller) = (Port::claim()?, Port::claim()?);
         let scratch = Scratch::new("kafka")?;
         let data = scratch.path().join("data");
-        let properties = include_str!("kafka.properties")
+        let properties = [include_str!("kafka.properties"), settings]
+            .concat()
             .replace("{port}", &port.number().to_string())
             .replace("{controller}", &controller.number().to_string())
             .replace("{data}", &data.to_string_lossy());
-        fs::write(scratch.path().join("server.properties"), properties + settings)?;
+        fs::write(scratch.path().join("server.properties"), properties)?;
 
         let mut format = java(&libs, scratch.path())?;
         format.args(["kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", "server.properties"]);
         process::run("format Kafka's storage", &mut format, None)?;
 
         let bootstrap = format!("127.0.0.1:{}", port.number());
-        let mut server = Self { process: None, bootstrap, port, _controller: controller, libs, scratch };
+        let mut server = Self { process: None, bootstrap, port, controller, libs, scratch };
         server.start_again()?;
         Ok(server)
     }
@@ -74,6 +75,28 @@ impl Kafka {
     /// If it is installed but does not start, or would be skipped with `CI=true`.
     pub fn start_or_skip() -> Option<Self> {
         KAFKA.own(Self::start)
+    }
+
+    /// Starts a cluster whose topics have a replica on each node. The first node is its only controller. Skips as
+    /// [`start_or_skip`](Self::start_or_skip) does.
+    #[doc(hidden)]
+    pub fn cluster_or_skip(nodes: usize) -> Option<Vec<Self>> {
+        let common = format!(
+            "default.replication.factor={nodes}\noffsets.topic.replication.factor={nodes}\nmin.insync.replicas={}\n\
+             broker.session.timeout.ms=6000\n",
+            nodes / 2 + 1
+        );
+        KAFKA.own(|| {
+            let mut cluster = vec![Self::start_with(&common)?];
+            let controller = cluster[0].controller.number();
+            for id in 2..=nodes {
+                cluster.push(Self::start_with(&format!(
+                    "{common}node.id={id}\nprocess.roles=broker\nlisteners=PLAINTEXT://127.0.0.1:{{port}}\n\
+                     controller.quorum.voters=1@127.0.0.1:{controller}\n"
+                ))?);
+            }
+            Ok(cluster)
+        })
     }
 
     /// Where clients begin, such as `127.0.0.1:9092`.

@@ -111,13 +111,21 @@ impl Process {
         Ok(())
     }
 
+    /// Suspends it and its children.
+    pub(super) fn freeze(&self) -> io::Result<()> {
+        send("STOP", &self.family()?)
+    }
+
+    /// Suspends it, so that it starts no further child, and returns its id and then those of its children.
+    fn family(&self) -> io::Result<Vec<u32>> {
+        self.signal(Signal::Stop)?;
+        Ok([vec![self.child.id()], process_table::children(self.child.id())].concat())
+    }
+
     /// Kills it and its children in one stroke, as a power cut would: children
     /// left alone would finish what they were doing.
     pub(super) fn kill9(mut self) -> io::Result<()> {
-        // stopped first, so that it starts no child after the list is made
-        self.signal(Signal::Stop)?;
-        let mut family = process_table::children(self.child.id());
-        family.insert(0, self.child.id());
+        let family = self.family()?;
         send("KILL", &family)?;
         self.child.wait()?;
         let deadline = Instant::now() + PATIENCE;

@@ -56,6 +56,17 @@ impl Topics {
         Ok(violations.0)
     }
 
+    /// Adds the events in the outboxes of `services` on PostgreSQL, which stand in for records that the broker has lost.
+    pub async fn add_outboxes(&mut self, databases: &str, services: &[&str]) -> Result<(), sqlx::Error> {
+        for service in services {
+            let columns = ["id", "type", "key", "headers ->> 'causationid'"];
+            for [id, kind, key, cause] in Db::of(databases, service).await?.rows(columns, "malote.outbox").await? {
+                self.first.entry(id).or_insert(Event { kind, key, cause: Some(cause).filter(|id| !id.is_empty()) });
+            }
+        }
+        Ok(())
+    }
+
     fn add(&mut self, topic: &str, partition: i64, key: &[u8], header: impl Fn(&str) -> Option<String>) {
         let key = String::from_utf8_lossy(key).into_owned();
         self.partitions_of_key.entry((topic.to_owned(), key.clone())).or_default().insert(partition);

@@ -31,7 +31,9 @@ async fn a_browser_runs_nothing_that_comes_from_outside() {
     let console = serve(pages).await;
     browser.open(&format!("{console}/login?token={token}")).await.unwrap();
     browser.follow("Log in").await.unwrap();
-    for page in ["/", "/flows?most=500", "/failures", "/relays", "/sagas?most=500", "/map", "/audit?most=500"] {
+    for page in
+        ["/", "/flows?most=500", "/failures", "/relays", "/sagas?most=500", "/map", "/verify", "/audit?most=500"]
+    {
         browser.open(&format!("{console}{page}")).await.unwrap();
         assert_eq!(browser.faults(), [""; 0], "{page}");
     }

@@ -95,7 +95,11 @@ async fn a_hung_primary_is_left(url: impl Fn(u16, u16, u16) -> String) {
     let hanging = Proxy::before(at(old.port()), Duration::ZERO).await.unwrap();
     let name = Proxy::before(at(hanging.port()), Duration::ZERO).await.unwrap();
     let asker = Asker::start(&url(name.port(), hanging.port(), new.port()), &new).await;
+    // one connection fails, as some do when a host goes down; the others hear nothing
+    let mut tx = malote::Outbox::new("asker", asker.store.clone()).begin().await.unwrap();
+    tx.run("SELECT pg_terminate_backend(pg_backend_pid())".into()).await.unwrap_err();
     hanging.set_delay(HOUR);
+    tx.commit().await.unwrap_err();
     new.psql("postgres", "SELECT pg_promote()").unwrap();
     name.switch(at(new.port()));
     ask_on(&new, 1..=3).await;

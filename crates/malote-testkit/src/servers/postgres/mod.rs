@@ -161,6 +161,12 @@ impl Postgres {
         self.process.take().map_or(Ok(()), Process::kill9)
     }
 
+    /// Suspends the server and all its sessions: they keep their connections and answer nothing, until [`Self::kill9`].
+    #[doc(hidden)]
+    pub fn freeze(&self) -> io::Result<()> {
+        self.process.as_ref().map_or(Ok(()), Process::freeze)
+    }
+
     /// Starts on the same data and port after [`kill9`](Self::kill9) or
     /// [`stop`](Self::stop); does nothing while it runs.
     ///

@@ -43,7 +43,7 @@ const LONG: Plan = Plan {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_few_orders_end_well_while_each_process_is_killed() {
-    run(Backend::files(), &SHORT).await;
+    Box::pin(run(Backend::files(), &SHORT)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -58,7 +58,7 @@ mod own_broker {
     #[tokio::test(flavor = "multi_thread")]
     async fn a_few_orders_end_well_while_each_process_is_killed_on_servers() {
         let Some(backend) = Backend::new(Store::OwnPostgres, Transport::Kafka) else { return };
-        run(backend, &SHORT).await;
+        Box::pin(run(backend, &SHORT)).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -72,7 +72,7 @@ mod own_broker {
 async fn repeat(store: Store, transport: Transport) {
     let end = Instant::now() + soak::duration(Duration::ZERO);
     while let Some(backend) = Backend::new(store, transport) {
-        run(backend, &LONG).await;
+        Box::pin(run(backend, &LONG)).await;
         if Instant::now() >= end {
             return;
         }

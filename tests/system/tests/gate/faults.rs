@@ -1,0 +1,239 @@
+//! The faults. Each meets work in flight, lasts a random time, and has ended when its function returns.
+//!
+//! No fault takes back a commit that a customer has seen: no repair could restore it.
+
+use crate::gate::Gate;
+use malote_testkit::wait::wait_until;
+use system_tests::Fault;
+
+/// A topic, and a service that reads it.
+const READERS: &[(&str, &str)] = &[
+    ("payment.received.v1", "fraud"),
+    ("payment.approved.v1", "ledger"),
+    ("payment.settled.v1", "notification"),
+    ("inventory.commands.v1", "inventory"),
+    ("billing.commands.v1", "billing"),
+    ("shipping.commands.v1", "shipping"),
+];
+
+/// The services that get the first message of each flow.
+const FIRST_READERS: [&str; 2] = ["fraud", "inventory"];
+
+const HANDLED: &str = "SELECT count(*) FROM malote.inbox";
+const PUBLISHED: &str = "SELECT max(high) FROM malote.relay";
+/// A replica's sequences are this far ahead, so it assigns positions again only if more were lost.
+const LOGGED_AHEAD: i64 = 32;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    KillProcess,
+    FreezeProcess,
+    CutConnections,
+    KillPostgres,
+    FullDisk,
+    AsyncFailover,
+    HungPrimary,
+    LostSequence,
+    Restore,
+    KillBroker,
+    FreezeBroker,
+    BrokerOutage,
+    RecreateTopic,
+    DeleteRecords,
+    ExpireOffsets,
+}
+
+impl Kind {
+    const ALL: [Self; 15] = [
+        Self::KillProcess,
+        Self::FreezeProcess,
+        Self::CutConnections,
+        Self::KillPostgres,
+        Self::FullDisk,
+        Self::AsyncFailover,
+        Self::HungPrimary,
+        Self::LostSequence,
+        Self::Restore,
+        Self::KillBroker,
+        Self::FreezeBroker,
+        Self::BrokerOutage,
+        Self::RecreateTopic,
+        Self::DeleteRecords,
+        Self::ExpireOffsets,
+    ];
+
+    /// The kinds in a list with commas; all if it is empty.
+    pub fn named(list: &str) -> Vec<Self> {
+        let kind = |name: &str| Self::ALL.into_iter().find(|kind| format!("{kind:?}").eq_ignore_ascii_case(name));
+        let named = |name| kind(name).unwrap_or_else(|| panic!("{name} is none of {:?}", Self::ALL));
+        if list.is_empty() { Self::ALL.into() } else { list.split(',').map(named).collect() }
+    }
+}
+
+impl Gate {
+    /// Brings about a fault and ends it. Returns the service or topic that it met, if it met only one.
+    pub async fn inflict(&mut self, kind: Kind) -> &'static str {
+        let (topic, reader) = READERS[self.dice.usize(..READERS.len())];
+        let service = self.any_service();
+        match kind {
+            Kind::KillProcess => return self.stop_process(Fault::Kill(service)).await,
+            Kind::FreezeProcess => return self.stop_process(Fault::Freeze(service)).await,
+            Kind::FullDisk => return self.fill_disk(service).await,
+            Kind::LostSequence => return self.lose_sequence(reader).await,
+            Kind::Restore => return self.restore(reader).await,
+            Kind::ExpireOffsets => return self.expire_offsets(reader).await,
+            Kind::RecreateTopic | Kind::DeleteRecords => return self.lose_records(kind, topic, reader).await,
+            Kind::CutConnections | Kind::KillPostgres => self.interrupt_postgres(kind).await,
+            Kind::AsyncFailover => self.fail_over_asynchronously().await,
+            Kind::HungPrimary => self.hang_primary().await,
+            Kind::KillBroker | Kind::FreezeBroker | Kind::BrokerOutage => self.interrupt_brokers(kind).await,
+        }
+        ""
+    }
+
+    async fn stop_process(&mut self, fault: Fault<'static>) -> &'static str {
+        self.burst().await;
+        self.system.inject(fault);
+        self.wait_up_to(8_000).await;
+        self.system.repair(fault).await;
+        let (Fault::Kill(process) | Fault::Freeze(process)) = fault else { return "" };
+        process
+    }
+
+    async fn interrupt_postgres(&mut self, kind: Kind) {
+        self.burst().await;
+        if kind == Kind::CutConnections {
+            return self.postgres.address.cut();
+        }
+        self.postgres.primary.kill9().expect("it dies");
+        self.wait_up_to(3_000).await;
+        self.postgres.primary.start_again().expect("it starts");
+    }
+
+    /// Every insert into the inbox or the outbox fails with the error of a full disk. Filling a real one needs root.
+    async fn fill_disk(&mut self, service: &'static str) -> &'static str {
+        const FILL: &str = "CREATE FUNCTION disk_full() RETURNS trigger LANGUAGE plpgsql
+                AS $$BEGIN RAISE disk_full USING MESSAGE = 'No space left on device'; END$$;
+            CREATE TRIGGER disk_full BEFORE INSERT ON malote.inbox EXECUTE FUNCTION disk_full();
+            CREATE TRIGGER disk_full BEFORE INSERT ON malote.outbox EXECUTE FUNCTION disk_full()";
+        let database = self.system.backend.database(service);
+        self.postgres.sql(&database, FILL);
+        self.burst().await;
+        self.wait_up_to(5_000).await;
+        let free =
+            "CREATE OR REPLACE FUNCTION disk_full() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'";
+        self.postgres.sql(&database, free);
+        // one table at a time, or this could deadlock with a handler
+        for drop in ["TRIGGER disk_full ON malote.inbox", "TRIGGER disk_full ON malote.outbox", "FUNCTION disk_full"] {
+            self.postgres.sql(&database, &format!("DROP {drop}"));
+        }
+        service
+    }
+
+    /// The replica has the customers' requests, and misses what the services have made of them.
+    async fn fail_over_asynchronously(&mut self) {
+        self.postgres.replicate();
+        FIRST_READERS.into_iter().for_each(|service| self.system.inject(Fault::Freeze(service)));
+        for _ in 0..3 {
+            self.burst().await;
+        }
+        self.until_served().await;
+        self.postgres.until_replicated().await;
+        self.postgres.promote();
+        let fraud = self.system.backend.database("fraud");
+        let published = self.postgres.number(&fraud, PUBLISHED);
+        for service in FIRST_READERS {
+            self.system.repair(Fault::Freeze(service)).await;
+        }
+        self.postgres.until_above(&fraud, PUBLISHED, published + LOGGED_AHEAD).await;
+        self.wait_up_to(3_000).await;
+        self.postgres.primary.kill9().expect("it dies");
+        self.postgres.fail_over();
+        self.burst().await;
+    }
+
+    /// The old primary stays frozen until the round has ended.
+    async fn hang_primary(&mut self) {
+        self.postgres.replicate();
+        self.postgres.make_synchronous().await;
+        self.burst().await;
+        self.postgres.primary.freeze().expect("it freezes");
+        self.postgres.promote();
+        self.hung_primary = Some(self.postgres.fail_over());
+        self.burst().await;
+    }
+
+    /// What a move by logical replication leaves, once the published rows have expired.
+    async fn lose_sequence(&mut self, service: &'static str) -> &'static str {
+        self.remember_events().await;
+        let is_running = self.dice.bool();
+        if !is_running {
+            self.system.inject(Fault::Kill(service));
+        }
+        let lose = "DELETE FROM malote.outbox; SELECT setval('malote.outbox_seq_seq', 1, false)";
+        self.postgres.sql(&self.system.backend.database(service), lose);
+        self.burst().await;
+        if !is_running {
+            self.system.revive(service).await;
+        }
+        service
+    }
+
+    async fn restore(&mut self, service: &'static str) -> &'static str {
+        let (database, file) = (self.system.backend.database(service), self.system.backend.path("backup.sql"));
+        self.burst().await;
+        self.postgres.dump(&database, &file);
+        let handled = self.postgres.number(&database, HANDLED);
+        self.burst().await;
+        self.postgres.until_above(&database, HANDLED, handled).await;
+        self.wait_up_to(3_000).await;
+        self.system.inject(Fault::Kill(service));
+        self.postgres.restore(&database, &file);
+        self.system.repair(Fault::Kill(service)).await;
+        self.burst().await;
+        service
+    }
+
+    async fn interrupt_brokers(&mut self, kind: Kind) {
+        let one = self.dice.usize(1..self.brokers.nodes.len());
+        let victims = if kind == Kind::BrokerOutage { 0..self.brokers.nodes.len() } else { one..one + 1 };
+        self.burst().await;
+        for node in &mut self.brokers.nodes[victims.clone()] {
+            if kind == Kind::FreezeBroker { node.sigstop() } else { node.kill9() }.expect("it stops");
+        }
+        self.burst().await;
+        self.wait_up_to(8_000).await;
+        for node in &mut self.brokers.nodes[victims] {
+            node.sigcont().and_then(|()| node.start_again()).expect("it is back");
+        }
+        self.brokers.until_in_sync().await;
+    }
+
+    /// Removes records that their reader, which is frozen or down, has not read.
+    async fn lose_records(&mut self, kind: Kind, topic: &'static str, reader: &'static str) -> &'static str {
+        let fault = if self.dice.bool() { Fault::Freeze(reader) } else { Fault::Kill(reader) };
+        self.system.inject(fault);
+        // the first may still reach a frozen reader's socket
+        for _ in 0..2 {
+            let before = self.brokers.written(topic);
+            self.burst().await;
+            wait_until("the topic has new records", async || self.brokers.written(topic), |now| *now > before).await;
+        }
+        self.wait_up_to(3_000).await;
+        match kind {
+            Kind::RecreateTopic => self.brokers.recreate(topic).await,
+            _ => self.brokers.delete_records(topic).await,
+        }
+        self.burst().await;
+        self.system.repair(fault).await;
+        topic
+    }
+
+    async fn expire_offsets(&mut self, service: &'static str) -> &'static str {
+        self.burst().await;
+        self.system.inject(Fault::Kill(service));
+        self.brokers.delete_group(service).await;
+        self.system.repair(Fault::Kill(service)).await;
+        service
+    }
+}

@@ -1,0 +1,157 @@
+//! The system under test, a round of the gate, and the final check.
+
+use crate::{faults::Kind, kafka::Brokers, operator::Operator, postgres::Cluster, report::Report};
+use checker::{orders::Lines, topics::Topics};
+use malote_testkit::servers::Postgres;
+use std::time::{Duration, Instant};
+use system_tests::{Backend, Load, System, orders, payments};
+use tokio::{task::block_in_place, time::sleep};
+
+/// Short enough that most faults outlast them. Deadlines stay at an hour: a lost message must not be hidden by a retry.
+const SETTINGS: &[(&str, &str)] =
+    &[("MALOTE_LEASE_MS", "2000"), ("MALOTE_KAFKA_SESSION_MS", "6000"), ("MALOTE_REQUEST_MS", "5000")];
+
+const PAYMENTS_PER_BURST: usize = 15;
+const ORDERS_PER_BURST: usize = 4;
+/// The operator looks once the services have been idle, or have stood still, for this long.
+const LOOK_AFTER: Duration = Duration::from_secs(3);
+/// Longer than any claim of a dead process lasts.
+const STALL_LIMIT: Duration = Duration::from_secs(120);
+const POLL: Duration = Duration::from_millis(700);
+
+pub struct Gate {
+    payments: Load<String>,
+    orders: Load<orders::Order>,
+    // before the servers, so that the processes end first
+    pub system: System,
+    pub postgres: Cluster,
+    pub hung_primary: Option<Postgres>,
+    pub brokers: Brokers,
+    pub dice: fastrand::Rng,
+    stock: Lines,
+    /// The events that were in the outboxes before a fault emptied one.
+    events: Topics,
+    operator: Operator,
+    report: Report,
+}
+
+fn services() -> Vec<&'static str> {
+    [payments::SERVICES, orders::SERVICES].concat()
+}
+
+impl Gate {
+    /// Starts everything on brokers without topics. `None` if a server is not available.
+    pub async fn start(seed: u64) -> Option<Self> {
+        let (mut postgres, brokers) = (Cluster::start().await?, Brokers::start()?);
+        let backend = Backend::given(postgres.primary.at(), &postgres.url(), &brokers.bootstrap());
+        let system = System::start(backend, &[&["provider"], &services()[..]].concat(), SETTINGS).await;
+        postgres.replicate();
+        Some(Self {
+            payments: payments::load(&system),
+            orders: orders::plain_load(&system),
+            stock: orders::fill_stock(&system, 1_000_000).await,
+            system,
+            postgres,
+            hung_primary: None,
+            brokers,
+            dice: fastrand::Rng::with_seed(seed),
+            events: Topics::default(),
+            operator: Operator::default(),
+            report: Report::new(seed),
+        })
+    }
+
+    /// One fault, and the recovery from it. False after a violation.
+    pub async fn round(&mut self, kind: Kind) -> bool {
+        let target = Box::pin(self.inflict(kind)).await;
+        let ended = Instant::now();
+        match Box::pin(self.recover()).await {
+            Ok(whole) => self.report.recovered(kind, target, whole - ended),
+            Err(open) => self.report.violations.push(format!("no recovery from {kind:?} {target}: {open:#?}")),
+        }
+        if let Some(mut hung) = self.hung_primary.take() {
+            hung.kill9().expect("it dies");
+        }
+        self.report.violations.is_empty()
+    }
+
+    /// Waits until no work is left and the operator has nothing to do. Returns since when no work is left.
+    async fn recover(&mut self) -> Result<Instant, Vec<String>> {
+        let (mut before, mut changed) = (None, Instant::now());
+        loop {
+            let pending = self.pending_work().await;
+            if before.as_ref() != Some(&pending) {
+                changed = Instant::now();
+            }
+            if pending.is_empty() || changed.elapsed() > LOOK_AFTER {
+                let open = [block_in_place(|| self.operator.attend(&self.system)), pending.clone()].concat();
+                if open.is_empty() {
+                    return Ok(changed);
+                } else if changed.elapsed() > STALL_LIMIT {
+                    return Err(open);
+                }
+            }
+            before = Some(pending);
+            sleep(POLL).await;
+        }
+    }
+
+    async fn pending_work(&self) -> Vec<String> {
+        let unserved = self.unserved();
+        let mut pending = Vec::from_iter((unserved > 0).then(|| format!("{unserved} customers wait")));
+        pending.extend(checker::payments::pending_work(&self.system.backend.databases()).await.expect("databases"));
+        pending.extend(orders::pending_work(&self.system).await);
+        pending
+    }
+
+    fn unserved(&self) -> usize {
+        self.payments.sent() + self.orders.sent() - self.payments.served().len() - self.orders.served().len()
+    }
+
+    /// Sends customers, and returns at a random moment of their visit.
+    pub async fn burst(&mut self) {
+        self.payments.send(PAYMENTS_PER_BURST);
+        self.orders.send(ORDERS_PER_BURST);
+        self.wait_up_to(1_000).await;
+    }
+
+    pub async fn until_served(&mut self) {
+        self.payments.until_served(self.payments.sent()).await;
+        self.orders.until_served(self.orders.sent()).await;
+    }
+
+    /// The timing of a fault.
+    pub async fn wait_up_to(&mut self, millis: u64) {
+        sleep(Duration::from_millis(self.dice.u64(..millis))).await;
+    }
+
+    pub fn any_service(&mut self) -> &'static str {
+        self.dice.choice(services()).expect("services")
+    }
+
+    pub async fn remember_events(&mut self) {
+        self.events.add_outboxes(&self.system.backend.databases(), &services()).await.expect("databases");
+    }
+
+    /// Checks what the services have left behind, prints the report, and fails on a violation.
+    pub async fn finish(mut self) {
+        self.remember_events().await;
+        let on_kafka = block_in_place(|| checker::topics::read_kafka(&self.brokers.bootstrap())).expect("Kafka is up");
+        self.events.duplicates = on_kafka.duplicates;
+        self.events.first.extend(on_kafka.first);
+        let (system, payments) = (&self.system, self.payments.served());
+        let books = checker::payments::Snapshot::read(&system.backend.databases()).await.expect("databases");
+        let violations = &mut self.report.violations;
+        violations.extend(checker::payments::check(&payments, &books, &self.events));
+        violations.extend(orders::violations_among(system, &self.orders.served(), self.stock, &self.events).await);
+        // the orders' notices are in the same folder
+        let mails = std::fs::read_dir(system.backend.path("mailbox")).into_iter().flatten().flatten();
+        let mails = mails.filter_map(|mail| std::fs::read_to_string(mail.path()).ok());
+        let mails = mails.filter(|mail| mail.contains("payments.malote")).count();
+        if mails != payments.len() {
+            violations.push(format!("{} payments led to {mails} mails", payments.len()));
+        }
+        self.report.print(payments.len(), self.orders.sent(), self.events.first.len(), &self.operator.reports);
+        assert!(self.report.violations.is_empty(), "the gate has found violations");
+    }
+}

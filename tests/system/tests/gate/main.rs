@@ -1,0 +1,55 @@
+//! The fault gate: payments and orders run as processes while faults are drawn at random. Every effect must happen once,
+//! by itself or after the repair that `malote verify` or `malote status` names.
+#![allow(missing_docs)]
+
+mod faults;
+mod gate;
+mod kafka;
+mod operator;
+mod postgres;
+mod report;
+
+mod own_broker {
+    use crate::{faults::Kind, gate::Gate};
+    use std::{
+        env,
+        time::{Duration, Instant},
+    };
+
+    /// Runs a round for each fault, and fails on a violation.
+    async fn run(seed: u64, mut next: impl FnMut(&mut fastrand::Rng) -> Option<Kind>) {
+        let Some(mut gate) = Gate::start(seed).await else { return };
+        while let Some(kind) = next(&mut gate.dice) {
+            if !Box::pin(gate.round(kind)).await {
+                break;
+            }
+        }
+        Box::pin(gate.finish()).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_short_gate_finds_no_violation() {
+        let mut kinds = [Kind::AsyncFailover, Kind::DeleteRecords, Kind::Restore].into_iter();
+        Box::pin(run(1, |_| kinds.next())).await;
+    }
+
+    /// Draws without replacement, so that each kind occurs before any is repeated.
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "make gate"]
+    async fn the_gate_finds_no_violation() {
+        let setting = |name| env::var(name).unwrap_or_default();
+        let minutes: u64 = setting("MALOTE_GATE_MINUTES").parse().expect("MINUTES is a whole number");
+        let seed = setting("MALOTE_GATE_SEED").parse().expect("SEED is a whole number");
+        let (kinds, mut deck) = (Kind::named(&setting("MALOTE_GATE_FAULTS")), Vec::new());
+        let mut end = None;
+        let next = |dice: &mut fastrand::Rng| {
+            if deck.is_empty() {
+                deck.clone_from(&kinds);
+                dice.shuffle(&mut deck);
+            }
+            let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
+            deck.pop().filter(|_| Instant::now() < end)
+        };
+        Box::pin(run(seed, next)).await;
+    }
+}
