@@ -1,6 +1,6 @@
 -- malote_core::internal::OutboxState. {kept} is check_anchor_row.sql for $1 and $2, {strays} is check_strays.sql.
 SELECT pg_postmaster_start_time() AS server, coalesce(r.high, 0) AS high,
-       CASE WHEN r.saved_high = r.high THEN r.saved_at END AS saved_at,
+       CASE WHEN r.saved_high = r.high AND r.saved_at <= malote.clock() THEN r.saved_at END AS saved_at,
        (SELECT CASE WHEN is_called THEN last_value ELSE 0 END FROM malote.outbox_seq_seq) AS last,
        (SELECT coalesce(max(seq), 0) FROM malote.outbox) AS top,
        {strays} AS has_strays,

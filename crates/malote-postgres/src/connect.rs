@@ -167,7 +167,7 @@ impl Builder {
             request_permits: Arc::new(Semaphore::new(request_permits(self.connections))),
             pool,
             relay: relay.into(),
-            left_hung_server: Notify::new(),
+            failed_over: Notify::new(),
             anchored: AnchoredStatements::new(&sql),
             sql,
             wake: Wake::new(&schema, (!self.behind_pooler).then_some(options)),

@@ -10,7 +10,7 @@ use crate::{
 };
 use std::{
     sync::{Arc, Weak},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use tokio::{
     sync::Notify,
@@ -24,17 +24,12 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(3);
 pub(crate) async fn follow(mut hosts: Hosts, mut server: ServerRun, store: Weak<Inner>, lost: Arc<Notify>) {
     let pause = if hosts.all().len() > 1 { RETRY_PAUSE } else { PROBE_INTERVAL };
     let open = || store.upgrade().filter(|store| !store.pool.is_closed());
-    let mut answered = Instant::now();
     loop {
         let is_lost = timeout(PROBE_INTERVAL, lost.notified()).await.is_ok();
         let Some(inner) = open() else { return };
         // one host has no alternative, and its connections are replaced already
-        if !(is_lost && hosts.all().len() > 1) {
-            let asked = Instant::now();
-            if probe(&inner).await.as_ref() == Some(&server) {
-                answered = asked;
-                continue;
-            }
+        if !(is_lost && hosts.all().len() > 1) && probe(&inner).await.as_ref() == Some(&server) {
+            continue;
         }
         drop(inner);
         let (options, found) = loop {
@@ -47,17 +42,9 @@ pub(crate) async fn follow(mut hosts: Hosts, mut server: ServerRun, store: Weak<
         let Some(inner) = open() else { return };
         inner.redirect_to(&options);
         if std::mem::replace(&mut server, found) != server {
-            let hung = inner.cutoff.covers(answered.elapsed());
-            inner.cutoff.advance();
-            if hung {
-                tracing::warn!(
-                    host = options.get_host(),
-                    port = options.get_port(),
-                    "connected to another database server"
-                );
-                inner.leave_hung_server(&options);
-            }
-            answered = Instant::now();
+            let (host, port) = (options.get_host(), options.get_port());
+            tracing::warn!(host, port, "the database server has restarted, or is another");
+            inner.leave_server(&options);
         }
     }
 }

@@ -57,8 +57,8 @@ pub(crate) struct Inner {
     pub(crate) request_permits: Arc<Semaphore>,
     /// The relay's own connections.
     pub(crate) relay: Mutex<PgPool>,
-    /// Signals a failover from a server that stopped answering.
-    pub(crate) left_hung_server: Notify,
+    /// Signals that the server has restarted, or is another.
+    pub(crate) failed_over: Notify,
     pub(crate) sql: Statements,
     pub(crate) anchored: AnchoredStatements,
     pub(crate) schema: Identifier,
@@ -119,14 +119,15 @@ impl Inner {
         self.wake.redirect_to(options);
     }
 
-    /// Abandons the connections to a server that does not answer. The relay gets a new pool, because a pool waits for an
+    /// Abandons the connections to the former server, which may hang. The relay gets a new pool, because a pool waits for an
     /// answer on each connection that it takes back.
-    pub(crate) fn leave_hung_server(&self, options: &PgConnectOptions) {
+    pub(crate) fn leave_server(&self, options: &PgConnectOptions) {
+        self.cutoff.advance();
         let pool = self.relay_pool().options().clone().connect_lazy_with(for_relay(options));
         *self.relay.lock().unwrap_or_else(PoisonError::into_inner) = pool;
         self.reader.release();
         self.wake.stop_listening();
-        self.left_hung_server.notify_waiters();
+        self.failed_over.notify_waiters();
     }
 
     pub(crate) fn relay_pool(&self) -> PgPool {

@@ -89,8 +89,7 @@ struct StoreTasks<'a, S: ServiceStore> {
 }
 
 impl<S: ServiceStore> StoreTasks<'_, S> {
-    /// Like [`Supervisor::keep`]. Also restarts the task when the store leaves a server that hangs, since the task may be
-    /// waiting for it.
+    /// Like [`Supervisor::keep`]. Also restarts the task after a failover, since it may be waiting for a server that hangs.
     fn keep<F>(&mut self, part: Part, start: impl Fn(Heartbeat) -> F + Send + 'static)
     where
         F: Future<Output = Ended> + Send + 'static,
@@ -113,7 +112,7 @@ async fn until_failover<S: ServiceStore>(store: S, task: BoxFuture<'static, Ende
     let Some(store) = store.internal() else { return task.await };
     tokio::select! {
         ended = task => ended,
-        () = store.left_hung_server() => Err("the database has failed over to another server".into()),
+        () = store.failed_over() => Err("the database server has restarted, or is another".into()),
     }
 }
 

@@ -17,7 +17,7 @@ use malote_core::internal::ResetRefusal;
 ///
 /// That happens when rows are copied without their sequence, as by logical replication. This advances the sequence past the
 /// relay's cursor, and moves the events written since to new positions, in their order. Writers wait meanwhile. An outbox
-/// that needs no reset is left unchanged.
+/// that needs no reset is left unchanged. On PostgreSQL, run it as the owner of malote's tables.
 #[derive(clap::Args)]
 pub struct Args {
     /// Treat rows written after this time as unpublished [default: when the cursor was last saved]

@@ -1,9 +1,9 @@
-//! Failovers that no connection reports.
+//! Failovers, which pending calls may never hear of.
 
 use crate::BoxFuture;
 
-/// Tells when a store has left a server that stopped answering.
+/// Tells when a store has left its server for another, or the server has restarted.
 pub trait Failovers {
-    /// Resolves at the next such failover. Calls that are pending on the old server may never return: drop them.
-    fn left_hung_server(&self) -> BoxFuture<'_, ()>;
+    /// Resolves at the next failover. Calls that are pending on the old server may never return: drop them.
+    fn failed_over(&self) -> BoxFuture<'_, ()>;
 }

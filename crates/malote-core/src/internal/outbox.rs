@@ -75,7 +75,7 @@ pub struct OutboxState {
     pub server: Option<DateTime<Utc>>,
     /// The stored cursor's high position.
     pub high: i64,
-    /// When that was saved; `None` if an earlier release did.
+    /// When that was saved; `None` if an earlier release did, or if the clock was ahead.
     pub saved_at: Option<DateTime<Utc>>,
     /// The last position that the sequence has assigned.
     pub last: i64,

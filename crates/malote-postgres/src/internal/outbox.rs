@@ -45,8 +45,8 @@ impl AnchoredOutbox for Postgres {
 }
 
 impl Failovers for Postgres {
-    fn left_hung_server(&self) -> BoxFuture<'_, ()> {
-        Box::pin(self.inner.left_hung_server.notified())
+    fn failed_over(&self) -> BoxFuture<'_, ()> {
+        Box::pin(self.inner.failed_over.notified())
     }
 }
 

@@ -86,7 +86,7 @@ pub(super) async fn save(
     Ok(if saved == 1 { SaveOutcome::Kept { bound: 0 } } else { SaveOutcome::Fenced })
 }
 
-/// Binds an anchor as the next two parameters. Its id has no hyphens, since other programs may spell it either way.
+/// Binds an anchor as the next two parameters. Its id has no hyphens, since other programs spell UUIDs in several ways.
 pub(super) fn bind_anchor(query: Query<'_>, anchor: Anchor) -> Query<'_> {
     query.bind(anchor.seq).bind(anchor.id.map(|id| id.simple().to_string()))
 }

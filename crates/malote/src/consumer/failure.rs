@@ -276,7 +276,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Reports that the store is unavailable, and waits. Breaks on shutdown.
     async fn stalled(&self, unavailable: &ExecutionError, wait: Duration) -> ControlFlow<()> {
-        tracing::warn!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", unavailable.why());
+        tracing::debug!(service = %self.service.name, "nothing is handled for {wait:.1?}: {}", unavailable.why());
         self.heartbeat.failing(unavailable.why());
         self.doubt_offsets();
         match self.stop.run_until_cancelled(tokio::time::sleep(wait)).await {

@@ -42,16 +42,22 @@ impl<S: ServiceStore> Consumer<S> {
         let rows = store.handled(&ids).await?.into_iter().filter(|row| row.consumer == service);
         // of several rows for one event, the latest counts
         let handled: HashMap<_, _> = rows.map(|row| ((row.event, row.source), row.at)).collect();
+        // a time in the future comes from a column in local time
+        let now = self.now();
         let mut reused: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
         for event in duplicates {
-            if handled.get(&(event.id, Some(Identity::of(event).source))).is_some_and(|at| *at < event.time) {
+            if handled
+                .get(&(event.id, Some(Identity::of(event).source)))
+                .is_some_and(|at| (*at..=now).contains(&event.time))
+            {
                 reused.entry((&event.source, &event.topic)).or_default().extend(attribute(event, "id"));
             }
         }
         for ((source, topic), rows) in reused {
             let detail = format!(
-                "new rows of {source} have the ids of events that were handled earlier, and were skipped as duplicates. \
-                 Advance the table's sequence past all ids that it ever assigned, and insert those rows again"
+                "rows of {source} were skipped as duplicates, although they are younger than the events that were \
+                 handled under their ids. If the table was restored, advance its sequence past all ids that it \
+                 ever assigned, and insert those rows again. Otherwise, check its time column and clock"
             );
             tracing::error!(service, topic, ?rows, "{detail}");
             if let Some(store) = store.internal() {

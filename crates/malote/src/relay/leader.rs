@@ -12,7 +12,7 @@ use super::{
     reads::{READ_ROWS, Reads, SHORTEST_POLL, has_tail},
     sender::{BatchReport, SenderEvent, SenderMessage},
     topic_senders::{SendContext, TopicSenders},
-    upkeep::{self, Upkeep},
+    upkeep::Upkeep,
 };
 use malote_core::{
     Lease, Read, Row, SaveOutcome, Store,
@@ -106,7 +106,7 @@ impl<S: Store> Leader<'_, S> {
             tokio::select! {
                 biased;
                 () = self.relay.stop.cancelled(), if self.shutdown_deadline.is_none() => self.begin_shutdown(),
-                done = self.upkeep.running.result() => upkeep::report(&self.relay.service.name, done),
+                done = self.upkeep.running.result() => self.upkeep.report(&self.relay.service.name, done),
                 save = self.cursor.saving.result() => {
                     if self.cursor.was_saved(save, &mut self.scheduler)? == SaveOutcome::Fenced {
                         self.senders.abort().await;

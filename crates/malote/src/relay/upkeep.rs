@@ -7,6 +7,7 @@ use super::{
 };
 use malote_core::{
     Failure, Store, StoreError,
+    outage::Outage,
     relay::{Cursor, SendScheduler},
 };
 use std::time::Duration;
@@ -20,11 +21,12 @@ pub(super) struct Upkeep {
     pub(super) running: StoreTask<Result<String, StoreError>>,
     pub(super) next: Instant,
     gaps_since: Option<Instant>,
+    outage: Outage,
 }
 
 impl Upkeep {
     pub(super) fn new() -> Self {
-        Self { running: StoreTask::none(), next: Instant::now(), gaps_since: None }
+        Self { running: StoreTask::none(), next: Instant::now(), gaps_since: None, outage: Outage::NONE }
     }
 
     /// Starts a round, which deletes only below the `stored` cursor.
@@ -33,6 +35,25 @@ impl Upkeep {
         self.log_gaps(relay, scheduler);
         let (store, cursor) = (relay.service.store.clone(), stored.clone());
         self.running.begin(async move { with_deadline("upkeep", UPKEEP_TIMEOUT, store.upkeep(&cursor)).await });
+    }
+
+    /// Logs how a round went.
+    pub(super) fn report(&mut self, service: &str, done: Result<String, StoreError>) {
+        let now = std::time::Instant::now();
+        match done {
+            Ok(done) => {
+                if self.outage.recovered(now).is_some() {
+                    tracing::info!(%service, "outbox maintenance works again");
+                }
+                if !done.is_empty() {
+                    tracing::debug!(%service, "outbox maintenance: {done}");
+                }
+            }
+            Err(error) if self.outage.failed(now).is_some() => {
+                tracing::warn!(%service, "outbox maintenance failed and is tried again soon: {}", Failure::from(error));
+            }
+            Err(_) => {}
+        }
     }
 
     /// Logs the transactions that hold gaps open, if gaps persist or there are too many.
@@ -62,16 +83,5 @@ impl Upkeep {
                 }
             }
         });
-    }
-}
-
-/// Logs how it went.
-pub(super) fn report(service: &str, done: Result<String, StoreError>) {
-    match done {
-        Ok(done) if !done.is_empty() => tracing::debug!(%service, "outbox maintenance: {done}"),
-        Ok(_) => {}
-        Err(error) => {
-            tracing::warn!(%service, "outbox maintenance failed and is tried again soon: {}", Failure::from(error))
-        }
     }
 }

@@ -12,6 +12,7 @@ on_each_store!(
     positions_that_went_back_stop_the_relay_until_a_reset,
     a_sequence_that_has_passed_the_cursor_again_hides_nothing,
     handling_an_event_again_emits_the_same_events,
+    scheduled_events_with_derived_ids_keep_their_order,
     a_paused_consumer_handles_nothing_and_stays_ready,
 );
 
@@ -126,6 +127,22 @@ async fn handling_an_event_again_emits_the_same_events<S: TestStore>(a: S, b: S)
     deliver_envelopes(&log, [first, last]).await;
     assert_eq!(numbers(&heard.until(|all| all.iter().any(|pong| pong.n == -2)).await), [1, -1, 2, -2]);
     assert_eq!(a.count("SELECT count(*) FROM malote.outbox").await, 6);
+    running.stop().await;
+}
+
+async fn schedule_many<T: Transaction>(ping: Ping, tx: &mut T) -> Outcome {
+    for n in 0..20 {
+        let pong = tx.sealer().seal(Message::of(&Pong { key: ping.key.clone(), n })?)?;
+        tx.schedule(chrono::DateTime::UNIX_EPOCH.into(), pong).await?;
+    }
+    Ok(())
+}
+
+async fn scheduled_events_with_derived_ids_keep_their_order<S: TestStore>(store: S) {
+    let log = log().await;
+    let running = serve(Service::new("timer", store, log.clone()).on(schedule_many::<S::Tx>).emits::<Pong>()).await;
+    deliver(&log, [ping("k", 0)]).await;
+    assert_eq!(read_pongs(&log, 20).await["k"], Vec::from_iter(0..20));
     running.stop().await;
 }
 

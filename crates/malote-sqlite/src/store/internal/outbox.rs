@@ -59,7 +59,7 @@ impl AnchoredOutbox for Sqlite {
 }
 
 impl Failovers for Sqlite {
-    fn left_hung_server(&self) -> BoxFuture<'_, ()> {
+    fn failed_over(&self) -> BoxFuture<'_, ()> {
         Box::pin(std::future::pending())
     }
 }
