@@ -92,7 +92,7 @@ async fn reader(store: &Postgres) -> PoolConnection<sqlx::Postgres> {
         "INSERT INTO malote.outbox (type, key, payload) SELECT 't.v1', n::text, '{}' FROM generate_series(1, 100000) n";
     execute(store, fill).await;
     let mut connection = store.pool().acquire().await.unwrap();
-    connection.execute("SET enable_seqscan = off; SET enable_bitmapscan = off").await.unwrap();
+    connection.execute("SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off").await.unwrap();
     for read in READS {
         let prepare = format!("PREPARE {read} (int8, int8[], int8[], int8, int8) AS {}", statement(read));
         connection.execute(sqlx::AssertSqlSafe(prepare)).await.unwrap();

@@ -144,7 +144,7 @@ async fn pages(store: &Postgres, statement: &str, high: i64, limit: i64) -> i64 
     let mut connection = store.pool().acquire().await.unwrap();
     let prepare = format!(
         "SET enable_seqscan = off; SET enable_bitmapscan = off; SET plan_cache_mode = force_generic_plan; \
-         DEALLOCATE ALL; PREPARE reading (int8, int8[], int8[], int8, int8) AS {statement}"
+         SET jit = off; DEALLOCATE ALL; PREPARE reading (int8, int8[], int8[], int8, int8) AS {statement}"
     );
     connection.execute(sqlx::AssertSqlSafe(prepare)).await.unwrap();
     let arguments = format!("{high}, '{{}}', '{{}}', {limit}, 4000000, NULL, {high}, NULL");
