@@ -98,8 +98,8 @@ async fn a_hung_primary_is_left(url: impl Fn(u16, u16, u16) -> String) {
     // one connection fails, as some do when a host goes down; the others hear nothing
     let mut tx = malote::Outbox::new("asker", asker.store.clone()).begin().await.unwrap();
     tx.run("SELECT pg_terminate_backend(pg_backend_pid())".into()).await.unwrap_err();
-    hanging.set_delay(HOUR);
     tx.commit().await.unwrap_err();
+    hanging.set_delay(HOUR);
     new.psql("postgres", "SELECT pg_promote()").unwrap();
     name.switch(at(new.port()));
     ask_on(&new, 1..=3).await;

@@ -168,7 +168,7 @@ async fn a_frozen_relay<S: ServiceStore>(backend: Backend, open: impl AsyncFnOnc
     wait_until("the duplicates are skipped", async || log.number(UNHANDLED).await, |unhandled| *unhandled == 0).await;
     assert_eq!(read_cursor().await, after, "it changed the cursor");
     let stderr = async || system.stderr(FROZEN);
-    let stderr = wait_until("it logs the loss", stderr, |log| log.contains("another process publishes now")).await;
+    let stderr = wait_until("it logs the loss", stderr, |log| log.contains("lost the relay's lease")).await;
     assert_eq!(stderr.matches(LEADS).count(), 1, "{stderr}");
     let effects = listener.effects().await;
     for key in 0..4 {
