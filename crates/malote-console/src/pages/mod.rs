@@ -96,6 +96,7 @@ impl Console {
 
     /// Sets the transport from which the broker's state, consumer lag and partition owners are read.
     #[must_use]
+    #[doc(hidden)]
     pub fn with_transport(self, transport: Option<Arc<dyn Transport>>) -> Self {
         Self { broker: transport.map_or(BrokerAccess::None, BrokerAccess::Transport), ..self }
     }

@@ -46,6 +46,7 @@ impl Kafka {
     ///
     /// # Errors
     /// As [`start`](Self::start).
+    #[doc(hidden)]
     pub fn start_with(settings: &str) -> io::Result<Self> {
         let libs = libs()?;
         let (port, controller) = (Port::claim()?, Port::claim()?);

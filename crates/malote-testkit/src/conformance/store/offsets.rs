@@ -6,6 +6,7 @@ use malote_core::{
 };
 
 /// A claim needs the row that it expects, and a save needs its owner's row at or beyond the last save.
+#[doc(hidden)]
 pub async fn offsets_advance_only_for_their_owner(store: impl ServiceStore) {
     let Some(store) = store.internal() else { return };
     let claim = async |owner, offset, expected| {

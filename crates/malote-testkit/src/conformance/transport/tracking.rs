@@ -8,6 +8,7 @@ use malote_core::{
 use std::time::Duration;
 
 /// Partitions have no owner before a member joins, and after it has left.
+#[doc(hidden)]
 pub async fn each_partition_is_listed_with_its_owner(fixture: &impl TransportFixture) {
     let (transport, _, topic) = with_topic(fixture).await;
     let (group, topics) = (fresh("group"), [topic]);
@@ -32,6 +33,7 @@ async fn filled(control: &dyn PartitionControl, recent: Duration) -> PartitionSt
 }
 
 /// A later member learns where it started and what it acknowledged, and can tell that from other commits.
+#[doc(hidden)]
 pub async fn a_tracked_partition_starts_where_it_is_told(fixture: &impl TransportFixture) {
     let (transport, features, topic) = with_topic(fixture).await;
     publish(&transport, (0..9).map(|n| envelope(&topic, "k", n.to_string())).collect()).await;
