@@ -149,6 +149,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_unchanged_time_is_trusted_until_it_is_ten_times_as_old() {
+        let seen = |at, age| LastWrite {
+            at: SystemTime::UNIX_EPOCH + Duration::from_secs(at),
+            age: Duration::from_millis(age),
+        };
+        let before = Some(seen(1, 10));
+        assert!(seen(1, 99).is_still(before));
+        assert!(!seen(1, 100).is_still(before));
+        assert!(!seen(2, 0).is_still(before));
+        assert!(!seen(1, 10).is_still(None));
+    }
+
+    #[test]
     fn after_a_failure_nothing_counts_as_written() {
         let folder = tempfile::tempdir().unwrap();
         let database = folder.path().join("a.db");

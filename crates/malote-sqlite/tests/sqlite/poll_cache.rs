@@ -8,7 +8,7 @@ use malote_core::{
 use malote_sqlite::Sqlite;
 use malote_testkit::{
     conformance::messages::{CONSUMER, claim, failed, to_park, waits},
-    wait::STALL_LIMIT,
+    wait::{STALL_LIMIT, wait_until},
 };
 use sqlx::Executor;
 use std::{
@@ -102,12 +102,9 @@ async fn a_commit_is_found_though_the_log_was_last_written_to_before() {
     for _ in 0..3 {
         assert!(!finds(&store, Work::Published).await);
     }
-    let age = before.elapsed().unwrap();
     make(&other, folder.path(), Work::Published).await;
     set_last_write(folder.path(), before);
-    // the rule: an unchanged time is trusted until it is ten times as old as at the last look
-    tokio::time::sleep((10 * age).saturating_sub(before.elapsed().unwrap())).await;
-    assert!(finds(&store, Work::Published).await);
+    wait_until("the commit is found", async || finds(&store, Work::Published).await, |found| *found).await;
 }
 
 /// SQLite goes on with the statement of a handler that was given up, for as long as that takes.
