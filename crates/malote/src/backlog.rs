@@ -132,7 +132,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         let settings = &self.service.settings;
         let waiting = unread.iter().map(|first| first.records).sum::<u64>();
         let taken =
-            waiting.min(settings.batch.saturating_mul(consumer::BATCHES) as u64) / settings.effects.max(1) as u64;
+            waiting.min(settings.batch.saturating_mul(consumer::MAX_FETCHES) as u64) / settings.effects.max(1) as u64;
         self.service.longest().saturating_mul(u32::try_from(taken).unwrap_or(u32::MAX))
     }
 

@@ -15,27 +15,28 @@ pub(super) fn gather<S: Store>(messages: Vec<RoutedMessage<'_, S>>) -> Vec<Route
     if is_one_type || !messages.iter().any(RoutedMessage::is_batched) {
         return messages;
     }
-    let runs =
-        runs(messages.iter().map(|message| (message.kind().filter(|_| message.is_batched()), message.ordering_key())));
-    let mut gathered: Vec<_> = runs.into_iter().zip(messages).collect();
-    gathered.sort_by_key(|(run, _)| *run);
+    let groups = groups(
+        messages.iter().map(|message| (message.kind().filter(|_| message.is_batched()), message.ordering_key())),
+    );
+    let mut gathered: Vec<_> = groups.into_iter().zip(messages).collect();
+    gathered.sort_by_key(|(group, _)| *group);
     gathered.into_iter().map(|(_, message)| message).collect()
 }
 
-/// Assigns each message to a run: the last run of its type, unless its key occurs in a later one. Messages that are
+/// Assigns each message to a group: the last group of its type, unless its key occurs in a later one. Messages that are
 /// handled one by one have no type here.
-fn runs<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) -> Vec<usize> {
+fn groups<'m, K: Eq + Hash>(messages: impl Iterator<Item = (Option<&'m str>, K)>) -> Vec<usize> {
     let (mut count, mut of_type, mut of_key) = (0, HashMap::new(), HashMap::new());
-    let run = messages.map(|(kind, key)| {
-        let run = of_type.entry(kind).or_insert(count);
-        if *run < of_key.get(&key).copied().unwrap_or(0) {
-            *run = count;
+    let groups = messages.map(|(kind, key)| {
+        let group = of_type.entry(kind).or_insert(count);
+        if *group < of_key.get(&key).copied().unwrap_or(0) {
+            *group = count;
         }
-        count = count.max(*run + 1);
-        of_key.insert(key, *run);
-        *run
+        count = count.max(*group + 1);
+        of_key.insert(key, *group);
+        *group
     });
-    run.collect()
+    groups.collect()
 }
 
 #[cfg(test)]
@@ -46,8 +47,8 @@ mod tests {
     #[test]
     fn types_come_together_as_far_as_keys_allow() {
         let [a, b] = [Some("a"), None];
-        assert_eq!(runs([(a, 1), (b, 1), (a, 2), (b, 2), (a, 3)].into_iter()), [0, 1, 0, 1, 0]);
-        assert_eq!(runs([(a, 1), (b, 1), (a, 1), (a, 2)].into_iter()), [0, 1, 2, 2]);
+        assert_eq!(groups([(a, 1), (b, 1), (a, 2), (b, 2), (a, 3)].into_iter()), [0, 1, 0, 1, 0]);
+        assert_eq!(groups([(a, 1), (b, 1), (a, 1), (a, 2)].into_iter()), [0, 1, 2, 2]);
     }
 
     proptest! {
@@ -56,11 +57,11 @@ mod tests {
         #[test]
         fn each_key_keeps_its_order(messages in proptest::collection::vec((0usize..4, 0u8..5), 0..60)) {
             let kind = |index: usize| [None, Some("a"), Some("b"), Some("c")][index];
-            let runs = runs(messages.iter().map(|(index, key)| (kind(*index), *key)));
-            for (at, (run, (index, key))) in runs.iter().zip(&messages).enumerate() {
+            let groups = groups(messages.iter().map(|(index, key)| (kind(*index), *key)));
+            for (at, (group, (index, key))) in groups.iter().zip(&messages).enumerate() {
                 for before in 0..at {
-                    prop_assert!(messages[before].1 != *key || runs[before] <= *run, "{:?}", runs);
-                    prop_assert!(messages[before].0 == *index || runs[before] != *run, "{:?}", runs);
+                    prop_assert!(messages[before].1 != *key || groups[before] <= *group, "{:?}", groups);
+                    prop_assert!(messages[before].0 == *index || groups[before] != *group, "{:?}", groups);
                 }
             }
         }

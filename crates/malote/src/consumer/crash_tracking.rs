@@ -8,8 +8,8 @@
 //!                   └─ the process dies ─▶ isolated ── alone, counted ──▶ ended, or crashed too often: dead letter
 //! ```
 //!
-//! Few crashes are caused by a record, so suspects run together, for one more commit a batch. Only those that were in flight
-//! at a second crash run alone.
+//! Few crashes are caused by a record, so suspects run together, for one more commit to count them. Only those that were in
+//! flight at a second crash run alone.
 //!
 //! The previous owner may also be frozen, with an open transaction that locks the inbox rows it has written. The new owner
 //! asks which records those are; only their keys wait.

@@ -6,7 +6,7 @@
 //!                                                         └──── wait ◀────────┘
 //! ```
 //!
-//! A process that dies between the call and the commit calls again, with the same key. Other lanes go on meanwhile
+//! A process that dies between the call and the commit calls again, with the same key. Other keys go on meanwhile
 //! (in_flight.rs).
 
 use super::{

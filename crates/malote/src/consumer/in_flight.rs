@@ -1,21 +1,21 @@
-//! What is in flight while the consumer goes on receiving: a batch in each shard, and effects with their lanes.
+//! What is in flight while the consumer goes on receiving: a transaction in each shard, and the effect queues.
 //!
 //! ```text
-//!   taken ──▶ shards ──▶ handlers of free lanes ──▶ done transaction by transaction
-//!                   └──▶ effects, and what comes behind one in its lane ──▶ steps, side by side ──▶ done one by one
+//!   fetch ──▶ shards ──▶ handlers ──▶ done transaction by transaction
+//!                   └──▶ effects, and what follows one under its key ──▶ effect queues, side by side ──▶ done one by one
 //! ```
 //!
-//! A slow call blocks only its own lane. Records are acknowledged up to the oldest unfinished one, so a crash leaves at
-//! most one batch per partition to redeliver, and another whose offsets were being saved.
+//! A slow call blocks only its own key. Records are acknowledged up to the oldest unfinished one, so a crash leaves at
+//! most one full fetch per partition to redeliver, and another whose offsets were being saved.
 
 use super::{
     Consumer, batches,
     progress::Progress,
-    route::{RoutedBatch, RoutedMessage},
+    route::{RoutedFetch, RoutedMessage},
     shards::{self, Shards},
 };
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
-use malote_core::{BoxFuture, Lane, ServiceStore, Store, isolation::Isolation};
+use malote_core::{BoxFuture, ServiceStore, Store, isolation::Isolation};
 use std::{
     collections::{HashMap, VecDeque, hash_map::Entry},
     future::Future,
@@ -24,57 +24,63 @@ use std::{
     time::Instant,
 };
 
-/// How many batches may be unacknowledged over all partitions, which bounds memory.
-pub(crate) const BATCHES: usize = 16;
+/// How many full fetches may be unacknowledged over all partitions, which bounds memory.
+pub(crate) const MAX_FETCHES: usize = 16;
+
+/// A topic and a record key; see [`RoutedMessage::ordering_key`].
+type OrderingKey = (String, String);
+
+/// The messages of one key that wait in memory behind an effect, or behind an isolated or locked message.
+type EffectQueue<'c, S> = Vec<RoutedMessage<'c, S>>;
 
 /// The records that are received and not yet acknowledged.
 pub(super) struct InFlight<'c, S: Store> {
     consumer: &'c Consumer<S>,
     shards: Shards<RoutedMessage<'c, S>>,
-    /// Batches between two of their transactions.
-    unfinished: VecDeque<Batch<'c, S>>,
-    /// How many batches are in a transaction.
+    /// The work of shards that are between two transactions.
+    unfinished: VecDeque<ShardWork<'c, S>>,
+    /// How many shards are in a transaction.
     transactions: usize,
     /// Whether the last records that came were crash suspects.
     has_suspects: bool,
-    /// Whether the consumer is ending: no batch begins any more.
+    /// Whether the consumer is ending: no shard takes messages any more.
     is_closed: bool,
     /// The keys with an effect in flight, each with the messages queued behind it.
-    lanes: HashMap<Lane, Vec<RoutedMessage<'c, S>>>,
+    queues: HashMap<OrderingKey, EffectQueue<'c, S>>,
     steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
     pub(super) progress: Progress,
 }
 
-/// What a shard runs.
-struct Batch<'c, S: Store> {
+/// The messages that a shard has taken. They commit in one transaction, or in several if they are slow or fail.
+struct ShardWork<'c, S: Store> {
     shard: usize,
     handlers: Vec<RoutedMessage<'c, S>>,
     isolation: Isolation,
     committed: usize,
-    /// These start once all handlers have committed, since those may have the same keys.
-    lanes: Vec<Lane>,
+    /// These effect queues start once all handlers have committed, since those may have the same keys.
+    queues: Vec<OrderingKey>,
 }
 
 /// A finished step: with the number of messages it committed, or broken off by a shutdown.
 enum FinishedStep<'c, S: Store> {
-    Transaction(Batch<'c, S>, ControlFlow<(), usize>),
+    Transaction(ShardWork<'c, S>, ControlFlow<(), usize>),
     /// With the messages that it began with.
-    Lane(Lane, Vec<RoutedMessage<'c, S>>, ControlFlow<(), usize>),
+    Queue(OrderingKey, EffectQueue<'c, S>, ControlFlow<(), usize>),
 }
 
 impl<'c, S: ServiceStore> InFlight<'c, S> {
     pub(super) fn new(consumer: &'c Consumer<S>) -> Self {
         let shards = Shards::new(consumer.service.store.parallel());
-        let (unfinished, transactions, has_suspects, is_closed, lanes, steps, progress) = Default::default();
-        Self { consumer, shards, unfinished, transactions, has_suspects, is_closed, lanes, steps, progress }
+        let (unfinished, transactions, has_suspects, is_closed, queues, steps, progress) = Default::default();
+        Self { consumer, shards, unfinished, transactions, has_suspects, is_closed, queues, steps, progress }
     }
 
-    /// Returns the partitions to pause (those with half a batch unacknowledged), and how many records may be fetched of the
-    /// others. No partition has more than one batch unacknowledged: that many are suspects after a crash.
+    /// Returns the partitions to pause (those with half a full fetch unacknowledged), and how many records may be fetched
+    /// of the others. No partition has more than a full fetch unacknowledged: that many are suspects after a crash.
     pub(super) fn fetch_limits(&self) -> (Vec<(String, i32)>, usize) {
         let limit = self.consumer.service.settings.batch;
         let (full, open) = self.progress.full((limit / 2).max(1));
-        let all = self.progress.open() >= limit * BATCHES;
+        let all = self.progress.open() >= limit * MAX_FETCHES;
         (full, if all { 0 } else { limit - open })
     }
 
@@ -92,7 +98,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Queues what was routed.
-    pub(super) fn add(&mut self, RoutedBatch { messages, ignored }: RoutedBatch<'c, S>) {
+    pub(super) fn add(&mut self, RoutedFetch { messages, ignored }: RoutedFetch<'c, S>) {
         ignored.iter().for_each(|place| self.progress.done(place));
         if messages.is_empty() && self.is_empty() {
             self.consumer.working();
@@ -105,62 +111,62 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     /// Begins the next transaction in each shard that has none. They run while [`next_ended`](Self::next_ended) is awaited.
-    pub(super) fn run_batches(&mut self) {
+    pub(super) fn run_shards(&mut self) {
         let consumer = self.consumer;
-        // batches that have conflicted would do so again, and a deadlock costs PostgreSQL a second
+        // shards that have conflicted would do so again, and a deadlock costs PostgreSQL a second
         let one_at_a_time = self.shards.is_serial() || consumer.had_conflict.load(Ordering::Relaxed);
         while !(one_at_a_time && self.transactions > 0)
-            && let Some(mut batch) = self.unfinished.pop_front().or_else(|| self.next_batch())
+            && let Some(mut work) = self.unfinished.pop_front().or_else(|| self.next_work())
         {
             self.transactions += 1;
             self.steps.push(Box::pin(async move {
-                let committed = match consumer.record_run_starts(&mut batch.handlers).await {
-                    ControlFlow::Continue(()) => consumer.commit_next(&batch.handlers, &[], &mut batch.isolation).await,
+                let committed = match consumer.record_run_starts(&mut work.handlers).await {
+                    ControlFlow::Continue(()) => consumer.commit_next(&work.handlers, &[], &mut work.isolation).await,
                     ControlFlow::Break(()) => ControlFlow::Break(()),
                 };
-                FinishedStep::Transaction(batch, committed)
+                FinishedStep::Transaction(work, committed)
             }));
         }
     }
 
-    fn next_batch(&mut self) -> Option<Batch<'c, S>> {
+    fn next_work(&mut self) -> Option<ShardWork<'c, S>> {
         if self.is_closed || self.consumer.stop.is_cancelled() {
             return None;
         }
         let (shard, messages) = self.shards.take(self.consumer.service.settings.batch, Instant::now())?;
-        let (handlers, lanes) = self.split(batches::gather(messages));
-        Some(Batch { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, lanes })
+        let (handlers, queues) = self.split(batches::gather(messages));
+        Some(ShardWork { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, queues })
     }
 
-    /// Moves effects, isolated and locked messages, and whatever follows them under the same key, to lanes. Returns the
-    /// other messages, which run at once, and the lanes that start after them.
-    fn split(&mut self, batch: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<Lane>) {
-        let (mut handlers, mut lanes) = (Vec::with_capacity(batch.len()), Vec::new());
-        for message in batch {
-            let needs_lane = message.is_effect() || message.isolated || message.locked;
-            if !needs_lane && self.lanes.is_empty() {
+    /// Moves effects, isolated and locked messages, and whatever follows them under the same key, to effect queues.
+    /// Returns the other messages, which run at once, and the keys of the queues that start after them.
+    fn split(&mut self, messages: Vec<RoutedMessage<'c, S>>) -> (Vec<RoutedMessage<'c, S>>, Vec<OrderingKey>) {
+        let (mut handlers, mut queues) = (Vec::with_capacity(messages.len()), Vec::new());
+        for message in messages {
+            let needs_queue = message.is_effect() || message.isolated || message.locked;
+            if !needs_queue && self.queues.is_empty() {
                 handlers.push(message);
                 continue;
             }
             let (topic, key) = message.ordering_key();
-            match self.lanes.entry(Lane { topic: topic.into(), key: key.into() }) {
-                Entry::Occupied(mut lane) => lane.get_mut().push(message),
-                Entry::Vacant(lane) if needs_lane => {
-                    lanes.push(lane.key().clone());
-                    lane.insert(vec![message]);
+            match self.queues.entry((topic.into(), key.into())) {
+                Entry::Occupied(mut queue) => queue.get_mut().push(message),
+                Entry::Vacant(queue) if needs_queue => {
+                    queues.push(queue.key().clone());
+                    queue.insert(vec![message]);
                 }
                 _ => handlers.push(message),
             }
         }
-        (handlers, lanes)
+        (handlers, queues)
     }
 
-    /// Begins the next step in a lane, with all that waits in it.
-    fn run_lane(&mut self, lane: Lane) {
-        let (consumer, mut run) = (self.consumer, self.lanes.insert(lane.clone(), Vec::new()).unwrap_or_default());
+    /// Begins the next step in an effect queue, with all that waits in it.
+    fn run_queue(&mut self, key: OrderingKey) {
+        let (consumer, mut queue) = (self.consumer, self.queues.insert(key.clone(), Vec::new()).unwrap_or_default());
         self.steps.push(Box::pin(async move {
-            let committed = consumer.step(&mut run).await;
-            FinishedStep::Lane(lane, run, committed)
+            let committed = consumer.step(&mut queue).await;
+            FinishedStep::Queue(key, queue, committed)
         }));
     }
 
@@ -169,33 +175,33 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     fn ended(&mut self, step: FinishedStep<'c, S>) {
         self.transactions -= usize::from(matches!(step, FinishedStep::Transaction(..)));
         match step {
-            FinishedStep::Transaction(batch, ControlFlow::Continue(count)) => self.transaction_ended(batch, count),
-            FinishedStep::Lane(lane, run, ControlFlow::Continue(count)) => self.lane_step_ended(lane, run, count),
-            FinishedStep::Transaction(..) | FinishedStep::Lane(..) => {}
+            FinishedStep::Transaction(work, ControlFlow::Continue(count)) => self.transaction_ended(work, count),
+            FinishedStep::Queue(key, queue, ControlFlow::Continue(count)) => self.queue_step_ended(key, queue, count),
+            FinishedStep::Transaction(..) | FinishedStep::Queue(..) => {}
         }
-        self.run_batches();
+        self.run_shards();
     }
 
-    fn transaction_ended(&mut self, mut batch: Batch<'c, S>, count: usize) {
-        self.done(&batch.handlers[batch.committed..][..count]);
-        batch.committed += count;
-        if batch.committed < batch.handlers.len() {
-            return self.unfinished.push_back(batch);
+    fn transaction_ended(&mut self, mut work: ShardWork<'c, S>, count: usize) {
+        self.done(&work.handlers[work.committed..][..count]);
+        work.committed += count;
+        if work.committed < work.handlers.len() {
+            return self.unfinished.push_back(work);
         }
-        batch.lanes.into_iter().for_each(|lane| self.run_lane(lane));
-        self.shards.ended(batch.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));
+        work.queues.into_iter().for_each(|key| self.run_queue(key));
+        self.shards.ended(work.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));
     }
 
-    fn lane_step_ended(&mut self, lane: Lane, mut run: Vec<RoutedMessage<'c, S>>, count: usize) {
-        let mut left = run.split_off(count);
-        self.done(&run);
-        left.extend(self.lanes.remove(&lane).unwrap_or_default());
+    fn queue_step_ended(&mut self, key: OrderingKey, mut queue: EffectQueue<'c, S>, count: usize) {
+        let mut left = queue.split_off(count);
+        self.done(&queue);
+        left.extend(self.queues.remove(&key).unwrap_or_default());
         if left.is_empty() {
             return;
         }
-        self.lanes.insert(lane.clone(), left);
+        self.queues.insert(key.clone(), left);
         if !self.consumer.stop.is_cancelled() {
-            self.run_lane(lane);
+            self.run_queue(key);
         }
     }
 
@@ -216,7 +222,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         true
     }
 
-    /// Finishes the batches that have begun, and waits until nothing is in flight.
+    /// Finishes the work that the shards have taken, and waits until nothing is in flight.
     pub(super) async fn close(&mut self) {
         self.is_closed = true;
         while self.next_ended().await {}
@@ -237,25 +243,25 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// One step in a lane: its first message if that is an effect, or else the handlers before the next effect. Returns how
-    /// many are committed. A lane holds its permit for one step only, so that a long lane starves no other.
-    async fn step(&self, run: &mut [RoutedMessage<'_, S>]) -> ControlFlow<(), usize> {
-        let Some(first) = run.first() else { return ControlFlow::Continue(0) };
+    /// One step in an effect queue: its first message if that is an effect, or else the handlers before the next effect.
+    /// Returns how many are committed. A queue holds its permit for one step only, so that a long one starves no other.
+    async fn step(&self, queue: &mut [RoutedMessage<'_, S>]) -> ControlFlow<(), usize> {
+        let Some(first) = queue.first() else { return ControlFlow::Continue(0) };
         if first.locked {
             self.until_unlocked(first).await?;
         }
         // or a crash would not tell which one caused it
         let _alone = if first.isolated { Some(self.suspect_permit.acquire().await) } else { None };
-        let _permit = self.lane_permits.acquire().await;
+        let _permit = self.effect_permits.acquire().await;
         if self.stop.is_cancelled() {
             return ControlFlow::Break(());
         }
         let count = match first.is_effect() || first.isolated {
             true => 1,
-            false => run.iter().take_while(|message| !message.is_effect() && !message.isolated).count(),
+            false => queue.iter().take_while(|message| !message.is_effect() && !message.isolated).count(),
         };
-        self.record_run_starts(&mut run[..count]).await?;
-        let (messages, behind) = run.split_at(count);
+        self.record_run_starts(&mut queue[..count]).await?;
+        let (messages, behind) = queue.split_at(count);
         // other sagas of the same key do not wait for it
         let of_lane = behind.iter().take_while(|message| count == 1 && message.lane == messages[0].lane).count();
         let (mut isolation, mut committed) = (Isolation::of(count), 0);

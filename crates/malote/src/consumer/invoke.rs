@@ -3,8 +3,8 @@
 use super::{
     Consumer,
     failure::HandlerError,
+    handlers::TransactionMember,
     route::{RoutedMessage, Target},
-    sequence::BatchMember,
 };
 use crate::{
     any_handler::set_cause,
@@ -22,10 +22,10 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn invoke(
         &self,
         tx: &mut S::Tx,
-        members: &[BatchMember<'_, S>],
+        members: &[TransactionMember<'_, S>],
         shared: Option<&mut UnitOfWork<'_, S>>,
     ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
-        let Some(BatchMember { message, .. }) = members.first() else { return Ok(Vec::new()) };
+        let Some(TransactionMember { message, .. }) = members.first() else { return Ok(Vec::new()) };
         let events = match &message.target {
             Target::Handler(envelope, handler) => {
                 let handled = async {

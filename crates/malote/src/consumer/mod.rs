@@ -2,35 +2,37 @@
 //!
 //! ```text
 //!   receive ──▶ route ──▶ run in a transaction ──▶ commit ──▶ save the offset ──▶ acknowledge
-//!                           │ any failure: ROLLBACK, and smaller chunks (core::isolation)
+//!                           │ any failure: ROLLBACK, and smaller transactions (core::isolation)
 //!                           ▼
 //!                         parked with its lane ──due──▶ retry ──▶ handled, parked again, or a dead letter
 //! ```
 //!
-//! `receive.rs` takes records, has them routed (`route.rs`), and queues them by key (`shards.rs`). Six calls lead from its
-//! loop to user code:
+//! A *fetch* is what one receive returns. `receive.rs` has it routed (`route.rs`), and queues its messages by key in *shards*
+//! (`shards.rs`). A shard runs one *transaction* at a time: the messages that commit together. Six calls lead from the
+//! receive loop to user code:
 //!
 //! | call | file | what it does |
 //! |---|---|---|
-//! | `run_batches` | `in_flight.rs` | gives each free shard a batch, which runs while the loop goes on |
-//! | `commit_next` | `chunks.rs` | picks the next chunk of the batch, and repeats it until it commits |
+//! | `run_shards` | `in_flight.rs` | begins a transaction in each free shard, which runs while the loop goes on |
+//! | `commit_next` | `commit.rs` | picks the messages of the next transaction, and repeats it until it commits |
 //! | `transaction` | `transaction.rs` | BEGIN, inbox, handlers, writes, COMMIT |
-//! | `run_sequence` | `sequence.rs` | one message after the other, with savepoints after a failure |
+//! | `run_handlers` | `handlers.rs` | one message after the other, with savepoints after a failure |
 //! | `invoke` | `invoke.rs` | adds deadline, trace and metrics |
 //! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's `Handler` |
 //!
 //! What is committed is marked in `progress.rs`, saved in `offsets/`, and then acknowledged by the loop. An effect leaves
-//! its batch for a lane (`run_lane`), and joins the path at `commit_next`; `effects.rs` makes its call.
+//! its shard for an `EffectQueue` (`run_queue`), and joins the path at `commit_next`; `effects.rs` makes its call.
 //!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
 //! (batch handlers), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
 //! of the service handles).
 
 mod batches;
-mod chunks;
+mod commit;
 mod crash_tracking;
 mod effects;
 mod failure;
+mod handlers;
 mod in_flight;
 mod invoke;
 mod offsets;
@@ -40,13 +42,12 @@ mod releases;
 mod retry;
 mod reused_ids;
 mod route;
-mod sequence;
 mod shards;
 #[cfg(all(test, feature = "sqlite"))]
 mod standstill;
 mod transaction;
 
-pub(crate) use in_flight::BATCHES;
+pub(crate) use in_flight::MAX_FETCHES;
 pub(crate) use retry::Retrier;
 
 use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
@@ -74,12 +75,12 @@ pub(crate) struct Consumer<S: Store> {
     stop: CancellationToken,
     /// Wakes the retrier.
     parked: Arc<Notify>,
-    /// Limits how many lanes are in flight.
-    lane_permits: Semaphore,
+    /// Limits how many effect queues run at once.
+    effect_permits: Semaphore,
     /// Lets one crash suspect run at a time, so that the next crash names its cause.
     suspect_permit: Semaphore,
     transaction_size: Mutex<TransactionSize>,
-    /// Whether transactions have conflicted since the last batch ended.
+    /// Whether transactions have conflicted since a shard last finished its work.
     had_conflict: AtomicBool,
     releases: Releases,
     /// The offsets of the current subscription, if store and transport can track them.
@@ -94,7 +95,7 @@ impl<S: ServiceStore> Consumer<S> {
         parked: Arc<Notify>,
     ) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let (lane_permits, suspect_permit) =
+        let (effect_permits, suspect_permit) =
             (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
         let (transaction_size, had_conflict, releases, tracker) = Default::default();
         Self {
@@ -104,7 +105,7 @@ impl<S: ServiceStore> Consumer<S> {
             heartbeat,
             stop,
             parked,
-            lane_permits,
+            effect_permits,
             suspect_permit,
             transaction_size,
             had_conflict,

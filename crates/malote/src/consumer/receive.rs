@@ -43,7 +43,7 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> Result<Ended, TransportError> {
         let mut in_flight = InFlight::new(self);
         let receiving = async {
-            let ended = self.receive_batches(subscription, tracker, &mut in_flight).await;
+            let ended = self.receive_loop(subscription, tracker, &mut in_flight).await;
             in_flight.close().await;
             ended
         };
@@ -69,14 +69,14 @@ impl<S: ServiceStore> Consumer<S> {
         ended.and_then(|ended| acknowledged.map(|()| ended))
     }
 
-    async fn receive_batches<'c>(
+    async fn receive_loop<'c>(
         &'c self,
         subscription: &mut dyn Subscription,
         tracker: Option<&Tracker>,
         in_flight: &mut InFlight<'c, S>,
     ) -> Result<Ended, TransportError> {
         let (mut partitions, mut paused) = (OwnedPartitions::default(), Vec::new());
-        let ack_batch = (self.service.settings.batch / 4).max(1);
+        let ack_threshold = (self.service.settings.batch / 4).max(1);
         let is_saving = || tracker.is_some_and(Tracker::is_saving);
         let mut acknowledged = Instant::now();
         loop {
@@ -87,7 +87,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
             // unacknowledged records count against the fetch limits, also when they are done
             let unacknowledged = in_flight.progress.has_acknowledgeable(1) && !is_saving();
-            let at_once = room == 0 || in_flight.progress.has_acknowledgeable(ack_batch);
+            let at_once = room == 0 || in_flight.progress.has_acknowledgeable(ack_threshold);
             let due = if at_once { Instant::now() } else { acknowledged + self.timing().ack_interval };
             let has_room = room > 0 && in_flight.has_room(is_saving());
             let next = async {
@@ -116,9 +116,9 @@ impl<S: ServiceStore> Consumer<S> {
                 let routed = in_flight.poll_during(self.route(deliveries, &mut partitions)).await;
                 let ControlFlow::Continue(routed) = routed else { return Ok(Ended::Stopped) };
                 in_flight.add(routed);
-                in_flight.run_batches();
+                in_flight.run_shards();
             }
-            if (Instant::now() >= due || in_flight.progress.has_acknowledgeable(ack_batch)) && !is_saving() {
+            if (Instant::now() >= due || in_flight.progress.has_acknowledgeable(ack_threshold)) && !is_saving() {
                 let handled = in_flight.progress.take_acknowledgeable();
                 match tracker {
                     Some(tracker) => tracker.submit(handled),

@@ -1,7 +1,7 @@
 //! Notices events of an adopted table that are skipped as duplicates only because the table's running ids have started
 //! again, as after a restore. Such an event's row was written after the inbox row with its id.
 
-use super::{Consumer, route::RoutedMessage, sequence::BatchMember};
+use super::{Consumer, handlers::TransactionMember, route::RoutedMessage};
 use malote_core::{
     Envelope, Failure, Identity, ServiceStore, Store, StoreError,
     internal::{Incident, ROW_TIME},
@@ -15,7 +15,7 @@ use uuid::Uuid;
 /// The duplicates among `messages` whose id may have been reused. `new` are the others, in the same order.
 pub(super) fn suspects<'m, S: Store>(
     messages: &'m [RoutedMessage<'_, S>],
-    new: &[BatchMember<'_, S>],
+    new: &[TransactionMember<'_, S>],
 ) -> Vec<&'m Envelope> {
     let mut new = new.iter().peekable();
     let duplicates = messages.iter().filter(|message| new.next_if(|new| ptr::addr_eq(new.message, *message)).is_none());

@@ -1,4 +1,4 @@
-//! Routes a record: finds the handler or effect of its type, and the lane in which it keeps its order.
+//! Routes a record: finds the handler or effect of its type, and the lane in which it is parked if it fails.
 
 use super::{Consumer, crash_tracking::OwnedPartitions, failure::HandlerError};
 use crate::{
@@ -18,7 +18,7 @@ use std::{
 };
 
 /// The routed records of one fetch.
-pub(super) struct RoutedBatch<'s, S: Store> {
+pub(super) struct RoutedFetch<'s, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
     /// Records that are meant for other consumers.
     pub(super) ignored: Vec<RecordOffset>,
@@ -70,12 +70,12 @@ pub(super) struct AttemptInfo {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Routes the records of a batch, and marks crash suspects. Breaks when it is stopped while the store is unavailable.
+    /// Routes the records of a fetch, and marks crash suspects. Breaks when it is stopped while the store is unavailable.
     pub(super) async fn route<'c>(
         &'c self,
         deliveries: Vec<Delivery>,
         partitions: &mut OwnedPartitions,
-    ) -> ControlFlow<(), RoutedBatch<'c, S>> {
+    ) -> ControlFlow<(), RoutedFetch<'c, S>> {
         self.claim_partitions(partitions, &deliveries).await?;
         let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for delivery in deliveries {
@@ -92,7 +92,7 @@ impl<S: ServiceStore> Consumer<S> {
             messages = ours;
         }
         self.examine_suspects(&mut messages).await?;
-        ControlFlow::Continue(RoutedBatch { messages, ignored })
+        ControlFlow::Continue(RoutedFetch { messages, ignored })
     }
 }
 
@@ -223,8 +223,8 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
             topic: self.lane.topic.clone(),
             // the lane's key, or the whole key if the store had to shorten it
             key: envelope.map(|e| {
-                let is_part = !self.lane.key.is_empty() && self.lane.key.len() < e.key.len();
-                if is_part { e.key.clone() } else { self.lane.key.clone() }
+                let is_shortened = !self.lane.key.is_empty() && self.lane.key.len() < e.key.len();
+                if is_shortened { e.key.clone() } else { self.lane.key.clone() }
             }),
             partition: self.place.as_ref().map(|place| place.partition),
             offset: self.place.as_ref().map(|place| place.offset),

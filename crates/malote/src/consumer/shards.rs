@@ -1,7 +1,7 @@
 //! Divides waiting messages among shards that run side by side, each with keys of its own.
 //!
 //! ```text
-//!   waiting: a1 b1 c1 a2 d1 …  ──▶ shard 0: a1 c1 a2 ──COMMIT──▶ its next batch, while the others commit
+//!   waiting: a1 b1 c1 a2 d1 …  ──▶ shard 0: a1 c1 a2 ──COMMIT──▶ its next messages, while the others commit
 //!                              └─▶ shard 1: b1 d1
 //! ```
 //!
@@ -16,7 +16,7 @@ use std::{
 
 /// Nothing more is received while so many bytes wait.
 const MAX_BYTES: usize = 8 << 20;
-/// No batch begins while another has been running for so long. If that one hangs, the consumer's heartbeat has to stop.
+/// No shard takes messages while another has been running for so long: if that one hangs, the heartbeat has to stop.
 const MAX_LEAD: Duration = Duration::from_secs(1);
 
 /// Messages that wait for a transaction, in the order in which they came.
@@ -33,7 +33,7 @@ pub(super) struct Shards<T> {
 struct Waiting<T> {
     hash: usize,
     bytes: usize,
-    /// Boxed, as those behind it move up whenever a batch is taken.
+    /// Boxed, as those behind it move up whenever messages are taken.
     message: Box<T>,
 }
 
@@ -58,7 +58,7 @@ impl<T> Shards<T> {
         self.bytes < MAX_BYTES && self.len() < size.saturating_mul(2 * self.running.len())
     }
 
-    /// A free shard and its next batch, of `limit` messages at most. It is running until it has [`ended`](Self::ended).
+    /// A free shard and its next messages, `limit` at most. It is running until it has [`ended`](Self::ended).
     pub(super) fn take(&mut self, limit: usize, now: Instant) -> Option<(usize, Vec<T>)> {
         if self.running.iter().flatten().any(|(_, since)| now > *since + MAX_LEAD) {
             return None;
@@ -71,10 +71,10 @@ impl<T> Shards<T> {
             self.running = vec![None; count];
         }
         let shard = self.waiting.iter().map(|next| next.hash % count).find(|shard| self.running[*shard].is_none())?;
-        let batch: Vec<_> = self.waiting.extract_if(.., |next| next.hash % count == shard).take(limit).collect();
-        self.bytes -= batch.iter().map(|next| next.bytes).sum::<usize>();
-        self.running[shard] = Some((batch.len(), now));
-        Some((shard, batch.into_iter().map(|next| *next.message).collect()))
+        let messages: Vec<_> = self.waiting.extract_if(.., |next| next.hash % count == shard).take(limit).collect();
+        self.bytes -= messages.iter().map(|next| next.bytes).sum::<usize>();
+        self.running[shard] = Some((messages.len(), now));
+        Some((shard, messages.into_iter().map(|next| *next.message).collect()))
     }
 
     /// Frees a shard, and adapts their number: more after a success, one after a conflict.
@@ -108,23 +108,23 @@ mod tests {
         for _ in 0..200 {
             let (mut shards, mut running) = (Shards::new(4), BTreeMap::<usize, Vec<(usize, u32)>>::new());
             let (mut pushed, mut taken) = ([0; KEYS], [0; KEYS]);
-            for round in 0.. {
-                for key in (0..random.usize(0..120)).map(|n| n * 7 % KEYS).filter(|_| round < 30) {
+            for tick in 0.. {
+                for key in (0..random.usize(0..120)).map(|n| n * 7 % KEYS).filter(|_| tick < 30) {
                     shards.push(key, 1, (key, pushed[key]));
                     pushed[key] += 1;
                 }
-                while let Some((shard, batch)) = shards.take(100, now) {
-                    for (key, nth) in &batch {
+                while let Some((shard, messages)) = shards.take(100, now) {
+                    for (key, nth) in &messages {
                         assert!(running.values().flatten().all(|(other, _)| other != key), "{key} runs twice");
                         assert_eq!(*nth, taken[*key], "{key} is out of order");
                         taken[*key] += 1;
                     }
-                    running.insert(shard, batch);
+                    running.insert(shard, messages);
                 }
                 widest = widest.max(running.len());
                 match random.choice(running.keys()).copied() {
                     Some(shard) => shards.ended(shard, running.remove(&shard).is_some() && random.u8(0..20) == 0),
-                    None if round >= 30 => break,
+                    None if tick >= 30 => break,
                     None => {}
                 }
             }
@@ -158,6 +158,6 @@ mod tests {
         assert!(!with(9, 1 << 20).has_room(500), "large ones");
         let mut slow = with(500, 300);
         slow.take(500, Instant::now());
-        assert!(!slow.has_room(8), "slow handlers have enough with the batch that is running");
+        assert!(!slow.has_room(8), "slow handlers have enough with the messages that are running");
     }
 }

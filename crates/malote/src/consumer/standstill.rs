@@ -70,7 +70,7 @@ async fn many_calls_of_one_key_are_none() {
 }
 
 #[tokio::test]
-async fn many_handlers_of_one_batch_are_none() {
+async fn many_handlers_of_one_fetch_are_none() {
     a_heartbeat_follows_each_message(|service, runs| service.on(with(runs, handle))).await;
 }
 

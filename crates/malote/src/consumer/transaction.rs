@@ -1,10 +1,10 @@
-//! One transaction for a chunk of messages.
+//! One transaction: the messages that commit together.
 //!
 //! ```text
 //!   [an effect: its call]  BEGIN · admit all · lanes · handlers · write · COMMIT
 //!                            │ any failure: ROLLBACK, then what core::isolation says
 //!                            ▼
-//!                          the same chunk again, its halves, or one message whose failure is recorded
+//!                          the same messages again, their halves, or one message whose failure is recorded
 //! ```
 //!
 //! Handlers of many messages share a transaction. An effect has one to itself, which records the result of its call.
@@ -12,9 +12,9 @@
 use super::{
     Consumer,
     failure::{ExecutionError, FailureAction, HandlerError},
+    handlers::{MessageOutcome, TransactionMember, TransactionPlan},
     reused_ids,
     route::RoutedMessage,
-    sequence::{BatchMember, MessageOutcome, Sequence},
 };
 use malote_core::{
     Class, DeadLetter, Envelope, FlowKey, Lane, LaneState, ServiceStore, ToPark, Transaction,
@@ -42,7 +42,7 @@ struct Writes {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs a chunk in one transaction; the call of an effect goes before it. With `failed`, the only message is not run,
+    /// Runs messages in one transaction; the call of an effect goes before it. With `failed`, the only message is not run,
     /// and that failure is recorded. Returns how many messages are committed, those of `behind` included.
     pub(super) async fn transaction(
         &self,
@@ -67,10 +67,10 @@ impl<S: ServiceStore> Consumer<S> {
             let duplicates = (messages.len() - members.len()) as u64;
             // also for a known failure: a message that is parked in a lane which is just ending would never be retried
             let lanes = self.lanes(&mut tx, members.iter().map(|member| member.message)).await?;
-            let sequence = Sequence { members, lanes, isolate, failed, until: None };
-            let outcomes = self.run_sequence(&mut tx, &sequence).await?;
+            let plan = TransactionPlan { members, lanes, isolate, failed, until: None };
+            let outcomes = self.run_handlers(&mut tx, &plan).await?;
             let waiting = if outcomes.first().is_some_and(MessageOutcome::blocks_lane) { behind } else { &[] };
-            let mut writes = self.writes_of(&mut tx, sequence, outcomes);
+            let mut writes = self.writes_of(&mut tx, plan, outcomes);
             let waits = self.admit(&mut tx, waiting).await?;
             writes.park.extend(waits.iter().map(|member| member.message.park(member.admitted, None)));
             self.write(&mut tx, &mut writes).await?;
@@ -109,7 +109,7 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         tx: &mut S::Tx,
         messages: &'m [RoutedMessage<'m, S>],
-    ) -> Result<Vec<BatchMember<'m, S>>, ExecutionError> {
+    ) -> Result<Vec<TransactionMember<'m, S>>, ExecutionError> {
         let events: Vec<&Envelope> = messages.iter().filter_map(RoutedMessage::envelope).collect();
         let mut admitted = match events.is_empty() {
             true => Vec::new(),
@@ -118,9 +118,9 @@ impl<S: ServiceStore> Consumer<S> {
         .into_iter();
         let members = messages.iter().map(|message| {
             let admitted = message.envelope().and_then(|_| admitted.next());
-            BatchMember { message, admitted }
+            TransactionMember { message, admitted }
         });
-        let is_new = |member: &BatchMember<'_, S>| member.admitted.is_none_or(|admitted| admitted.new);
+        let is_new = |member: &TransactionMember<'_, S>| member.admitted.is_none_or(|admitted| admitted.new);
         Ok(members.filter(is_new).collect())
     }
 
@@ -141,10 +141,10 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Collects the writes that these outcomes require.
-    fn writes_of(&self, tx: &mut S::Tx, sequence: Sequence<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
-        let Sequence { members, mut lanes, .. } = sequence;
+    fn writes_of(&self, tx: &mut S::Tx, plan: TransactionPlan<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
+        let TransactionPlan { members, mut lanes, .. } = plan;
         let mut writes = Writes::default();
-        for (BatchMember { message, admitted }, outcome) in members.into_iter().zip(outcomes) {
+        for (TransactionMember { message, admitted }, outcome) in members.into_iter().zip(outcomes) {
             match outcome {
                 MessageOutcome::Handled(events) => {
                     writes.events.extend(events);

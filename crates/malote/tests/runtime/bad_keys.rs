@@ -1,4 +1,4 @@
-//! Keys that fail cost the others little work. `bench` measures the throughput; `consumer/sequence.rs` tests the rule.
+//! Keys that fail cost the others little work. `bench` measures the throughput; `malote_core::sequence` tests the rule.
 
 use crate::common::*;
 use malote::{Failure, Outcome, Service, Transaction, inspect::Filter, retry::Policy, with};

@@ -6,13 +6,13 @@
 //!                                    └── what follows in these lanes, while there is time
 //! ```
 //!
-//! While attempts succeed, each round takes more messages from a lane, so a key with a long queue catches up nearly as
-//! fast as the consumer runs.
+//! While attempts succeed, more and more messages are claimed from a lane at once, so a key with a long queue catches up
+//! nearly as fast as the consumer runs.
 
 use super::{Retrier, lanes::ClaimedLane};
 use crate::consumer::{
     failure::{ExecutionError, FailureAction, HandlerError},
-    sequence::{BatchMember, MessageOutcome, Sequence},
+    handlers::{MessageOutcome, TransactionMember, TransactionPlan},
 };
 use malote_core::{
     AttemptOutcome, Attempted, BoxFuture, Class, Parked, ServiceStore, Transaction,
@@ -26,10 +26,10 @@ use std::{
 };
 
 /// A transaction begins no further attempt after this.
-const ROUND_BUDGET: Duration = Duration::from_millis(100);
-/// The most queued messages that one round claims.
+const TX_TIME_LIMIT: Duration = Duration::from_millis(100);
+/// The most queued messages that are claimed at once.
 const MAX_FOLLOWING: usize = 1024;
-/// The factor by which a lane's round grows after a success.
+/// The factor by which a lane's claim grows after a success.
 const GROWTH: usize = 4;
 
 /// What goes into a transaction.
@@ -52,8 +52,8 @@ pub(super) struct RetryOutcome {
     pub(super) took: Duration,
 }
 
-/// When a transaction began, and whether it runs another round.
-struct Rounds {
+/// When a transaction began, and whether it goes on with the messages that follow.
+struct TransactionState {
     begun: Instant,
     continues: bool,
 }
@@ -66,12 +66,12 @@ impl<S: ServiceStore> Retrier<S> {
         let mut isolation = Isolation::of(lane.messages.len());
         // a call is made for one message at a time
         let mut limit = if lane.is_effect() { 1 } else { usize::MAX };
-        while let NextPart::Together(part) | NextPart::Apart(part) = isolation.next(limit) {
+        while let NextPart::Together(range) | NextPart::Apart(range) = isolation.next(limit) {
             let record = |error| {
                 Box::pin(self.attempt_lanes(lanes, Scope::Failed(error)))
                     as BoxFuture<'_, Result<Option<RetryOutcome>, _>>
             };
-            let tried = match self.attempt_lanes(lanes, Scope::First(part.len())).await {
+            let tried = match self.attempt_lanes(lanes, Scope::First(range.len())).await {
                 Ok(tried) => Some(tried),
                 Err(error) => self.consumer.recover(error, &mut isolation, record).await?,
             };
@@ -79,7 +79,7 @@ impl<S: ServiceStore> Retrier<S> {
                 return ControlFlow::Continue(tried.and_then(|mut tried| tried.next.pop()));
             }
             // they failed together: the first one runs alone next, with fresh counts
-            if part.len() > 1 {
+            if range.len() > 1 {
                 isolation = Isolation::of(lane.messages.len());
             }
             limit = 1;
@@ -102,7 +102,7 @@ impl<S: ServiceStore> Retrier<S> {
         // the server needs the timeout too: a dropped transaction keeps its connection until its statement ends
         let mut tx = self.consumer.begin_within(timeout).await?;
         let begun = self.consumer.tx_time();
-        let Ok(ran) = tokio::time::timeout(timeout, self.run_rounds(&mut tx, lanes, &scope)).await else {
+        let Ok(ran) = tokio::time::timeout(timeout, self.drain_lanes(&mut tx, lanes, &scope)).await else {
             return Err(ExecutionError::Store(Class::Conflict, "one of them is slow".into()));
         };
         let Ok(Some(tried)) = ran else {
@@ -117,38 +117,38 @@ impl<S: ServiceStore> Retrier<S> {
 
     /// Runs the claimed messages, then those queued behind them while time remains: a drained lane needs the retrier no more.
     /// Runs of the queued ones are not counted, so after a crash the claimed heads are the suspects.
-    async fn run_rounds(
+    async fn drain_lanes(
         &self,
         tx: &mut S::Tx,
         lanes: &[ClaimedLane<'_, S>],
         scope: &Scope,
     ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let continues = matches!(scope, Scope::Shared) && !lanes.iter().any(|lane| lane.head().is_suspect());
-        let mut rounds = Rounds { begun: self.consumer.tx_time(), continues };
-        let Some(mut tried) = self.run_round(tx, lanes, scope, &mut rounds).await? else { return Ok(None) };
-        while rounds.continues {
+        let mut state = TransactionState { begun: self.consumer.tx_time(), continues };
+        let Some(mut tried) = self.run_claimed(tx, lanes, scope, &mut state).await? else { return Ok(None) };
+        while state.continues {
             let following =
                 tried.next.iter().enumerate().filter_map(|(at, next)| Some((at, self.lane_of(next.clone())?)));
             let (indexes, lanes): (Vec<_>, Vec<_>) = following.filter(|(_, lane)| !lane.is_effect()).unzip();
             if lanes.is_empty() {
                 break;
             }
-            let Some(round) = self.run_round(tx, &lanes, scope, &mut rounds).await? else { return Ok(None) };
-            for (at, next) in indexes.into_iter().zip(round.next) {
+            let Some(more) = self.run_claimed(tx, &lanes, scope, &mut state).await? else { return Ok(None) };
+            for (at, next) in indexes.into_iter().zip(more.next) {
                 tried.next[at] = next;
             }
-            tried.handled += round.handled;
+            tried.handled += more.handled;
         }
         Ok(Some(tried))
     }
 
     /// Runs the handlers before it settles their messages, so that lanes are locked only briefly.
-    async fn run_round(
+    async fn run_claimed(
         &self,
         tx: &mut S::Tx,
         lanes: &[ClaimedLane<'_, S>],
         scope: &Scope,
-        rounds: &mut Rounds,
+        state: &mut TransactionState,
     ) -> Result<Option<RetryOutcome>, ExecutionError> {
         let (each, failed) = match scope {
             Scope::Shared => (usize::MAX, None),
@@ -156,10 +156,10 @@ impl<S: ServiceStore> Retrier<S> {
             Scope::Failed(error) => (1, Some(error.clone())),
         };
         let messages = lanes.iter().flat_map(|lane| lane.messages.iter().take(each));
-        let members = messages.map(|message| BatchMember { message, admitted: None }).collect();
-        let until = Some(rounds.begun + ROUND_BUDGET);
-        let sequence = Sequence { members, lanes: HashMap::new(), isolate: true, failed, until };
-        let mut outcomes = self.consumer.run_sequence(tx, &sequence).await?.into_iter();
+        let members = messages.map(|message| TransactionMember { message, admitted: None }).collect();
+        let until = Some(state.begun + TX_TIME_LIMIT);
+        let plan = TransactionPlan { members, lanes: HashMap::new(), isolate: true, failed, until };
+        let mut outcomes = self.consumer.run_handlers(tx, &plan).await?.into_iter();
         let (mut events, mut ended, mut endings) = (Vec::new(), BTreeSet::new(), Vec::new());
         for lane in lanes {
             let mut of_lane = Vec::new();
@@ -184,10 +184,10 @@ impl<S: ServiceStore> Retrier<S> {
             endings.push(of_lane);
         }
         self.consumer.publish(tx, &ended, events).await?;
-        rounds.continues &= self.consumer.tx_time() - rounds.begun < ROUND_BUDGET / 2;
+        state.continues &= self.consumer.tx_time() - state.begun < TX_TIME_LIMIT / 2;
         let attempted = lanes.iter().zip(&endings).map(|(lane, endings)| {
             // what is claimed for the next transaction is suspect after a crash, so claim little
-            let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || rounds.continues;
+            let grows = matches!(scope, Scope::First(_)) && !lane.is_effect() || state.continues;
             let limit = if grows { (endings.len() * GROWTH).min(MAX_FOLLOWING / lanes.len()).max(1) } else { 1 };
             lane.attempted(endings, limit as u32)
         });

@@ -9,7 +9,7 @@
 //! Any number of processes do this at once. A claim lasts longer than an attempt may take, and a process that outlives
 //! its claim is fenced when it settles.
 //!
-//! - Due lanes share a transaction (attempt.rs), as a batch of the consumer does, and so do the messages behind their heads.
+//! - Due lanes share a transaction (attempt.rs), as the messages of a shard do, and so do the messages behind their heads.
 //! - If that transaction fails or is slow, a few lanes run each by itself, with a connection each (lanes.rs). The others are
 //!   released and claimed again, fewer at a time. Effects always run by themselves.
 //! - A claim counts the start of a run, and its end resets the count. A head with an unfinished run is a crash suspect and

@@ -13,8 +13,8 @@ use malote_core::{
 use std::{collections::HashMap, time::Instant};
 
 /// Messages that run in one transaction.
-pub(super) struct Sequence<'m, S: Store> {
-    pub(super) members: Vec<BatchMember<'m, S>>,
+pub(super) struct TransactionPlan<'m, S: Store> {
+    pub(super) members: Vec<TransactionMember<'m, S>>,
     /// The lanes that are not free.
     pub(super) lanes: HashMap<Lane, LaneState>,
     /// Whether a failing message is rolled back to a savepoint. Otherwise it fails the whole transaction, which is
@@ -26,9 +26,9 @@ pub(super) struct Sequence<'m, S: Store> {
     pub(super) until: Option<Instant>,
 }
 
-impl<'m, S: Store> Sequence<'m, S> {
+impl<'m, S: Store> TransactionPlan<'m, S> {
     fn messages(&self) -> Vec<Message<'m>> {
-        let messages = self.members.iter().map(|&BatchMember { message, .. }| Message {
+        let messages = self.members.iter().map(|&TransactionMember { message, .. }| Message {
             lane: &message.lane,
             is_lane_busy: self.lanes.get(&message.lane) == Some(&LaneState::Busy),
             is_parked: message.is_parked(),
@@ -41,7 +41,7 @@ impl<'m, S: Store> Sequence<'m, S> {
 }
 
 /// A message, with the result of its admission to the inbox, if any.
-pub(super) struct BatchMember<'m, S: Store> {
+pub(super) struct TransactionMember<'m, S: Store> {
     pub(super) message: &'m RoutedMessage<'m, S>,
     pub(super) admitted: Option<Admitted>,
 }
@@ -69,19 +69,19 @@ impl MessageOutcome {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs messages in their order. The outcomes are those of the first ones, or of all if there is time.
-    pub(super) async fn run_sequence(
+    pub(super) async fn run_handlers(
         &self,
         tx: &mut S::Tx,
-        sequence: &Sequence<'_, S>,
+        plan: &TransactionPlan<'_, S>,
     ) -> Result<Vec<MessageOutcome>, ExecutionError> {
-        let Sequence { members, until, .. } = sequence;
-        let mut sequencer = Sequencer::new(sequence.messages(), sequence.isolate, sequence.failed.clone());
+        let TransactionPlan { members, until, .. } = plan;
+        let mut sequencer = Sequencer::new(plan.messages(), plan.isolate, plan.failed.clone());
         let skip = |n: usize, known, waits| {
             let outcome = self.skipped(&members[n], known, waits)?;
             Some(Skipped { blocks_lane: outcome.blocks_lane(), outcome })
         };
         let is_late = || until.is_some_and(|until| self.tx_time() > until);
-        let mut unit = self.shared_unit(tx, sequence).await.map_err(ExecutionError::Handler)?;
+        let mut unit = self.shared_unit(tx, plan).await.map_err(ExecutionError::Handler)?;
         loop {
             match sequencer.next(skip, is_late) {
                 Step::SetSavepoint => tx.set_savepoint().await.map_err(ExecutionError::after_handler)?,
@@ -107,16 +107,16 @@ impl<S: ServiceStore> Consumer<S> {
     async fn shared_unit(
         &self,
         tx: &mut S::Tx,
-        sequence: &Sequence<'_, S>,
+        plan: &TransactionPlan<'_, S>,
     ) -> Result<Option<UnitOfWork<'_, S>>, HandlerError> {
-        if sequence.isolate || sequence.members.len() < 2 {
+        if plan.isolate || plan.members.len() < 2 {
             return Ok(None);
         }
         let mut rows = Prefetch::default();
-        for BatchMember { message, .. } in &sequence.members {
+        for TransactionMember { message, .. } in &plan.members {
             // the retrier may have locked the saga of a parked key
             if let Target::Handler(envelope, handler) = &message.target
-                && sequence.lanes.get(&message.lane) != Some(&LaneState::Busy)
+                && plan.lanes.get(&message.lane) != Some(&LaneState::Busy)
             {
                 handler.prefetch(envelope, &mut rows);
             }
@@ -129,7 +129,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// The outcome of a message that is not run, because its lane is blocked or its failure is known.
     fn skipped(
         &self,
-        BatchMember { message, admitted }: &BatchMember<'_, S>,
+        TransactionMember { message, admitted }: &TransactionMember<'_, S>,
         known: Option<HandlerError>,
         waits: bool,
     ) -> Option<MessageOutcome> {
@@ -148,7 +148,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 }
 
-/// Rolls back to the savepoint. If the failure has ended the transaction, it is reported for the whole chunk.
+/// Rolls back to the savepoint. If the failure has ended the transaction, it is reported for all its messages.
 async fn undo(tx: &mut impl Transaction, error: &HandlerError) -> Result<(), ExecutionError> {
     tx.undo_to_savepoint().await.map_err(|failed| match ExecutionError::after_handler(failed) {
         ExecutionError::Handler(_) => ExecutionError::Handler(error.clone()),

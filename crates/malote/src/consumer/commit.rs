@@ -1,4 +1,4 @@
-//! Commits messages chunk by chunk. A chunk is what shares a transaction; [`Isolation`] makes it smaller after a failure.
+//! Commits messages transaction by transaction. [`Isolation`] makes the transactions smaller after a failure.
 
 use super::{Consumer, route::RoutedMessage};
 use malote_core::{
@@ -8,8 +8,8 @@ use malote_core::{
 use std::ops::ControlFlow;
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs the next chunk until a transaction commits, and returns how many messages that has handled, parked or given up.
-    /// `behind` are later messages of a single message's lane: if that one is parked, they are parked with it, and count.
+    /// Repeats the next transaction until it commits, and returns how many messages it has handled, parked or given up.
+    /// `behind` are later messages with a single message's key: if that one is parked, they join its lane, and count.
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn commit_next(
         &self,
@@ -19,15 +19,15 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> ControlFlow<(), usize> {
         loop {
             let limit = self.transaction_size().0;
-            let (chunk, isolate) = match isolation.next(limit) {
+            let (next, isolate) = match isolation.next(limit) {
                 NextPart::Done => return ControlFlow::Continue(0),
                 NextPart::Together(range) => (&messages[range], false),
                 NextPart::Apart(range) => (&messages[range], true),
             };
             self.heartbeat.advanced();
             let record =
-                |error| Box::pin(self.transaction(chunk, behind, true, Some(error))) as BoxFuture<'_, Result<usize, _>>;
-            let committed = match self.transaction(chunk, behind, isolate, None).await {
+                |error| Box::pin(self.transaction(next, behind, true, Some(error))) as BoxFuture<'_, Result<usize, _>>;
+            let committed = match self.transaction(next, behind, isolate, None).await {
                 Ok(committed) => Some(committed),
                 Err(error) => self.recover(error, isolation, record).await?,
             };
