@@ -1,4 +1,4 @@
-//! A group member in this process: its partitions and its read-ahead buffer.
+//! A member's read-ahead buffer.
 //!
 //! ```text
 //!   appended here ──────────┐ at the offset that comes next
@@ -8,103 +8,36 @@
 //! ```
 
 use super::{
-    append::Appended,
-    groups::{Assignment, Membership},
+    MemberState,
+    partitions::{Owned, Phase},
 };
+use crate::embedded::append::Appended;
 use bytes::Bytes;
-use malote_core::{Delivery, RawRecord, RecordOffset, TransportError, internal::AssignedPartition};
+use malote_core::{Delivery, RawRecord, RecordOffset};
 use std::{
-    collections::{BTreeMap, HashMap, HashSet, VecDeque},
+    collections::{HashMap, VecDeque},
     ops::Bound,
-    sync::{Mutex, MutexGuard, PoisonError},
-    time::{Duration, Instant},
 };
-use tokio::sync::Notify;
 
 /// What is read ahead at most, over all partitions.
 const MAX_RECORDS: usize = 1024;
 const MAX_BYTES: usize = 8 << 20;
 /// What is read of one partition before the next one has its turn.
-pub(super) const READ_BATCH: usize = 256;
-
-/// What a subscription, the writer and the reader share.
-pub(super) struct Member {
-    pub(super) group: String,
-    pub(super) topics: Vec<String>,
-    state: Mutex<MemberState>,
-    /// There is something for `next()`.
-    pub(super) ready: Notify,
-    /// A partition may be waiting for its start.
-    pub(super) changed: Notify,
-}
-
-#[derive(Default)]
-pub(super) struct MemberState {
-    /// None before it has joined and after it has left.
-    pub(super) who: Option<Membership>,
-    /// Whether the consumer stores its offsets, and decides where partitions start.
-    pub(super) tracked: bool,
-    owned: BTreeMap<i64, Owned>,
-    buffer: VecDeque<BufferedRecord>,
-    bytes: usize,
-    /// Paused partitions.
-    paused: HashSet<i64>,
-    pub(super) failure: Option<TransportError>,
-    /// The partition that was read last.
-    turn: i64,
-}
+pub(in crate::embedded) const READ_BATCH: usize = 256;
 
 /// A record that was read ahead.
-struct BufferedRecord {
+pub(super) struct BufferedRecord {
     partition: i64,
     delivery: Delivery,
     size: usize,
 }
 
-/// A partition that the member has.
-struct Owned {
-    topic: String,
-    number: i32,
-    epoch: i64,
-    /// The offset that comes next into the buffer.
-    fetch: i64,
-    /// Whether there may be records in the file from there on.
-    behind: bool,
-    /// Records below are with the handler, or were.
-    delivered: i64,
-    /// Records below are acknowledged.
-    acknowledged: i64,
-    /// Since when another member should have it.
-    leaving: Option<Instant>,
-    phase: Phase,
-}
-
-/// Whether a partition is read.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Phase {
-    /// It waits for its start.
-    Assigned,
-    Reading,
-    /// The record at this offset is gone. The partition waits for a new start once the earlier ones are acknowledged.
-    Hole(i64),
-}
-
-/// A row of the member's assignments.
-pub(super) struct Assigned {
-    pub(super) partition: i64,
-    pub(super) topic: String,
-    pub(super) number: i32,
-    pub(super) next: i64,
-    pub(super) epoch: i64,
-    pub(super) leaving: bool,
-}
-
 /// Records of a partition from one offset on.
 #[derive(Clone, Copy)]
-pub(super) struct ReadRange {
-    pub(super) partition: i64,
+pub(in crate::embedded) struct ReadRange {
+    pub(in crate::embedded) partition: i64,
     epoch: i64,
-    pub(super) from: i64,
+    pub(in crate::embedded) from: i64,
 }
 
 fn size(record: &RawRecord) -> usize {
@@ -113,76 +46,9 @@ fn size(record: &RawRecord) -> usize {
     length(&record.key) + headers + length(&record.payload)
 }
 
-impl Owned {
-    /// Whether more of it may be buffered.
-    fn is_open(&self) -> bool {
-        self.phase == Phase::Reading && self.leaving.is_none()
-    }
-}
-
-impl Member {
-    pub(super) fn new(group: &str, topics: &[String], tracked: bool) -> Self {
-        let (group, topics) = (group.to_owned(), topics.to_vec());
-        let state = Mutex::new(MemberState { tracked, ..MemberState::default() });
-        Self { group, topics, state, ready: Notify::new(), changed: Notify::new() }
-    }
-
-    pub(super) fn state(&self) -> MutexGuard<'_, MemberState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Tells the subscription what went wrong; the log goes on trying.
-    pub(super) fn fail(&self, error: &dyn std::error::Error) {
-        let doing = format!("reading the log for group {:?}", self.group);
-        self.state().failure = Some(TransportError::transient(doing, error.to_string()));
-        self.ready.notify_one();
-    }
-
-    /// Buffers newly appended records that directly follow what was read.
-    pub(super) fn offer(&self, records: &[Appended]) {
-        let any = self.state().offer(records);
-        if any {
-            self.ready.notify_one();
-        }
-    }
-
-    /// Takes what was read from the file. There may be `more`.
-    pub(super) fn buffer_rows(&self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) {
-        let any = self.state().buffer_rows(range, rows, more);
-        if any {
-            self.ready.notify_one();
-        }
-        self.notify_of_holes();
-    }
-
-    /// Stops a partition whose next record, the first of `range`, is gone.
-    pub(super) fn removed(&self, range: ReadRange) {
-        if let Some(owned) = self.state().owned.get_mut(&range.partition) {
-            let is_current = (owned.epoch, owned.fetch, owned.phase) == (range.epoch, range.from, Phase::Reading);
-            if is_current {
-                owned.phase = Phase::Hole(range.from);
-            }
-            owned.behind = true;
-        }
-        self.notify_of_holes();
-    }
-
-    /// Takes note of what was acknowledged.
-    pub(super) fn acknowledged(&self, handled: &[(Assignment, i64)]) {
-        self.state().acknowledged(handled);
-        self.notify_of_holes();
-    }
-
-    fn notify_of_holes(&self) {
-        if self.state().owned.values().any(|owned| matches!(owned.phase, Phase::Hole(_))) {
-            self.changed.notify_one();
-        }
-    }
-}
-
 impl MemberState {
     /// Takes what is next for the handler.
-    pub(super) fn take(&mut self, most: usize) -> Vec<Delivery> {
+    pub(in crate::embedded) fn take(&mut self, most: usize) -> Vec<Delivery> {
         let (mut taken, mut paused) = (Vec::new(), VecDeque::new());
         while taken.len() < most
             && let Some(buffered) = self.buffer.pop_front()
@@ -203,7 +69,7 @@ impl MemberState {
     }
 
     /// Pauses these partitions and resumes all others.
-    pub(super) fn hold(&mut self, partitions: &[(String, i32)]) {
+    pub(in crate::embedded) fn hold(&mut self, partitions: &[(String, i32)]) {
         let is_paused = |owned: &Owned| partitions.iter().any(|(topic, n)| owned.number == *n && owned.topic == *topic);
         self.paused =
             self.owned.iter().filter(|(_, owned)| is_paused(owned)).map(|(partition, _)| *partition).collect();
@@ -224,7 +90,7 @@ impl MemberState {
     }
 
     /// The partition of which something is to be read next, if there is room: each that is behind in turn.
-    pub(super) fn wanted(&self) -> Option<i64> {
+    pub(in crate::embedded) fn wanted(&self) -> Option<i64> {
         let (records, bytes) = self.waiting();
         if !Self::has_room(records, bytes) {
             return None;
@@ -236,7 +102,7 @@ impl MemberState {
     }
 
     /// What is to be read for it next.
-    pub(super) fn next_read(&mut self) -> Option<ReadRange> {
+    pub(in crate::embedded) fn next_read(&mut self) -> Option<ReadRange> {
         let partition = self.wanted()?;
         self.turn = partition;
         let owned = self.owned.get_mut(&partition)?;
@@ -246,13 +112,8 @@ impl MemberState {
     }
 
     /// Marks a range as unread again, after a failed read.
-    pub(super) fn put_back(&mut self, range: ReadRange) {
+    pub(in crate::embedded) fn put_back(&mut self, range: ReadRange) {
         self.owned.get_mut(&range.partition).into_iter().for_each(|owned| owned.behind = true);
-    }
-
-    /// The topic and the number of a partition.
-    pub(super) fn name(&self, partition: i64) -> Option<(&str, i32)> {
-        self.owned.get(&partition).map(|owned| (&*owned.topic, owned.number))
     }
 
     fn push(&mut self, partition: i64, offset: i64, record: RawRecord) {
@@ -269,7 +130,7 @@ impl MemberState {
         self.buffer.push_back(BufferedRecord { partition, delivery: Delivery { place, record }, size });
     }
 
-    fn offer(&mut self, records: &[Appended]) -> bool {
+    pub(super) fn offer(&mut self, records: &[Appended]) -> bool {
         let (mut waiting, mut bytes) = self.waiting();
         let mut any = false;
         for Appended { partition, offset, record } in records {
@@ -285,7 +146,7 @@ impl MemberState {
         any
     }
 
-    fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
+    pub(super) fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
         let Some(owned) = self.owned.get_mut(&range.partition).filter(|owned| owned.epoch == range.epoch) else {
             return false;
         };
@@ -312,7 +173,7 @@ impl MemberState {
     }
 
     /// Marks partitions as behind that end beyond what was read. Returns whether any was newly marked.
-    pub(super) fn update_end_offsets(&mut self, ends: &HashMap<i64, i64>) -> bool {
+    pub(in crate::embedded) fn update_end_offsets(&mut self, ends: &HashMap<i64, i64>) -> bool {
         let mut news = false;
         for (partition, owned) in &mut self.owned {
             if ends.get(partition).is_some_and(|end| *end > owned.fetch) && !owned.behind {
@@ -322,80 +183,19 @@ impl MemberState {
         news
     }
 
-    /// Replaces the member's assignments.
-    pub(super) fn assign(&mut self, assigned: Vec<Assigned>) {
-        let is_kept =
-            |partition: i64, epoch: i64| assigned.iter().any(|a| (a.partition, a.epoch) == (partition, epoch));
-        let lost: Vec<i64> =
-            self.owned.iter().filter(|(at, owned)| !is_kept(**at, owned.epoch)).map(|(at, _)| *at).collect();
-        for partition in lost {
-            self.drop_buffered(partition);
-            self.owned.remove(&partition);
-        }
-        for a in assigned {
-            let owned = self.owned.entry(a.partition).or_insert_with(|| Owned {
-                topic: a.topic,
-                number: a.number,
-                epoch: a.epoch,
-                fetch: a.next,
-                behind: true,
-                delivered: a.next,
-                acknowledged: a.next,
-                leaving: None,
-                phase: if self.tracked { Phase::Assigned } else { Phase::Reading },
-            });
-            match (a.leaving, owned.leaving) {
-                (true, None) => {
-                    owned.leaving = Some(Instant::now());
-                    self.drop_buffered(a.partition);
-                }
-                (false, Some(_)) => owned.leaving = None,
-                _ => {}
+    /// Marks a hole at the start of `range`, unless the partition has moved on since that read began.
+    pub(super) fn removed(&mut self, range: ReadRange) {
+        if let Some(owned) = self.owned.get_mut(&range.partition) {
+            let is_current = (owned.epoch, owned.fetch, owned.phase) == (range.epoch, range.from, Phase::Reading);
+            if is_current {
+                owned.phase = Phase::Hole(range.from);
             }
+            owned.behind = true;
         }
-    }
-
-    /// The partitions that wait for their start.
-    pub(super) fn unstarted(&self) -> Vec<AssignedPartition> {
-        let unstarted = self.owned.values().filter(|owned| match owned.phase {
-            Phase::Assigned => true,
-            Phase::Reading => false,
-            Phase::Hole(offset) => owned.acknowledged >= offset,
-        });
-        let describe = |Owned { topic, number, epoch, .. }: &Owned| AssignedPartition {
-            topic: topic.clone(),
-            partition: *number,
-            assignment: *epoch as u64,
-            rejected: false,
-        };
-        unstarted.map(describe).collect()
-    }
-
-    /// The offset at which a partition has met a hole.
-    pub(super) fn hole(&self, partition: i64) -> Option<i64> {
-        let Phase::Hole(offset) = self.owned.get(&partition)?.phase else { return None };
-        Some(offset)
-    }
-
-    /// Starts to read partitions at these offsets.
-    pub(super) fn start(&mut self, starts: &[(Assignment, i64)]) {
-        for (held, offset) in starts {
-            if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
-                (owned.delivered, owned.acknowledged, owned.phase) = (*offset, *offset, Phase::Reading);
-                self.drop_buffered(held.partition);
-            }
-        }
-    }
-
-    /// A partition, if the member has it under this assignment.
-    pub(super) fn find(&self, topic: &str, number: i32, assignment: u64) -> Option<Assignment> {
-        let is_it = |owned: &Owned| owned.number == number && owned.topic == topic && owned.epoch as u64 == assignment;
-        let (partition, owned) = self.owned.iter().find(|(_, owned)| is_it(owned))?;
-        Some(Assignment { partition: *partition, epoch: owned.epoch })
     }
 
     /// Forgets what was read ahead of a partition and not delivered.
-    fn drop_buffered(&mut self, partition: i64) {
+    pub(super) fn drop_buffered(&mut self, partition: i64) {
         let mut freed = 0;
         self.buffer.retain(|b| {
             let stays = b.partition != partition;
@@ -410,42 +210,12 @@ impl MemberState {
             }
         }
     }
-
-    /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
-    pub(super) fn ready_to_transfer(&self, longest: Duration) -> Vec<Assignment> {
-        let is_free = |owned: &Owned| {
-            let done = owned.acknowledged >= owned.delivered;
-            owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
-        };
-        let free = self.owned.iter().filter(|(_, owned)| is_free(owned));
-        free.map(|(partition, owned)| Assignment { partition: *partition, epoch: owned.epoch }).collect()
-    }
-
-    /// The partitions of these places with the offsets behind them; places of partitions that are the
-    /// member's no more, or not under that assignment, are passed over.
-    pub(super) fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
-        let mut handled: HashMap<i64, (Assignment, i64)> = HashMap::new();
-        for place in places {
-            if let Some(held) = self.find(&place.topic, place.partition, place.assignment) {
-                let entry = handled.entry(held.partition).or_insert((held, 0));
-                entry.1 = entry.1.max(place.offset + 1);
-            }
-        }
-        handled.into_values().collect()
-    }
-
-    fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
-        for (held, next) in handled {
-            if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
-                owned.acknowledged = owned.acknowledged.max(*next);
-            }
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::embedded::member::Assigned;
     use std::sync::Arc;
 
     const PARTITIONS: i64 = 3;
