@@ -439,6 +439,19 @@ tests:
               summary: 'Part of the state of ledger cannot be read, so other alarms may not fire.'
               runbook: docs/operating/alarms.md#malotestateunknown
 
+  - name: a database that stays unreadable
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="database_unreadable", severity="unknown"}', values: '0 1x70' }
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: MaloteStateUnknown
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'Part of the state of ledger cannot be read, so other alarms may not fire.'
+              runbook: docs/operating/alarms.md#malotestateunknown
+
   - name: the backlog and the deadlines of a paused consumer
     interval: 1m
     input_series:

@@ -28,10 +28,7 @@ async fn an_incident_fails_the_check_until_it_is_resolved<S: TestStore>(cli: Cli
     cli.prints(0, "status --check", &["the broker was not checked", "Nothing needs attention in what was checked."]);
     record(&ledger.store, Incident::RECORDS_LOST).await;
     let (out, err) = cli.ends(1, "status --check --max-dead 9 --max-stuck 9");
-    assert!(
-        out.contains("\n  malote verify --since 20") && out.contains("\n  malote resolve 1 --reason TEXT\n"),
-        "{out}"
-    );
+    assert!(out.contains("\n  malote verify\n") && out.contains("\n  malote resolve 1 --reason TEXT\n"), "{out}");
     assert!(err.contains("incident 1 (records-lost on moved.v1)") && !out.contains("Nothing needs"), "{out}{err}");
 
     assert_eq!(cli.text("resolve 1 --dry-run"), "1 incident would be resolved\n");
@@ -69,6 +66,29 @@ fn an_id_that_several_services_have_needs_the_service() {
     cli.rejects(&format!("resolve 1 {WHY}"), "add --service");
     cli.ends(0, &format!("resolve 1 --service b {WHY}"));
     cli.prints(1, "status --check", &["malote resolve 1 --reason TEXT --service a\n"]);
+}
+
+/// `verify --service` selects a publisher, and the incident is a consumer's.
+#[test]
+fn the_printed_verification_covers_all_services_and_repeats_the_transport() {
+    let cli = Cli::new(&[]).migrated(&["data/a.db", "data/b.db"]);
+    cli.sql(
+        "data/a.db",
+        "INSERT INTO malote_incident (at, kind, service, detail) VALUES (0, 'records-lost', 's', 'd')",
+    );
+    cli.prints(0, "status --service a", &["  malote verify\n", "  malote resolve 1 --reason TEXT --service a\n"]);
+    cli.prints(0, "status --transport embedded:log.db", &["  malote verify --transport embedded:log.db\n"]);
+    // not a transport, so nothing is contacted
+    cli.prints(0, "status --transport other://ana:canary@broker", &["  malote verify --transport URL\n"]);
+}
+
+#[test]
+fn a_pause_that_no_process_follows_hides_nothing() {
+    let cli = Cli::on_file();
+    cli.sql("a.db", "INSERT INTO malote_release VALUES ('former', 'x', '[]', 0, 0)");
+    cli.sql("a.db", "INSERT INTO malote_release SELECT 'books', 'x', '[]', now, now + 3600000 FROM malote_clock");
+    cli.ends(0, &format!("pause former {WHY}"));
+    cli.prints(0, "status", &["the pause has no effect"]);
 }
 
 async fn a_paused_consumer_is_one_finding_until_it_is_resumed<S: TestStore>(cli: Cli, ledger: Ledger<S>) {

@@ -13,6 +13,8 @@ on_each_store!(
     events_that_wait_or_failed_are_not_missing,
     events_that_the_inbox_has_forgotten_are_not_missing,
     commands_and_replies_of_sagas_are_checked,
+    a_handler_that_was_silent_for_over_a_week_is_not_new,
+    a_row_that_was_handled_under_another_default_source_is_not_replayed,
 );
 
 /// Runs statements that name tables as PostgreSQL does.
@@ -49,7 +51,7 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     let report = cli.json_of(1, "verify --most 2");
     assert_eq!(counts(&report), json!({"handled": 1, "missing": 3}));
     assert_eq!(column(&report["missing"], "key"), ["b", "b"]);
-    cli.prints(0, "verify --since 'in 1h'", &["There were no events to compare."]);
+    assert_eq!(counts(&cli.json_of(2, "verify --since 'in 1h'")), json!({}));
     let (text, _) = cli.ends(1, "verify --most 1");
     assert!(text.contains("and 2 more") && text.contains("3 events are missing."), "{text}");
 
@@ -118,6 +120,39 @@ async fn commands_and_replies_of_sagas_are_checked<S: TestStore>(cli: Cli, order
     assert!(column(&report["repairs"], "topic").contains(&"order.replies".into()), "{report}");
 }
 
+async fn a_handler_that_was_silent_for_over_a_week_is_not_new<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let cli = with_log(&cli);
+    let all = [moved("a", 1), moved("b", 1)];
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&all[..1]).await;
+    ledger.until_handled(&all[..1]).await;
+    running.stop().await;
+    let days = if cli.store().starts_with("postgres") { "interval '8 days'" } else { "8 * 86400000" };
+    let silent = format!("UPDATE malote.release SET since = since - {days}, seen_at = seen_at - {days}");
+    sql(&cli, &ledger.store, &format!("{silent}; DELETE FROM malote.inbox")).await;
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&all[1..]).await;
+    ledger.until_handled(&all).await;
+    running.stop().await;
+    assert_eq!(counts(&cli.json_of(1, "verify")), json!({"handled": 1, "missing": 1}));
+}
+
+/// As after a restore under another database name.
+async fn a_row_that_was_handled_under_another_default_source_is_not_replayed<S: TestStore>(
+    cli: Cli,
+    ledger: Ledger<S>,
+) {
+    let cli = with_log(&cli);
+    let running = ledger.start(attempts(1)).await;
+    let foreign = r#"INSERT INTO malote.outbox (type, key, payload) VALUES ('moved.v1', 'a', '{"key": "a", "n": 1}')"#;
+    sql(&cli, &ledger.store, foreign).await;
+    ledger.until_handled(&[moved("a", 1)]).await;
+    running.stop().await;
+    sql(&cli, &ledger.store, "UPDATE malote.inbox SET source = 'former'").await;
+    let report = cli.json_of(2, "verify");
+    assert_eq!((counts(&report), rows(&report["repairs"]), rows(&report["unknown"])), (json!({"unknown": 1}), 0, 1));
+}
+
 /// A shop whose relay has passed `events` rows, a ledger without any of them, and `mail`, which has no store.
 async fn shop(events: u32) -> Cli {
     let route = r#"[{"consumes": {"type": "paid", "topic": "paid"}, "by": "handler"}]"#;
@@ -149,6 +184,29 @@ async fn what_cannot_be_read_is_unknown() {
     assert_eq!((counts(&report), column(&report["unknown"], "name")), (json!({"unknown": 1}), vec!["mail".into()]));
     std::fs::remove_file(cli.path("data/flow.json")).expect("removed");
     cli.prints(2, "verify --store data/shop.db", &["no consumer is known"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_side_alone_is_unknown() {
+    let cli = shop(1).await;
+    std::fs::remove_file(cli.path("data/flow.json")).expect("removed");
+    cli.sql("data/ledger.db", HANDLES);
+    cli.prints(2, "verify --store data/ledger.db", &["Unknown: ledger: no other store is configured"]);
+    // a publisher that also consumes
+    cli.sql("data/shop.db", &HANDLES.replace("ledger", "shop").replace("paid", "booked"));
+    cli.prints(2, "verify --store data/shop.db", &["Unknown: shop: no other store is configured"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_declared_publisher_without_a_store_is_unknown() {
+    let cli = shop(1).await;
+    let mut map = malote::topology::Map::default();
+    let flow = r#"{"services": [{"name": "bank", "routes": [], "emits": [{"type": "booked", "topic": "booked"}]}]}"#;
+    map.flow = serde_json::from_str(flow).expect("a topology");
+    cli.write("data/flow.json", map.json());
+    cli.sql("data/ledger.db", &HANDLES.replace("paid", "booked"));
+    cli.prints(2, "verify", &["Unknown: bank: its store is not configured"]);
+    cli.ends(0, "verify --service shop");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -4,8 +4,9 @@ use crate::{
     browser::{Browser, console},
     shop::Shop,
 };
-use malote::topology::Topology;
+use malote::{inspect::AuditInfo, topology::Topology};
 use malote_console::{access::Access, pages::router, verify::Verifier};
+use malote_core::internal::Pauses as _;
 use malote_testkit::wait::wait_until;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -45,4 +46,21 @@ async fn the_page_shows_a_loss_with_its_repair_and_then_that_it_is_repaired() {
     shows("Nothing is missing").await;
     assert!(browser.get("/").await.text.contains("Nothing is missing"));
     stop.cancel();
+}
+
+/// A paused consumer records no backlog.
+#[tokio::test]
+async fn the_events_of_a_paused_consumer_are_pending() {
+    let shop = Shop::new().await;
+    let waiting = r#"
+        INSERT INTO malote_outbox (type, topic, key, payload) VALUES ('paid', 'things', 'order-17', '{}');
+        INSERT INTO malote_relay (name, incarnation, high, expires_at) VALUES ('shop', 'running', 1, 1e15);
+        INSERT INTO malote_release SELECT 'shop', 'x', '["paid"]', 0, now FROM malote_clock"#;
+    shop.file().execute_batch(waiting).unwrap();
+    let audit = AuditInfo { actor: "ana".into(), reason: "repair".into() };
+    shop.store.pause(&audit, "shop", false).await.unwrap();
+    let verifier = Verifier::new(vec![shop.service()], Topology::default(), None);
+    let verifier = Verifier { recording_interval: Duration::ZERO, wait: Duration::ZERO, ..verifier };
+    let total = verifier.verify(&|_| {}).await.total;
+    assert_eq!((total.pending, total.missing), (1, 0));
 }

@@ -14,6 +14,7 @@ on_each_store!(
     handling_an_event_again_emits_the_same_events,
     scheduled_events_with_derived_ids_keep_their_order,
     a_paused_consumer_handles_nothing_and_stays_ready,
+    a_paused_consumer_reports_that_it_runs,
 );
 
 fn internal<S: TestStore>(store: &S) -> &dyn InternalStore {
@@ -168,4 +169,13 @@ async fn a_paused_consumer_handles_nothing_and_stays_ready<S: TestStore>(store: 
     assert!(internal(&store).resume(&act(), "listener", false).await.unwrap());
     assert_eq!(until_heard(&heard, 2).await, [1, 2]);
     second.stop().await;
+}
+
+async fn a_paused_consumer_reports_that_it_runs<S: TestStore>(store: S) {
+    assert!(internal(&store).pause(&act(), "listener", false).await.unwrap());
+    let service = Service::new("listener", store.clone(), log().await).on(with(Log::default(), note::<S::Tx>));
+    let running = serve(service).await;
+    let releases = async || store.releases("listener").await.unwrap().len();
+    wait_until("its release is recorded", releases, |releases| *releases == 1).await;
+    running.stop().await;
 }

@@ -74,6 +74,20 @@ async fn a_database_that_falls_silent_keeps_readiness_red() {
     running.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unreadable_database_is_a_metric_until_it_answers() {
+    let store = <malote::sqlite::Sqlite as TestStore>::fresh("unreadable").await.expect("SQLite needs no server");
+    install().expect("a recorder");
+    let service = asker("unreadable", &store, log().await);
+    let labels = format!("service=\"{}\",kind=\"database_unreadable\"", service.topology().name);
+    let running = start(Runtime::new().with(service)).await;
+    TestStore::execute(&store, "ALTER TABLE malote_scheduled RENAME TO hidden").await;
+    until_metric("malote_findings", &labels, 1.0).await;
+    TestStore::execute(&store, "ALTER TABLE hidden RENAME TO malote_scheduled").await;
+    wait_until("it is read again", async || metric_sum("malote_findings", &labels), |sum| *sum == 0.0).await;
+    running.stop().await;
+}
+
 async fn an_incident_is_a_metric_until_it_is_resolved<S: TestStore>(store: S) {
     install().expect("a recorder");
     let service = asker("incident", &store, log().await);

@@ -114,3 +114,13 @@ fn advice_names_a_standalone_relay_only_if_there_was_one() {
     assert!(advice(&[NO_LEASE, STANDALONE]).starts_with("Its standalone relay has stopped"));
     assert!(advice(&[BEHIND]).contains("database is full"));
 }
+
+#[test]
+fn the_backlog_of_a_paused_consumer_is_known_only_from_the_broker() {
+    let mut snapshot = healthy();
+    assert!(snapshot.services[0].knows_backlog(&Broker::NotChecked));
+    PAUSED(&mut snapshot);
+    assert!(!snapshot.services[0].knows_backlog(&Broker::NotChecked));
+    snapshot.services[0].is_backlog_live = true;
+    assert!(snapshot.services[0].knows_backlog(&Broker::Reachable));
+}
