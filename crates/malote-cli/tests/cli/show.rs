@@ -127,4 +127,6 @@ async fn a_flow_has_not_ended_while_its_service_expects_an_outcome() {
     cli.prints(0, "show payment-7", &["payment-7: needs a person", "the flow is still open"]);
     cli.sql("ledger.db", "DELETE FROM malote_flow");
     assert_eq!(cli.json("show payment-7")["stands"], "ended");
+    cli.sql("ledger.db", "DROP TABLE malote_flow");
+    cli.prints(0, "show payment-7", &["whether ledger expects an outcome is not known"]);
 }

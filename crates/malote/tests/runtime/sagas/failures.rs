@@ -17,7 +17,8 @@ on_each_store!(
     a_timer_that_is_given_up_over_a_local_step_is_told_to_the_saga,
     a_command_that_the_transport_refuses_is_known_at_once,
     a_command_that_always_fails_holds_up_no_other_saga_of_its_key,
-    an_answer_that_the_state_does_not_expect_is_noted_and_changes_nothing,
+    a_reply_that_does_not_fit_changes_nothing_and_is_reported,
+    a_reply_that_precedes_its_command_or_is_repeated_is_not_reported,
 );
 
 async fn a_local_compensation_that_fails_for_good_is_shown<S: TestStore>(shop: Shop<S>) {
@@ -70,7 +71,8 @@ async fn a_command_that_the_transport_refuses_is_known_at_once<S: TestStore>(mut
     running.stop().await;
 }
 
-async fn an_answer_that_the_state_does_not_expect_is_noted_and_changes_nothing<S: TestStore>(shop: Shop<S>) {
+/// After a restore, such replies are all that shows what the participants have done.
+async fn a_reply_that_does_not_fit_changes_nothing_and_is_reported<S: TestStore>(shop: Shop<S>) {
     let gate = shop.script.hold(1, Charge::TYPE);
     let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
     let ignored = async |times: usize| {
@@ -92,12 +94,44 @@ async fn an_answer_that_the_state_does_not_expect_is_noted_and_changes_nothing<S
     let before = ended(&sagas, id, Status::Completed).await;
     // and when it has ended
     shop.answer(id, "charge card", Direction::Do, &Declined::from(id)).await;
-    ignored(5).await;
+    shop.answer(id, "charge card", Direction::Undo, &Released::from(id)).await;
+    ignored(6).await;
     let after = sagas.read::<Order>(id).await.unwrap().unwrap();
     assert_eq!((after.status, after.legs, after.state), (before.status, before.legs, before.state));
-    for waits in ["parked", "dead", "scheduled"] {
-        assert_eq!(shop.order.count(&format!("select count(*) from malote.{waits}")).await, 0, "{waits}");
+    let dead = |reason| format!("SELECT count(*) FROM malote.dead WHERE reason LIKE '%{id}%{reason}%'");
+    assert_eq!(shop.order.count(&dead("contradicts")).await, 2);
+    // the two that came while it ran are checked again
+    shop.pass_deadlines().await;
+    shop.order.until_count(&dead("never sent"), 3).await;
+    for (table, rows) in [("parked", 0), ("dead", 5), ("scheduled", 0)] {
+        assert_eq!(shop.order.count(&format!("SELECT count(*) FROM malote.{table}")).await, rows, "{table}");
     }
+    running.stop().await;
+}
+
+/// A restored coordinator reads the replies of different topics in any order.
+async fn a_reply_that_precedes_its_command_or_is_repeated_is_not_reported<S: TestStore>(shop: Shop<S>) {
+    let gate = shop.script.hold(1, Reserve::TYPE);
+    let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
+    let is_checked = async |times: i64| {
+        let checks = async || shop.order.count("SELECT count(*) FROM malote.inbox WHERE source = 'order'").await;
+        wait_until("the reply is checked again", checks, |checks| *checks >= times).await;
+    };
+    let check = "FROM malote.scheduled WHERE due_at < (SELECT max(due_at) FROM malote.scheduled)";
+    shop.answer(id, "charge card", Direction::Do, &Charged::from(id)).await;
+    shop.order.until_count(&format!("SELECT count(*) {check}"), 1).await;
+    shop.order
+        .execute(&format!("UPDATE malote.scheduled SET due_at = created_at WHERE id IN (SELECT id {check})"))
+        .await;
+    is_checked(1).await;
+    assert_eq!(shop.order.count("SELECT count(*) FROM malote.dead").await, 0, "the saga may still send the command");
+    gate.add_permits(1);
+    ended(&sagas, id, Status::Completed).await;
+    shop.answer(id, "charge card", Direction::Do, &Charged::from(id)).await;
+    shop.order.until_count("SELECT count(*) FROM malote.inbox WHERE source = 'stock'", 3).await;
+    shop.pass_deadlines().await;
+    is_checked(2).await;
+    assert_eq!(shop.order.count("SELECT count(*) FROM malote.dead").await, 0);
     running.stop().await;
 }
 
