@@ -264,7 +264,7 @@ groups:
           runbook: docs/operating/alarms.md#maloteconsumerpaused
 
       - alert: MaloteStateUnknown
-        expr: max by (service) (malote_findings{kind="unreadable"}) > 0
+        expr: max by (service) (malote_findings{kind=~"unreadable|database_unreadable"}) > 0
         for: 10m
         labels:
           severity: warning

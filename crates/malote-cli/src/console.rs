@@ -170,7 +170,12 @@ impl Args {
             print(&format!("To act there, open http://{at}/login?token={token}\n"))?;
         }
         let database = self.database;
-        let command = Box::new(move |arguments: &str, service: Option<&str>| database.command(arguments, service));
+        let (unfiltered, _) = database.unfiltered().await?;
+        let command = Box::new(move |arguments: &str, service: Option<&str>| match arguments {
+            // --service would select a publisher, and leave out the events that the service consumes
+            "verify" => unfiltered.command(arguments, None),
+            _ => database.command(arguments, service),
+        });
         let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
         let console = Console::new(list, index, topology, access)
             .with_command(command)

@@ -48,8 +48,8 @@ pub trait Transport: Send + Sync + 'static {
         })
     }
 
-    /// Returns every partition of these topics with the member of `group` that owns it. `None` if the transport cannot
-    /// tell.
+    /// Returns every partition of these topics with the member of `group` that owns it; during a rebalance, none has
+    /// an owner. `None` if the transport does not support this.
     #[doc(hidden)]
     fn owners<'a>(
         &'a self,

@@ -173,9 +173,9 @@ impl Transport for Kafka {
         Box::pin(async move {
             let doing = format!("listing the members of the group {group:?}");
             let (admin, group, topics) = (self.shared.topics.admin(), group.to_owned(), topics.to_vec());
-            let found = tokio::task::spawn_blocking(move || owners::find(&admin, &group, &topics)).await;
+            let found = tokio::task::spawn_blocking(move || owners::describe(&admin, &group, &topics)).await;
             let found = found.map_err(|e| TransportError::transient(&doing, e))?;
-            Ok(found.map_err(|e| TransportError::transient(&doing, e))?.map(|found| found.partitions))
+            Ok(Some(found.map_err(|e| TransportError::transient(&doing, e))?.partitions))
         })
     }
 }

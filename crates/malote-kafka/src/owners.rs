@@ -12,23 +12,28 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) struct Ownership {
     /// Whether the brokers show the group with members.
     pub(crate) is_active: bool,
+    /// The broker then shows no assignments, so no partition has an owner.
+    is_rebalancing: bool,
     pub(crate) partitions: Vec<PartitionOwner>,
 }
 
-/// Returns `None` during a rebalance, when the broker shows no assignments. Blocks, until its timeout if a broker is down.
+/// Like [`describe`], but `None` during a rebalance, which a member must not take for a faulty assignment.
 pub(crate) fn find(
     admin: &AdminClient<LoggingContext>,
     group: &str,
     topics: &[String],
 ) -> KafkaResult<Option<Ownership>> {
+    Ok(Some(describe(admin, group, topics)?).filter(|found| !found.is_rebalancing))
+}
+
+/// Blocks, until its timeout if a broker is down.
+pub(crate) fn describe(admin: &AdminClient<LoggingContext>, group: &str, topics: &[String]) -> KafkaResult<Ownership> {
     // all are asked for: some brokers create one that is asked for by name
     let metadata = admin.inner().fetch_metadata(None, QUERY_TIMEOUT)?;
     let groups = admin.inner().fetch_group_list(Some(group), QUERY_TIMEOUT)?;
     let mut members = HashMap::new();
-    for group in groups.groups() {
-        if !["Stable", "Empty", "Dead"].contains(&group.state()) {
-            return Ok(None);
-        }
+    let is_rebalancing = groups.groups().iter().any(|group| !["Stable", "Empty", "Dead"].contains(&group.state()));
+    for group in groups.groups().iter().filter(|_| !is_rebalancing) {
         for member in group.members() {
             let name = format!("{} at {}", member.id(), member.client_host().trim_start_matches('/'));
             let partitions = member.assignment().and_then(read).unwrap_or_default();
@@ -44,7 +49,7 @@ pub(crate) fn find(
     }
     owners.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
     let is_active = groups.groups().iter().any(|group| !group.members().is_empty());
-    Ok(Some(Ownership { is_active, partitions: owners }))
+    Ok(Ownership { is_active, is_rebalancing, partitions: owners })
 }
 
 /// Decodes a consumer protocol assignment: a version, then the partition numbers by topic.

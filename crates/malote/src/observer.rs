@@ -40,7 +40,10 @@ impl<S: ServiceStore> Observer<S> {
         // concurrently, so that an unavailable broker does not delay the store's metrics
         let broker = watch::Sender::new((Broker::NotChecked, None));
         tokio::select! {
-            ended = self.poll_store(health, heartbeat, &broker) => ended,
+            ended = self.poll_store(health, heartbeat, &broker) => {
+                // the other kinds keep their last values, so that their alarms do not clear
+                ended.inspect_err(|_| record_finding(&self.service.name, Kind::DatabaseUnreadable, 1))
+            }
             never = self.poll_broker(&broker) => match never {},
         }
     }
@@ -187,11 +190,13 @@ fn record_findings(mut service: ServiceSnapshot, (broker, group): BrokerState) {
     let name = service.name.clone();
     let findings = diagnosis::diagnose(&Snapshot { services: vec![service], broker, ..Snapshot::default() });
     for kind in Kind::ALL {
-        let count = findings.iter().filter(|finding| finding.kind == *kind).count();
-        let (service, kind, severity) = (name.clone(), kind.as_str(), kind.severity().as_str());
-        metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity)
-            .set(count as f64);
+        record_finding(&name, *kind, findings.iter().filter(|finding| finding.kind == *kind).count());
     }
+}
+
+fn record_finding(service: &str, kind: Kind, count: usize) {
+    let (service, kind, severity) = (service.to_owned(), kind.as_str(), kind.severity().as_str());
+    metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity).set(count as f64);
 }
 
 /// Records every type that was ever unhandled, with zero once it no longer is.

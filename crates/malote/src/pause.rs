@@ -3,10 +3,11 @@
 //! The consumer leaves its group meanwhile, so that the group's offsets can be changed.
 
 use crate::{
+    consumer::ANNOUNCE_INTERVAL,
     service::Service,
     supervise::{Ended, Heartbeat},
 };
-use malote_core::{BoxFuture, ServiceStore, StoreError};
+use malote_core::{BoxFuture, ServiceStore, StoreError, chain};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
@@ -21,11 +22,13 @@ pub(crate) struct PauseGate<S: ServiceStore> {
     service: Arc<Service<S>>,
     interval: Duration,
     last_poll: Mutex<Option<(Instant, bool)>>,
+    last_announcement: Mutex<Option<Instant>>,
 }
 
 impl<S: ServiceStore> PauseGate<S> {
     pub(crate) fn new(service: Arc<Service<S>>) -> Arc<Self> {
-        Arc::new(Self { interval: service.settings.timing.pause_poll, service, last_poll: Mutex::new(None) })
+        let (last_poll, last_announcement) = (Mutex::new(None), Mutex::new(None));
+        Arc::new(Self { interval: service.settings.timing.pause_poll, service, last_poll, last_announcement })
     }
 
     /// Runs the task that `start` creates whenever the consumer is not paused.
@@ -51,9 +54,24 @@ impl<S: ServiceStore> PauseGate<S> {
     async fn until_resumed(&self, heartbeat: &Heartbeat) -> Result<(), StoreError> {
         while self.is_paused().await? {
             heartbeat.standby();
+            heartbeat.idle(Box::pin(self.announce_if_due())).await;
             heartbeat.idle(sleep(self.interval)).await;
         }
         Ok(())
+    }
+
+    /// Continues the consumer's announcements, without which the service counts as down. A failure is no error: a repair
+    /// may lock the database or make it read-only.
+    async fn announce_if_due(&self) {
+        let mut last = self.last_announcement.lock().await;
+        if self.service.settings.only_relay || last.is_some_and(|at| at.elapsed() < ANNOUNCE_INTERVAL) {
+            return;
+        }
+        *last = Some(Instant::now());
+        let (service, types) = (&self.service.name, self.service.types());
+        if let Err(error) = self.service.store.note_release(service, &types).await {
+            tracing::debug!(%service, "the paused consumer could not announce itself: {}", chain(&error));
+        }
     }
 
     /// A failed poll changes nothing: the task reports a database that is down itself.

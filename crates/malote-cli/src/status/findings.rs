@@ -1,12 +1,21 @@
 //! The findings as text.
 
-use crate::{database::DatabaseArgs, out::plain, secrets::redacted};
+use crate::{
+    database::DatabaseArgs,
+    out::{plain, quoted},
+    secrets::redacted,
+};
 use malote_console::text::arguments;
 use malote_core::internal::diagnosis::{Command, Finding, Severity};
+use std::env;
 
 /// Writes findings, with commands that reach the same databases as this call.
 pub struct Printer<'a> {
     pub database: &'a DatabaseArgs,
+    /// The same without `--service`, for commands that concern all services.
+    pub unfiltered: &'a DatabaseArgs,
+    /// The value of `--transport` or `MALOTE_TRANSPORT`.
+    pub transport: Option<&'a str>,
     /// Whether commands have to name their service.
     pub several: bool,
 }
@@ -33,11 +42,23 @@ impl Printer<'_> {
     }
 
     pub fn commands(&self, finding: &Finding) -> Vec<String> {
-        let command = |Command { words, is_for_service }: &Command| {
-            let service = finding.service.as_deref().filter(|_| self.several && *is_for_service);
-            self.database.command(&arguments(words), service)
+        let service = finding.service.as_deref().filter(|_| self.several);
+        let command = |Command { words, is_for_service }: &Command| match arguments(words) {
+            line if *is_for_service => self.database.command(&line, service),
+            line if line == "verify" => self.unfiltered.command(&self.verify(), None),
+            line => self.unfiltered.command(&line, None),
         };
         finding.commands.iter().map(command).collect()
+    }
+
+    /// `verify` with this call's transport. A URL with a login or with settings may hold secrets, and is not repeated.
+    fn verify(&self) -> String {
+        // MALOTE_TRANSPORT applies to the next command, too
+        match self.transport.filter(|url| env::var("MALOTE_TRANSPORT").ok().as_deref() != Some(*url)) {
+            Some(url) if url.contains(['@', '=']) => "verify --transport URL".to_owned(),
+            Some(url) => format!("verify --transport {}", quoted(url)),
+            None => "verify".to_owned(),
+        }
     }
 }
 

@@ -58,7 +58,9 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let snapshot = args.snapshot().await?;
     let findings = diagnose(&snapshot);
     let several = snapshot.services.len() + snapshot.unreachable.len() > 1;
-    let printer = findings::Printer { database: &args.database, several };
+    let (unfiltered, _) = args.database.unfiltered().await?;
+    let transport = args.transport.as_deref();
+    let printer = findings::Printer { database: &args.database, unfiltered: &unfiltered, transport, several };
     if args.json {
         out::json(&document::of(&snapshot, &findings, &printer))?;
     } else if !snapshot.services.is_empty() {

@@ -4,7 +4,10 @@ use super::Verifier;
 use crate::facts::Processes;
 use malote::{StoreError, Transport, chain, inspect::Inspect};
 use malote_core::verify::{CatchUp, Watermark};
-use std::{collections::HashMap, time::Duration};
+use std::{
+    collections::{HashMap, HashSet},
+    time::Duration,
+};
 use tokio::time::{Instant, timeout};
 
 /// How long a measurement is reused while a consumer is behind.
@@ -19,6 +22,8 @@ pub(super) struct Progress<'v> {
     measured: HashMap<(String, String), Measurement>,
     /// Set once the transport has timed out, so that no other topic waits for it again.
     is_transport_silent: bool,
+    /// The consumers that were seen paused. They record no backlog meanwhile, nor at once when they are resumed.
+    paused: HashSet<String>,
     /// Why the last failed measurement failed.
     pub error: Option<String>,
 }
@@ -31,7 +36,14 @@ struct Measurement {
 
 impl<'v> Progress<'v> {
     pub fn new(verifier: &'v Verifier) -> Self {
-        Self { verifier, started: Instant::now(), measured: HashMap::new(), is_transport_silent: false, error: None }
+        Self {
+            verifier,
+            started: Instant::now(),
+            measured: HashMap::new(),
+            is_transport_silent: false,
+            paused: HashSet::new(),
+            error: None,
+        }
     }
 
     /// The result of the last measurement.
@@ -81,7 +93,14 @@ impl<'v> Progress<'v> {
         Err(self.verifier.no_answer())
     }
 
-    async fn ask_store(&self, consumer: &str, store: &dyn Inspect) -> Result<CatchUp, StoreError> {
+    async fn ask_store(&mut self, consumer: &str, store: &dyn Inspect) -> Result<CatchUp, StoreError> {
+        if let Some(internal) = store.internal() {
+            let pauses = internal.pauses().await?;
+            self.paused.extend(pauses.into_iter().map(|pause| pause.consumer).filter(|name| name == consumer));
+        }
+        if self.paused.contains(consumer) {
+            return Ok(CatchUp::Behind);
+        }
         let elapsed = self.started.elapsed();
         let is_running = Processes::of(store, &store.relays().await?).await?.runs == Some(true);
         let backlog = store.backlogs().await?.into_iter().find(|backlog| backlog.consumer == consumer);

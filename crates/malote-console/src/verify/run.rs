@@ -9,7 +9,7 @@ use futures::future::join_all;
 use malote::inspect::Inspect;
 use malote_core::{
     internal::{Extent, InternalStore, ReleaseRow},
-    verify::{CatchUp, Comparison, Consumer, ConsumerStore, Lookup, Unknown, consumers},
+    verify::{CatchUp, Comparison, Consumer, ConsumerStore, Coverage, Lookup, Unknown, consumers},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::time::{Instant, sleep, timeout};
@@ -26,6 +26,7 @@ struct OpenStore<'v> {
     internal: &'v dyn InternalStore,
     extent: Extent,
     releases: Vec<ReleaseRow>,
+    relays: Vec<String>,
     has_adopted_tables: bool,
 }
 
@@ -49,12 +50,25 @@ pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) ->
             Err(error) => _ = errors.insert(service.name.clone(), error),
         }
     }
-    let comparison = Comparison::new(find_consumers(verifier, &stores), verifier.listed);
+    let consumers = find_consumers(verifier, &stores);
+    let comparison = Comparison::new(consumers.clone(), verifier.listed);
     let (progress, failed) = (Progress::new(verifier), BTreeSet::new());
     let mut run = Run { verifier, stores: &stores, comparison, progress, errors, failed };
     run.scan_all(on_step).await;
     run.await_pending(on_step).await;
-    run.finish()
+    let mut report = run.finish();
+    coverage(verifier, &stores, &consumers).complete(&mut report);
+    report
+}
+
+fn coverage<'a>(verifier: &'a Verifier, stores: &'a [OpenStore<'_>], consumers: &'a [Consumer]) -> Coverage<'a> {
+    let mut with_store: BTreeSet<&str> = verifier.services.iter().map(|service| service.name.as_str()).collect();
+    for store in stores {
+        with_store.extend(store.releases.iter().map(|release| release.consumer.as_str()));
+        with_store.extend(store.relays.iter().map(String::as_str));
+    }
+    let (is_single_store, is_for_all) = (verifier.services.len() == 1, verifier.publisher.is_none());
+    Coverage { topology: &verifier.topology, consumers, with_store, is_single_store, is_for_all }
 }
 
 async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
@@ -66,6 +80,7 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         internal,
         extent: verifier.query(internal.extent()).await?,
         releases: verifier.query(internal.all_releases()).await?,
+        relays: verifier.query(inspect.relays()).await?.into_iter().map(|relay| relay.name).collect(),
         has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
     })
 }

@@ -115,13 +115,18 @@ pub struct OutboxEntry {
     pub created_at: DateTime<Utc>,
     /// Whether the relay has dead-lettered it.
     pub refused: bool,
+    /// Whether its source is the store's default, which on PostgreSQL changes with the database's name.
+    pub has_default_source: bool,
 }
 
 impl FromRow for OutboxEntry {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         // another program may have written anything, and such a row must not end the scan
         let created_at = row.get("created_at").unwrap_or_default();
-        Ok(Self { row: Row::from_row(row)?, created_at, refused: row.get("refused")? })
+        let (refused, default_source) = (row.get("refused")?, row.get::<String>("source")?);
+        let row = Row::from_row(row)?;
+        let has_default_source = row.envelope.as_ref().is_ok_and(|envelope| envelope.source == default_source);
+        Ok(Self { row, created_at, refused, has_default_source })
     }
 }
 

@@ -28,6 +28,8 @@ pub struct Comparison {
     consumers: Vec<Consumer>,
     outboxes: Vec<(Extent, OutboxSummary)>,
     absent: HashMap<(usize, Identity), Absent>,
+    /// The outboxes whose default source seems to have changed.
+    renamed: BTreeSet<usize>,
     tally: Tally,
 }
 
@@ -62,7 +64,13 @@ impl Lookup {
 impl Comparison {
     /// Starts a comparison that lists up to `listed` missing events.
     pub fn new(consumers: Vec<Consumer>, listed: usize) -> Self {
-        Self { consumers, outboxes: Vec::new(), absent: HashMap::new(), tally: Tally::new(listed) }
+        Self {
+            consumers,
+            outboxes: Vec::new(),
+            absent: HashMap::new(),
+            renamed: BTreeSet::new(),
+            tally: Tally::new(listed),
+        }
     }
 
     /// The consumers.
@@ -100,7 +108,8 @@ impl Comparison {
     }
 
     /// Counts a row. Returns its event, unless the row does not identify one.
-    fn read(&mut self, outbox: usize, OutboxEntry { row, created_at, refused }: OutboxEntry) -> Option<Arc<Event>> {
+    fn read(&mut self, outbox: usize, entry: OutboxEntry) -> Option<Arc<Event>> {
+        let OutboxEntry { row, created_at, refused, has_default_source } = entry;
         let (extent, summary) = self.outboxes.get_mut(outbox)?;
         summary.rows += 1;
         // in structured mode, consumers take the id from the payload
@@ -114,7 +123,7 @@ impl Comparison {
             true => Stage::Published,
             false => Stage::Unpublished,
         };
-        Some(Arc::new(Event::new(outbox, row.seq, created_at, stage, envelope)))
+        Some(Arc::new(Event::new(outbox, row.seq, created_at, stage, envelope, has_default_source)))
     }
 
     /// Records the result of a lookup. `catch_up` gives the consumer's progress on a topic, as measured before `inbox`
@@ -125,7 +134,11 @@ impl Comparison {
             match event.find(&inbox) {
                 Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
                 None => {
-                    let verdict = event.explain_absence(&self.consumers[lookup.consumer], catch_up(&event.topic));
+                    let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], catch_up(&event.topic));
+                    if verdict == Verdict::Missing && event.may_have_former_source(&inbox) {
+                        self.renamed.insert(event.outbox);
+                        verdict = Verdict::Unknown;
+                    }
                     self.record_absent(event, lookup.consumer, verdict);
                 }
             }
@@ -167,10 +180,14 @@ impl Comparison {
     }
 
     /// Ends the comparison. `unknown` is what could not be read, and `notes` what else was not compared.
-    pub fn finish(mut self, unknown: Vec<Unknown>, notes: Vec<String>) -> Report {
+    pub fn finish(mut self, mut unknown: Vec<Unknown>, notes: Vec<String>) -> Report {
         for ((consumer, _), absent) in self.absent {
             self.tally.add(&absent.first, consumer, absent.verdict);
         }
+        let reason = "rows without a source have their ids in an inbox under another source, as after a change of the \
+                      database's name. A replay that includes them repeats their effects";
+        let renamed = self.renamed.iter().map(|outbox| self.outboxes[*outbox].1.service.clone());
+        unknown.extend(renamed.map(|name| Unknown { name, reason: reason.into() }));
         self.tally.report(&self.consumers, self.outboxes, unknown, notes)
     }
 }

@@ -24,7 +24,7 @@ pub enum Verdict {
     BeforeHandler,
     /// It was published, the consumer has passed it, and the inbox has no row for it.
     Missing,
-    /// The inbox or the consumer's progress could not be read.
+    /// The inbox or the consumer's progress could not be read, or the event's source may have changed.
     Unknown,
     /// It is not published yet, or may be in the consumer's backlog.
     Pending,
@@ -64,10 +64,18 @@ pub(super) struct Event {
     /// The inbox rows that may record it.
     pub rows: Vec<Admission>,
     stage: Stage,
+    has_default_source: bool,
 }
 
 impl Event {
-    pub fn new(outbox: usize, position: i64, written_at: DateTime<Utc>, stage: Stage, envelope: Envelope) -> Self {
+    pub fn new(
+        outbox: usize,
+        position: i64,
+        written_at: DateTime<Utc>,
+        stage: Stage,
+        envelope: Envelope,
+        has_default_source: bool,
+    ) -> Self {
         let (identity, mut rows) = (Identity::of(&envelope), Arrival::of(&envelope).places());
         // the row under the day of its time is for release 0.1.0, and does not follow changes of state: it comes last
         if let [_, dated, own] = &mut rows[..] {
@@ -76,7 +84,20 @@ impl Event {
         let Envelope { kind, topic, key, time, headers, .. } = envelope;
         let key = key[..key.floor_char_boundary(MAX_KEY_BYTES)].to_owned();
         let only_for = headers.into_iter().find(|(name, _)| name == ONLY_FOR).map(|(_, consumer)| consumer);
-        Self { outbox, position, identity, kind, topic, key, written_at, time, only_for, rows, stage }
+        Self {
+            outbox,
+            position,
+            identity,
+            kind,
+            topic,
+            key,
+            written_at,
+            time,
+            only_for,
+            rows,
+            stage,
+            has_default_source,
+        }
     }
 
     pub fn is_for(&self, consumer: &Consumer) -> bool {
@@ -93,6 +114,12 @@ impl Event {
             inbox::DISCARDED => Verdict::Discarded,
             _ => Verdict::Handled,
         })
+    }
+
+    /// Whether an event that [`Self::find`] misses may have been published with another default source. A replay would
+    /// then repeat its effects.
+    pub fn may_have_former_source(&self, inbox: &HashMap<Admission, InboxEntry>) -> bool {
+        self.has_default_source && self.rows.iter().any(|row| inbox.contains_key(row))
     }
 
     /// Explains why a consumer's inbox has no row for it. `catch_up` must be from before the inbox was read.

@@ -12,6 +12,7 @@
 mod catch_up;
 mod comparison;
 mod consumer;
+mod coverage;
 mod event;
 mod report;
 #[cfg(test)]
@@ -20,5 +21,6 @@ mod tests;
 pub use catch_up::{CatchUp, RECORDING_INTERVAL, Watermark};
 pub use comparison::{Comparison, Lookup};
 pub use consumer::{Consumer, ConsumerStore, consumers};
+pub use coverage::Coverage;
 pub use event::Verdict;
 pub use report::{Counts, MissingEvent, OutboxSummary, Outcome, Repair, Report, Route, Unknown};

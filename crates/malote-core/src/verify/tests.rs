@@ -26,7 +26,12 @@ fn extent(high: i64) -> Extent {
 fn entry(seq: i64, id: u128) -> OutboxEntry {
     let (created_at, payload) = (hours_ago(1), Some(Default::default()));
     let written = Written { id: Uuid::from_u128(id), kind: "paid".into(), topic: None, key: None, created_at, payload };
-    OutboxEntry { row: Row::of(seq, written.envelope(seq, None, || Ok("shop".into()))), created_at, refused: false }
+    OutboxEntry {
+        row: Row::of(seq, written.envelope(seq, None, || Ok("shop".into()))),
+        created_at,
+        refused: false,
+        has_default_source: false,
+    }
 }
 
 fn changed(mut entry: OutboxEntry, change: impl FnOnce(&mut Envelope)) -> OutboxEntry {

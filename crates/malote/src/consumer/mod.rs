@@ -48,6 +48,7 @@ mod standstill;
 mod transaction;
 
 pub(crate) use in_flight::MAX_FETCHES;
+pub(crate) use releases::ANNOUNCE_INTERVAL;
 pub(crate) use retry::Retrier;
 
 use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};

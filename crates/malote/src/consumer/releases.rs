@@ -28,7 +28,7 @@ use std::{
 };
 
 /// How often this process announces its types.
-const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
+pub(crate) const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
 /// When a message that waits for another release is checked again: that release may be gone by then.
 pub(super) const RECHECK_AFTER: Duration = Duration::from_secs(600);
 

@@ -3,7 +3,10 @@
 use malote_core::{
     StoreError,
     inspect::{Inspect, LeaderProcess, RelayStatus, TableRelay},
-    internal::diagnosis::{Processes, Publisher},
+    internal::{
+        Pause,
+        diagnosis::{Processes, Publisher},
+    },
 };
 use std::cmp::Reverse;
 
@@ -26,6 +29,15 @@ pub async fn read_processes(store: &dyn Inspect, relays: &[RelayStatus]) -> Resu
     let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
     publishers.extend(store.table_relays().await?.into_iter().map(table));
     Ok(Processes { runs, publishers })
+}
+
+/// Returns the paused consumers for which no process reports.
+pub(super) async fn silent_consumers(store: &dyn Inspect, pauses: &[Pause]) -> Result<Vec<String>, StoreError> {
+    let reports = store.settings("silent:").await?;
+    let reporting = reports.iter().filter(|(_, seconds)| *seconds < SILENT_SECONDS);
+    let reporting: Vec<_> = reporting.filter_map(|(name, _)| name.strip_prefix("silent:")).collect();
+    let silent = pauses.iter().filter(|pause| !reporting.contains(&pause.consumer.as_str()));
+    Ok(silent.map(|pause| pause.consumer.clone()).collect())
 }
 
 /// What the leases alone tell about the processes.

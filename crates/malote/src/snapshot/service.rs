@@ -1,6 +1,6 @@
 //! Reads a service's database.
 
-use super::{lease_holders, read_processes};
+use super::{lease_holders, processes::silent_consumers, read_processes};
 use malote_core::{
     StoreError, chain,
     inspect::{Inspect, Status},
@@ -44,6 +44,10 @@ pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) ->
             let unsupported = |part| (part, Unknown::Unavailable("not supported by its store"));
             unknown.extend([Part::Incidents, Part::Pauses].map(unsupported));
         }
+    }
+    if !service.pauses.is_empty() && service.processes.runs == Some(true) {
+        let silent = silent_consumers(store, &service.pauses).await;
+        service.ineffective_pauses = known(unknown, Part::Processes, silent).unwrap_or_default();
     }
     Ok(service)
 }

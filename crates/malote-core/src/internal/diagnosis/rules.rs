@@ -7,7 +7,7 @@ use crate::internal::{
     Incident, IncidentRow, Pause,
     text::{age, count},
 };
-use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
+use chrono::{DateTime, SecondsFormat, Utc};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A delay from this age on is reported even if the limits tolerate it.
@@ -16,8 +16,6 @@ const OLD_TRANSACTION_SECONDS: f64 = 60.0;
 const LARGE_WAL_BYTES: u64 = 256 << 20;
 /// How many overdue flows get a command.
 const NAMED_FLOWS: usize = 3;
-/// A loss precedes its incident by an unknown time. This is how long an outbox keeps events by default.
-const VERIFY_BEFORE: TimeDelta = TimeDelta::days(1);
 
 pub(super) fn broker(snapshot: &Snapshot) -> Option<Finding> {
     match &snapshot.broker {
@@ -87,10 +85,10 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
     let summary = format!("incident {id} ({kind}{}) at {}: {detail}", topic.unwrap_or_default(), time(*at));
-    let since = at.checked_sub_signed(VERIFY_BEFORE).unwrap_or(*at);
+    // without a period: a loss precedes its incident by an unknown time
     let finding = Finding::new(Kind::Incident, summary)
         .advice("Events may be missing. Verify, replay what is missing, then resolve the incident.")
-        .global_command(&["verify", "--since", &time(since)])
+        .global_command(&["verify"])
         .command(&["resolve", &id.to_string(), "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Incident(*id)), ..finding }
 }
@@ -156,7 +154,7 @@ fn outbox_lag(service: &ServiceSnapshot, broker: &Broker, limits: &Limits) -> Op
 
 fn scheduled_late(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     // deadlines wait for a paused consumer
-    let seconds = service.status.scheduled_late_seconds.filter(|_| service.pauses.is_empty());
+    let seconds = service.status.scheduled_late_seconds.filter(|_| !service.has_effective_pause());
     delay(seconds, limits, |age| {
         Finding::new(Kind::ScheduledLate, format!("a scheduled message is {age} late"))
             .advice("Check that the service runs and is ready.")
@@ -196,11 +194,14 @@ fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
 
 fn paused(service: &ServiceSnapshot, Pause { consumer, at, actor, reason }: &Pause) -> Finding {
     let backlog = service.backlogs.iter().find(|backlog| backlog.consumer == *consumer);
-    let backlog = backlog.map(|backlog| format!(" Its backlog is {}.", count(backlog.messages, "message")));
+    let tense = if service.is_backlog_live { "is" } else { "was last reported as" };
+    let backlog = backlog.map(|backlog| format!(" Its backlog {tense} {}.", count(backlog.messages, "message")));
     let summary = format!("consumer {consumer} was paused by {actor} at {}: {reason}", time(*at));
-    let finding = Finding::new(Kind::Paused, summary)
-        .advice(format!("Its messages, retries and deadlines wait.{}", backlog.unwrap_or_default()))
-        .command(&["resume", consumer, "--reason", "TEXT"]);
+    let advice = match service.ineffective_pauses.contains(consumer) {
+        true => "The service runs without this consumer, so the pause has no effect.".to_owned(),
+        false => format!("Its messages, retries and deadlines wait.{}", backlog.unwrap_or_default()),
+    };
+    let finding = Finding::new(Kind::Paused, summary).advice(advice).command(&["resume", consumer, "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Consumer(consumer.clone())), ..finding }
 }
 

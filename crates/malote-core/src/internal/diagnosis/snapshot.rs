@@ -74,6 +74,8 @@ pub struct ServiceSnapshot {
     pub incidents: Vec<IncidentRow>,
     /// Its paused consumers.
     pub pauses: Vec<Pause>,
+    /// Paused consumers that the running service does not have, such as a former name.
+    pub ineffective_pauses: Vec<String>,
     /// The partitions that it consumes, with their owners; `None` if unknown.
     pub partitions: Option<Vec<PartitionOwner>>,
     /// The parts that are unknown. Their fields above are empty.
@@ -173,10 +175,16 @@ impl ServiceSnapshot {
         self.pauses.iter().any(|pause| pause.consumer == consumer)
     }
 
-    /// Whether the backlog is current. A service reports it only while it runs and reaches the broker.
+    /// Whether a pause holds back one of its consumers.
+    pub fn has_effective_pause(&self) -> bool {
+        self.pauses.iter().any(|pause| !self.ineffective_pauses.contains(&pause.consumer))
+    }
+
+    /// Whether the backlog is current. A service reports it only while it runs, is not paused and reaches the broker.
     pub fn knows_backlog(&self, broker: &Broker) -> bool {
         let is_reported = self.knows(Part::Backlogs)
             && self.processes.runs == Some(true)
+            && !self.has_effective_pause()
             && !matches!(broker, Broker::Unreachable(_));
         self.is_backlog_live || is_reported
     }

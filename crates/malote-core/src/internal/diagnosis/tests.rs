@@ -60,7 +60,7 @@ const PAUSED: Change = |s| {
 
 #[test]
 fn a_cause_is_reported_instead_of_its_symptoms() {
-    let table: [(&[Change], &[Kind]); 14] = [
+    let table: [(&[Change], &[Kind]); 15] = [
         (&[], &[]),
         (&[LOST], &[Kind::Incident]),
         (&[|s| incident(s, "of a later release")], &[Kind::Incident]),
@@ -70,6 +70,7 @@ fn a_cause_is_reported_instead_of_its_symptoms() {
         (&[NO_BROKER, UNPUBLISHED, BEHIND], &[BrokerUnreachable, OutboxLag]),
         (&[BEHIND, LATE, UNOWNED], &[ScheduledLate, UnownedPartitions, Kind::Backlog]),
         (&[BEHIND, LATE, UNOWNED, PAUSED], &[Paused]),
+        (&[LATE, PAUSED, |s| s.services[0].ineffective_pauses.push("ledger".into())], &[ScheduledLate, Paused]),
         (&[DOWN, NO_LEASE, UNOWNED], &[ServiceDown]),
         (&[NO_LEASE], &[NoRelay]),
         (&[DOWN, STANDALONE], &[ServiceDown]),
