@@ -273,6 +273,7 @@ async fn read_services(sources: &[Source<'_>], facts: &mut Facts, context: &mut 
     let read = join_all(sources.iter().map(|source| service_facts(source, &about))).await;
     context.open_flows = read.iter().flat_map(|(_, own)| own.open_flows.clone()).collect();
     context.open_flows.sort_by_key(|flow| flow.due_at);
+    context.open_flows_unknown = read.iter().flat_map(|(_, own)| own.open_flows_unknown.clone()).collect();
     context.paused = read.iter().flat_map(|(_, own)| own.paused.clone()).collect();
     context.notes = read.iter().flat_map(|(_, own)| own.notes.clone()).collect();
     facts.services = read.into_iter().map(|(facts, _)| facts).collect();
@@ -309,7 +310,10 @@ async fn read_details(
         context.notes.push(format!("{}: its store does not report open flows and pauses", facts.name));
         return Ok(());
     };
-    context.open_flows = store.open_flows(&about.names).await.map_err(&mut note).unwrap_or_default();
+    match store.open_flows(&about.names).await.map_err(&mut note) {
+        Ok(flows) => context.open_flows = flows,
+        Err(()) => context.open_flows_unknown.push(facts.name.clone()),
+    }
     let pauses = store.pauses().await.map_err(&mut note).unwrap_or_default();
     context.paused = pauses.into_iter().map(|pause| pause.consumer).collect();
     Ok(())

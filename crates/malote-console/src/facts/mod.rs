@@ -142,6 +142,8 @@ pub struct Facts {
 pub struct Context {
     /// The flows with these keys that a service still expects to end, the earliest deadline first.
     pub open_flows: Vec<FlowRow>,
+    /// The services whose open flows could not be read.
+    pub open_flows_unknown: Vec<String>,
     /// The paused consumers.
     pub paused: Vec<String>,
     /// Whether an index was read, which the next two fields describe.

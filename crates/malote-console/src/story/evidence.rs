@@ -22,13 +22,17 @@ fn since(from: DateTime<Utc>, to: DateTime<Utc>) -> String {
 }
 
 /// Why a flow in which nothing is pending may still not have ended.
-pub(super) fn doubt(facts: &Facts) -> Option<String> {
+pub(super) fn doubt(facts: &Facts, context: &Context) -> Option<String> {
     if let Some((service, event)) = facts.events.iter().find_map(|event| unconfirmed(facts, event)) {
         let why = if is_old(facts, event) { ": its inbox does not reach back that far" } else { "" };
         return Some(format!("whether {service} has handled {} is not known{why}", event.kind));
     }
     if let Some(service) = facts.services.iter().find(|of| of.silent.is_some() && may_be_involved(facts, of)) {
         return Some(format!("whether {} has more to do is not known: its database cannot be read", service.name));
+    }
+    let is_unread = |of: &&ServiceFacts| context.open_flows_unknown.contains(&of.name) && may_be_involved(facts, of);
+    if let Some(ServiceFacts { name, .. }) = facts.services.iter().find(is_unread) {
+        return Some(format!("whether {name} expects an outcome is not known: its open flows cannot be read"));
     }
     if facts.services.iter().any(|service| !service.sagas.is_empty()) {
         return None;

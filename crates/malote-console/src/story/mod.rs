@@ -152,7 +152,7 @@ fn state(facts: &Facts, context: &Context, pending: &[Pending]) -> (FlowState, S
             let state = if flow.due_at <= facts.now { FlowState::NeedsPerson } else { FlowState::UnderWay };
             (state, evidence::open_flow(flow, facts.now))
         }
-        (None, None) => match evidence::doubt(facts) {
+        (None, None) => match evidence::doubt(facts, context) {
             Some(doubt) => (FlowState::Unknown, doubt),
             None => (FlowState::Ended, outcome(facts)),
         },

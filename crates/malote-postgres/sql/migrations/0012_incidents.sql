@@ -24,10 +24,11 @@ END $$;
 
 SELECT malote.grant_like('malote.incident', 'malote.dead');
 
+-- The ids of events that handlers schedule do not rise, so those with one due time are ordered by when they were written.
+-- The strongest lock comes first: failing to get it after the build would waste the build.
+DROP INDEX malote.scheduled_due;
+CREATE INDEX scheduled_order ON malote.scheduled (due_at, created_at, id);
+
 -- When the cursor was saved: a row behind it that is younger was never published. Earlier releases change `high` alone,
 -- so the time counts only while `saved_high` equals it.
 ALTER TABLE malote.relay ADD COLUMN saved_high bigint, ADD COLUMN saved_at timestamptz;
-
--- The ids of events that handlers schedule do not rise, so those with one due time are ordered by when they were written.
-CREATE INDEX scheduled_order ON malote.scheduled (due_at, created_at, id);
-DROP INDEX malote.scheduled_due;

@@ -11,6 +11,7 @@
 
 use super::{
     HandleCommand, Prefetch, UnitOfWork,
+    divergence::Recheck,
     incoming::{Recipient, read, saga_of},
     local::LocalMode,
     notice, seal,
@@ -40,7 +41,7 @@ pub(crate) struct Coordinator<S: Store> {
     pub(super) locals: HashMap<String, Box<dyn HandleCommand<S>>>,
     pub(crate) faults: Vec<String>,
     /// The type of its timers, which is also their topic.
-    timers: EventType,
+    pub(super) timers: EventType,
     pub(super) unknown_versions: UnknownVersions,
 }
 
@@ -209,8 +210,14 @@ impl<S: ServiceStore> Coordinator<S> {
             tracing::warn!(service = %self.service, saga = %to.saga, "left alone: no code for version {version} of {name}");
             return Err(to.lacking());
         };
-        if let Input::Deadline(timer) = &input {
-            self.defer_behind_parked_answer(tx, machine, &instance, (&to, &**timer)).await?;
+        match &input {
+            Input::Deadline(timer) => match Recheck::of_timer(timer) {
+                Some(_) if to.given_up.is_some() => return Ok(Vec::new()),
+                Some(recheck) => return self.recheck(tx, &instance, recheck).await.map(|()| Vec::new()),
+                None => self.defer_behind_parked_answer(tx, machine, &instance, (&to, &**timer)).await?,
+            },
+            Input::Reply(reply) if to.given_up.is_none() => self.check_reply(tx, machine, &instance, reply).await?,
+            _ => {}
         }
         let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let turn = self.run_turn(tx, machine, instance, input, locals).await?;

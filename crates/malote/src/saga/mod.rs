@@ -14,6 +14,7 @@
 
 mod acts;
 mod coordinator;
+mod divergence;
 mod incoming;
 mod local;
 mod notice;
