@@ -7,7 +7,9 @@
 SLOW_ON_POSTGRES=(
   sagas::{acts,backlog,deadlines,failures,operations,versions}::postgres::
   {batches,crashes,dead_letters,effects,fairness,late_failures,relay_faults,releases,savepoints}::postgres::
-  {on_call,sagas}::postgres::
+  {offsets,readiness,restore,retries}::postgres::
+  sagas::outcomes::postgres::a_{command,compensation,definition,late,restored,second}
+  {messages,on_call,sagas,verify}::postgres::
 )
 
 # Sets `build` to cargo's arguments for `make test`: without librdkafka and OTLP, which would double its build time.
