@@ -21,14 +21,15 @@ pub use fault::Fault;
 pub use load::{Edge, Load};
 pub use system::{SHORT_LEASES, System};
 
-/// The path of a program of this workspace, such as `malote` or `payments`, in the same build as the running test.
+/// The path of a program such as `malote` or `payments`: in `MALOTE_TEST_PROGRAMS`, or in the same build as the running test.
 ///
 /// # Panics
 /// If it has not been built.
 pub fn program(name: &str) -> PathBuf {
     let test = std::env::current_exe().expect("the test's own path");
     // tests are in `deps`, programs one folder above
-    let program = test.ancestors().nth(2).expect("a target folder").join(name);
+    let own = test.ancestors().nth(2).expect("a target folder").to_owned();
+    let program = std::env::var_os("MALOTE_TEST_PROGRAMS").map_or(own, PathBuf::from).join(name);
     assert!(
         program.is_file(),
         "{} is not built: run `make test-system`, or `cargo test --workspace`",

@@ -6,10 +6,11 @@ use system_tests::System;
 
 const CONFIRMED: [&str; 3] = ["--reason", "the gate", "--yes"];
 
-/// What was reported, by kind: incidents, and `missing` for events.
 #[derive(Default)]
 pub struct Operator {
+    /// What was reported, by kind: incidents, and `missing` for events.
     pub reports: BTreeMap<String, u64>,
+    can_verify: Option<bool>,
 }
 
 fn malote(system: &System, arguments: &[&str]) -> (Option<i32>, String) {
@@ -40,6 +41,10 @@ impl Operator {
         }
         if findings().any(|finding| finding["kind"] == "outbox_stopped") {
             self.repair(system, "outbox-stopped", 1, &["relay", "reset"]);
+            return open;
+        }
+        // an earlier release has no `verify`, and no incidents
+        if !*self.can_verify.get_or_insert_with(|| malote(system, &["verify", "--help"]).0 == Some(0)) {
             return open;
         }
         let (code, report) = json(system, &["verify", "--wait", "1s"]);
