@@ -215,9 +215,10 @@ impl Gate {
         self.system.inject(fault);
         // the first may still reach a frozen reader's socket
         for _ in 0..2 {
-            let before = self.brokers.written(topic);
+            let before = self.brokers.written(topic).await;
             self.burst().await;
-            wait_until("the topic has new records", async || self.brokers.written(topic), |now| *now > before).await;
+            wait_until("the topic has new records", async || self.brokers.written(topic).await, |now| *now > before)
+                .await;
         }
         self.wait_up_to(3_000).await;
         match kind {

@@ -39,10 +39,11 @@ impl Brokers {
     }
 
     /// How many records the topic has ever had.
-    pub fn written(&self, topic: &str) -> i64 {
+    pub async fn written(&self, topic: &str) -> i64 {
         let admin = self.admin();
-        let end = |partition| admin.inner().fetch_watermarks(topic, partition, STALL_LIMIT).expect("Kafka is up").1;
-        (0..self.partitions(topic)).map(end).sum()
+        let end = |partition| admin.inner().fetch_watermarks(topic, partition, STALL_LIMIT).map(|(_, end)| end);
+        let sum = async || (0..self.partitions(topic)).map(end).sum::<Result<i64, _>>();
+        wait_until("each partition has a leader", sum, Result::is_ok).await.expect("a sum")
     }
 
     /// Waits until every partition has three replicas in sync, so that the next fault meets a healthy cluster.
@@ -75,8 +76,8 @@ impl Brokers {
 
     /// Removes a group's offsets once its members have gone, as their expiry does.
     pub async fn delete_group(&self, group: &str) {
-        let admin = self.admin();
-        let delete = async || admin.delete_groups(&[group], &options()).await.ok().map(|mut all| all.remove(0));
+        // a new client each time: one keeps asking the same coordinator after the group has moved
+        let delete = async || self.admin().delete_groups(&[group], &options()).await.ok().map(|mut all| all.remove(0));
         wait_until("the group is deleted", delete, |result| matches!(result, Some(Ok(_)))).await;
     }
 }
