@@ -14,6 +14,7 @@ mod lanes;
 mod neighbours;
 mod order;
 mod partitions;
+mod plans;
 mod publish;
 mod restore;
 mod sagas;
