@@ -2,13 +2,14 @@
 -- each begins: one that kills the process has been counted. A statement of its own, so that it sees what was at
 -- the head when the lock was had. Second attempts take a token each; $4 are left. Of those of which a run has
 -- begun and not ended only the first is claimed, and none where $6 is false. What waited for a handler waits no more, and
--- has not failed while it did.
+-- has not failed while it did. `asked`: as in pin_lanes.sql.
 WITH lane AS MATERIALIZED (
-    SELECT l.topic, l.key, l.due_at, head.n, head.attempts, head.begun,
+    SELECT l.consumer, l.topic, l.key, l.due_at, head.n, head.attempts, head.begun,
            count(*) FILTER (WHERE head.attempts > 0) OVER line AS retries,
            count(*) FILTER (WHERE head.begun > 0) OVER line AS suspects
-      FROM unnest($2::text[], $3::text[]) AS locked (topic, key)
-      JOIN malote.lane l ON l.consumer = $1 AND l.topic = locked.topic AND l.key = locked.key
+      FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key
+            LIMIT (SELECT cardinality($2))) AS asked
+      JOIN malote.lane l USING (consumer, topic, key)
      CROSS JOIN LATERAL (SELECT p.n, p.attempts, p.begun FROM malote.parked p
                           WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key
                           ORDER BY p.n LIMIT 1) AS head
@@ -19,7 +20,7 @@ WITH lane AS MATERIALIZED (
     UPDATE malote.lane l
        SET epoch = pg_current_xact_id()::text::int8, due_at = malote.clock() + $5 * interval '1 microsecond'
       FROM taken
-     WHERE l.consumer = $1 AND l.topic = taken.topic AND l.key = taken.key
+     WHERE l.consumer = taken.consumer AND l.topic = taken.topic AND l.key = taken.key
     RETURNING l.topic, l.key, l.epoch
 ), spent AS (
     UPDATE malote.budget SET tokens = tokens - (SELECT count(*) FROM taken WHERE attempts > 0) WHERE consumer = $1

@@ -2,24 +2,26 @@
 -- out of them, and says in the inbox what became of them ($6), and when: how long their rows are kept counts from
 -- there. Those that were handled count as newer than the dead letters of their key. Fewer lanes than were asked for
 -- tell that a claim was over.
+-- `asked`: as in pin_lanes.sql. IS TRUE prevents a join, which may read all that is parked in a lane.
 WITH lane AS MATERIALIZED (
-    SELECT l.topic, l.key
-      FROM malote.lane l
-      JOIN unnest($2::text[], $3::text[], $4::int8[]) AS asked (topic, key, epoch)
-           ON l.topic = asked.topic AND l.key = asked.key AND l.epoch = asked.epoch
-     WHERE l.consumer = $1
+    SELECT l.consumer, l.topic, l.key
+      FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key, unnest($4::int8[]) AS epoch
+            LIMIT (SELECT cardinality($2))) AS asked
+      JOIN malote.lane l ON l.consumer = asked.consumer AND l.topic = asked.topic AND l.key = asked.key
+                        AND l.epoch = asked.epoch
      ORDER BY l.topic COLLATE "C", l.key COLLATE "C"
        FOR NO KEY UPDATE OF l
 ), gone AS (
-    DELETE FROM malote.parked p USING lane
-     WHERE p.n = ANY ($5) AND p.consumer = $1 AND p.topic = lane.topic AND p.key = lane.key
-    RETURNING p.topic, p.key, p.event_id, p.day
+    DELETE FROM malote.parked p USING (SELECT unnest($5::int8[]) AS n LIMIT (SELECT cardinality($5))) AS settled
+     WHERE p.n = settled.n AND ((p.consumer, p.topic, p.key) IN (SELECT * FROM lane)) IS TRUE
+    RETURNING p.consumer, p.topic, p.key, p.event_id, p.day
 ), seen AS (
     UPDATE malote.inbox i SET state = $6, at = malote.clock() FROM gone
-     WHERE i.consumer = $1 AND i.event_id = gone.event_id AND i.day = gone.day
+     WHERE i.consumer = gone.consumer AND i.event_id = gone.event_id AND i.day = gone.day
 ), passed AS (
     UPDATE malote.lane l SET passed = l.passed + handled.count
-      FROM (SELECT topic, key, count(*) FROM gone GROUP BY topic, key) AS handled
-     WHERE l.consumer = $1 AND l.topic = handled.topic AND l.key = handled.key AND l.dead > 0 AND $6 = 'done'
+      FROM (SELECT consumer, topic, key, count(*) FROM gone GROUP BY consumer, topic, key) AS handled
+     WHERE l.consumer = handled.consumer AND l.topic = handled.topic AND l.key = handled.key
+       AND l.dead > 0 AND $6 = 'done'
 )
 SELECT (SELECT count(*) FROM lane) AS lanes, (SELECT count(*) FROM gone) AS messages

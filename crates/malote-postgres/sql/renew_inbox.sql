@@ -1,9 +1,11 @@
 -- Restarts the retention of inbox rows. A locked row is left to the transaction that holds it.
+-- `asked`: as in pin_lanes.sql.
 WITH free AS (
-    SELECT i.event_id, i.day
-      FROM unnest($2::uuid[], $3::date[]) AS e (event_id, day)
-      JOIN malote.inbox i ON i.consumer = $1 AND i.event_id = e.event_id AND i.day = e.day
+    SELECT i.consumer, i.event_id, i.day
+      FROM (SELECT $1 AS consumer, unnest($2::uuid[]) AS event_id, unnest($3::date[]) AS day
+            LIMIT (SELECT cardinality($2))) AS asked
+      JOIN malote.inbox i USING (consumer, event_id, day)
        FOR NO KEY UPDATE OF i SKIP LOCKED
 )
 UPDATE malote.inbox i SET at = malote.clock()
-  FROM free WHERE i.consumer = $1 AND i.event_id = free.event_id AND i.day = free.day
+  FROM free WHERE i.consumer = free.consumer AND i.event_id = free.event_id AND i.day = free.day
