@@ -125,6 +125,9 @@ impl Jump {
     fn figures(self, start: i64) -> String {
         match self {
             Self::Recreated => format!("starts at offset {start}"),
+            Self::Rewound(at) | Self::NotStored(at) if at <= start => {
+                format!("was at offset {at}, and the records up to there are gone")
+            }
             Self::Truncated(at) | Self::Unverified(at) | Self::Rewound(at) | Self::NotStored(at) => {
                 format!("was at offset {at}, starts at {start}")
             }

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //!   command ─▶ answered before? ──▶ the same answer
-//!              called off?      ──▶ nothing: its undoing came first
+//!              called off?      ──▶ nothing: its undoing came first; a dead letter if it is replayed
 //!              neither          ──▶ (an undoing calls off what it undoes) ─▶ handler ─▶ answer, remembered
 //! ```
 
@@ -13,8 +13,9 @@ use crate::{
     any_handler::{Call, Handle, RecordResult, decode_event, rejected},
 };
 use malote_core::{
-    BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Handler, IdempotencyKey, Message, Outcome,
+    BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome,
     ServiceStore, Store, Transaction,
+    inspect::ONLY_FOR,
     saga::{Address, Answer, Command, OperationState},
 };
 use std::{marker::PhantomData, sync::Arc, time::Duration};
@@ -47,9 +48,22 @@ fn answer<C: Command>(answer: &Answer<C>) -> Outcome<Message> {
 impl<S: ServiceStore> UnitOfWork<'_, S> {
     /// `Ok` if the operation is to be executed, after cancelling the one that it compensates. Otherwise `Err`, with the
     /// envelopes to publish instead.
-    async fn begin_operation(&mut self, tx: &mut S::Tx, address: &Address) -> Outcome<Result<(), Vec<Envelope>>> {
+    async fn begin_operation(
+        &mut self,
+        tx: &mut S::Tx,
+        command: &Envelope,
+        address: &Address,
+    ) -> Outcome<Result<(), Vec<Envelope>>> {
         match self.recall(tx, &address.operation).await? {
             OperationState::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
+            // it may have been executed in commits that a restore has lost
+            OperationState::CalledOff if command.headers.iter().any(|(name, _)| name == ONLY_FOR) => {
+                Err(Failure::reject(format!(
+                    "this replayed command of saga {} is not executed, because its compensation was handled first. If this \
+                     database was restored, it may lack the records of both: settle that by hand, then discard this",
+                    address.operation.saga
+                )))
+            }
             OperationState::CalledOff => {
                 tracing::info!(service = %self.service, operation = %address.operation, "not done: it was undone before it came");
                 Ok(Err(Vec::new()))
@@ -91,7 +105,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
                 let answer = self.0.handle_command(&envelope, tx).await?;
                 return Ok(vec![seal(tx, answer, Vec::new())?]);
             };
-            match unit.begin_operation(tx, &address).await? {
+            match unit.begin_operation(tx, &envelope, &address).await? {
                 Err(instead) => Ok(instead),
                 Ok(()) => {
                     let answer = self.0.handle_command(&envelope, tx).await?;
@@ -122,7 +136,7 @@ impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
         // the call as a whole has a deadline
         let store = self.outbox.store();
         let mut tx = store.begin_bounded(self.outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
-        let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, address).await?;
+        let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, envelope, address).await?;
         tx.commit().await?;
         Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
     }

@@ -3,6 +3,7 @@ use super::shop::*;
 use crate::common::*;
 use malote::{
     Envelope, Event, Message, Outbox, Runtime, Service, Transaction,
+    inspect::ONLY_FOR,
     retry::Policy,
     saga::{Address, Command, Direction, LegId, OperationId, Status},
 };
@@ -13,6 +14,7 @@ use uuid::Uuid;
 on_each_store!(
     what_is_asked_again_is_answered_again_and_done_once,
     a_step_that_comes_after_its_undoing_is_not_done,
+    a_replayed_step_that_comes_after_its_undoing_is_a_dead_letter,
     a_repeat_does_not_undo_what_a_person_has_done,
     every_call_of_one_intent_has_one_key,
 );
@@ -70,6 +72,24 @@ async fn a_step_that_comes_after_its_undoing_is_not_done<S: TestStore>(shop: Sho
     assert_eq!(shop.stock.recall(&mut tx, "stock", &doing).await.unwrap(), OperationState::CalledOff);
     assert!(matches!(shop.stock.recall(&mut tx, "stock", &undoing).await.unwrap(), OperationState::Answered(_)));
     tx.rollback().await.unwrap();
+    running.stop().await;
+}
+
+/// As after a restore of the participant, when the topic still has the compensation but not the command.
+async fn a_replayed_step_that_comes_after_its_undoing_is_a_dead_letter<S: TestStore>(shop: Shop<S>) {
+    let running = start(shop.participants().with(shop.coordinator(&shop.sagas([])))).await;
+    let (id, outbox) = (Uuid::now_v7(), Outbox::new("order", shop.order.clone()));
+    let (doing, undoing) = (operation(id, "reserve", Direction::Do), operation(id, "reserve", Direction::Undo));
+    let mut tx = outbox.begin().await.unwrap();
+    let compensation = command(&mut tx, &Release::from(id), undoing, Some(doing.clone()));
+    let mut replayed = command(&mut tx, &Reserve::from(id), doing, None);
+    replayed.headers.push((ONLY_FOR.into(), "stock".into()));
+    tx.append(vec![compensation, replayed]).await.unwrap();
+    tx.commit().await.unwrap();
+    shop.stock
+        .until_count("select count(*) from malote.dead where reason like '%compensation was handled first%'", 1)
+        .await;
+    assert_eq!(shop.script.times(Reserve::TYPE, id), 0);
     running.stop().await;
 }
 
