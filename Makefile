@@ -42,5 +42,5 @@ soak: ## The soak tests; make soak MINUTES=60
 gate: ## Random faults on a replicated PostgreSQL and three brokers; make gate MINUTES=30 SEED=2
 	@scripts/gate $(MINUTES) $(SEED)
 
-bench: ## Ratios side by side, in release mode; make bench BENCH=bad-keys for one
+bench: ## Whole payments beside their peers, then the parts; make bench BENCH=payments for one
 	@scripts/bench $(BENCH)

@@ -100,6 +100,7 @@ fn both(mut sqlite: Vec<Row>, postgres: Vec<Row>) -> Vec<Row> {
 }
 
 fn help() {
+    println!("{:10}  whole payments on PostgreSQL and Kafka, against a polling outbox, Restate and DBOS", "payments");
     for (name, what, goals) in GROUPS {
         println!("{name:10}  {what} (goal: {goals})");
     }

@@ -1,0 +1,100 @@
+# shellcheck shell=bash
+# Starts and stops a contestant, on the four ports after those of the servers; sourced by `measure`.
+
+SERVICES=(payment fraud ledger notification)
+
+# address N: the contestant's Nth address, from 0. Payments are posted to the first.
+address() { echo "127.0.0.1:$((FIRST_PORT + 4 + $1))"; }
+
+request() { curl --noproxy '*' --fail --silent --max-time 10 "$@"; }
+
+# variable_of CONTESTANT NAME: the value that the contestant gives the variable, if any.
+variable_of() { tr , '\n' <<<"$1" | sed -n "2,\$s/^$2=//p"; }
+
+# launch CONTESTANT PROCESS [VARIABLE=VALUE…] -- COMMAND…: the contestant's own variables win. Nothing is inherited from
+# the caller's environment, which could switch on telemetry or point a program at another server.
+launch() {
+  local process=$2 own defaults=()
+  IFS=, read -ra own <<<"$1"
+  shift 2
+  while [ "$1" != -- ]; do
+    defaults+=("$1")
+    shift
+  done
+  start "$process" env -i STORE="$STORE" KAFKA="$KAFKA" REDIS="$REDIS" NOTICES="$NOTICES" "${defaults[@]}" "${own[@]:1}" "${@:2}"
+}
+
+wait_for_services() {
+  local n
+  for n in 0 1 2 3; do wait_for "${SERVICES[n]}" request "http://$(address $n)/ready" || return 1; done
+}
+
+start_malote() {
+  local n batches=true store_options kafka_options
+  [ "$(name_of "$1")" != malote-ordinary ] || batches=false
+  store_options=$(variable_of "$1" STORE_OPTIONS)
+  kafka_options=$(variable_of "$1" KAFKA_OPTIONS)
+  [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
+  for n in 0 1 2 3; do
+    launch "$1" "${SERVICES[n]}" MALOTE_HTTP="$(address $n)" MALOTE_STORE="$STORE${store_options:+&$store_options}" \
+      MALOTE_TRANSPORT="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options" MALOTE_REDIS="redis://$REDIS" MALOTE_DATA="$NOTICES" \
+      MALOTE_FRAUD_APPROVE_PERCENT=100 MALOTE_BATCHES=$batches -- "$(program_of "$1")" "${SERVICES[n]}"
+  done
+  wait_for_services
+}
+
+start_polling() {
+  local n
+  for n in 0 1 2 3; do launch "$1" "${SERVICES[n]}" HTTP="$(address $n)" -- "$(program_of "$1")" "${SERVICES[n]}"; done
+  wait_for_services
+}
+
+start_restate() {
+  sed "s|{data}|$UP_DATA/restate-data|; s|{ingress}|$(address 0)|; s|{admin}|$(address 2)|; s|{node}|$(address 3)|" \
+    bench/payments/restate/server.toml >"$UP_DATA/restate.toml"
+  launch "$1" restate -- "$RESTATE_SERVER" --no-logo --config-file "$UP_DATA/restate.toml"
+  launch "$1" workflow HTTP="$(address 1)" -- "$(program_of "$1")"
+  wait_for restate request "http://$(address 2)/deployments" -H 'Content-Type: application/json' -d "{\"uri\": \"http://$(address 1)\"}" &&
+    wait_for restate request "http://$(address 0)/restate/health"
+}
+
+start_one_process() {
+  launch "$1" workflow HTTP="$(address 0)" -- "$(program_of "$1")"
+  wait_for workflow request "http://$(address 0)/ready"
+}
+
+start_contestant() {
+  mkdir -p "$NOTICES"
+  case $(name_of "$1") in
+    polling) start_polling "$1" ;;
+    restate) start_restate "$1" ;;
+    dbos | floor) start_one_process "$1" ;;
+    *) start_malote "$1" ;;
+  esac
+}
+
+stop_contestant() {
+  local process
+  for process in "${SERVICES[@]}" workflow; do stop "$process"; done
+  stop restate KILL
+  rm -rf "$NOTICES" "$UP_DATA/restate-data"
+} 2>/dev/null
+
+url_of() {
+  if [ "$(name_of "$1")" = restate ]; then echo "http://$(address 0)/Payments/Pay/send"; else echo "http://$(address 0)/payment"; fi
+}
+
+# pids PROCESS…: joined by commas.
+pids() {
+  local process
+  for process; do cut -d ' ' -f 1 "$UP_DATA/$process.pid"; done | paste -sd ,
+}
+
+# The processes whose CPU and memory count for a contestant, by kind.
+processes_of() {
+  case $(name_of "$1") in
+    restate) echo "postgres=$(pids postgres) services=$(pids workflow) broker=$(pids restate)" ;;
+    dbos | floor) echo "postgres=$(pids postgres) services=$(pids workflow)" ;;
+    *) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}") broker=$(pids kafka) redis=$(pids redis)" ;;
+  esac
+}

@@ -1,0 +1,45 @@
+// The load generator for all contestants, and what prepares and evaluates their turns. ../measure calls it.
+//
+//	load warm SECONDS         sends records through Kafka, so that its JVM compiles the hot paths
+//	load reset SCHEMAS        empties the databases, the topics and Redis
+//	load fill ROWS            puts old rows into malote's outboxes and inboxes
+//	load turn FLAG… CASE…     measures a running contestant, checks its data, and appends the results
+//	load report RESULTS       prints them as Markdown
+//
+// The variables STORE, KAFKA and REDIS name the servers, and NOTICES the folder of the notices.
+package main
+
+import (
+	"context"
+	"log"
+	"os"
+	"strconv"
+	"time"
+
+	"malote.dev/bench/payments/must"
+)
+
+var ctx = context.Background()
+
+func main() {
+	log.SetFlags(0)
+	if len(os.Args) < 3 {
+		log.Fatal("usage: load warm|reset|fill|turn|report ARGUMENT…")
+	}
+	switch command, args := os.Args[1], os.Args[2:]; command {
+	case "warm":
+		warmBroker(must.Get(time.ParseDuration(args[0] + "s")))
+	case "reset":
+		resetDatabases(args[0])
+		resetRedis()
+		resetBroker()
+	case "fill":
+		fill(must.Get(strconv.Atoi(args[0])))
+	case "turn":
+		parseTurn(args).run()
+	case "report":
+		report(readResults(args[0]))
+	default:
+		log.Fatalf("unknown command: %s", command)
+	}
+}

@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# The benchmark's variables, as in ../README.md, and its folders. Sourced from the repository's root, after scripts/lib.sh.
+
+: "${CONTESTANTS:=malote malote-ordinary polling restate dbos floor}"
+: "${CASES:=1 16 64 256 1024 hot64 large64}"
+: "${ROUNDS:=3}" "${LENGTH:=15}" "${WARM_UP:=5}" "${BROKER_WARM_UP:=60}" "${LARGE_ROWS:=5000000}" "${FIRST_PORT:=26000}"
+
+RESTATE_VERSION=1.8.1
+export RESTATE_SERVER PROGRAMS RESULTS
+RESTATE_SERVER=$(target_dir)/tools/restate-server-$RESTATE_VERSION/restate-server
+PROGRAMS=$(target_dir)/peers/payments
+RESULTS=$(target_dir)/bench/payments
+
+# A contestant is NAME or NAME=PATH, followed by any number of ,VARIABLE=VALUE.
+name_of() { echo "${1%%[=,]*}"; }
+
+# The contestant without its path.
+label_of() { echo "$(name_of "$1")${1#"${1%%,*}"}"; }
+
+role_of() {
+  case ${1%%,*} in
+    malote | malote-ordinary | ?*=?*) echo malote ;;
+    polling | restate | dbos) echo peer ;;
+    floor) echo floor ;;
+    *) return 1 ;;
+  esac
+}
+
+program_of() {
+  local head=${1%%,*}
+  case $head in
+    *=*) absolute "${head#*=}" ;;
+    malote | malote-ordinary) absolute "${PAYMENTS:-$(target_dir)/release/payments}" ;;
+    *) echo "$PROGRAMS/$head" ;;
+  esac
+}
+
+check_settings() {
+  local word labels=' '
+  for word in $CONTESTANTS; do
+    role_of "$word" >/dev/null || die "unknown contestant $word: use malote, malote-ordinary, polling, restate, dbos, floor or NAME=PATH"
+    [[ $word =~ ^[^,]+(,[A-Za-z_][A-Za-z0-9_]*=[^,]*)*$ ]] || die "$word: each comma must be followed by VARIABLE=VALUE"
+    [[ ${word%%,*} != *=* ]] || ! role_of "$(name_of "$word")" >/dev/null || die "$word: that name is taken"
+    [[ $labels != *" $(label_of "$word") "* ]] || die "$word is named twice"
+    labels+="$(label_of "$word") "
+  done
+  for word in $CASES; do
+    [[ $word =~ ^(hot|large)?[1-9][0-9]{0,3}$ ]] || die "unknown case $word: use 1 to 9999 clients, as in 64, hot64 or large64"
+  done
+  for word in ROUNDS LENGTH LARGE_ROWS FIRST_PORT; do
+    [[ ${!word} =~ ^[1-9][0-9]*$ ]] || die "$word must be a whole number above 0"
+  done
+  for word in WARM_UP BROKER_WARM_UP; do
+    [[ ${!word} =~ ^[0-9]+$ ]] || die "$word must be a whole number"
+  done
+}
