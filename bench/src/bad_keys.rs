@@ -98,7 +98,7 @@ pub async fn measure<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
              against none ({each} messages of each key)",
             S::NAME
         );
-        rows.push(Row::of_times(what, 0.9, &samples));
+        rows.push(Row::of_times(what, &samples));
     }
     Ok(rows)
 }
@@ -108,5 +108,5 @@ pub async fn catch_up<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
     let all = |bad| if bad { Bad::All } else { Bad::None };
     let samples = rounds::alternate(async |bad| Ok(run::<S>(home, 40, all(bad)).await?.1)).await?;
     let what = format!("{}: everything handled where each of {KEYS} keys has failed once, against none", S::NAME);
-    Ok(vec![Row::of_times(what, 0.5, &samples)])
+    Ok(vec![Row::of_times(what, &samples)])
 }

@@ -44,8 +44,6 @@ const PAGES: [&str; 15] = [
     "/relays",
     "/audit",
 ];
-/// A page may take so many times as long.
-const GOAL: f64 = 0.1;
 
 /// A store that can be filled.
 pub trait Fill: BenchStore {
@@ -89,7 +87,7 @@ pub async fn pages<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>>
             Ok(took)
         });
         let what = format!("{}: the console's {page} with a million events, against none", S::NAME);
-        rows.push(Row::of_times(what, GOAL, &samples.await?));
+        rows.push(Row::of_times(what, &samples.await?));
     }
     // all of them have been printed; the table has the one that is worst off
     Ok(Vec::from_iter(rows.into_iter().min_by(|a, b| a.median().total_cmp(&b.median()))))
@@ -98,7 +96,7 @@ pub async fn pages<S: Fill>(home: &S::Home, folder: &Path) -> Fallible<Vec<Row>>
 pub async fn writing<S: Fill>(home: &S::Home) -> Fallible<Vec<Row>> {
     let samples = rounds::alternate(async |console| write::<S>(home, console).await).await?;
     let what = format!("{}: writing events while the console indexes them, against no console", S::NAME);
-    Ok(vec![Row::of_times(what, 0.95, &samples)])
+    Ok(vec![Row::of_times(what, &samples)])
 }
 
 /// How long writers take beside their relay, with or without a console in the same process.

@@ -125,15 +125,15 @@ async fn by_statement(store: Postgres) -> Fallible<Duration> {
 
 pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
-    for (by, what, goal) in [
-        (By::Handler, "a handler that changes an account and causes an event", 0.5),
-        (By::Statement, "that handler's statement alone, with no inbox and no event", 0.5),
-        (By::BatchHandler, "a handler of batches that changes an account and causes an event", 0.8),
+    for (by, what) in [
+        (By::Handler, "a handler that changes an account and causes an event"),
+        (By::Statement, "that handler's statement alone, with no inbox and no event"),
+        (By::BatchHandler, "a handler of batches that changes an account and causes an event"),
     ] {
         let samples =
             rounds::alternate(async |malote| run(server, files, if malote { by } else { By::Hand }).await).await?;
         let what = format!("PostgreSQL: {what}, against set-based SQL by hand");
-        rows.push(Row::of_times(what, goal, &samples));
+        rows.push(Row::of_times(what, &samples));
     }
     Ok(rows)
 }

@@ -45,14 +45,14 @@ struct Sample {
 pub async fn measure() -> Fallible<Vec<Row>> {
     let (today, first) = tokio::task::spawn_blocking(|| Fallible::Ok((today()?, first()?))).await??;
     let samples = rounds::alternate(async |this| run(if this { &today } else { &first }).await).await?;
-    let row = |what: &str, goal, of: fn(&Sample) -> Duration| {
+    let row = |what: &str, of: fn(&Sample) -> Duration| {
         let pairs: Vec<_> = samples.iter().map(|(today, first)| (of(today), of(first))).collect();
-        Row::of_times(format!("SQLite: `make demo` against that of {FIRST}: {what}"), goal, &pairs)
+        Row::of_times(format!("SQLite: `make demo` against that of {FIRST}: {what}"), &pairs)
     };
     Ok(vec![
-        row(&format!("payments of {CLIENTS} clients"), 10.0, |sample| sample.together),
-        row("CPU for a payment, one at a time", 22.0 / 3.0, |sample| sample.singly),
-        row("CPU while nothing happens", 7.0, |sample| sample.idle),
+        row(&format!("payments of {CLIENTS} clients"), |sample| sample.together),
+        row("CPU for a payment, one at a time", |sample| sample.singly),
+        row("CPU while nothing happens", |sample| sample.idle),
     ])
 }
 

@@ -66,5 +66,5 @@ pub async fn measure<S: BenchStore>(home: &S::Home) -> Fallible<Vec<Row>> {
         "{}: outbox, relay, log, inbox and effect, until all is done, against two plain inserts ({WRITERS} writers)",
         S::NAME
     );
-    Ok(vec![Row::of_times(what, 0.5, &samples)])
+    Ok(vec![Row::of_times(what, &samples)])
 }

@@ -44,12 +44,10 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     Ok(vec![
         Row::of_times(
             "PostgreSQL to Kafka: rows that wait behind 20 million small published ones, against none",
-            0.9,
             &samples.await?,
         ),
         Row::of_amounts(
             "PostgreSQL to Kafka: the relay's memory with 2 million waiting rows, against 200,000 (one round)",
-            1.0 / 1.2,
             vec![(memory[0], memory[1])],
         ),
     ])

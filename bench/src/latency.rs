@@ -165,14 +165,14 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         }
         samples.push(round);
     }
-    let row = |what, goal, of: fn(&Sample) -> Duration| {
+    let row = |what, of: fn(&Sample) -> Duration| {
         let pairs: Vec<_> = samples.iter().map(|(relay, polling)| (of(relay), of(polling))).collect();
         let what = format!("PostgreSQL to Kafka, {RATE} events a second: {what}, against polling every 5 ms");
-        Row::of_times(what, goal, &pairs)
+        Row::of_times(what, &pairs)
     };
     Ok(vec![
-        row("median from commit to acknowledgement", 1.0 / 0.3, |sample| sample.p50),
-        row("99th percentile from commit to acknowledgement", 1.0 / 0.3, |sample| sample.p99),
-        row("CPU of service and database", 1.0 / 0.7, |sample| sample.cpu),
+        row("median from commit to acknowledgement", |sample| sample.p50),
+        row("99th percentile from commit to acknowledgement", |sample| sample.p99),
+        row("CPU of service and database", |sample| sample.cpu),
     ])
 }

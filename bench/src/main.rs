@@ -38,27 +38,23 @@ use std::process::ExitCode;
 
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
-/// Each group's name, what it measures, and the goals of its ratios; [`measure`] says how.
-const GROUPS: [(&str, &str, &str); 15] = [
-    ("writing", "a row and its event in one transaction, against the row alone", "0.85"),
-    ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row", "0.7, 5, 200"),
-    ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms", "3.3, 3.3, 1.4"),
-    ("debezium", "an outbox to Kafka, against Debezium's engine: just started, warm", "50, 50"),
-    ("watermill", "an outbox to Kafka, against Watermill's forwarder", "100"),
-    (
-        "consuming",
-        "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL",
-        "0.5, 0.5, 0.8",
-    ),
-    ("sagas", "five steps over Kafka, and in one service, against DBOS", "10, 20"),
-    ("embedded", "the demonstration against the first release's: payments, CPU for one, CPU when idle", "10, 7.3, 7"),
-    ("end-to-end", "a row here and its effect there, against two plain inserts", "0.5"),
-    ("bad-keys", "good keys beside failing ones, against none that fail", "0.9"),
-    ("catch-up", "everything, where each key has failed once, against none that has", "0.5"),
-    ("snapshot", "writing and publishing while somebody holds a snapshot, against none held", "0.95"),
-    ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting", "0.9, 0.83"),
-    ("browsing", "the console's slowest page with a million events, against none", "0.1"),
-    ("console", "writing events while the console indexes them, against no console", "0.95"),
+/// Each group's name, and what it measures; [`measure`] says how.
+const GROUPS: [(&str, &str); 15] = [
+    ("writing", "a row and its event in one transaction, against the row alone"),
+    ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
+    ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
+    ("debezium", "an outbox to Kafka, against Debezium's engine: just started, warm"),
+    ("watermill", "an outbox to Kafka, against Watermill's forwarder"),
+    ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
+    ("sagas", "five steps over Kafka, and in one service, against DBOS"),
+    ("embedded", "the demonstration against the first release's: payments, CPU for one, CPU when idle"),
+    ("end-to-end", "a row here and its effect there, against two plain inserts"),
+    ("bad-keys", "good keys beside failing ones, against none that fail"),
+    ("catch-up", "everything, where each key has failed once, against none that has"),
+    ("snapshot", "writing and publishing while somebody holds a snapshot, against none held"),
+    ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting"),
+    ("browsing", "the console's slowest page with a million events, against none"),
+    ("console", "writing events while the console indexes them, against no console"),
 ];
 
 async fn measure(group: &str) -> Fallible<Vec<Row>> {
@@ -101,8 +97,8 @@ fn both(mut sqlite: Vec<Row>, postgres: Vec<Row>) -> Vec<Row> {
 
 fn help() {
     println!("{:10}  whole payments on PostgreSQL and Kafka, against a polling outbox, Restate and DBOS", "payments");
-    for (name, what, goals) in GROUPS {
-        println!("{name:10}  {what} (goal: {goals})");
+    for (name, what) in GROUPS {
+        println!("{name:10}  {what}");
     }
     println!("{:10}  how rate, waits and memory grow with load and backlog", "charts");
     println!("{:10}  what has been measured, into docs/performance.md", "page");

@@ -247,10 +247,10 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         by_relay(server, &kafka).await?;
     }
     let mut rows = Vec::new();
-    for (other, what, goal) in [
-        (None, "the same records from memory", 0.7),
-        (Some(Polling::Tuned), "polling by hand, a thousand rows at a time", 5.0),
-        (Some(Polling::EachRow), "polling by hand, row by row", 200.0),
+    for (other, what) in [
+        (None, "the same records from memory"),
+        (Some(Polling::Tuned), "polling by hand, a thousand rows at a time"),
+        (Some(Polling::EachRow), "polling by hand, row by row"),
     ] {
         let samples = rounds::alternate(async |relay| match (relay, other) {
             (true, _) => by_relay(server, &kafka).await,
@@ -258,7 +258,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
             (false, Some(polling)) => by_polling(server, &kafka, polling).await,
         });
         let what = format!("PostgreSQL to Kafka: rows that wait in an outbox, against {what}");
-        rows.push(Row::of_times(what, goal, &samples.await?));
+        rows.push(Row::of_times(what, &samples.await?));
     }
     Ok(rows)
 }

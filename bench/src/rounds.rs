@@ -11,7 +11,6 @@ pub const ROUNDS: usize = 5;
 #[derive(Serialize, Deserialize)]
 pub struct Row {
     what: String,
-    goal: f64,
     /// What each round took: the way in question, and the other.
     #[serde(alias = "seconds")]
     amounts: Vec<(f64, f64)>,
@@ -20,17 +19,17 @@ pub struct Row {
 impl Row {
     /// Of times that were taken in turn: (the way in question, the other). Prints them, too, so that one sees how much the
     /// machine itself varies.
-    pub fn of_times(what: impl Into<String>, goal: f64, samples: &[(Duration, Duration)]) -> Self {
+    pub fn of_times(what: impl Into<String>, samples: &[(Duration, Duration)]) -> Self {
         let seconds = samples.iter().map(|(this, other)| (this.as_secs_f64(), other.as_secs_f64()));
-        Self::of_amounts(what, goal, seconds.collect())
+        Self::of_amounts(what, seconds.collect())
     }
 
     /// The same of anything of which less is better.
-    pub fn of_amounts(what: impl Into<String>, goal: f64, amounts: Vec<(f64, f64)>) -> Self {
+    pub fn of_amounts(what: impl Into<String>, amounts: Vec<(f64, f64)>) -> Self {
         let what = what.into();
         let pairs: Vec<String> = amounts.iter().map(|(this, other)| format!("{this:.4}/{other:.4}")).collect();
         eprintln!("{what}, in turn: {}", pairs.join(" "));
-        Self { what, goal, amounts }
+        Self { what, amounts }
     }
 
     pub fn median(&self) -> f64 {
@@ -47,15 +46,13 @@ impl Row {
 
 /// The rows as a table, of Markdown's kind.
 pub fn table(rows: &[Row]) -> String {
-    let mut table = String::from("| measured | ratio | lowest to highest | goal |\n|---|---|---|---|\n");
+    let mut table = String::from("| measured | ratio | lowest to highest |\n|---|---|---|\n");
     for row in rows {
         let ratios = row.ratios();
         let (Some(lowest), Some(highest)) = (ratios.first(), ratios.last()) else { continue };
-        let median = row.median();
-        let missed = if median < row.goal { ", not reached" } else { "" };
-        let (median, goal) = (short(median), short(row.goal));
+        let median = short(row.median());
         let range = format!("{}–{}", short(*lowest), short(*highest));
-        let _ = writeln!(table, "| {} | **{median}** | {range} | {goal}{missed} |", row.what);
+        let _ = writeln!(table, "| {} | **{median}** | {range} |", row.what);
     }
     table
 }

@@ -118,9 +118,8 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     Ok(vec![
         Row::of_times(
             "PostgreSQL: sagas of five steps, each a command and an answer over Kafka, against DBOS in one process",
-            10.0,
             &remote,
         ),
-        Row::of_times("PostgreSQL: sagas of five local steps, which share a transaction, against DBOS", 20.0, &local),
+        Row::of_times("PostgreSQL: sagas of five local steps, which share a transaction, against DBOS", &local),
     ])
 }

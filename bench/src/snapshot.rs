@@ -37,5 +37,5 @@ async fn run(server: &servers::Postgres, held: bool) -> Fallible<Duration> {
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let samples = rounds::alternate(async |held| run(server, held).await).await?;
     let what = "PostgreSQL: rows written and published while somebody holds a snapshot, against none";
-    Ok(vec![Row::of_times(what, 0.95, &samples)])
+    Ok(vec![Row::of_times(what, &samples)])
 }

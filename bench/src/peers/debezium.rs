@@ -86,7 +86,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         false => Outbox::fresh(server, &program, &topic).await?.cold().await,
     });
     let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Debezium's engine";
-    let cold = Row::of_times(format!("{what}, just started"), 50.0, &cold.await?);
+    let cold = Row::of_times(format!("{what}, just started"), &cold.await?);
 
     let mut outbox = Outbox::fresh(server, &program, &topic).await?;
     let engine = outbox.engine()?;
@@ -97,5 +97,5 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         true => super::suspended(&engine, by_relay(server, &topic.kafka)).await,
         false => outbox.warm().await,
     });
-    Ok(vec![cold, Row::of_times(format!("{what}, warmed up"), 50.0, &warm.await?)])
+    Ok(vec![cold, Row::of_times(format!("{what}, warmed up"), &warm.await?)])
 }

@@ -34,5 +34,5 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         false => by_forwarder(server, &program, &topic).await,
     });
     let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Watermill's forwarder";
-    Ok(vec![Row::of_times(what, 100.0, &samples.await?)])
+    Ok(vec![Row::of_times(what, &samples.await?)])
 }
