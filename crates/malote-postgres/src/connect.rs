@@ -165,6 +165,7 @@ impl Builder {
         let (lost, sql) = (cutoff.lost.clone(), Statements::new(&schema));
         let inner = Arc::new(Inner {
             request_permits: Arc::new(Semaphore::new(request_permits(self.connections))),
+            spares: Spares::new(pool.clone()),
             pool,
             relay: relay.into(),
             failed_over: Notify::new(),
@@ -178,7 +179,6 @@ impl Builder {
             partition_rows: self.partition_rows,
             keep_outbox: self.keep_outbox,
             reader: Reader::default(),
-            spares: Spares::default(),
             connect_failure: Default::default(),
             has_large_rows: AtomicBool::default(),
             expectations: Expectations::default(),

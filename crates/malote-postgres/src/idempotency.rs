@@ -35,6 +35,9 @@ impl IdempotencyStore for Postgres {
         let query = self.inner.sql.store_response.query().bind(name(request)).bind(owner);
         let query = query.bind(answer.status.cast_signed()).bind(headers).bind(answer.body.as_ref());
         let done = query.execute(&mut **tx).await.map_err(|error| self.inner.failed(doing, error))?;
+        if done.rows_affected() == 0 {
+            tx.check_still_open(doing).await?;
+        }
         Ok(done.rows_affected() == 1)
     }
 
@@ -57,7 +60,7 @@ impl Inner {
     ) -> Result<RequestClaim, sqlx::Error> {
         let _place = self.request_permit().await?;
         loop {
-            let mut session = self.session().await?;
+            let mut session = self.statement_session().await?;
             let query = self.sql.claim_request.query().bind(name(request));
             let query = query.bind(text(&request.caller)).bind(text(&request.scope)).bind(text(&request.key));
             let query = query.bind(fingerprint.as_slice()).bind(owner).bind(micros(lease));
@@ -84,7 +87,7 @@ impl Inner {
 
 /// A request's name: each part with its length before it, so that no part can reach into the next.
 /// Hashed by the statement, since an index takes no long keys.
-fn name(request: &RequestKey) -> Vec<u8> {
+pub(crate) fn name(request: &RequestKey) -> Vec<u8> {
     let parts = [&request.caller, &request.scope, &request.key];
     let mut name = Vec::with_capacity(parts.iter().map(|part| part.len() + 8).sum());
     for part in parts {

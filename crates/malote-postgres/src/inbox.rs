@@ -161,10 +161,10 @@ impl Inner {
     }
 }
 
-fn columns(rows: impl Iterator<Item = Admission>) -> (Vec<Uuid>, Vec<NaiveDate>) {
+pub(crate) fn columns(rows: impl Iterator<Item = Admission>) -> (Vec<Uuid>, Vec<NaiveDate>) {
     rows.map(|row| (row.event_id, row.day)).unzip()
 }
 
-fn admission(row: &PgRow) -> Result<Admission, sqlx::Error> {
+pub(crate) fn admission(row: &PgRow) -> Result<Admission, sqlx::Error> {
     Ok(Admission { event_id: row.try_get("event_id")?, day: row.try_get("day")? })
 }

@@ -27,7 +27,7 @@ impl Inner {
     pub(crate) async fn keep_reader(&self, since: Instant, session: Session) -> Result<(), sqlx::Error> {
         match session {
             Session::Plain(_) => *self.reader.lock() = Some((since, session)),
-            Session::Within(_) => session.done().await?,
+            _ => session.done().await?,
         }
         Ok(())
     }

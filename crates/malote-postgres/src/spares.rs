@@ -1,13 +1,14 @@
-//! Connections whose transaction has just been committed, for the next transactions.
+//! Connections whose transaction has just been committed, for the next transactions and single statements.
 //!
-//! The pool takes a connection back by a task that tests it, with a round trip of its own. One that has committed is clean,
-//! and a busy service wants it again at once. So it stays here for a moment. No transaction is open on it meanwhile, though
-//! sqlx believes so.
+//! The pool takes a connection back by a task that cleans it, with two statements and a round trip of its own. One that has
+//! committed is clean, and a busy service wants it again at once. So it stays here for a moment. No transaction is open on it
+//! meanwhile, though sqlx believes so.
 
 use crate::store::{Inner, TxTimeouts};
 use futures::FutureExt;
-use sqlx::{AssertSqlSafe, Executor, Postgres as Db};
+use sqlx::{AssertSqlSafe, Executor, PgConnection, PgPool, Postgres as Db};
 use std::{
+    ops::{Deref, DerefMut},
     sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
     time::{Duration, Instant},
 };
@@ -20,18 +21,26 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a connection stays out of the pool at most; only the pool enforces a connection's lifetime.
 const MAX_HOLD: Duration = Duration::from_secs(60);
 
+/// How often one connection of a busy store discards its plans. A plan for a table that was last analysed while it was
+/// empty scans it, and would stay until the next ANALYZE, however the table grows.
+const REPLAN_INTERVAL: Duration = Duration::from_secs(1);
+
 /// The spare connections, most recently used last.
-#[derive(Default)]
-pub(crate) struct Spares(Mutex<State>);
+pub(crate) struct Spares {
+    pool: PgPool,
+    state: Mutex<State>,
+}
 
 #[derive(Default)]
 struct State {
     waiting: Vec<Spare>,
     /// The task that returns unused spares.
     returning: Option<JoinHandle<()>>,
+    replanned: Option<Instant>,
 }
 
-struct Spare {
+/// Dropped, it returns to the pool.
+pub(crate) struct Spare {
     /// Always there, until it is used again.
     open: Option<Begun>,
     since: Instant,
@@ -45,8 +54,12 @@ pub(crate) type Begun = (sqlx::Transaction<'static, Db>, Instant);
 impl Inner {
     /// Begins a transaction on a connection that is here, if there is one and it is alive.
     pub(crate) async fn begin_again(&self, limits: TxTimeouts) -> Option<Begun> {
-        let (mut open, left) = self.spare()?;
-        if let Err(error) = open.execute(AssertSqlSafe(self.begin_statement(limits))).await {
+        let (mut open, left) = self.spare()?.open.take()?;
+        let mut begin = self.begin_statement(limits);
+        if self.spares.is_replanning_due() {
+            begin.push_str("; DISCARD PLANS");
+        }
+        if let Err(error) = open.execute(AssertSqlSafe(begin)).await {
             self.cutoff.learn(&error);
             self.spares.lock().waiting.clear();
             return None;
@@ -54,43 +67,71 @@ impl Inner {
         Some((open, left))
     }
 
-    fn spare(&self) -> Option<Begun> {
+    /// Takes a connection that is here.
+    pub(crate) fn spare(&self) -> Option<Spare> {
         // whoever closes the pool waits for all of its connections
         while !self.pool.is_closed() {
-            let mut spare = self.spares.lock().waiting.pop()?;
+            let spare = self.spares.lock().waiting.pop()?;
             if spare.open.as_ref().is_some_and(|(_, left)| self.cutoff.covers(left.elapsed())) {
-                return spare.open.take();
+                return Some(spare);
             }
         }
         None
     }
 
-    /// Keeps a connection that has just committed. Gives it back if somebody may wait for it in the pool.
-    pub(crate) fn keep(self: &Arc<Self>, open: Begun, runtime: Handle) {
-        let is_kept = self.has_more() && !self.behind_pooler && open.1.elapsed() < MAX_HOLD;
+    /// Keeps a connection that has just committed.
+    pub(crate) fn keep(&self, open: Begun, runtime: Handle) {
         let spare = Spare { open: Some(open), since: Instant::now(), runtime };
-        if !is_kept {
+        if !self.behind_pooler {
+            self.spares.add(spare);
+        }
+    }
+}
+
+impl Spares {
+    pub(crate) fn new(pool: PgPool) -> Arc<Self> {
+        Arc::new(Self { pool, state: Mutex::default() })
+    }
+
+    /// Keeps a clean connection. Gives it back if somebody may wait for it in the pool.
+    pub(crate) fn add(self: &Arc<Self>, mut spare: Spare) {
+        if !self.has_more() || spare.open.as_ref().is_none_or(|(_, left)| left.elapsed() >= MAX_HOLD) {
             return;
         }
-        let mut state = self.spares.lock();
+        spare.since = Instant::now();
+        let mut state = self.lock();
         if state.returning.as_ref().is_none_or(JoinHandle::is_finished) {
             state.returning = Some(spare.runtime.spawn(give_back(Arc::downgrade(self))));
         }
         state.waiting.push(spare);
     }
 
+    fn is_replanning_due(&self) -> bool {
+        let (now, mut state) = (Instant::now(), self.lock());
+        let replanned = state.replanned.get_or_insert(now);
+        let is_due = now > *replanned + REPLAN_INTERVAL;
+        if is_due {
+            *replanned = now;
+        }
+        is_due
+    }
+
     /// Whether the pool has connections for others.
     fn has_more(&self) -> bool {
         self.pool.num_idle() > 0 || self.pool.size() < self.pool.options().get_max_connections()
     }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 /// Returns unused spares to the pool, or all of them if it is exhausted. Ends when none is left.
-async fn give_back(inner: Weak<Inner>) {
+async fn give_back(spares: Weak<Spares>) {
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
-        let Some(inner) = inner.upgrade() else { return };
-        let (has_more, mut state) = (inner.has_more(), inner.spares.lock());
+        let Some(spares) = spares.upgrade() else { return };
+        let (has_more, mut state) = (spares.has_more(), spares.lock());
         state.waiting.retain(|spare| has_more && spare.since.elapsed() < UNUSED);
         if state.waiting.is_empty() {
             state.returning = None;
@@ -99,9 +140,21 @@ async fn give_back(inner: Weak<Inner>) {
     }
 }
 
-impl Spares {
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+// `open` is empty only while the value is being consumed, when nobody can dereference it.
+const OPEN: &str = "a spare has its connection until it is consumed";
+
+impl Deref for Spare {
+    type Target = PgConnection;
+    #[allow(clippy::expect_used)]
+    fn deref(&self) -> &PgConnection {
+        &self.open.as_ref().expect(OPEN).0
+    }
+}
+
+impl DerefMut for Spare {
+    #[allow(clippy::expect_used)]
+    fn deref_mut(&mut self) -> &mut PgConnection {
+        &mut self.open.as_mut().expect(OPEN).0
     }
 }
 

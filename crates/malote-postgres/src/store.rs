@@ -7,7 +7,7 @@ use crate::{
     identifier::Identifier,
     outbox::unanchored,
     reader::Reader,
-    spares::Spares,
+    spares::{Spare, Spares},
     sql::{AnchoredStatements, Query, Statements},
     wake::Wake,
 };
@@ -70,7 +70,7 @@ pub(crate) struct Inner {
     pub(crate) partition_rows: i64,
     pub(crate) keep_outbox: Duration,
     pub(crate) reader: Reader,
-    pub(crate) spares: Spares,
+    pub(crate) spares: Arc<Spares>,
     /// Whether the last read had rows far above their share of the byte limit. The next read then sums sizes at once.
     pub(crate) has_large_rows: AtomicBool,
     /// Of the flows that begin with what is published here.
@@ -179,17 +179,25 @@ impl Inner {
         Ok(Session::Plain(boxed(self.pool.acquire()).await?))
     }
 
+    /// A session for plain statements, which may run on a spare connection. Not for sqlx's `begin`.
+    pub(crate) async fn statement_session(&self) -> Result<Session, sqlx::Error> {
+        match self.spare() {
+            Some(spare) => Ok(Session::Spare(spare, self.spares.clone())),
+            None => self.session().await,
+        }
+    }
+
     /// Runs one statement outside the caller's transaction (behind a pooler, in one of its own), and returns the number
     /// of rows that it changed.
     pub(crate) async fn execute(&self, query: Query) -> Result<u64, sqlx::Error> {
-        let mut session = self.session().await?;
+        let mut session = self.statement_session().await?;
         let changed = query.execute(&mut *session).await?.rows_affected();
         session.done().await.map(|()| changed)
     }
 
     /// Runs one query outside the caller's transaction (behind a pooler, in one of its own).
     pub(crate) async fn fetch_all(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
-        self.session().await?.finish_with(query).await
+        self.statement_session().await?.finish_with(query).await
     }
 
     /// Like [`Self::fetch_all`], for a query that always returns one row.
@@ -260,6 +268,8 @@ fn boxed<T>(connecting: impl Future<Output = T> + Send) -> impl Future<Output = 
 pub(crate) enum Session {
     Plain(PoolConnection<Db>),
     Within(sqlx::Transaction<'static, Db>),
+    /// With where it returns to.
+    Spare(Spare, Arc<Spares>),
 }
 
 impl Session {
@@ -273,6 +283,10 @@ impl Session {
         match self {
             Self::Plain(_) => Ok(()),
             Self::Within(tx) => tx.commit().await,
+            Self::Spare(spare, spares) => {
+                spares.add(spare);
+                Ok(())
+            }
         }
     }
 }
@@ -283,6 +297,7 @@ impl Deref for Session {
         match self {
             Self::Plain(connection) => connection,
             Self::Within(tx) => tx,
+            Self::Spare(spare, _) => spare,
         }
     }
 }
@@ -292,6 +307,7 @@ impl DerefMut for Session {
         match self {
             Self::Plain(connection) => connection,
             Self::Within(tx) => tx,
+            Self::Spare(spare, _) => spare,
         }
     }
 }

@@ -132,6 +132,53 @@ impl Tx {
         Transaction::cancel(self, id).await
     }
 
+    /// Writes the events to the outbox in their order, in one statement; returns the envelopes' ids.
+    ///
+    /// # Errors
+    /// See [`Tx::publish`]. If one event could never be delivered, none is written.
+    pub async fn publish_all<E: Event>(
+        &mut self,
+        events: impl IntoIterator<Item = E>,
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let envelopes = self.seal_all(events, "publishing")?;
+        let ids = envelopes.iter().map(|envelope| envelope.id).collect();
+        Transaction::append(self, envelopes).await?;
+        Ok(ids)
+    }
+
+    /// [Schedules](Tx::schedule) the events for the same time, in one statement; returns the envelopes' ids, in their order.
+    ///
+    /// # Errors
+    /// See [`Tx::publish_all`].
+    pub async fn schedule_all<E: Event>(
+        &mut self,
+        events: impl IntoIterator<Item = E>,
+        when: impl Into<When>,
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let (envelopes, when) = (self.seal_all(events, "scheduling")?, when.into());
+        self.check()?;
+        let all: Vec<_> = envelopes.iter().map(|envelope| (when, envelope)).collect();
+        self.inner.clone().schedule(self, &all).await?;
+        Ok(envelopes.iter().map(|envelope| envelope.id).collect())
+    }
+
+    /// [Cancels](Tx::cancel) scheduled events in one statement. Returns how many were still scheduled.
+    ///
+    /// # Errors
+    /// When the statement fails.
+    pub async fn cancel_all(&mut self, ids: &[Uuid]) -> Result<u64, StoreError> {
+        self.check()?;
+        self.inner.clone().cancel(self, ids).await
+    }
+
+    fn seal_all<E: Event>(
+        &self,
+        events: impl IntoIterator<Item = E>,
+        doing: &str,
+    ) -> Result<Vec<Envelope>, StoreError> {
+        events.into_iter().map(|event| self.seal(&event, doing)).collect()
+    }
+
     fn seal<E: Event>(&self, event: &E, doing: &str) -> Result<Envelope, StoreError> {
         let sealed = Message::of(event).and_then(|message| self.sealer.seal(message));
         sealed.map_err(|unfit| Problem::from(unfit).while_doing(format!("{doing} {}", E::TYPE)))
@@ -203,6 +250,12 @@ impl Tx {
         let outcome = work(self).await;
         self.end_attempt(outcome.is_ok()).await?;
         Ok(outcome)
+    }
+
+    /// After a statement that has written too few rows: fails if that is because the transaction had ended.
+    pub(crate) async fn check_still_open(&mut self, doing: &str) -> Result<(), StoreError> {
+        let mark = Executor::execute(&mut **self, "SELECT WHERE current_setting('transaction_deferrable')::bool").await;
+        still_open(&mark.map_err(|error| self.inner.failed(doing, error))?).map_err(|ended| ended.while_doing(doing))
     }
 
     async fn savepoint(&mut self, statement: &'static str) -> Result<(), StoreError> {

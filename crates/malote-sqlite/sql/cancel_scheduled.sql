@@ -1,2 +1,2 @@
--- Takes back an envelope that is not due yet. $1 id.
-DELETE FROM malote_scheduled WHERE id = $1
+-- Cancels envelopes that have not been sent. $1: [id, …].
+DELETE FROM malote_scheduled WHERE id IN (SELECT value FROM json_each($1))

@@ -3,6 +3,7 @@
 //! [`Inspect::internal`](crate::inspect::Inspect::internal) gives access. A store written elsewhere has none of this, and
 //! whatever depends on it is reported as unknown.
 
+mod calls;
 mod deliveries;
 pub mod diagnosis;
 mod failover;
@@ -12,9 +13,11 @@ mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;
+mod requests;
 mod start;
 pub mod text;
 
+pub use calls::*;
 pub use deliveries::*;
 pub use failover::*;
 pub use group::*;
@@ -23,14 +26,25 @@ pub use offsets::*;
 pub use open_flows::*;
 pub use outbox::*;
 pub use pauses::*;
+pub use requests::*;
 pub use start::*;
 
 /// All internal store traits.
 pub trait InternalStore:
-    AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Send + Sync
+    AnchoredOutbox + Calls + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Requests + Send + Sync
 {
 }
-impl<S: AnchoredOutbox + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Send + Sync> InternalStore
-    for S
+impl<S> InternalStore for S where
+    S: AnchoredOutbox
+        + Calls
+        + Failovers
+        + Deliveries
+        + Incidents
+        + OpenFlows
+        + Offsets
+        + Pauses
+        + Requests
+        + Send
+        + Sync
 {
 }

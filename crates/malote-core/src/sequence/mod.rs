@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A savepoint for each message would cost two statements each. Only a message that has failed before gets its own,
-//! and so does each call of a batch handler. A call that fails is bisected until the failing message is found.
+//! and so do each effect and each call of a batch handler. A call that fails is bisected until the failing message is found.
 
 mod savepoints;
 #[cfg(test)]
@@ -26,12 +26,19 @@ pub struct Message<'m> {
     pub is_lane_busy: bool,
     /// Whether it comes from the retrier.
     pub is_parked: bool,
-    /// Whether it is an effect. An effect has the transaction to itself, and needs no savepoint.
+    /// Whether it is an effect. Its result can be recorded only once, so no other message's failure may undo that.
     pub is_effect: bool,
     /// Whether an earlier attempt has failed.
     pub has_failed: bool,
     /// Its type, if a batch handler takes it.
     pub batch: Option<&'m str>,
+}
+
+impl Message<'_> {
+    /// A retried effect has the transaction to itself, and needs no savepoint.
+    fn is_alone(&self) -> bool {
+        self.is_effect && self.is_parked
+    }
 }
 
 /// The outcome of a message that is not run.
@@ -131,7 +138,7 @@ impl<'m, O, E: Clone> Sequencer<'m, O, E> {
     /// Records that the last [`Step::Run`] failed. After a conflict, only a new transaction helps.
     pub fn failed(&mut self, error: E, is_conflict: bool) {
         let Range { start, end } = self.running;
-        let can_roll_back = !is_conflict && self.messages.get(start).is_some_and(|message| !message.is_effect);
+        let can_roll_back = !is_conflict && self.messages.get(start).is_some_and(|message| !message.is_alone());
         let Some(savepoints) = self.savepoints.as_mut().filter(|_| can_roll_back) else {
             self.queued = Some(Step::Abort(error));
             return;
@@ -167,8 +174,8 @@ impl<'m, O, E: Clone> Sequencer<'m, O, E> {
 
     fn start(&mut self, first: Message<'_>, run: Range<usize>) -> Step<E> {
         self.running = run.clone();
-        let apart = (first.has_failed || first.batch.is_some()).then_some(run.len());
-        let savepoints = self.savepoints.as_mut().filter(|_| !first.is_effect);
+        let apart = (first.has_failed || first.is_effect || first.batch.is_some()).then_some(run.len());
+        let savepoints = self.savepoints.as_mut().filter(|_| !first.is_alone());
         if savepoints.is_some_and(|savepoints| savepoints.set_if_due(run.start, apart)) {
             self.queued = Some(Step::Run(run));
             return Step::SetSavepoint;

@@ -18,6 +18,7 @@ const IDS: &str = "ARRAY[md5('999'), md5('1000')]::uuid[]";
 const ID: &str = "md5('999')::uuid";
 const DAYS: &str = "ARRAY[current_date, current_date]";
 const REQUEST: &str = "'999'::bytea";
+const REQUESTS: &str = "'{999,1000}'::bytea[]";
 // Arguments of which only the type matters.
 const TEXT: &str = "'t'::text";
 const TEXTS: &str = "'{t,t}'::text[]";
@@ -32,6 +33,7 @@ const LIMIT: &str = "2::int8";
 const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("admit_events", Pool, &[CONSUMER, IDS, DAYS, TEXTS]),
     ("find_in_inbox", Pool, &[CONSUMER, IDS, DAYS]),
+    ("check_calls", Pool, &[CONSUMER, IDS, DAYS, TOPICS, KEYS]),
     ("mark_inbox", Pool, &[CONSUMER, IDS, DAYS, TEXT]),
     ("renew_inbox", Pool, &[CONSUMER, IDS, DAYS]),
     ("pin_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
@@ -43,6 +45,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("end_runs", Pool, &[CONSUMER, KEYS]),
     ("end_flows", Pool, &["'{c,c}'::text[]", TEXTS, KEYS, "'{}'::uuid[]"]),
     ("claim_request", Pool, &[REQUEST, TEXT, TEXT, TEXT, REQUEST, ID, WAIT]),
+    ("find_requests", Pool, &[REQUESTS, REQUESTS]),
+    ("insert_responses", Pool, &[REQUESTS, TEXTS, TEXTS, TEXTS, REQUESTS, IDS, "'{200,200}'::int2[]", "'{1,1}'::text[]", REQUESTS]),
     ("take_over_request", Pool, &[REQUEST, REQUEST, ID, WAIT]),
     ("store_response", Pool, &[REQUEST, ID, "200::int2", "'[]'::text", REQUEST]),
     ("release_request", Pool, &[REQUEST, ID]),

@@ -89,7 +89,7 @@ async fn write(
 }
 
 /// Returns the sources of those rows that exist, and whether all lanes are known to be free.
-async fn sources(
+pub(super) async fn sources(
     connection: impl SqliteExecutor<'_>,
     consumer: &str,
     rows: &[Admission],

@@ -6,6 +6,7 @@ use super::{
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
     Release, StoreError, ToPark,
+    internal::{Calls, PendingCall},
 };
 use serde_json::{Value, json};
 use sqlx::{Row, SqliteConnection};
@@ -19,11 +20,7 @@ impl ParkingStore for Sqlite {
         }
     }
     async fn is_awaited(&self, consumer: &str, event: &Envelope, lane: &Lane) -> Result<Option<bool>, StoreError> {
-        let mut reader = Box::pin(self.0.readers.acquire()).await.map_err(failed("looking whether a call is due"))?;
-        let (is_known, free) = inbox::knows(&mut reader, consumer, event).await?;
-        let is_free =
-            free || self::lanes(&mut reader, consumer, std::slice::from_ref(lane)).await? != [LaneState::Busy];
-        Ok(Some(!is_known && is_free))
+        Ok(self.due_calls(consumer, &[PendingCall::new(event, lane)]).await?.pop())
     }
     async fn park(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), StoreError> {
         if letters.is_empty() {
@@ -106,7 +103,11 @@ impl ParkingStore for Sqlite {
     }
 }
 
-async fn lanes(tx: &mut SqliteConnection, consumer: &str, lanes: &[Lane]) -> Result<Vec<LaneState>, StoreError> {
+pub(super) async fn lanes(
+    tx: &mut SqliteConnection,
+    consumer: &str,
+    lanes: &[Lane],
+) -> Result<Vec<LaneState>, StoreError> {
     let doing = || format!("looking at {} lanes of {consumer:?}", lanes.len());
     let asked: Vec<(String, String)> =
         lanes.iter().map(|lane| (record::text(&lane.topic), record::text(&lane.key))).collect();

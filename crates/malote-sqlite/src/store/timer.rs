@@ -31,13 +31,14 @@ pub(super) async fn schedule(tx: &mut SqliteConnection, when: When, envelope: &E
     Ok(())
 }
 
-pub(super) async fn cancel(tx: &mut SqliteConnection, id: Uuid) -> Result<bool, StoreError> {
-    let gone = sqlx::query(include_str!("../../sql/cancel_scheduled.sql"))
-        .bind(id.to_string())
-        .execute(tx)
-        .await
-        .map_err(failed(format!("taking back the scheduled event {id}")))?;
-    Ok(gone.rows_affected() > 0)
+/// Returns how many were still there.
+pub(super) async fn cancel(tx: &mut SqliteConnection, ids: &[Uuid]) -> Result<u64, StoreError> {
+    if ids.is_empty() {
+        return Ok(0);
+    }
+    let gone =
+        sqlx::query(include_str!("../../sql/cancel_scheduled.sql")).bind(json!(ids).to_string()).execute(tx).await;
+    Ok(gone.map_err(failed("cancelling scheduled events"))?.rows_affected())
 }
 
 impl TimerStore for Sqlite {

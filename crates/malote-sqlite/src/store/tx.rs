@@ -78,7 +78,55 @@ impl Tx {
     /// # Errors
     /// When the statement fails.
     pub async fn cancel(&mut self, id: Uuid) -> Result<bool, StoreError> {
-        super::timer::cancel(self, id).await
+        Ok(super::timer::cancel(self, &[id]).await? > 0)
+    }
+
+    /// Writes the events to the outbox in their order, in one statement; returns the envelopes' ids.
+    ///
+    /// # Errors
+    /// See [`Tx::publish`]. If one event could never be delivered, none is written.
+    pub async fn publish_all<E: Event>(
+        &mut self,
+        events: impl IntoIterator<Item = E>,
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let envelopes = self.seal_all(events, "publishing")?;
+        let ids = envelopes.iter().map(|envelope| envelope.id).collect();
+        Transaction::append(self, envelopes).await?;
+        Ok(ids)
+    }
+
+    /// [Schedules](Tx::schedule) the events for the same time; returns the envelopes' ids, in their order.
+    ///
+    /// # Errors
+    /// See [`Tx::publish_all`].
+    pub async fn schedule_all<E: Event>(
+        &mut self,
+        events: impl IntoIterator<Item = E>,
+        when: impl Into<When>,
+    ) -> Result<Vec<Uuid>, StoreError> {
+        let (envelopes, when) = (self.seal_all(events, "scheduling")?, when.into());
+        self.check()?;
+        for envelope in &envelopes {
+            super::timer::schedule(self, when, envelope).await?;
+        }
+        Ok(envelopes.iter().map(|envelope| envelope.id).collect())
+    }
+
+    /// [Cancels](Tx::cancel) scheduled events in one statement. Returns how many were still scheduled.
+    ///
+    /// # Errors
+    /// When the statement fails.
+    pub async fn cancel_all(&mut self, ids: &[Uuid]) -> Result<u64, StoreError> {
+        self.check()?;
+        super::timer::cancel(self, ids).await
+    }
+
+    fn seal_all<E: Event>(
+        &self,
+        events: impl IntoIterator<Item = E>,
+        doing: &str,
+    ) -> Result<Vec<Envelope>, StoreError> {
+        events.into_iter().map(|event| self.seal(doing, &event)).collect()
     }
 
     fn seal<E: Event>(&self, doing: &str, event: &E) -> Result<Envelope, StoreError> {

@@ -1,8 +1,10 @@
 //! The traits of [`malote_core::internal`].
 
+mod calls;
 mod deliveries;
 mod incidents;
 mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;
+mod requests;
