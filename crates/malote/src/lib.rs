@@ -43,6 +43,7 @@
 mod any_handler;
 mod backlog;
 mod clock;
+mod combiner;
 mod consumer;
 #[cfg(feature = "http")]
 pub mod edge;

@@ -35,6 +35,10 @@ pub struct Timing {
     pub cursor_save: Duration,
     /// Acknowledgements are gathered for this long, because each costs the transport a commit.
     pub ack_interval: Duration,
+    /// The longest that a busy consumer waits for more messages before it begins a transaction.
+    pub max_gathering: Duration,
+    /// How long the checks or the results of effects wait for the group before them.
+    pub effect_group_wait: Duration,
     /// How long a consumer begins transactions without checking that its database has not gone back. No failover is
     /// quicker.
     pub offset_check: Duration,
@@ -78,6 +82,8 @@ impl Timing {
         standby_poll: Duration::from_millis(100),
         cursor_save: Duration::from_millis(250),
         ack_interval: Duration::from_millis(100),
+        max_gathering: Duration::from_millis(2),
+        effect_group_wait: Duration::from_millis(50),
         offset_check: Duration::from_secs(1),
         startup_retry: Duration::from_millis(50),
         janitor_interval: HOUR,
@@ -112,6 +118,8 @@ impl Default for Timing {
             standby_poll: Duration::MAX,
             cursor_save: Duration::from_millis(250),
             ack_interval: Duration::from_millis(100),
+            max_gathering: Duration::from_millis(10),
+            effect_group_wait: Duration::from_millis(50),
             offset_check: Duration::from_secs(1),
             startup_retry: Duration::from_secs(1),
             janitor_interval: Duration::from_secs(60),

@@ -1,21 +1,29 @@
 //! Effects: calls to external services, with no transaction open.
 //!
 //! ```text
-//!   known, or behind? ──neither──▶ call(event, key) ──▶ BEGIN · admit · record its result         · COMMIT
+//!   known, or behind? ──neither──▶ call(event, key) ──▶ BEGIN · admit · record its result · COMMIT
 //!                                                         ▲ store unavailable │
 //!                                                         └──── wait ◀────────┘
 //! ```
 //!
-//! A process that dies between the call and the commit calls again, with the same key. Other keys go on meanwhile
-//! (in_flight.rs).
+//! Concurrent effects share the check here, and the transaction in effect_results.rs. A process that dies between the call
+//! and the commit calls again, with the same key. Other keys go on meanwhile (in_flight.rs).
 
 use super::{
     Consumer,
     failure::ExecutionError,
     route::{RoutedMessage, Target},
 };
-use malote_core::{Envelope, IdempotencyKey, LaneState, ServiceStore, Transaction, inbox::is_sealed};
+use crate::combiner::{Combiner, GroupLimits};
+use malote_core::{
+    Class, Envelope, IdempotencyKey, LaneState, ServiceStore, Transaction,
+    inbox::is_sealed,
+    internal::{InternalStore, PendingCall},
+};
 use uuid::Uuid;
+
+/// The calls that wait to learn whether they are due.
+pub(super) type CallChecks = Combiner<PendingCall, Result<bool, ExecutionError>>;
 
 impl<S: ServiceStore> Consumer<S> {
     /// Makes the call of an effect, unless the message is a duplicate or its lane is blocked. The result stays with the
@@ -37,6 +45,9 @@ impl<S: ServiceStore> Consumer<S> {
         if message.is_parked() {
             return Ok(true);
         }
+        if let Some(store) = self.service.store.internal() {
+            return self.check_call(store, PendingCall::new(envelope, &message.lane)).await;
+        }
         if let Some(due) = self.service.store.is_awaited(&self.service.name, envelope, &message.lane).await? {
             return Ok(due);
         }
@@ -45,6 +56,24 @@ impl<S: ServiceStore> Consumer<S> {
         let lanes = self.lanes(&mut tx, std::iter::once(message)).await?;
         tx.rollback().await?;
         Ok(!is_known && lanes.get(&message.lane) != Some(&LaneState::Busy))
+    }
+
+    /// Asks the store, together with the other calls that are about to be made.
+    async fn check_call(&self, store: &dyn InternalStore, call: PendingCall) -> Result<bool, ExecutionError> {
+        let check = |calls: Vec<PendingCall>| async move {
+            let due = async {
+                self.check_offsets_if_due().await?;
+                // waiting for a connection is no stall
+                self.heartbeat.idle(store.due_calls(&self.service.name, &calls)).await
+            };
+            match due.await {
+                Ok(due) => due.into_iter().map(Ok).collect(),
+                Err(error) => vec![Err(error.into()); calls.len()],
+            }
+        };
+        let limits = GroupLimits { size: self.service.settings.batch, wait: self.timing().effect_group_wait };
+        let due = self.call_checks.run(call, limits, check).await;
+        due.unwrap_or_else(|| Err(ExecutionError::Store(Class::Transient, "its check was cancelled".into())))
     }
 
     /// The key is the same for every attempt, and differs between sources that use the same event id. Which source owns

@@ -20,6 +20,7 @@ use std::{ops::ControlFlow, sync::atomic::Ordering, time::Duration};
 const MAX_CRASHES: u32 = 3;
 
 /// Why a transaction did not commit.
+#[derive(Clone)]
 pub(super) enum ExecutionError {
     /// The store is unavailable, or there was a conflict: not the message's fault.
     Store(Class, String),
@@ -121,6 +122,12 @@ impl HandlerError {
             Class::Conflict => Self { class: Class::Transient, ..self },
             _ => self,
         }
+    }
+
+    /// For a conflict that cannot be resolved by a new transaction: the retrier runs the message at once, and no attempt
+    /// is counted.
+    pub(super) fn deferred(self) -> Self {
+        Self { class: Class::Transient, defer: Some(Duration::ZERO), ..self }
     }
 
     /// This process has no handler for the message, and another one of the service has.

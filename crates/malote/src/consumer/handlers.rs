@@ -38,6 +38,12 @@ impl<'m, S: Store> TransactionPlan<'m, S> {
         });
         messages.collect()
     }
+
+    /// Whether this member is an effect whose result is recorded together with others.
+    fn shares_results(&self, member: usize) -> bool {
+        let message = self.members[member].message;
+        self.isolate && message.is_effect() && !message.is_parked()
+    }
 }
 
 /// A message, with the result of its admission to the inbox, if any.
@@ -85,8 +91,13 @@ impl<S: ServiceStore> Consumer<S> {
         loop {
             match sequencer.next(skip, is_late) {
                 Step::SetSavepoint => tx.set_savepoint().await.map_err(ExecutionError::after_handler)?,
-                Step::Run(range) => match self.invoke(tx, &members[range], unit.as_mut()).await {
+                Step::Run(range) => match self.invoke(tx, &members[range.clone()], unit.as_mut()).await {
                     Ok(events) => sequencer.succeeded(events.into_iter().map(MessageOutcome::Handled)),
+                    // a new transaction would repeat the calls of the others
+                    Err(error) if error.is_conflict() && plan.shares_results(range.start) => {
+                        self.stop_sharing_results(&error.why);
+                        sequencer.failed(error.deferred(), false);
+                    }
                     Err(error) => {
                         let is_conflict = error.is_conflict();
                         sequencer.failed(error, is_conflict);

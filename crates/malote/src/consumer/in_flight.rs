@@ -10,6 +10,9 @@
 
 use super::{
     Consumer, batches,
+    effect_queue::EffectQueue,
+    effect_results::EffectResults,
+    gathering::Gathering,
     progress::Progress,
     route::{RoutedFetch, RoutedMessage},
     shards::{self, Shards},
@@ -20,7 +23,7 @@ use std::{
     collections::{HashMap, VecDeque, hash_map::Entry},
     future::Future,
     ops::ControlFlow,
-    sync::atomic::Ordering,
+    sync::{Arc, atomic::Ordering},
     time::Instant,
 };
 
@@ -29,9 +32,6 @@ pub(crate) const MAX_FETCHES: usize = 16;
 
 /// A topic and a record key; see [`RoutedMessage::ordering_key`].
 type OrderingKey = (String, String);
-
-/// The messages of one key that wait in memory behind an effect, or behind an isolated or locked message.
-type EffectQueue<'c, S> = Vec<RoutedMessage<'c, S>>;
 
 /// The records that are received and not yet acknowledged.
 pub(super) struct InFlight<'c, S: Store> {
@@ -47,6 +47,10 @@ pub(super) struct InFlight<'c, S: Store> {
     is_closed: bool,
     /// The keys with an effect in flight, each with the messages queued behind it.
     queues: HashMap<OrderingKey, EffectQueue<'c, S>>,
+    effect_results: Arc<EffectResults<'c, S>>,
+    gathering: Gathering,
+    /// Whether a step waits for the end of gathering.
+    is_gathering: bool,
     steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
     pub(super) progress: Progress,
 }
@@ -66,13 +70,25 @@ enum FinishedStep<'c, S: Store> {
     Transaction(ShardWork<'c, S>, ControlFlow<(), usize>),
     /// With the messages that it began with.
     Queue(OrderingKey, EffectQueue<'c, S>, ControlFlow<(), usize>),
+    Gathering,
 }
 
 impl<'c, S: ServiceStore> InFlight<'c, S> {
     pub(super) fn new(consumer: &'c Consumer<S>) -> Self {
-        let shards = Shards::new(consumer.service.store.parallel());
-        let (unfinished, transactions, has_suspects, is_closed, queues, steps, progress) = Default::default();
-        Self { consumer, shards, unfinished, transactions, has_suspects, is_closed, queues, steps, progress }
+        Self {
+            consumer,
+            shards: Shards::new(consumer.service.store.parallel()),
+            unfinished: VecDeque::new(),
+            transactions: 0,
+            has_suspects: false,
+            is_closed: false,
+            queues: HashMap::new(),
+            effect_results: Arc::new(EffectResults::new(consumer)),
+            gathering: Gathering::new(consumer.timing().max_gathering, Instant::now()),
+            is_gathering: false,
+            steps: FuturesUnordered::new(),
+            progress: Progress::default(),
+        }
     }
 
     /// Returns the partitions to pause (those with half a full fetch unacknowledged), and how many records may be fetched
@@ -90,7 +106,11 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         if self.has_suspects {
             return self.shards.len() == 0 && !is_saving;
         }
-        self.shards.has_room(self.consumer.transaction_size().0.min(self.consumer.service.settings.batch))
+        self.shards.has_room(self.transaction_size())
+    }
+
+    fn transaction_size(&self) -> usize {
+        self.consumer.transaction_size().0.min(self.consumer.service.settings.batch)
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -104,9 +124,10 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             self.consumer.working();
         }
         self.has_suspects = messages.iter().any(|message| message.suspect);
+        let now = Instant::now();
         for message in messages {
             let hash = shards::hash_of(message.ordering_key());
-            self.shards.push(hash, message.size(), message);
+            self.shards.push(hash, message.size(), message, now);
         }
     }
 
@@ -121,7 +142,9 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             self.transactions += 1;
             self.steps.push(Box::pin(async move {
                 let committed = match consumer.record_run_starts(&mut work.handlers).await {
-                    ControlFlow::Continue(()) => consumer.commit_next(&work.handlers, &[], &mut work.isolation).await,
+                    ControlFlow::Continue(()) => {
+                        consumer.commit_next(&work.handlers, &[], &mut work.isolation, None).await
+                    }
                     ControlFlow::Break(()) => ControlFlow::Break(()),
                 };
                 FinishedStep::Transaction(work, committed)
@@ -130,12 +153,24 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     }
 
     fn next_work(&mut self) -> Option<ShardWork<'c, S>> {
-        if self.is_closed || self.consumer.stop.is_cancelled() {
+        let now = Instant::now();
+        if self.is_closed || self.consumer.stop.is_cancelled() || self.gathers(now) {
             return None;
         }
-        let (shard, messages) = self.shards.take(self.consumer.service.settings.batch, Instant::now())?;
+        let (shard, messages) = self.shards.take(self.consumer.service.settings.batch, now)?;
+        self.gathering.began(messages.len(), now);
         let (handlers, queues) = self.split(batches::gather(messages));
         Some(ShardWork { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, queues })
+    }
+
+    /// Whether the messages that wait should wait for more. If so, a step ends when their time is up.
+    fn gathers(&mut self, now: Instant) -> bool {
+        let Some(oldest) = self.shards.oldest().filter(|_| !self.has_suspects) else { return false };
+        let due = self.gathering.due(self.shards.len(), self.transaction_size(), oldest);
+        if due > now && !std::mem::replace(&mut self.is_gathering, true) {
+            self.steps.push(Box::pin(tokio::time::sleep_until(due.into()).map(|()| FinishedStep::Gathering)));
+        }
+        due > now
     }
 
     /// Moves effects, isolated and locked messages, and whatever follows them under the same key, to effect queues.
@@ -164,8 +199,9 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
     /// Begins the next step in an effect queue, with all that waits in it.
     fn run_queue(&mut self, key: OrderingKey) {
         let (consumer, mut queue) = (self.consumer, self.queues.insert(key.clone(), Vec::new()).unwrap_or_default());
+        let results = self.effect_results.clone();
         self.steps.push(Box::pin(async move {
-            let committed = consumer.step(&mut queue).await;
+            let committed = consumer.step(&mut queue, &results).await;
             FinishedStep::Queue(key, queue, committed)
         }));
     }
@@ -178,6 +214,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             FinishedStep::Transaction(work, ControlFlow::Continue(count)) => self.transaction_ended(work, count),
             FinishedStep::Queue(key, queue, ControlFlow::Continue(count)) => self.queue_step_ended(key, queue, count),
             FinishedStep::Transaction(..) | FinishedStep::Queue(..) => {}
+            FinishedStep::Gathering => self.is_gathering = false,
         }
         self.run_shards();
     }
@@ -188,6 +225,7 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         if work.committed < work.handlers.len() {
             return self.unfinished.push_back(work);
         }
+        self.gathering.ended(Instant::now());
         work.queues.into_iter().for_each(|key| self.run_queue(key));
         self.shards.ended(work.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));
     }
@@ -239,35 +277,5 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
                 true = self.next_ended() => {}
             }
         }
-    }
-}
-
-impl<S: ServiceStore> Consumer<S> {
-    /// One step in an effect queue: its first message if that is an effect, or else the handlers before the next effect.
-    /// Returns how many are committed. A queue holds its permit for one step only, so that a long one starves no other.
-    async fn step(&self, queue: &mut [RoutedMessage<'_, S>]) -> ControlFlow<(), usize> {
-        let Some(first) = queue.first() else { return ControlFlow::Continue(0) };
-        if first.locked {
-            self.until_unlocked(first).await?;
-        }
-        // or a crash would not tell which one caused it
-        let _alone = if first.isolated { Some(self.suspect_permit.acquire().await) } else { None };
-        let _permit = self.effect_permits.acquire().await;
-        if self.stop.is_cancelled() {
-            return ControlFlow::Break(());
-        }
-        let count = match first.is_effect() || first.isolated {
-            true => 1,
-            false => queue.iter().take_while(|message| !message.is_effect() && !message.isolated).count(),
-        };
-        self.record_run_starts(&mut queue[..count]).await?;
-        let (messages, behind) = queue.split_at(count);
-        // other sagas of the same key do not wait for it
-        let of_lane = behind.iter().take_while(|message| count == 1 && message.lane == messages[0].lane).count();
-        let (mut isolation, mut committed) = (Isolation::of(count), 0);
-        while committed < count {
-            committed += self.commit_next(messages, &behind[..of_lane], &mut isolation).await?;
-        }
-        ControlFlow::Continue(committed)
     }
 }

@@ -73,7 +73,12 @@ impl<S: ServiceStore> Consumer<S> {
         let record = message.call_result().take();
         let record = record.ok_or_else(|| HandlerError::new(Class::Conflict, "its call is still to be made"))?;
         // not the effect's own deadline: missing a short one here would repeat the call
-        let recorded = with_timeout(self.service.longest().max(self.timing().min_statement_timeout), record(tx)).await;
+        let (deadline, begun) = (self.service.longest().max(self.timing().min_statement_timeout), self.tx_time());
+        let recorded = with_timeout(deadline, record(tx)).await;
+        let (took, mut mean) = (self.tx_time() - begun, self.record_time());
+        *mean = (*mean * 7 + took) / 8;
+        // if it has ended the transaction, the next one's statements would autocommit
+        let recorded = recorded.and_then(|events| tx.check().map(|()| events).map_err(Failure::from));
         recorded.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))
     }
 

@@ -8,8 +8,8 @@
 //! ```
 //!
 //! A *fetch* is what one receive returns. `receive.rs` has it routed (`route.rs`), and queues its messages by key in *shards*
-//! (`shards.rs`). A shard runs one *transaction* at a time: the messages that commit together. Six calls lead from the
-//! receive loop to user code:
+//! (`shards.rs`). A shard runs one *transaction* at a time: the messages that commit together. Under load it waits briefly
+//! for more of them (`gathering.rs`). Six calls lead from the receive loop to user code:
 //!
 //! | call | file | what it does |
 //! |---|---|---|
@@ -21,7 +21,7 @@
 //! | `handle` | `../any_handler.rs` | decodes the event, and calls the service's `Handler` |
 //!
 //! What is committed is marked in `progress.rs`, saved in `offsets/`, and then acknowledged by the loop. An effect leaves
-//! its shard for an `EffectQueue` (`run_queue`), and joins the path at `commit_next`; `effects.rs` makes its call.
+//! its shard for `effect_queue.rs`; `effects.rs` makes its call, and `effect_results.rs` joins the path at `transaction`.
 //!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
 //! (batch handlers), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
@@ -30,8 +30,11 @@
 mod batches;
 mod commit;
 mod crash_tracking;
+mod effect_queue;
+mod effect_results;
 mod effects;
 mod failure;
+mod gathering;
 mod handlers;
 mod in_flight;
 mod invoke;
@@ -78,6 +81,11 @@ pub(crate) struct Consumer<S: Store> {
     parked: Arc<Notify>,
     /// Limits how many effect queues run at once.
     effect_permits: Semaphore,
+    call_checks: effects::CallChecks,
+    /// A moving average of how long recording an effect's result takes.
+    record_time: Mutex<Duration>,
+    /// Whether each such result has a transaction to itself.
+    records_alone: AtomicBool,
     /// Lets one crash suspect run at a time, so that the next crash names its cause.
     suspect_permit: Semaphore,
     transaction_size: Mutex<TransactionSize>,
@@ -98,7 +106,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let (effect_permits, suspect_permit) =
             (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
-        let (transaction_size, had_conflict, releases, tracker) = Default::default();
+        let (call_checks, record_time, transaction_size, had_conflict, releases, tracker) = Default::default();
         Self {
             service,
             outbox,
@@ -107,6 +115,9 @@ impl<S: ServiceStore> Consumer<S> {
             stop,
             parked,
             effect_permits,
+            call_checks,
+            record_time,
+            records_alone: AtomicBool::new(false),
             suspect_permit,
             transaction_size,
             had_conflict,
@@ -167,6 +178,10 @@ impl<S: ServiceStore> Consumer<S> {
 
     fn transaction_size(&self) -> MutexGuard<'_, TransactionSize> {
         self.transaction_size.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn record_time(&self) -> MutexGuard<'_, Duration> {
+        self.record_time.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     async fn begin(&self) -> Result<S::Tx, StoreError> {

@@ -33,6 +33,7 @@ pub(super) struct Shards<T> {
 struct Waiting<T> {
     hash: usize,
     bytes: usize,
+    since: Instant,
     /// Boxed, as those behind it move up whenever messages are taken.
     message: Box<T>,
 }
@@ -47,9 +48,9 @@ impl<T> Shards<T> {
         Self { waiting: Vec::new(), bytes: 0, running: vec![None], parallel: Parallel::default(), limit }
     }
 
-    pub(super) fn push(&mut self, hash: usize, bytes: usize, message: T) {
+    pub(super) fn push(&mut self, hash: usize, bytes: usize, message: T, now: Instant) {
         self.bytes += bytes;
-        self.waiting.push(Waiting { hash, bytes, message: Box::new(message) });
+        self.waiting.push(Waiting { hash, bytes, since: now, message: Box::new(message) });
     }
 
     /// Whether more should be received: not once each shard has its next transaction of `size` messages. What waits
@@ -88,6 +89,11 @@ impl<T> Shards<T> {
         self.parallel.transactions(usize::MAX, self.limit) == 1
     }
 
+    /// Since when the first message waits.
+    pub(super) fn oldest(&self) -> Option<Instant> {
+        self.waiting.first().map(|first| first.since)
+    }
+
     /// How many messages wait or run.
     pub(super) fn len(&self) -> usize {
         self.waiting.len() + self.running.iter().flatten().map(|(messages, _)| messages).sum::<usize>()
@@ -110,7 +116,7 @@ mod tests {
             let (mut pushed, mut taken) = ([0; KEYS], [0; KEYS]);
             for tick in 0.. {
                 for key in (0..random.usize(0..120)).map(|n| n * 7 % KEYS).filter(|_| tick < 30) {
-                    shards.push(key, 1, (key, pushed[key]));
+                    shards.push(key, 1, (key, pushed[key]), now);
                     pushed[key] += 1;
                 }
                 while let Some((shard, messages)) = shards.take(100, now) {
@@ -136,7 +142,7 @@ mod tests {
     #[test]
     fn shards_wait_for_one_that_hangs() {
         let (mut shards, now) = (Shards::new(2), Instant::now());
-        (0..1_000).for_each(|key| shards.push(key, 1, ()));
+        (0..1_000).for_each(|key| shards.push(key, 1, (), now));
         let mut begin = |after: Duration, ends: bool| {
             let (shard, _) = shards.take(100, now + after)?;
             ends.then(|| shards.ended(shard, false));
@@ -150,7 +156,7 @@ mod tests {
     fn no_more_is_received_than_the_next_transactions_take() {
         let with = |messages: usize, bytes: usize| {
             let mut shards = Shards::new(1);
-            (0..messages).for_each(|key| shards.push(key, bytes, ()));
+            (0..messages).for_each(|key| shards.push(key, bytes, (), Instant::now()));
             shards
         };
         assert!(with(999, 300).has_room(500));

@@ -7,7 +7,7 @@
 //!                          the same messages again, their halves, or one message whose failure is recorded
 //! ```
 //!
-//! Handlers of many messages share a transaction. An effect has one to itself, which records the result of its call.
+//! Handlers of many messages share a transaction, and so do the results of many effects (effect_results.rs).
 
 use super::{
     Consumer,
@@ -54,8 +54,20 @@ impl<S: ServiceStore> Consumer<S> {
         if let ([message], None) = (messages, &failed) {
             self.call_effect(message).await?;
         }
-        let alone = messages.len() == 1;
-        let timeout = if alone { Duration::MAX } else { self.timing().shared_tx_timeout };
+        self.run_transaction(messages, behind, isolate, failed).await
+    }
+
+    /// The same without the call.
+    pub(super) async fn run_transaction(
+        &self,
+        messages: &[RoutedMessage<'_, S>],
+        behind: &[RoutedMessage<'_, S>],
+        isolate: bool,
+        failed: Option<HandlerError>,
+    ) -> Result<usize, ExecutionError> {
+        // a timeout would repeat their calls
+        let are_effects = messages.iter().any(RoutedMessage::is_effect);
+        let timeout = if messages.len() == 1 || are_effects { Duration::MAX } else { self.timing().shared_tx_timeout };
         // the server's timeout is a second longer, and also covers a frozen process
         let mut tx = self.begin_within(timeout.saturating_add(Duration::from_secs(1))).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
@@ -92,7 +104,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
         };
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.service.store, error))?;
-        if !messages.iter().any(RoutedMessage::is_effect) {
+        if !are_effects {
             let size = *self.transaction_size();
             *self.transaction_size() = size.after(messages.len(), self.tx_time() - begun);
         }

@@ -1,12 +1,17 @@
 //! The transaction of an HTTP request: its changes, events and response commit together.
 
-use super::{Idempotency, Problem, fingerprint, outage::log_failure, stored_response::BufferedResponse};
+use super::{
+    Batch, Idempotency, Problem, execution::Execution, fingerprint, outage::log_failure,
+    stored_response::BufferedResponse,
+};
 use axum::{
     extract::FromRequestParts,
     response::{IntoResponse, Response},
 };
 use http::{StatusCode, request::Parts};
-use malote_core::{Class, IdempotencyKey, IdempotencyStore, RequestKey, Transaction};
+use malote_core::{
+    Class, IdempotencyKey, IdempotencyStore, RequestKey, StoreError, Transaction, internal::AnsweredRequest,
+};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
 use tracing::Instrument;
@@ -24,7 +29,7 @@ impl<S: IdempotencyStore> Attempt<S> {
     /// Commit it with [`Attempt::commit`]. A direct `tx.commit()` fails, because a repeated request would find no
     /// stored response and do the work again.
     pub async fn begin(&self) -> Result<S::Tx, Problem> {
-        let mut tx = self.0.edge.outbox.begin().await?;
+        let mut tx = self.0.edge.begin().await?;
         tx.commit_only_by(Some("attempt.commit(tx, answer)"));
         Ok(tx)
     }
@@ -45,6 +50,12 @@ impl<S: IdempotencyStore> Attempt<S> {
             Ok(buffered) => self.0.commit(tx, buffered).await.as_response(),
             Err(problem) => problem.into_response(),
         }
+    }
+
+    /// Has `batch` write `item`, in one transaction with the items of other waiting requests, and returns the response that
+    /// it gives for this one. Use it instead of [`begin`](Self::begin) and [`commit`](Self::commit); it keeps their promises.
+    pub async fn commit_in<T: Send + Sync + 'static>(self, batch: &Batch<S, T>, item: T) -> Response {
+        batch.submit(self.0, item).await
     }
 
     /// Returns the caller, as identified by the layer.
@@ -98,7 +109,7 @@ pub(super) enum Stage {
 }
 
 impl Stage {
-    fn as_response(&self) -> Response {
+    pub(super) fn as_response(&self) -> Response {
         match self {
             Self::Committed(buffered) => buffered.clone().into_response(),
             Self::Lost | Self::Closed => lost().into_response(),
@@ -129,17 +140,27 @@ pub(super) fn unknown() -> Problem {
 pub(super) struct WonClaim<S: IdempotencyStore> {
     pub(super) edge: Arc<Idempotency<S>>,
     pub(super) request: RequestKey,
+    fingerprint: [u8; 32],
     pub(super) owner: Uuid,
     stage: watch::Sender<Stage>,
 }
 
 impl<S: IdempotencyStore> WonClaim<S> {
-    pub(super) fn new(edge: Arc<Idempotency<S>>, request: RequestKey, owner: Uuid) -> Self {
-        Self { edge, request, owner, stage: watch::Sender::new(Stage::Open) }
+    pub(super) fn new(Execution { edge, request, fingerprint }: Execution<S>, owner: Uuid) -> Self {
+        Self { edge, request, fingerprint, owner, stage: watch::Sender::new(Stage::Open) }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        matches!(*self.stage.borrow(), Stage::Open)
+    }
+
+    /// Ends a commit. After [`Stage::Open`], another may begin.
+    pub(super) fn end_commit(&self, stage: Stage) {
+        self.stage.send_replace(stage);
     }
 
     /// Moves to `next` if no commit has begun or been forbidden; returns whether it did.
-    fn leave_open(&self, next: Stage) -> bool {
+    pub(super) fn leave_open(&self, next: Stage) -> bool {
         self.stage.send_if_modified(|stage| {
             let open = matches!(stage, Stage::Open);
             if open {
@@ -151,8 +172,14 @@ impl<S: IdempotencyStore> WonClaim<S> {
 
     /// Forbids new commits, and returns the stage of one that has already begun.
     pub(super) async fn close(&self) -> Stage {
-        self.leave_open(Stage::Closed);
-        self.settled().await
+        loop {
+            self.leave_open(Stage::Closed);
+            match self.settled().await {
+                // a shared commit has failed
+                Stage::Open => {}
+                stage => return stage,
+            }
+        }
     }
 
     /// Stores the response and commits, in a task of its own.
@@ -163,8 +190,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
         }
         let claimed = self.clone();
         let work = async move {
-            let stage = claimed.finish(tx, buffered).await;
-            claimed.stage.send_replace(stage);
+            claimed.end_commit(claimed.finish(tx, buffered).await);
         };
         tokio::spawn(work.instrument(tracing::Span::current()));
         self.settled().await
@@ -182,8 +208,7 @@ impl<S: IdempotencyStore> WonClaim<S> {
 
     /// Stores the response and commits, in the current task.
     pub(super) async fn finish(&self, mut tx: S::Tx, buffered: BufferedResponse) -> Stage {
-        let store = self.edge.outbox.store();
-        match store.finish(&mut tx, &self.request, self.owner, &buffered.to_stored()).await {
+        match store_responses(&mut tx, &[(self, &buffered)]).await {
             Ok(true) => {
                 tx.commit_only_by(None);
                 match tx.commit().await {
@@ -198,7 +223,9 @@ impl<S: IdempotencyStore> WonClaim<S> {
                 }
             }
             Ok(false) => {
-                tracing::warn!(scope = self.request.scope, "a request outlived its lease; nothing was committed");
+                if self.edge.unclaimed().is_none() {
+                    tracing::warn!(scope = self.request.scope, "a request outlived its lease; nothing was committed");
+                }
                 rolled_back(tx, Stage::Lost).await
             }
             Err(error) => {
@@ -207,6 +234,33 @@ impl<S: IdempotencyStore> WonClaim<S> {
             }
         }
     }
+}
+
+/// Stores the responses of attempts at one layer. Returns `false` if one of them has lost its key.
+pub(super) async fn store_responses<S: IdempotencyStore>(
+    tx: &mut S::Tx,
+    answered: &[(&WonClaim<S>, &BufferedResponse)],
+) -> Result<bool, StoreError> {
+    tx.check()?;
+    let Some(edge) = answered.first().map(|(claim, _)| &claim.edge) else { return Ok(true) };
+    let answered: Vec<_> = answered
+        .iter()
+        .map(|(WonClaim { request: key, fingerprint, owner, .. }, response)| AnsweredRequest {
+            key,
+            fingerprint,
+            owner: *owner,
+            response: response.to_stored(),
+        })
+        .collect();
+    if let Some((_, store)) = edge.unclaimed() {
+        return store.insert_responses(tx, &answered).await;
+    }
+    for AnsweredRequest { key, owner, response, .. } in &answered {
+        if !edge.outbox.store().finish(tx, key, *owner, response).await? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 async fn rolled_back(tx: impl Transaction, stage: Stage) -> Stage {

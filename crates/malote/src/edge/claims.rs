@@ -4,6 +4,7 @@ use super::{
     Problem,
     execution::Execution,
     outage::{log_failure, log_unavailable},
+    running::Registration,
 };
 use malote_core::{Class, IdempotencyStore, RequestClaim, StoreError, retry::Backoff};
 use tokio::time::timeout;
@@ -13,11 +14,20 @@ use uuid::Uuid;
 const MAX_ATTEMPTS: u32 = 5;
 
 impl<S: IdempotencyStore> Execution<S> {
-    /// Waits for a permit, then claims the request for `owner`.
-    pub(super) async fn claim(&self, owner: Uuid) -> Result<RequestClaim, Problem> {
+    /// Claims the request for `owner`. A claim in this process only lasts as long as its `registration`.
+    pub(super) async fn claim(
+        &self,
+        owner: Uuid,
+        registration: &mut Option<Registration>,
+    ) -> Result<RequestClaim, Problem> {
         let time = self.edge.limits.work_time;
         let mut permit = None;
         let claiming = async {
+            if let Some((single_commit, store)) = self.edge.unclaimed() {
+                let registration = registration.insert(single_commit.running.register(&self.request));
+                let request = (&self.request, &self.fingerprint);
+                return single_commit.claim(store, registration, request, self.edge.limits.lease).await;
+            }
             permit = Some(self.edge.claims.permit().await);
             self.claim_with_retries(owner).await
         };
@@ -61,6 +71,9 @@ impl<S: IdempotencyStore> Execution<S> {
     /// Releases an unused claim, continuing in the background if that is slow. A missing claim is a fault: it was taken
     /// under another key, or the lease was too short.
     pub(super) async fn release(&self, owner: Uuid) {
+        if self.edge.unclaimed().is_some() {
+            return;
+        }
         let execution = self.clone();
         let releasing = tokio::spawn(async move { execution.try_release(owner).await });
         let what = "a claim could not be released, and ends with its lease";
@@ -78,11 +91,19 @@ impl<S: IdempotencyStore> Execution<S> {
         released.ok()?.inspect_err(|error| log_failure("a claim could not be released", error)).ok()
     }
 
+    /// What another process has stored under the key of a request that had no claim.
+    pub(super) async fn winner(&self) -> Option<RequestClaim> {
+        let (single_commit, store) = self.edge.unclaimed()?;
+        let looking = single_commit.look_up(store, &self.request, &self.fingerprint);
+        timeout(self.edge.limits.work_time, looking).await.ok()?.ok()
+    }
+
     /// Resolves a commit whose outcome is unknown: `Won` if it did not commit (the key is then free), `Done` if it did,
     /// `None` if the store does not respond.
     ///
     /// A commit in progress locks the claim's row, so the release waits for it. Either the release frees the key and
-    /// the commit can no longer succeed, or there is nothing to free and the response is stored.
+    /// the commit can no longer succeed, or there is nothing to free and the response is stored. Without a claim, the
+    /// probe waits for the row that the commit has inserted.
     pub(super) async fn look_up(&self, owner: Uuid) -> Option<RequestClaim> {
         let resolving = async {
             let mut attempt = 1;

@@ -51,8 +51,8 @@ impl<S: IdempotencyStore> Execution<S> {
         {
             return replay(answer);
         }
-        let owner = Uuid::now_v7();
-        match self.claim(owner).await {
+        let (owner, mut registration) = (Uuid::now_v7(), None);
+        match self.claim(owner, &mut registration).await {
             Ok(RequestClaim::Mismatch) => key_reused().into_response(),
             Ok(RequestClaim::Running(left)) => still_running(left).into_response(),
             Ok(RequestClaim::Done(answer)) => {
@@ -68,12 +68,12 @@ impl<S: IdempotencyStore> Execution<S> {
     where
         F: Future<Output = Response> + Send,
     {
-        let claimed = Arc::new(WonClaim::new(self.edge.clone(), self.request.clone(), owner));
+        let claimed = Arc::new(WonClaim::new(self.clone(), owner));
         let claim = claimed.clone();
         let ended = self.run_handler(async move { handler(claim).await }).await;
         match claimed.close().await {
             Stage::Committed(buffered) => self.committed(buffered),
-            Stage::Lost => lost().into_response(),
+            Stage::Lost => self.superseded().await,
             Stage::Unknown => self.after_unknown_commit(owner, unknown().into_response()).await,
             Stage::Failed(class) => {
                 self.release(owner).await;
@@ -126,7 +126,7 @@ impl<S: IdempotencyStore> Execution<S> {
             }
         };
         let storing = async {
-            match self.edge.outbox.begin().await {
+            match self.edge.begin().await {
                 Ok(tx) => claimed.finish(tx, buffered.clone()).await,
                 Err(error) => Stage::Failed(error.class),
             }
@@ -134,7 +134,7 @@ impl<S: IdempotencyStore> Execution<S> {
         let stage = tokio::time::timeout(self.edge.limits.work_time, storing).await.unwrap_or(Stage::Unknown);
         match stage {
             Stage::Committed(buffered) => self.committed(buffered),
-            Stage::Lost => lost().into_response(),
+            Stage::Lost => self.superseded().await,
             Stage::Unknown => self.after_unknown_commit(claimed.owner, buffered.into_response()).await,
             // nothing was committed, so the rejection is valid even if it is not stored
             _ => {
@@ -160,6 +160,16 @@ impl<S: IdempotencyStore> Execution<S> {
                 Problem::of_class(self.edge.outbox.store().classify(error.as_ref())).into_response()
             }
             _ => response,
+        }
+    }
+
+    /// The response when another attempt has taken the key.
+    async fn superseded(&self) -> Response {
+        match Box::pin(self.winner()).await {
+            Some(RequestClaim::Done(answer)) => replay(answer),
+            Some(RequestClaim::Mismatch) => key_reused().into_response(),
+            Some(RequestClaim::Running(left)) => still_running(left).into_response(),
+            Some(RequestClaim::Won) | None => lost().into_response(),
         }
     }
 

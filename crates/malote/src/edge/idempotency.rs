@@ -1,9 +1,11 @@
 //! The idempotency layer and its settings.
 
-use super::{Problem, buffer, claim_queue::ClaimQueue, fingerprint, service::IdempotencyService};
+use super::{
+    Problem, buffer, claim_queue::ClaimQueue, fingerprint, service::IdempotencyService, single_commit::SingleCommit,
+};
 use crate::Outbox;
 use http::request::Parts;
-use malote_core::IdempotencyStore;
+use malote_core::{IdempotencyStore, StoreError, inspect::Inspect, internal::InternalStore};
 use std::{sync::Arc, time::Duration};
 use tower::Layer;
 
@@ -19,6 +21,7 @@ pub struct Idempotency<S> {
     pub(super) service: Arc<str>,
     pub(super) limits: Limits,
     pub(super) claims: ClaimQueue,
+    single_commit: Option<Arc<SingleCommit<S>>>,
     pub(super) caller: Arc<Caller>,
     pub(super) aliases: fingerprint::Aliases,
     #[cfg(feature = "redis")]
@@ -73,6 +76,7 @@ impl<S: IdempotencyStore> Idempotency<S> {
             service: service.into(),
             limits: Limits::default(),
             claims: ClaimQueue::default(),
+            single_commit: None,
             caller: Arc::new(|_| Ok("anonymous".into())),
             aliases: fingerprint::Aliases::new(),
             #[cfg(feature = "redis")]
@@ -105,11 +109,43 @@ impl<S: IdempotencyStore> Idempotency<S> {
         self
     }
 
+    /// Writes the key together with the response, in the handler's transaction, instead of claiming it beforehand. A
+    /// request then costs one commit instead of two, and a crashed process blocks no key.
+    ///
+    /// Use it for handlers that change nothing outside their transaction. If a request and its repeat reach two processes
+    /// at the same time, both handlers run. One transaction commits; the other is rolled back, and its client gets the
+    /// stored response.
+    pub fn single_commit(mut self) -> Self
+    where
+        S: Inspect,
+    {
+        self.single_commit = Some(Arc::new(SingleCommit::new(S::internal)));
+        self
+    }
+
     /// Caches completed responses in Redis.
     #[cfg(feature = "redis")]
     pub fn redis(mut self, redis: super::Redis) -> Self {
         self.redis = Some(redis);
         self
+    }
+
+    /// `None` if requests are claimed in the database, as they are in any store written outside malote.
+    pub(super) fn unclaimed(&self) -> Option<(&SingleCommit<S>, &dyn InternalStore)> {
+        let single_commit = self.single_commit.as_deref()?;
+        Some((single_commit, (single_commit.internal)(self.outbox.store())?))
+    }
+
+    /// Begins a request's transaction. Under overload, a request that has not queued for a claim queues here.
+    pub(super) async fn begin(&self) -> Result<S::Tx, StoreError> {
+        let _permit = if self.single_commit.is_some() { Some(self.claims.permit().await) } else { None };
+        self.outbox.begin().await
+    }
+
+    /// Whether both write to one database, in the same way.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        let single_commit = |layer: &Self| layer.single_commit.as_ref().map(Arc::as_ptr);
+        Arc::ptr_eq(&self.service, &other.service) && single_commit(self) == single_commit(other)
     }
 }
 

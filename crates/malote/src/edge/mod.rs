@@ -40,10 +40,14 @@
 //! handler runs in a task that the client cannot cancel. Its transaction stores the response only if it still owns the
 //! claim, so a superseded attempt commits nothing. `docs/http.md` describes the client's view.
 //!
+//! For more requests a second, [`Idempotency::single_commit`] saves the claim's commit, and a [`Batch`] lets waiting
+//! requests share a transaction.
+//!
 //! Handlers reject a request with a [`Problem`]. A permanent rejection (4xx) is stored and replayed like any response.
 //! A handler that returns success without committing causes a 500.
 
 mod attempt;
+mod batch;
 mod buffer;
 mod claim_queue;
 mod claims;
@@ -57,14 +61,17 @@ mod outage;
 mod problem;
 #[cfg(feature = "redis")]
 mod redis;
+mod running;
 mod serve;
 mod service;
+mod single_commit;
 mod stored_response;
 mod trace;
 
 #[cfg(feature = "redis")]
 pub use self::redis::{Redis, RedisUrl};
 pub use attempt::Attempt;
+pub use batch::Batch;
 pub use health_routes::health_routes;
 pub use idempotency::{Idempotency, InvalidLimits, Limits};
 pub use json::Body;

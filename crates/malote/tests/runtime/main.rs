@@ -24,6 +24,7 @@ mod identity;
 mod janitor;
 mod lanes;
 mod late_failures;
+mod many;
 mod map;
 mod metrics;
 mod offsets;

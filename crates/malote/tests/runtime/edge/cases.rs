@@ -18,7 +18,7 @@ on_each_store!(
     lasting_refusals_are_kept_and_others_are_not,
 );
 
-async fn another_body_is_told_before_that_the_first_runs<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn another_body_is_told_before_that_the_first_runs<S: Bank>(fixture: EdgeFixture<S>) {
     let first = fixture.spawn_payment("k", HELD);
     fixture.state.until_waiting(1).await;
     let running = fixture.pay("k", HELD).await;
@@ -34,7 +34,7 @@ async fn another_body_is_told_before_that_the_first_runs<S: Bank>(fixture: EdgeF
     assert_eq!(fixture.store.payments("k").await, 1);
 }
 
-async fn of_two_at_once_none_is_an_error<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn of_two_at_once_none_is_an_error<S: Bank>(fixture: EdgeFixture<S>) {
     for pair in 0..20 {
         let (key, other) = (format!("k{pair}"), if pair % 2 == 0 { PAY } else { r#"{"amount": 6}"# });
         let (one, two) = tokio::join!(fixture.pay(&key, PAY), fixture.pay(&key, other));
@@ -73,7 +73,7 @@ async fn a_key_counts_for_all_paths_that_do_the_same<S: Bank>(fixture: EdgeFixtu
     assert_eq!(fixture.store.payments("k").await, 1);
 }
 
-async fn whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
     for (act, status) in [
         ("later", 429),
         ("fault", 502),
@@ -100,7 +100,7 @@ async fn whatever_fails_leaves_the_key_free<S: Bank>(fixture: EdgeFixture<S>) {
     fixture.store.until_no_transaction_is_open().await;
 }
 
-async fn callers_never_meet<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn callers_never_meet<S: Bank>(fixture: EdgeFixture<S>) {
     let send = async |caller: String, key: String| {
         let request = fixture.request("/payment").header("x-caller", &caller).header("idempotency-key", &key);
         (caller, key, Reply::of(request.body(PAY)).await)
@@ -155,7 +155,7 @@ async fn the_same_key_with_another_body_is_refused<S: Bank>(fixture: EdgeFixture
     assert_eq!(fixture.pay("k", r#"{"amount": 5, "first": "pay"}"#).await, first.again());
 }
 
-async fn of_a_hundred_at_once_one_runs<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn of_a_hundred_at_once_one_runs<S: Bank>(fixture: EdgeFixture<S>) {
     let replies: Vec<_> = (0..100).map(|_| fixture.spawn_payment("k", PAY)).collect();
     let replies: Vec<Reply> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
     assert!(replies.iter().all(|reply| matches!(reply.status, 202 | 409)), "{replies:?}");
@@ -206,7 +206,7 @@ async fn a_commit_counts_whatever_the_handler_does_next<S: Bank>(fixture: EdgeFi
     }
 }
 
-async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(fixture: EdgeFixture<S>) {
+pub async fn lasting_refusals_are_kept_and_others_are_not<S: Bank>(fixture: EdgeFixture<S>) {
     let body = r#"{"amount": 5, "first": "refuse"}"#;
     let refused = fixture.pay("k", body).await;
     refused.problem(409, "closed");

@@ -3,6 +3,7 @@
 #![cfg(all(feature = "http", feature = "sqlite", feature = "postgres"))]
 
 mod abandoned;
+mod batch;
 mod bodies;
 mod cases;
 mod fixture;
@@ -11,6 +12,7 @@ mod headers;
 mod outage;
 mod overload;
 pub mod proxy;
+mod single_commit;
 mod slow;
 mod stop;
 mod unknown_commit;

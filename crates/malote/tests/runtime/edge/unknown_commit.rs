@@ -5,17 +5,24 @@ use super::{
     proxy::{Break, Proxied, Proxy},
 };
 use crate::common::{Fixture, TestStore, signal, wait_until};
-use malote::{edge::Limits, postgres::Postgres};
+use malote::{
+    edge::{Idempotency, Limits},
+    postgres::Postgres,
+};
+
+type Finish = fn(Idempotency<Postgres>) -> Idempotency<Postgres>;
+/// With a separate claim, and without.
+const LAYERS: [Finish; 2] = [|layer| layer, Idempotency::single_commit];
 
 /// A bank that reaches PostgreSQL through a proxy, and the same store reached directly.
-async fn start(setup: Setup) -> Option<(EdgeFixture<Postgres>, Postgres, Proxy)> {
+async fn start(setup: Setup, finish: Finish) -> Option<(EdgeFixture<Postgres>, Postgres, Proxy)> {
     let Proxied { direct, proxied, proxy } = Proxied::create().await?;
     direct.execute(<Postgres as Bank>::TABLE).await;
-    Some((EdgeFixture::over(proxied, setup, |layer| layer).await, direct, proxy))
+    Some((EdgeFixture::over(proxied, setup, finish).await, direct, proxy))
 }
 
-async fn broken(when: Break) -> Option<(EdgeFixture<Postgres>, Postgres)> {
-    let (fixture, direct, proxy) = start(Setup::default()).await?;
+async fn broken(when: Break, finish: Finish) -> Option<(EdgeFixture<Postgres>, Postgres)> {
+    let (fixture, direct, proxy) = start(Setup::default(), finish).await?;
     let once = std::sync::Once::new();
     *fixture.state.before_commit.lock().unwrap() = Some(Box::new(move || once.call_once(|| proxy.breaks(when))));
     Some((fixture, direct))
@@ -23,22 +30,26 @@ async fn broken(when: Break) -> Option<(EdgeFixture<Postgres>, Postgres)> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_whose_answer_is_lost_is_looked_up() {
-    let Some((fixture, direct)) = broken(Break::BehindCommit).await else { return };
-    let first = fixture.pay("k", PAY).await;
-    assert_eq!((first.status, first.replayed), (202, false), "{first:?}");
-    assert_eq!(fixture.pay("k", PAY).await, first.again());
-    assert_eq!(direct.payments("k").await, 1);
+    for layer in LAYERS {
+        let Some((fixture, direct)) = broken(Break::BehindCommit, layer).await else { return };
+        let first = fixture.pay("k", PAY).await;
+        assert_eq!((first.status, first.replayed), (202, false), "{first:?}");
+        assert_eq!(fixture.pay("k", PAY).await, first.again());
+        assert_eq!(direct.payments("k").await, 1);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_that_never_arrived_leaves_the_key_free() {
-    let Some((fixture, direct)) = broken(Break::BeforeCommit).await else { return };
-    fixture.pay("k", PAY).await.problem(503, "same key");
-    assert_eq!(direct.payments("k").await, 0);
-    let second = fixture.pay("k", PAY).await;
-    assert_eq!((second.status, second.replayed), (202, false), "{second:?}");
-    assert_eq!(direct.payments("k").await, 1);
-    direct.until_no_transaction_is_open().await;
+    for layer in LAYERS {
+        let Some((fixture, direct)) = broken(Break::BeforeCommit, layer).await else { return };
+        fixture.pay("k", PAY).await.problem(503, "same key");
+        assert_eq!(direct.payments("k").await, 0);
+        let second = fixture.pay("k", PAY).await;
+        assert_eq!((second.status, second.replayed), (202, false), "{second:?}");
+        assert_eq!(direct.payments("k").await, 1);
+        direct.until_no_transaction_is_open().await;
+    }
 }
 
 /// The handler's time is over while its commit waits for a lock: the commit decides.
@@ -61,7 +72,7 @@ async fn a_commit_that_has_begun_is_waited_for() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_database_that_does_not_answer_holds_no_client() {
     let setup = Setup::default();
-    let Some((fixture, direct, proxy)) = start(setup.clone()).await else { return };
+    let Some((fixture, direct, proxy)) = start(setup.clone(), |layer| layer).await else { return };
     let limits = Limits { work_time: SHORT, lease: 3 * SHORT, ..setup.limits };
     let hasty = EdgeFixture::over(fixture.store.clone(), Setup { limits, ..setup }, |layer| layer).await;
     assert_eq!(fixture.pay("before", PAY).await.status, 202);

@@ -5,6 +5,7 @@ mod fixture;
 mod killed;
 mod outage;
 mod rebalance;
+mod shared;
 mod suspects;
 
 use self::fixture::*;

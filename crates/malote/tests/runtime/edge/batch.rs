@@ -1,0 +1,210 @@
+//! Requests that share a transaction. The tests run on one thread, so a request that has reached `commit_in` joins the next
+//! group.
+
+use super::{
+    fixture::{Bank, Reply, Setup},
+    proxy::{Break, Proxied},
+};
+use crate::common::{Fixture, Log, Ping, RawSql, TestStore, ping};
+use axum::{Router, extract::State, http::StatusCode, response::Response, routing::post};
+use futures::future::join_all;
+use malote::{
+    edge::{Attempt, Batch, Body, Idempotency, Problem},
+    postgres::Postgres,
+    sqlite::Sqlite,
+};
+use std::sync::Arc;
+use tokio::{net::TcpListener, sync::Semaphore};
+
+macro_rules! on_one_thread {
+    ($($test:ident),+ $(,)?) => {$(
+        mod $test {
+            #[tokio::test] async fn sqlite() { super::$test::<super::Sqlite>().await }
+            #[tokio::test] async fn postgres() { super::$test::<super::Postgres>().await }
+        }
+    )+};
+}
+
+on_one_thread!(waiting_requests_share_a_transaction, a_request_that_fails_fails_alone);
+
+/// A key says what its request does.
+#[derive(Clone)]
+struct Shared {
+    submitted: Log<String>,
+    batches: Log<Vec<String>>,
+    /// A batch that begins with a key `gate…` waits for it.
+    gate: Arc<Semaphore>,
+}
+
+async fn create<S: Bank>(State((batch, shared)): State<(Batch<S, String>, Shared)>, attempt: Attempt<S>) -> Response {
+    let key = attempt.key().to_owned();
+    shared.submitted.add(key.clone());
+    attempt.commit_in(&batch, key).await
+}
+
+type Written = ((StatusCode, Body<String>), Option<Ping>);
+
+async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Result<Vec<Written>, Problem> {
+    shared.batches.add(keys.to_vec());
+    if keys[0].starts_with("gate") {
+        shared.gate.acquire().await.unwrap().forget();
+    }
+    let mut written = Vec::new();
+    for key in keys {
+        tx.run(format!("insert into payment values ('{key}', '', '')")).await?;
+        let status = match key.as_str() {
+            "refused" => StatusCode::FORBIDDEN,
+            "fault" => StatusCode::BAD_GATEWAY,
+            "problem" => return Err(Problem::new(StatusCode::CONFLICT, "The account is closed.")),
+            "broken" => {
+                tx.run("insert into payment values (null, null, null)".into()).await.map(|()| StatusCode::OK)?
+            }
+            "late" => tx.run("insert into child values (1)".into()).await.map(|()| StatusCode::OK)?,
+            "panic" => panic!("as the test wants it"),
+            "missing" => continue,
+            "ended" => tx.run("rollback".into()).await.map(|()| StatusCode::OK)?,
+            _ => StatusCode::ACCEPTED,
+        };
+        written.push(((status, Body(key.clone())), Some(ping(key, 0)).filter(|_| !keys.contains(&"ended".into()))));
+    }
+    Ok(written)
+}
+
+struct Process {
+    shared: Shared,
+    url: String,
+}
+
+impl Process {
+    async fn start<S: Bank>(layer: Idempotency<S>) -> Self {
+        let shared = Shared { submitted: Log::default(), batches: Log::default(), gate: Arc::new(Semaphore::new(0)) };
+        let state = (Batch::<S, String>::new(shared.clone(), write::<S::Tx>), shared.clone());
+        let layer = layer.limits(Setup::default().limits).unwrap();
+        let router = Router::new().route("/", post(create::<S>)).route_layer(layer).with_state(state);
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}/", listener.local_addr().unwrap());
+        tokio::spawn(axum::serve(listener, router).into_future());
+        Self { shared, url }
+    }
+
+    fn send(&self, key: &str) -> tokio::task::JoinHandle<Reply> {
+        let client = reqwest::Client::builder().no_proxy().build().unwrap();
+        tokio::spawn(Reply::of(client.post(&self.url).header("idempotency-key", key)))
+    }
+
+    /// Queues the requests behind one that waits at the gate, does something `meanwhile`, and returns their replies.
+    async fn send_together(&self, keys: &[&str], meanwhile: impl Future<Output = ()>) -> Vec<Reply> {
+        let (submitted, batches) = (self.shared.submitted.all().len(), self.shared.batches.all().len());
+        let gate = self.send(&format!("gate{submitted}"));
+        self.shared.batches.until(|all| all.len() > batches).await;
+        let mut replies = Vec::new();
+        for (before, key) in (submitted + 1..).zip(keys) {
+            replies.push(self.send(key));
+            self.shared.submitted.until(|all| all.len() > before).await;
+        }
+        meanwhile.await;
+        self.shared.gate.add_permits(1);
+        assert_eq!(gate.await.unwrap().status, 202);
+        let replies = join_all(replies).await.into_iter().map(Result::unwrap).collect();
+        assert_eq!(self.shared.batches.all()[batches + 1], keys);
+        replies
+    }
+}
+
+async fn bank<S: Bank>() -> Option<S> {
+    let store = S::fresh("edge").await?;
+    store.execute(S::TABLE).await;
+    Some(store)
+}
+
+async fn events<S: Bank>(store: &S, key: &str) -> i64 {
+    store.count(&format!("select count(*) from malote.outbox where key = '{key}'")).await
+}
+
+async fn waiting_requests_share_a_transaction<S: Bank>() {
+    let Some(store) = bank::<S>().await else { return };
+    let process = Process::start(Idempotency::new(store.clone(), "bank").single_commit()).await;
+    let keys = ["a", "refused", "b"];
+    let repeat = async { process.send("a").await.unwrap().problem(409, "still running") };
+    let replies = process.send_together(&keys, repeat).await;
+    assert_eq!(replies.iter().map(|reply| reply.status).collect::<Vec<_>>(), [202, 403, 202]);
+    for (key, reply) in keys.into_iter().zip(replies) {
+        assert_eq!((&*reply.body, reply.replayed), (&*format!("{key:?}"), false));
+        assert_eq!(process.send(key).await.unwrap(), reply.again());
+        assert_eq!((store.payments(key).await, events(&store, key).await), (1, 1));
+    }
+    assert_eq!(process.shared.batches.all().len(), 2);
+}
+
+async fn a_request_that_fails_fails_alone<S: Bank>() {
+    let Some(store) = bank::<S>().await else { return };
+    store.execute("create table parent (id int primary key)").await;
+    store.execute("create table child (id int references parent deferrable initially deferred)").await;
+    let process = Process::start(Idempotency::new(store.clone(), "bank").single_commit()).await;
+    for (bad, status) in
+        [("problem", 409), ("fault", 502), ("broken", 500), ("late", 503), ("panic", 500), ("missing", 500)]
+    {
+        let (before, after) = (format!("before-{bad}"), format!("after-{bad}"));
+        let replies = process.send_together(&[&before, bad, &after], async {}).await;
+        assert_eq!(replies.iter().map(|reply| reply.status).collect::<Vec<_>>(), [202, status, 202], "{bad}");
+        for (key, count) in [(&*before, 1), (bad, 0), (&*after, 1)] {
+            assert_eq!((store.payments(key).await, events(&store, key).await), (count, count), "{key}");
+        }
+        let again = process.send(bad).await.unwrap();
+        assert_eq!((again.status, again.replayed), (status, status == 409), "{bad}");
+    }
+    store.until_no_transaction_is_open().await;
+}
+
+/// Only on PostgreSQL can another process write while a batch waits at the gate.
+#[tokio::test]
+async fn a_key_that_another_process_takes_meanwhile_takes_effect_once() {
+    for is_claimed in [false, true] {
+        let Some(store) = bank::<Postgres>().await else { return };
+        let layer = || Idempotency::new(store.clone(), "bank");
+        let process = Process::start(if is_claimed { layer() } else { layer().single_commit() }).await;
+        let other = Process::start(layer().single_commit()).await;
+        let take = async {
+            store.execute("update malote.idempotency set lease_until = 'epoch' where key = 'taken'").await;
+            assert_eq!(other.send("taken").await.unwrap().status, 202);
+        };
+        let replies = process.send_together(&["a", "taken", "b"], take).await;
+        let replies: Vec<_> = replies.iter().map(|reply| (reply.status, reply.replayed)).collect();
+        assert_eq!(replies, [(202, false), if is_claimed { (409, false) } else { (202, true) }, (202, false)]);
+        for key in ["a", "taken", "b"] {
+            assert_eq!((store.payments(key).await, events(&store, key).await), (1, 1), "{key}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_shared_commit_of_unknown_outcome_is_looked_up() {
+    for (when, status, count) in [(Break::BehindCommit, 202, 1), (Break::BeforeCommit, 503, 0)] {
+        let Some(Proxied { direct, proxied, proxy }) = Proxied::create().await else { return };
+        direct.execute(<Postgres as Bank>::TABLE).await;
+        let process = Process::start(Idempotency::new(proxied, "bank").single_commit()).await;
+        let keys = ["gate-again", "b"];
+        let lose_the_commit = async {
+            process.shared.batches.until(|all| all.len() == 2).await;
+            proxy.breaks(when);
+            process.shared.gate.add_permits(1);
+        };
+        let (replies, ()) = tokio::join!(process.send_together(&keys, async {}), lose_the_commit);
+        for (key, reply) in keys.into_iter().zip(replies) {
+            assert_eq!((reply.status, direct.payments(key).await), (status, count), "{key}");
+        }
+    }
+}
+
+/// No event is written whose statement would notice.
+#[tokio::test]
+async fn a_transaction_that_its_handler_has_ended_stores_no_response() {
+    for is_claimed in [false, true] {
+        let Some(store) = bank::<Postgres>().await else { return };
+        let layer = Idempotency::new(store.clone(), "bank");
+        let process = Process::start(if is_claimed { layer } else { layer.single_commit() }).await;
+        let replies = process.send_together(&["a", "ended"], async {}).await;
+        assert_eq!((replies[0].status, replies[1].status, store.payments("a").await), (202, 500, 1));
+        assert_eq!(process.send("ended").await.unwrap().status, 500);
+    }
+}

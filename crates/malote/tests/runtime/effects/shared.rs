@@ -1,0 +1,84 @@
+//! Results of calls that end together share a transaction. The tests run on one thread, so all of them join it.
+
+use super::fixture::*;
+use crate::common::*;
+use malote::{Class, Failure, Outcome, Service, StoreError, Timing, postgres::Postgres, sqlite::Sqlite, with};
+use std::time::Duration;
+
+const CALLS: i64 = 8;
+/// The results that cannot be recorded the first time: a failure, a conflict, and a statement that fails.
+const BAD: [i64; 3] = [2, 4, 5];
+const TOGETHER: Timing = Timing { effect_group_wait: HOUR, ..Timing::QUICK };
+
+/// Holds all calls until each has begun, and returns when their results are committed.
+async fn call_together<S: TestStore>(scene: &Scene<S>, provider: &Provider, keys: std::ops::Range<i64>) {
+    provider.hold(keys.clone());
+    ask(&scene.asker, keys.clone().map(|n| ping(&format!("k{n}"), n))).await;
+    provider.begun.until(|all| keys.clone().all(|n| all.contains(&n))).await;
+    provider.release_all();
+    scene.heard.until(|all| all.len() as i64 == keys.end).await;
+}
+
+async fn record_or_fail<T: RawSql>(ping: Ping, tx: &mut T, done: &Log<i64>) -> Outcome<Pong> {
+    let is_first = !done.all().contains(&ping.n);
+    done.add(ping.n);
+    tx.run(format!("insert into recorded values ({})", ping.n)).await?;
+    match ping.n {
+        2 if is_first => Err(Failure::retry("not now")),
+        4 if is_first => {
+            Err(StoreError { doing: "recording".into(), class: Class::Conflict, source: "no".into() }.into())
+        }
+        5 if is_first => Err(Failure::retry(tx.run("select missing".into()).await.unwrap_err().to_string())),
+        _ => reply(ping, tx).await,
+    }
+}
+
+async fn a_result_that_fails_repeats_no_other_call<S: TestStore>() {
+    let Some(scene) = Scene::<S>::create().await else { return };
+    scene.caller.execute("create table recorded (n int)").await;
+    let provider = Provider::default();
+    let caller = Service::new("caller", scene.caller.clone(), scene.log.clone()).retry(quick());
+    let caller = caller.effect(with(provider.clone(), call), with(scene.done.clone(), record_or_fail::<S::Tx>));
+    let running = start_with(TOGETHER, scene.runtime(caller.on(with(scene.done.clone(), tick::<S::Tx>)))).await;
+    call_together(&scene, &provider, 0..CALLS).await;
+    running.stop().await;
+    for n in 0..CALLS {
+        assert_eq!(provider.times(n), 1 + usize::from(BAD.contains(&n)), "calls of {n}");
+        assert_eq!(scene.caller.count(&format!("select count(*) from recorded where n = {n}")).await, 1);
+    }
+}
+
+#[tokio::test]
+async fn a_result_that_fails_repeats_no_other_call_on_sqlite() {
+    Box::pin(a_result_that_fails_repeats_no_other_call::<Sqlite>()).await;
+}
+
+#[tokio::test]
+async fn a_result_that_fails_repeats_no_other_call_on_postgres() {
+    Box::pin(a_result_that_fails_repeats_no_other_call::<Postgres>()).await;
+}
+
+/// Takes two hours for each of the second round of results.
+async fn record_slowly<T: RawSql>(ping: Ping, tx: &mut T, clock: &TxClock) -> Outcome<Pong> {
+    clock.advance(if ping.n < CALLS { Duration::ZERO } else { 2 * HOUR });
+    tx.run(format!("insert into recorded values ({}, txid_current())", ping.n / CALLS)).await?;
+    reply(ping, tx).await
+}
+
+#[tokio::test]
+async fn results_share_a_transaction_while_they_are_quick_to_record() {
+    let Some(scene) = Scene::<Postgres>::create().await else { return };
+    scene.caller.execute("create table recorded (round int, tx int8)").await;
+    let (provider, clock) = (Provider::default(), TxClock::default());
+    let caller = Service::new("caller", scene.caller.clone(), scene.log.clone()).retry(quick());
+    let caller =
+        caller.effect(with(provider.clone(), call), with(clock.clone(), record_slowly::<malote::postgres::Tx>));
+    let caller = caller.on(with(scene.done.clone(), tick::<malote::postgres::Tx>));
+    let running = start_with(Timing { effect_group_wait: HOUR, ..clock.timing() }, scene.runtime(caller)).await;
+    for (round, transactions) in [(0, 1), (1, 1), (2, CALLS)] {
+        Box::pin(call_together(&scene, &provider, round * CALLS..(round + 1) * CALLS)).await;
+        let count = format!("select count(distinct tx) from recorded where round = {round}");
+        assert_eq!(scene.caller.count(&count).await, transactions, "round {round}");
+    }
+    running.stop().await;
+}
