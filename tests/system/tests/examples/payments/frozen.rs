@@ -164,7 +164,8 @@ async fn a_frozen_relay<S: ServiceStore>(backend: Backend, open: impl AsyncFnOnc
             .map(str::to_owned)
     };
     wait_until("the one that wakes is fenced, once", fenced, |count| count.as_deref() == Some("1")).await;
-    wait_until("its queue is sent", async || log.number(RECORDS).await, |records| *records == published + ROWS).await;
+    // or more: if it wakes within the lease by its own clock, it also sends the newer rows
+    wait_until("its queue is sent", async || log.number(RECORDS).await, |records| *records >= published + ROWS).await;
     wait_until("the duplicates are skipped", async || log.number(UNHANDLED).await, |unhandled| *unhandled == 0).await;
     assert_eq!(read_cursor().await, after, "it changed the cursor");
     let stderr = async || system.stderr(FROZEN);
