@@ -1,7 +1,7 @@
 //! Settings, all of them by environment; `payments --help` lists them.
 
 use crate::{channel::Notices, risk::Rules};
-use clap::{Args, value_parser};
+use clap::{ArgAction, Args, value_parser};
 use std::time::Duration;
 use support::settings::{Common, milliseconds};
 
@@ -20,6 +20,9 @@ pub struct Config {
     /// Where notices go.
     #[command(flatten)]
     pub notices: Notices,
+    /// On PostgreSQL, whether requests and messages are handled in batches: true or false
+    #[arg(long = "MALOTE_BATCHES", default_value_t = false, action = ArgAction::Set)]
+    pub batches: bool,
 }
 
 /// The payment service's limits.
@@ -54,6 +57,7 @@ mod tests {
             ("MALOTE_FRAUD_APPROVE_PERCENT", "101"),
             ("MALOTE_FRAUD_LIMIT", "x"),
             ("MALOTE_FRAUD_PER_MINUTE", "-1"),
+            ("MALOTE_BATCHES", "some"),
             ("MALOTE_SMTP", "mail"),
             ("MALOTE_WEBHOOK", "https://u:canary@h"),
         ] {

@@ -7,6 +7,8 @@
 //! The services are written once and run on SQLite or PostgreSQL, whichever a URL names at start, in
 //! one process or in one process each.
 
+#[cfg(feature = "servers")]
+mod batches;
 pub mod channel;
 pub mod config;
 pub mod contracts;
@@ -24,7 +26,7 @@ use support::{Result, app::Part};
 pub fn parts(config: &Config) -> Result<Vec<Part>> {
     #[cfg(feature = "servers")]
     if let Some(malote::store_url::StoreUrl::Postgres(_)) = config.common.store {
-        return postgres::parts(config);
+        return if config.batches { batches::parts(config) } else { postgres::parts(config) };
     }
     sqlite::parts(config)
 }

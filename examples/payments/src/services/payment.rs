@@ -24,8 +24,8 @@ use axum::{
     Router,
     extract::{Path, State, rejection::PathRejection},
     http::{StatusCode, header},
-    response::Response,
-    routing::{get, post},
+    response::{IntoResponse, Response},
+    routing::{MethodRouter, get, post},
 };
 use chrono::{DateTime, Utc};
 use malote::{
@@ -39,10 +39,14 @@ use support::database::failed as store_error;
 use uuid::Uuid;
 
 pub(super) fn service(db: Db, transport: Arc<dyn Transport>, deadline: Duration) -> Service<Db> {
-    Service::new("payment", db, transport)
+    complete(Service::new("payment", db, transport).on(settled), deadline)
+}
+
+/// Adds all but the handler of settlements, of which `batches/` has its own.
+pub fn complete(service: Service<Db>, deadline: Duration) -> Service<Db> {
+    service
         .emits::<PaymentReceived>()
         .emits::<PaymentOverdue>()
-        .on(settled)
         .on(rejected)
         .on(failed)
         .on(overdue)
@@ -103,10 +107,15 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
 
 /// Its HTTP routes.
 pub fn routes(db: Db, limits: Limits, idempotency: Idempotency<Db>) -> Router {
-    let pay = Router::new().route("/payment", post(create)).route("/payments", post(create));
-    let pay = pay.route_layer(idempotency.alias("/payments", "/payment"));
+    routes_to(post(create).with_state((db.clone(), limits)), db, idempotency)
+}
+
+/// The same with another handler of new payments.
+pub fn routes_to(create: MethodRouter<Db>, db: Db, idempotency: Idempotency<Db>) -> Router {
+    let pay = Router::new().route("/payment", create.clone()).route("/payments", create);
+    let pay = pay.route_layer(idempotency.alias("/payments", "/payment").single_commit());
     let look = Router::new().route("/payment/{id}", get(show)).route("/payments/{id}", get(show));
-    pay.merge(look).with_state((db, limits))
+    pay.merge(look).with_state(db)
 }
 
 /// The payment, its deadline, its event and the answer to the client are one transaction.
@@ -128,10 +137,15 @@ async fn create(
         .execute(&mut *tx)
         .await
         .map_err(|error| store_error(&db, "writing a payment down", error))?;
-    let location = [(header::LOCATION, format!("/payment/{id}"))];
-    let answer = (StatusCode::ACCEPTED, location, Body(json!({"id": id, "status": "CREATED"})));
+    let response = accepted(*id);
     tx.publish(PaymentReceived { payment, received_at: Utc::now() }).await?;
-    Ok(attempt.commit(tx, answer).await)
+    Ok(attempt.commit(tx, response).await)
+}
+
+/// The response to a new payment.
+pub fn accepted(id: Uuid) -> Response {
+    let location = [(header::LOCATION, format!("/payment/{id}"))];
+    (StatusCode::ACCEPTED, location, Body(json!({"id": id, "status": "CREATED"}))).into_response()
 }
 
 /// What a client learns of a payment.
@@ -148,10 +162,7 @@ struct PaymentView {
 
 type Row = (i64, String, String, String, Option<String>, DateTime<Utc>, DateTime<Utc>);
 
-async fn show(
-    State((db, _)): State<(Db, Limits)>,
-    id: Result<Path<Uuid>, PathRejection>,
-) -> Result<Body<PaymentView>, Problem> {
+async fn show(State(db): State<Db>, id: Result<Path<Uuid>, PathRejection>) -> Result<Body<PaymentView>, Problem> {
     let Ok(Path(id)) = id else {
         return Err(Problem::new(StatusCode::BAD_REQUEST, "The path must end in a payment's id, which is a UUID."));
     };

@@ -44,7 +44,8 @@ impl Gate {
     pub async fn start(seed: u64) -> Option<Self> {
         let (mut postgres, brokers) = (Cluster::start().await?, Brokers::start()?);
         let backend = Backend::given(postgres.primary.at(), &postgres.url(), &brokers.bootstrap());
-        let system = System::start(backend, &[&["provider"], &services()[..]].concat(), SETTINGS).await;
+        let settings = [SETTINGS, &[("MALOTE_BATCHES", if seed % 2 == 1 { "true" } else { "false" })]].concat();
+        let system = System::start(backend, &[&["provider"], &services()[..]].concat(), &settings).await;
         postgres.replicate();
         Some(Self {
             payments: payments::load(&system),

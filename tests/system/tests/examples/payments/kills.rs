@@ -21,7 +21,7 @@ async fn kill_under_load(system: &mut System, load: &mut Load<String>, victim: &
 }
 
 /// Kills each of `victims` in turn, again if the kill has met no work.
-async fn kill_each(system: &mut System, victims: &[&str]) -> Vec<String> {
+pub async fn kill_each(system: &mut System, victims: &[&str]) -> Vec<String> {
     let (mut load, mut hits) = (payments::load(system), 0);
     while let Some(victim) = victims.get(hits) {
         hits += usize::from(kill_under_load(system, &mut load, victim).await);

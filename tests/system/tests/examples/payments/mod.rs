@@ -1,6 +1,7 @@
 //! Four services that make a payment by choreography.
 
 mod bad_input;
+mod batches;
 mod channels;
 mod demo;
 mod frozen;
