@@ -135,3 +135,39 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> BatchHandler<S, Retried<M>> fo
         Some(self.0)
     }
 }
+
+/// Records the results of many calls of an effect, in the transaction that marks their events as handled.
+///
+/// Implemented for every `async fn(results: &[Y], tx: &mut Tx) -> Outcome<Vec<impl Events>>`. The function returns one item
+/// per result, in the same order, or `()` if it emits nothing. To add state, see [`with`](crate::with).
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` cannot record a batch of the effect's results in this store",
+    note = "expected `async fn(results: &[Y], tx: &mut Tx) -> Outcome<Vec<impl Events>>`, where the effect returns `Outcome<Y>`"
+)]
+pub trait BatchResultHandler<S: Store, Y, O>: Send + Sync + 'static {
+    /// Records the results, and returns what to emit for each.
+    fn record<'t>(&'t self, results: &'t [Y], tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<O>>;
+}
+
+impl<S, F, Y, O> BatchResultHandler<S, Y, O> for F
+where
+    S: Store,
+    Y: 'static,
+    F: for<'t> BatchFn<'t, Y, S::Tx, O> + Send + Sync + 'static,
+{
+    fn record<'t>(&'t self, results: &'t [Y], tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<O>> {
+        Box::pin(self(results, tx))
+    }
+}
+
+impl<S, F, Y, X, O> BatchResultHandler<S, Y, O> for With<X, F>
+where
+    S: Store,
+    Y: 'static,
+    X: Send + Sync + 'static,
+    F: for<'t> BatchFnWith<'t, Y, S::Tx, X, O> + Send + Sync + 'static,
+{
+    fn record<'t>(&'t self, results: &'t [Y], tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<O>> {
+        Box::pin((self.1)(results, tx, &self.0))
+    }
+}

@@ -59,7 +59,7 @@ mod transport;
 pub mod verify;
 pub mod wire;
 
-pub use batch_handler::{BatchHandler, ForEach};
+pub use batch_handler::{BatchHandler, BatchResultHandler, ForEach};
 pub use clock::Clock;
 pub use envelope::{Causation, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer, TraceContext, Tracer};
 pub use event::{Event, EventType, Events, from_json, json_error};

@@ -177,6 +177,7 @@ impl Builder {
             session_timeouts,
             behind_pooler: self.behind_pooler,
             partition_rows: self.partition_rows,
+            attaching: Default::default(),
             keep_outbox: self.keep_outbox,
             reader: Reader::default(),
             connect_failure: Default::default(),

@@ -4,14 +4,20 @@ use crate::{
     Postgres, Tx,
     error::unwritable,
     record::{self, text},
-    store::{Inner, micros},
+    store::{Inner, TxTimeouts, micros},
 };
-use malote_core::{IdempotencyStore, RequestClaim, RequestKey, StoreError, StoredResponse};
+use malote_core::{IdempotencyStore, RequestClaim, RequestKey, Sealer, StoreError, StoredResponse};
 use sqlx::Row;
 use std::time::Duration;
 use uuid::Uuid;
 
 impl IdempotencyStore for Postgres {
+    async fn begin_request(&self, sealer: Sealer, limit: Duration, is_shared: bool) -> Result<Tx, StoreError> {
+        let work = TxTimeouts::of_work(limit);
+        let limits = TxTimeouts { statement: work.statement.filter(|_| is_shared), lock: Some(limit), ..work };
+        Tx::begin_external(self.inner.clone(), sealer, limits).await
+    }
+
     async fn claim(
         &self,
         request: &RequestKey,

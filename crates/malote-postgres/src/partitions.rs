@@ -19,6 +19,10 @@ use crate::{
 };
 use malote_core::{StoreError, relay::Cursor};
 use sqlx::{Executor, PgConnection, Row};
+use std::{
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
 
 /// Partitions of the outbox that should lie ahead of the last position.
 const AHEAD: i64 = 4;
@@ -31,6 +35,10 @@ const EMPTY: usize = 16;
 
 /// Days of the inbox that should lie ahead.
 const DAYS: i32 = 4;
+
+/// The pauses after attaching has timed out.
+const FIRST_PAUSE: Duration = Duration::from_secs(60);
+const LONGEST_PAUSE: Duration = Duration::from_secs(3600);
 
 /// A partition's inclusive lower and exclusive upper bound.
 type Bounds = (String, String);
@@ -54,6 +62,41 @@ pub(crate) enum DdlOutcome {
     Done,
     /// Blocked by another session.
     Later,
+    /// It had its locks, and was too slow.
+    TimedOut,
+}
+
+/// The pauses in attaching partitions to each table.
+#[derive(Default)]
+pub(crate) struct AttachPauses {
+    outbox: AttachPause,
+    inbox: AttachPause,
+}
+
+/// The start and length of the pause after a timeout.
+#[derive(Default)]
+struct AttachPause(Mutex<Option<(Instant, Duration)>>);
+
+impl AttachPause {
+    fn is_on(&self) -> bool {
+        self.lock().is_some_and(|(since, length)| since.elapsed() < length)
+    }
+
+    /// Begins a pause twice as long as the last, and returns its length.
+    fn extend(&self) -> Duration {
+        let mut pause = self.lock();
+        let length = pause.map_or(FIRST_PAUSE, |(_, length)| (length * 2).min(LONGEST_PAUSE));
+        *pause = Some((Instant::now(), length));
+        length
+    }
+
+    fn end(&self) {
+        *self.lock() = None;
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<(Instant, Duration)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 impl Inner {
@@ -82,15 +125,36 @@ impl Inner {
     /// Makes the partitions that will be needed next.
     async fn make_ahead(&self, did: &mut Vec<String>) -> Result<(), sqlx::Error> {
         for range in self.missing_ranges().await? {
-            let DdlOutcome::Done = self.step(&self.outbox_partition(&range)).await? else { break };
+            let DdlOutcome::Done = self.attach(&self.outbox_partition(&range), &self.attaching.outbox).await? else {
+                break;
+            };
             did.push(format!("made outbox_{}", range.0));
         }
         for day in self.missing_days().await? {
-            if let DdlOutcome::Done = self.step(&self.inbox_partition(&day)).await? {
+            if let DdlOutcome::Done = self.attach(&self.inbox_partition(&day), &self.attaching.inbox).await? {
                 did.push(format!("made inbox_{}", day.0));
             }
         }
         Ok(())
+    }
+
+    /// Attaching scans the DEFAULT partition and blocks its writers meanwhile, so a timeout is not repeated in each run.
+    async fn attach(&self, statements: &Statement, pause: &AttachPause) -> Result<DdlOutcome, sqlx::Error> {
+        if pause.is_on() {
+            return Ok(DdlOutcome::Later);
+        }
+        let outcome = self.step(statements).await?;
+        match outcome {
+            DdlOutcome::Done => pause.end(),
+            DdlOutcome::TimedOut => {
+                let length = pause.extend();
+                tracing::warn!(
+                    "attaching a partition timed out, probably because the DEFAULT partition is large; the next attempt is in {length:?}"
+                );
+            }
+            DdlOutcome::Later => {}
+        }
+        Ok(outcome)
     }
 
     fn outbox_partition(&self, (first, beyond): &Bounds) -> Statement {
@@ -245,6 +309,7 @@ impl Inner {
         };
         match done {
             Ok(()) => Ok(DdlOutcome::Done),
+            Err(error) if sqlstate(&error).as_deref() == Some("57014") => Ok(DdlOutcome::TimedOut),
             Err(error) if is_blocked(&error) => {
                 tracing::debug!(%error, "a step of upkeep is left for the next time");
                 Ok(DdlOutcome::Later)
@@ -256,5 +321,5 @@ impl Inner {
 
 /// A lock timeout, rows of the range in DEFAULT, or concurrent maintenance by another version.
 fn is_blocked(error: &sqlx::Error) -> bool {
-    matches!(sqlstate(error).as_deref(), Some("55P03" | "57014" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))
+    matches!(sqlstate(error).as_deref(), Some("55P03" | "40P01" | "23514" | "42P01" | "42P07" | "42P17"))
 }

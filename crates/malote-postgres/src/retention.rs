@@ -124,7 +124,7 @@ impl Inner {
         let emptied = self.sql.prune_inbox_day.with(&[("NAME", name), ("KEEP", &keep)]);
         match self.step(&emptied).await? {
             DdlOutcome::Done => Ok(Pruned { rows: rows.max(1).cast_unsigned(), more: true }),
-            DdlOutcome::Later => Ok(Pruned::default()),
+            DdlOutcome::Later | DdlOutcome::TimedOut => Ok(Pruned::default()),
         }
     }
 

@@ -79,11 +79,13 @@ impl Inner {
         None
     }
 
-    /// Keeps a connection that has just committed.
-    pub(crate) fn keep(&self, open: Begun, runtime: Handle) {
+    /// Keeps a connection that has just committed. If a request `is_awaiting` it, also when the pool is exhausted.
+    pub(crate) fn keep(&self, open: Begun, runtime: Handle, is_awaiting: bool) {
         let spare = Spare { open: Some(open), since: Instant::now(), runtime };
-        if !self.behind_pooler {
-            self.spares.add(spare);
+        // background tasks have no connection of their own in a pool of one
+        let is_awaiting = is_awaiting && self.pool.options().get_max_connections() > 1;
+        if !self.behind_pooler && (is_awaiting || self.spares.has_more()) {
+            self.spares.push(spare);
         }
     }
 }
@@ -94,8 +96,14 @@ impl Spares {
     }
 
     /// Keeps a clean connection. Gives it back if somebody may wait for it in the pool.
-    pub(crate) fn add(self: &Arc<Self>, mut spare: Spare) {
-        if !self.has_more() || spare.open.as_ref().is_none_or(|(_, left)| left.elapsed() >= MAX_HOLD) {
+    pub(crate) fn add(self: &Arc<Self>, spare: Spare) {
+        if self.has_more() {
+            self.push(spare);
+        }
+    }
+
+    fn push(self: &Arc<Self>, mut spare: Spare) {
+        if spare.open.as_ref().is_none_or(|(_, left)| left.elapsed() >= MAX_HOLD) {
             return;
         }
         spare.since = Instant::now();

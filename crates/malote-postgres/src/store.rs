@@ -6,6 +6,7 @@ use crate::{
     error,
     identifier::Identifier,
     outbox::unanchored,
+    partitions::AttachPauses,
     reader::Reader,
     spares::{Spare, Spares},
     sql::{AnchoredStatements, Query, Statements},
@@ -68,6 +69,7 @@ pub(crate) struct Inner {
     pub(crate) session_timeouts: Arc<SessionTimeouts>,
     pub(crate) behind_pooler: bool,
     pub(crate) partition_rows: i64,
+    pub(crate) attaching: AttachPauses,
     pub(crate) keep_outbox: Duration,
     pub(crate) reader: Reader,
     pub(crate) spares: Arc<Spares>,
@@ -107,7 +109,7 @@ impl Postgres {
     /// # Errors
     /// Fails if no connection is available.
     pub async fn begin(&self, sealer: Sealer) -> Result<Tx, StoreError> {
-        Tx::begin(self.inner.clone(), sealer, None).await
+        Tx::begin_external(self.inner.clone(), sealer, TxTimeouts::default()).await
     }
 }
 
@@ -150,7 +152,7 @@ impl Inner {
 
     /// A transaction of malote's own, whose statements follow each other.
     pub(crate) async fn begin(&self) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
-        self.begin_within(TxTimeouts { statement: None, idle: Some(IDLE_TIMEOUT) }).await
+        self.begin_within(TxTimeouts { idle: Some(IDLE_TIMEOUT), ..TxTimeouts::default() }).await
     }
 
     /// A transaction on a connection of the pool, which the server ends when it is over its limits. All in one message.
@@ -238,19 +240,25 @@ pub(crate) struct TxTimeouts {
     pub(crate) statement: Option<Duration>,
     /// Between two statements. A process that stands still, or a machine that is gone, ends nothing by itself.
     pub(crate) idle: Option<Duration>,
+    /// For one lock. Unlike the others, it replaces the session's own.
+    pub(crate) lock: Option<Duration>,
 }
 
 impl TxTimeouts {
     /// For work that its own process abandons after `most`.
     pub(crate) fn of_work(most: Duration) -> Self {
-        Self { statement: Some(most), idle: Some(most.saturating_add(SERVER_GRACE)) }
+        Self { statement: Some(most), idle: Some(most.saturating_add(SERVER_GRACE)), lock: None }
     }
 
     /// Appends a `SET LOCAL` to `begin` for each timeout that the session does not have already.
     fn set_in(self, begin: &mut String, own: &SessionTimeouts) {
-        let limits = [("statement_timeout", self.statement), ("idle_in_transaction_session_timeout", self.idle)];
-        for ((name, limit), own) in limits.into_iter().zip([&own.statement, &own.idle]) {
-            if let Some(limit) = limit.filter(|_| !own.load(Ordering::Relaxed)) {
+        let unless = |limit: Option<Duration>, own: &AtomicBool| limit.filter(|_| !own.load(Ordering::Relaxed));
+        for (name, limit) in [
+            ("statement_timeout", unless(self.statement, &own.statement)),
+            ("idle_in_transaction_session_timeout", unless(self.idle, &own.idle)),
+            ("lock_timeout", self.lock),
+        ] {
+            if let Some(limit) = limit {
                 let millis = limit.as_millis().clamp(1, i32::MAX as u128);
                 begin.push_str(&format!("; SET LOCAL {name} = {millis}"));
             }
@@ -320,7 +328,7 @@ impl Store for Postgres {
     }
 
     async fn begin_bounded(&self, sealer: Sealer, most: Duration) -> Result<Tx, StoreError> {
-        Tx::begin(self.inner.clone(), sealer, Some(most)).await
+        Tx::begin(self.inner.clone(), sealer, TxTimeouts::of_work(most)).await
     }
 
     fn parallel(&self) -> usize {

@@ -26,7 +26,7 @@ use std::{
     fmt,
     ops::{Deref, DerefMut},
     sync::Arc,
-    time::{Duration, Instant},
+    time::Instant,
 };
 use tokio::{runtime::Handle, sync::OwnedSemaphorePermit};
 use uuid::Uuid;
@@ -53,17 +53,23 @@ pub struct Tx {
     /// Where the clean-up runs, wherever this is dropped.
     runtime: Handle,
     /// Held by the application's transactions, not by malote's own. Declared last, so it is released after the connection.
-    _request_permit: Option<OwnedSemaphorePermit>,
+    request_permit: Option<OwnedSemaphorePermit>,
 }
 
 impl Tx {
-    /// `most` is the deadline of a background task; `None` for an external caller.
-    pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, most: Option<Duration>) -> Result<Self, StoreError> {
-        let permit = match most {
-            Some(_) => None,
-            None => Some(inner.request_permit().await.map_err(|error| inner.failed("beginning a transaction", error))?),
-        };
-        let limits = most.map(TxTimeouts::of_work).unwrap_or_default();
+    /// For the application, which may not use the connections that are reserved for background tasks.
+    pub(crate) async fn begin_external(
+        inner: Arc<Inner>,
+        sealer: Sealer,
+        limits: TxTimeouts,
+    ) -> Result<Self, StoreError> {
+        let permit = inner.request_permit().await.map_err(|error| inner.failed("beginning a transaction", error))?;
+        let mut tx = Self::begin(inner, sealer, limits).await?;
+        tx.request_permit = Some(permit);
+        Ok(tx)
+    }
+
+    pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, limits: TxTimeouts) -> Result<Self, StoreError> {
         let open = match inner.begin_again(limits).await {
             Some(begun) => begun,
             None => {
@@ -81,9 +87,9 @@ impl Tx {
             attempts: 0,
             at_savepoint: None,
             only_by: None,
-            bounded: most.is_some(),
+            bounded: limits.statement.is_some(),
             runtime: Handle::current(),
-            _request_permit: permit,
+            request_permit: None,
         })
     }
 
@@ -212,7 +218,9 @@ impl Tx {
             self.inner.wake.appended(&self.inner);
         }
         if let Some(open) = self.open.take() {
-            self.inner.keep(open, self.runtime.clone());
+            // the next request gets the permit, and would wait for the pool to clean this connection
+            let is_awaited = self.request_permit.is_some() && self.inner.request_permits.available_permits() == 0;
+            self.inner.keep(open, self.runtime.clone(), is_awaited);
         }
         Ok(())
     }

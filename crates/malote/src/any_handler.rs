@@ -2,6 +2,7 @@
 //! seals what that returns.
 
 use crate::{
+    batch_effect::{AnyResult, RecordBatch},
     saga::{Prefetch, UnitOfWork},
     telemetry,
 };
@@ -46,9 +47,22 @@ pub(crate) trait HandleBatch<S: Store>: Send + Sync {
 pub(crate) type RecordResult<S> =
     Box<dyn for<'t> FnOnce(&'t mut <S as Store>::Tx) -> BoxFuture<'t, Outcome<Vec<Envelope>>> + Send>;
 
+/// The result of an effect's call, until it is recorded.
+pub(crate) enum CallResult<S: Store> {
+    /// Recording consumes it.
+    Single(RecordResult<S>),
+    /// The effect's [`RecordBatch`] borrows it, so it outlasts a rollback.
+    Batched(AnyResult),
+}
+
 /// Opens an envelope and calls an external service with it.
 pub(crate) trait Call<S: Store>: Send + Sync {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>>;
+    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>>;
+
+    /// What records its results, if they are recorded in batches.
+    fn batch(&self) -> Option<&dyn RecordBatch<S>> {
+        None
+    }
 }
 
 /// A user's function, with a marker for its types.
@@ -98,15 +112,7 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> HandleBatch<S> for Typed<M, H>
             let events =
                 envelopes.iter().map(|envelope| decode_event::<H::Consumes>(envelope)).collect::<Outcome<Vec<_>>>()?;
             let caused = self.0.handle(&events, tx).await?;
-            if caused.len() != events.len() {
-                let why = format!("its handler returned {} results for {} events", caused.len(), events.len());
-                return Err(Failure::reject(why));
-            }
-            let of_each = envelopes.iter().zip(caused).map(|(envelope, events)| {
-                set_cause(tx, envelope);
-                seal_events(tx, events)
-            });
-            of_each.collect()
+            seal_for_each(tx, envelopes, caused)
         })
     }
 }
@@ -119,7 +125,7 @@ where
     R: EffectResultHandler<S, E::Yields, O>,
     O: Events,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
+    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let event = decode_event::<E::Consumes>(envelope);
         let (effect, record) = &self.0;
         Box::pin(async move {
@@ -131,7 +137,7 @@ where
                     seal_events(tx, events)
                 })
             });
-            Ok(record_result)
+            Ok(CallResult::Single(record_result))
         })
     }
 }
@@ -155,6 +161,23 @@ pub(crate) fn rejected(invalid: impl Display) -> Failure {
 
 pub(crate) fn decode_event<E: Event>(envelope: &Envelope) -> Outcome<E> {
     envelope.open().map_err(rejected)
+}
+
+/// Seals the events that a batch handler returns, each with the message that caused it.
+pub(crate) fn seal_for_each<T: Transaction>(
+    tx: &mut T,
+    envelopes: &[&Envelope],
+    caused: Vec<impl Events>,
+) -> Outcome<Vec<Vec<Envelope>>> {
+    if caused.len() != envelopes.len() {
+        let why = format!("its handler returned {} results for {} events", caused.len(), envelopes.len());
+        return Err(Failure::reject(why));
+    }
+    let of_each = envelopes.iter().zip(caused).map(|(envelope, events)| {
+        set_cause(tx, envelope);
+        seal_events(tx, events)
+    });
+    of_each.collect()
 }
 
 /// Seals the events that a handler returns.

@@ -6,26 +6,31 @@
 //!      c ─┴───────▶ b leads [b c], and c gets its result from b
 //! ```
 //!
-//! One group runs at a time, and the next forms meanwhile. So an operation that comes alone does not wait.
+//! One group runs at a time, and the next forms meanwhile. Under load its leader also waits briefly for more operations
+//! (`gathering.rs`). An operation that comes alone does not wait.
 
+use crate::gathering::{Arrivals, Gathering};
 use std::{
     collections::BTreeMap,
     sync::{Mutex, MutexGuard, PoisonError},
-    time::Duration,
+    time::{Duration, Instant},
 };
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 
 /// The operations `T` that wait for a group. Each has a result `R`.
 pub(crate) struct Combiner<T, R> {
     waiting: Mutex<Waiting<T, R>>,
     /// Held by the leader of the running group.
     turn: tokio::sync::Mutex<()>,
+    /// Ends the wait of a leader whose group is full.
+    full: Notify,
 }
 
 struct Waiting<T, R> {
     /// By ticket, so the oldest is first.
-    operations: BTreeMap<u64, (T, oneshot::Sender<R>)>,
+    operations: BTreeMap<u64, (T, oneshot::Sender<R>, Instant)>,
     tickets: u64,
+    gathering: Gathering,
 }
 
 /// The bounds of a group.
@@ -35,11 +40,14 @@ pub(crate) struct GroupLimits {
     pub(crate) size: usize,
     /// How long it waits for the running group. After that it runs beside it.
     pub(crate) wait: Duration,
+    /// How long it may wait for further operations, under load.
+    pub(crate) gather: Duration,
 }
 
 impl<T, R> Default for Combiner<T, R> {
     fn default() -> Self {
-        Self { waiting: Mutex::new(Waiting { operations: BTreeMap::new(), tickets: 0 }), turn: Default::default() }
+        let waiting = Waiting { operations: BTreeMap::new(), tickets: 0, gathering: Gathering::default() };
+        Self { waiting: Mutex::new(waiting), turn: Default::default(), full: Notify::new() }
     }
 }
 
@@ -54,6 +62,9 @@ impl<T, R> Combiner<T, R> {
     ) -> Option<R> {
         let (reply, mut result) = oneshot::channel();
         let ticket = self.waiting().add(operation, reply);
+        if self.waiting().operations.len() >= limits.size {
+            self.full.notify_one();
+        }
         let turn = tokio::select! {
             biased;
             result = &mut result => return result.ok(),
@@ -61,13 +72,27 @@ impl<T, R> Combiner<T, R> {
         };
         // lets operations join that became ready together with this one
         tokio::task::yield_now().await;
+        while let Some(due) = self.gathers_until(ticket, limits) {
+            let _ = tokio::time::timeout_at(due.into(), self.full.notified()).await;
+        }
         let (operations, replies) = self.waiting().take(ticket, limits.size);
         if !operations.is_empty() {
+            let begun = Instant::now();
+            self.waiting().gathering.began(operations.len(), begun);
             let results = Box::pin(work(operations)).await;
+            self.waiting().gathering.ended(begun.elapsed(), Instant::now());
             replies.into_iter().zip(results).for_each(|(reply, result)| drop(reply.send(result)));
         }
         drop(turn);
         result.await.ok()
+    }
+
+    /// Until when a leader waits for further operations, if it still does.
+    fn gathers_until(&self, leader: u64, limits: GroupLimits) -> Option<Instant> {
+        let Waiting { operations, gathering, .. } = &*self.waiting();
+        let ((.., first), (.., last)) = (operations.get(&leader)?, operations.last_key_value()?.1);
+        let arrivals = Arrivals { count: operations.len(), first: *first, last: *last };
+        Some(gathering.due(arrivals, limits.size, limits.gather)).filter(|due| *due > Instant::now())
     }
 
     fn waiting(&self) -> MutexGuard<'_, Waiting<T, R>> {
@@ -78,7 +103,7 @@ impl<T, R> Combiner<T, R> {
 impl<T, R> Waiting<T, R> {
     fn add(&mut self, operation: T, reply: oneshot::Sender<R>) -> u64 {
         self.tickets += 1;
-        self.operations.insert(self.tickets, (operation, reply));
+        self.operations.insert(self.tickets, (operation, reply, Instant::now()));
         self.tickets
     }
 
@@ -86,7 +111,7 @@ impl<T, R> Waiting<T, R> {
     fn take(&mut self, leader: u64, size: usize) -> (Vec<T>, Vec<oneshot::Sender<R>>) {
         let Some(own) = self.operations.remove(&leader) else { return Default::default() };
         let others = std::iter::from_fn(|| self.operations.pop_first()).map(|(_, operation)| operation);
-        std::iter::once(own).chain(others).take(size.max(1)).unzip()
+        std::iter::once(own).chain(others).take(size.max(1)).map(|(operation, reply, _)| (operation, reply)).unzip()
     }
 }
 
@@ -105,7 +130,7 @@ mod tests {
             }
             group.iter().map(|n| (*n, group.clone())).collect()
         };
-        combiner.run(n, GroupLimits { size, wait }, work).await
+        combiner.run(n, GroupLimits { size, wait, gather: Duration::ZERO }, work).await
     }
 
     #[tokio::test]
@@ -114,6 +139,29 @@ mod tests {
         let results = join_all((1..=5).map(|n| run(&combiner, n, 3, HOUR))).await;
         let group = |n| if n <= 3 { vec![1, 2, 3] } else { vec![4, 5] };
         assert_eq!(results, (1..=5).map(|n| Some((n, group(n)))).collect::<Vec<_>>());
+    }
+
+    #[tokio::test]
+    async fn a_busy_leader_waits_until_its_group_is_full() {
+        let combiner = Combiner::<u8, Vec<u8>>::default();
+        // a time ahead keeps the stage busy, however slow this test is
+        let ahead = Instant::now() + HOUR;
+        for _ in 0..20 {
+            let gathering = &mut combiner.waiting().gathering;
+            gathering.began(30, ahead);
+            gathering.ended(HOUR, ahead);
+        }
+        let limits = GroupLimits { size: 2, wait: HOUR, gather: HOUR };
+        let run = |n| Box::pin(combiner.run(n, limits, async |group: Vec<u8>| vec![group; 2]));
+        let (mut leader, mut member) = (run(1), run(2));
+        let arrive = |at| combiner.waiting().operations.values_mut().for_each(|(.., arrival)| *arrival = at);
+        // the leader yields once, and then begins a wait that only the member can end
+        assert!(futures::poll!(&mut leader).is_pending());
+        arrive(ahead);
+        assert!(futures::poll!(&mut leader).is_pending());
+        arrive(Instant::now());
+        assert!(futures::poll!(&mut member).is_pending());
+        assert_eq!(futures::poll!(&mut leader), std::task::Poll::Ready(Some(vec![1, 2])));
     }
 
     #[tokio::test]

@@ -42,11 +42,13 @@
 
 mod any_handler;
 mod backlog;
+mod batch_effect;
 mod clock;
 mod combiner;
 mod consumer;
 #[cfg(feature = "http")]
 pub mod edge;
+mod gathering;
 mod health;
 mod janitor;
 mod observer;
@@ -72,10 +74,10 @@ pub use health::{Health, State};
 #[doc(hidden)]
 pub use malote_core::planted;
 pub use malote_core::{
-    BatchHandler, Budget, Causation, Class, Clock, DeadLetter, Effect, EffectResultHandler, Envelope, Event, EventType,
-    Events, Failure, Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message, Outcome, Received, ServiceStore,
-    Store, StoreError, Transaction, Transport, TransportError, When, chain, command, event, events, inspect, partition,
-    retry, retrying, store_url, topology, with,
+    BatchHandler, BatchResultHandler, Budget, Causation, Class, Clock, DeadLetter, Effect, EffectResultHandler,
+    Envelope, Event, EventType, Events, Failure, Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message,
+    Outcome, Received, ServiceStore, Store, StoreError, Transaction, Transport, TransportError, When, chain, command,
+    event, events, inspect, partition, retry, retrying, store_url, topology, with,
 };
 #[allow(deprecated, reason = "their former names")]
 #[doc(hidden)]

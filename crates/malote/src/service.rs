@@ -3,13 +3,14 @@
 use crate::{
     Outbox, Retention, Timing,
     any_handler::{self, AnyHandler},
+    batch_effect,
     saga::{
         self, CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type,
     },
 };
 use malote_core::{
-    BatchHandler, Budget, Effect, EffectResultHandler, Envelope, Event, EventType, Events, Expectation, FlowKey,
-    Handler, Outcome, ServiceStore, Store, Transport,
+    BatchHandler, BatchResultHandler, Budget, Effect, EffectResultHandler, Envelope, Event, EventType, Events,
+    Expectation, FlowKey, ForEach, Handler, Outcome, ServiceStore, Store, Transport,
     inspect::RetryLimits,
     retry::{Backoff, OnDeadLetter, Policy},
     saga::{Answer, Command, CommandType},
@@ -152,6 +153,42 @@ impl<S: Store> Service<S> {
     {
         let policy = effect.policy();
         self.route::<E::Consumes, O>(Reaction::Effect, any_handler::effect::<_, M, _, _, O>(effect, record), policy)
+    }
+
+    /// Adds an [`Effect`] whose results are recorded in batches: `async fn(&[R], &mut Tx) -> Outcome<Vec<impl Events>>`.
+    ///
+    /// A batch holds the results of calls that ended at about the same time, at most half of
+    /// [`effects_at_once`](Self::effects_at_once). If it fails, each result is recorded alone, and only the call of one that fails again is repeated.
+    ///
+    /// ```no_run
+    /// # #[cfg(feature = "postgres")] mod example {
+    /// # use malote::{IdempotencyKey, Outcome, Service, postgres::{Postgres, Tx}};
+    /// # #[derive(serde::Serialize, serde::Deserialize)] struct SignedUp { email: String }
+    /// # malote::event!(SignedUp = "signed-up.v1"; key = |event| event.email);
+    /// async fn welcome(event: SignedUp, key: IdempotencyKey) -> Outcome<String> {
+    ///     // send the mail, with `key`
+    ///     Ok(event.email)
+    /// }
+    ///
+    /// async fn record(emails: &[String], tx: &mut Tx) -> Outcome {
+    ///     sqlx::query("INSERT INTO welcomed SELECT unnest($1)").bind(emails).execute(&mut **tx).await?;
+    ///     Ok(())
+    /// }
+    ///
+    /// fn add(service: Service<Postgres>) -> Service<Postgres> {
+    ///     service.effect_batch(welcome, record).effects_at_once(128)
+    /// }
+    /// # }
+    /// ```
+    pub fn effect_batch<M, E, R, O>(self, effect: E, record: R) -> Self
+    where
+        M: 'static,
+        E: Effect<M>,
+        R: BatchResultHandler<S, E::Yields, O>,
+        O: ForEach,
+    {
+        let policy = effect.policy();
+        self.route::<E::Consumes, O::One>(Reaction::Effect, batch_effect::new::<_, M, _, _, O>(effect, record), policy)
     }
 
     fn route<E: Event, O: Events>(mut self, by: Reaction, handler: AnyHandler<S>, policy: Option<Policy>) -> Self {

@@ -35,7 +35,7 @@ pub struct Timing {
     pub cursor_save: Duration,
     /// Acknowledgements are gathered for this long, because each costs the transport a commit.
     pub ack_interval: Duration,
-    /// The longest that a busy consumer waits for more messages before it begins a transaction.
+    /// The longest that a busy consumer or relay waits for more work before it begins a batch.
     pub max_gathering: Duration,
     /// How long the checks or the results of effects wait for the group before them.
     pub effect_group_wait: Duration,
@@ -118,7 +118,7 @@ impl Default for Timing {
             standby_poll: Duration::MAX,
             cursor_save: Duration::from_millis(250),
             ack_interval: Duration::from_millis(100),
-            max_gathering: Duration::from_millis(10),
+            max_gathering: Duration::from_millis(50),
             effect_group_wait: Duration::from_millis(50),
             offset_check: Duration::from_secs(1),
             startup_retry: Duration::from_secs(1),

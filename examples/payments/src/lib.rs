@@ -8,7 +8,7 @@
 //! one process or in one process each.
 
 #[cfg(feature = "servers")]
-mod batches;
+pub mod batches;
 pub mod channel;
 pub mod config;
 pub mod contracts;

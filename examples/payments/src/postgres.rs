@@ -6,4 +6,4 @@ use malote::postgres::{Postgres as Db, Tx};
 #[allow(clippy::duplicate_mod)]
 #[path = "services/mod.rs"]
 mod services;
-pub use services::{fraud, ledger, parts, payment};
+pub use services::{fraud, ledger, notification, parts, payment};

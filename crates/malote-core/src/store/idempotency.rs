@@ -1,12 +1,26 @@
 //! The store port of the HTTP edge.
 
 use super::{Store, StoreError};
+use crate::Sealer;
 use bytes::Bytes;
 use std::{future::Future, time::Duration};
 use uuid::Uuid;
 
 /// Stores idempotent HTTP requests and their responses, by caller and key.
 pub trait IdempotencyStore: Store {
+    /// Begins a request's transaction that other requests may wait for: it writes a key without a claim, or it `is_shared`.
+    /// The database enforces `limit`, also for a process that is frozen.
+    #[doc(hidden)]
+    fn begin_request(
+        &self,
+        sealer: Sealer,
+        limit: Duration,
+        is_shared: bool,
+    ) -> impl Future<Output = Result<Self::Tx, StoreError>> + Send {
+        let _ = (limit, is_shared);
+        self.begin(sealer)
+    }
+
     /// Claims a request in its own short transaction.
     ///
     /// Checks, in this order, for a different fingerprint, a stored response and a live claim. Takes over a claim whose

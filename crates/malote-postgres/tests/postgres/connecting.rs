@@ -3,7 +3,7 @@
 use crate::common::{
     ADVISORY_LOCKS, LEASE, Relay, execute, migrated, open, open_with, publish, scalar, sealer, spawn, until_blocked,
 };
-use malote_core::{ProcessId, Store};
+use malote_core::{IdempotencyStore, ProcessId, Store};
 use malote_postgres::Postgres;
 use malote_testkit::{
     servers::{self, Port},
@@ -80,6 +80,20 @@ async fn migrations_run_by_many_and_killed() {
     assert!(run == last && last > 0, "{run} steps up to {last}");
     publish(&admin, "a", 1).await;
     assert_eq!(scalar::<i64>(&admin, ADVISORY_LOCKS).await, 0, "a lock was left behind");
+}
+
+#[tokio::test]
+async fn the_server_limits_a_request_that_others_may_wait_for() {
+    let Some(url) = servers::fresh_database("store") else { return };
+    let set = "DO $$BEGIN EXECUTE format('ALTER DATABASE %I SET statement_timeout = 60000', current_database()); END$$";
+    Postgres::connect(&url).await.unwrap().pool().execute(set).await.unwrap();
+    let store = Postgres::connect(&url).await.unwrap();
+    for is_shared in [false, true] {
+        let mut tx = store.begin_request(sealer(), Duration::from_secs(20), is_shared).await.unwrap();
+        let limits = "SELECT current_setting('lock_timeout'), current_setting('idle_in_transaction_session_timeout')";
+        let (lock, idle): (String, String) = sqlx::query_as(limits).fetch_one(&mut *tx).await.unwrap();
+        assert_eq!((&*lock, &*idle), ("20s", "25s"));
+    }
 }
 
 /// A service's own tasks limit their statements, unless the database does that already.

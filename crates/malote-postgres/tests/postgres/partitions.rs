@@ -106,6 +106,30 @@ async fn a_missing_partition_fails_nothing() {
     assert_eq!(count(&store, "malote.outbox").await, 17);
 }
 
+/// An attempt blocks the writers of DEFAULT until its timeout. Here a trigger stands in for the scan of a large one.
+#[tokio::test]
+async fn attaching_pauses_after_a_timeout_and_not_after_a_lock_wait() {
+    for (error, attempts) in [("query_canceled", 1), ("lock_not_available", 3)] {
+        let Some(store) = small(10).await else { return };
+        fill(&store, 95).await;
+        let fail = format!(
+            "CREATE SEQUENCE attempts;
+             CREATE FUNCTION fail() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
+                 IF current_query() LIKE '%outbox ATTACH%' THEN
+                     PERFORM nextval('public.attempts');
+                     RAISE EXCEPTION USING ERRCODE = '{error}';
+                 END IF;
+             END$$;
+             CREATE EVENT TRIGGER fail ON ddl_command_start EXECUTE FUNCTION fail()"
+        );
+        execute(&store, &fail).await;
+        for _ in 0..3 {
+            store.upkeep(&Cursor::default()).await.unwrap();
+        }
+        assert_eq!(scalar::<i64>(&store, "SELECT last_value FROM attempts").await, attempts, "{error}");
+    }
+}
+
 /// A transaction that wrote long ago holds locks on the outbox, a dump holds others: upkeep ends soon,
 /// writers go on, and what could not be done is done later.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

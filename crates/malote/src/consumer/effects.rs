@@ -20,6 +20,7 @@ use malote_core::{
     inbox::is_sealed,
     internal::{InternalStore, PendingCall},
 };
+use std::time::Duration;
 use uuid::Uuid;
 
 /// The calls that wait to learn whether they are due.
@@ -71,7 +72,11 @@ impl<S: ServiceStore> Consumer<S> {
                 Err(error) => vec![Err(error.into()); calls.len()],
             }
         };
-        let limits = GroupLimits { size: self.service.settings.batch, wait: self.timing().effect_group_wait };
+        let limits = GroupLimits {
+            size: self.service.settings.batch,
+            wait: self.timing().effect_group_wait,
+            gather: Duration::ZERO,
+        };
         let due = self.call_checks.run(call, limits, check).await;
         due.unwrap_or_else(|| Err(ExecutionError::Store(Class::Transient, "its check was cancelled".into())))
     }

@@ -12,7 +12,6 @@ use super::{
     Consumer, batches,
     effect_queue::EffectQueue,
     effect_results::EffectResults,
-    gathering::Gathering,
     progress::Progress,
     route::{RoutedFetch, RoutedMessage},
     shards::{self, Shards},
@@ -48,7 +47,6 @@ pub(super) struct InFlight<'c, S: Store> {
     /// The keys with an effect in flight, each with the messages queued behind it.
     queues: HashMap<OrderingKey, EffectQueue<'c, S>>,
     effect_results: Arc<EffectResults<'c, S>>,
-    gathering: Gathering,
     /// Whether a step waits for the end of gathering.
     is_gathering: bool,
     steps: FuturesUnordered<BoxFuture<'c, FinishedStep<'c, S>>>,
@@ -84,7 +82,6 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             is_closed: false,
             queues: HashMap::new(),
             effect_results: Arc::new(EffectResults::new(consumer)),
-            gathering: Gathering::new(consumer.timing().max_gathering, Instant::now()),
             is_gathering: false,
             steps: FuturesUnordered::new(),
             progress: Progress::default(),
@@ -158,15 +155,16 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
             return None;
         }
         let (shard, messages) = self.shards.take(self.consumer.service.settings.batch, now)?;
-        self.gathering.began(messages.len(), now);
+        self.consumer.gathering().began(messages.len(), now);
         let (handlers, queues) = self.split(batches::gather(messages));
         Some(ShardWork { shard, isolation: Isolation::of(handlers.len()), handlers, committed: 0, queues })
     }
 
     /// Whether the messages that wait should wait for more. If so, a step ends when their time is up.
     fn gathers(&mut self, now: Instant) -> bool {
-        let Some(oldest) = self.shards.oldest().filter(|_| !self.has_suspects) else { return false };
-        let due = self.gathering.due(self.shards.len(), self.transaction_size(), oldest);
+        let Some(arrivals) = self.shards.arrivals().filter(|_| !self.has_suspects) else { return false };
+        let limit = self.transaction_size();
+        let due = self.consumer.gathering().due(arrivals, limit, self.consumer.timing().max_gathering);
         if due > now && !std::mem::replace(&mut self.is_gathering, true) {
             self.steps.push(Box::pin(tokio::time::sleep_until(due.into()).map(|()| FinishedStep::Gathering)));
         }
@@ -225,7 +223,6 @@ impl<'c, S: ServiceStore> InFlight<'c, S> {
         if work.committed < work.handlers.len() {
             return self.unfinished.push_back(work);
         }
-        self.gathering.ended(Instant::now());
         work.queues.into_iter().for_each(|key| self.run_queue(key));
         self.shards.ended(work.shard, self.consumer.had_conflict.swap(false, Ordering::Relaxed));
     }

@@ -7,13 +7,17 @@ use super::{
     route::{RoutedMessage, Target},
 };
 use crate::{
-    any_handler::set_cause,
+    any_handler::{CallResult, set_cause},
+    batch_effect::RecordBatch,
     saga::UnitOfWork,
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
 };
 use malote_core::{Causation, Class, Envelope, Failure, Outcome, ServiceStore, Transaction};
-use std::{future::Future, time::Instant};
+use std::{
+    future::Future,
+    time::{Duration, Instant},
+};
 use tracing::Instrument;
 
 impl<S: ServiceStore> Consumer<S> {
@@ -45,16 +49,17 @@ impl<S: ServiceStore> Consumer<S> {
             Target::Batch(first, handler) => {
                 let all: Vec<&Envelope> = members.iter().filter_map(|member| member.message.envelope()).collect();
                 let handled = async {
-                    // what it publishes itself has no single cause
-                    tx.sealer().cause = Causation { trace: telemetry::current(), ..Causation::default() };
-                    tx.sealer().derive_ids_from(None);
+                    clear_cause(tx);
                     let events = handler.handle(&all, tx).await?;
                     tx.check().map_err(Failure::from)?;
                     Ok(events)
                 };
                 self.instrumented(first, &all[1..], handled).await
             }
-            Target::Effect(envelope, _) => self.record_call(tx, message, envelope).await.map(|events| vec![events]),
+            Target::Effect(_, effect) => match effect.batch() {
+                Some(batch) => self.record_batch(tx, members, batch).await,
+                None => self.record_single(tx, message).await.map(|events| vec![events]),
+            },
             Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
             Target::Unreadable(why) => Err(HandlerError::new(Class::Final, why)),
         };
@@ -63,21 +68,55 @@ impl<S: ServiceStore> Consumer<S> {
         events
     }
 
-    async fn record_call(
+    async fn record_single(
         &self,
         tx: &mut S::Tx,
         message: &RoutedMessage<'_, S>,
-        envelope: &Envelope,
     ) -> Result<Vec<Envelope>, HandlerError> {
+        let result = message.call_result().take();
+        let (Some(envelope), Some(CallResult::Single(record))) = (message.envelope(), result) else {
+            return Err(not_called());
+        };
         set_cause(tx, envelope);
-        let record = message.call_result().take();
-        let record = record.ok_or_else(|| HandlerError::new(Class::Conflict, "its call is still to be made"))?;
-        // not the effect's own deadline: missing a short one here would repeat the call
-        let (deadline, begun) = (self.service.longest().max(self.timing().min_statement_timeout), self.tx_time());
-        let recorded = with_timeout(deadline, record(tx)).await;
+        let begun = self.tx_time();
+        let recorded = with_timeout(self.record_deadline(), record(tx)).await;
         let (took, mut mean) = (self.tx_time() - begun, self.record_time());
         *mean = (*mean * 7 + took) / 8;
-        // if it has ended the transaction, the next one's statements would autocommit
+        self.still_open(tx, recorded)
+    }
+
+    /// The results stay with their messages, so that a rollback repeats no call.
+    async fn record_batch(
+        &self,
+        tx: &mut S::Tx,
+        members: &[TransactionMember<'_, S>],
+        batch: &dyn RecordBatch<S>,
+    ) -> Result<Vec<Vec<Envelope>>, HandlerError> {
+        let messages = || members.iter().map(|member| member.message);
+        if messages().any(|message| message.call_result().is_none()) {
+            return Err(not_called());
+        }
+        let envelopes: Vec<&Envelope> = messages().filter_map(RoutedMessage::envelope).collect();
+        let results = messages().filter_map(|message| match message.call_result().take()? {
+            CallResult::Batched(result) => Some(result),
+            CallResult::Single(_) => None,
+        });
+        let mut results: Vec<_> = results.collect();
+        clear_cause(tx);
+        let recorded = with_timeout(self.record_deadline(), batch.record(&envelopes, &mut results, tx)).await;
+        messages()
+            .zip(results)
+            .for_each(|(message, result)| *message.call_result() = Some(CallResult::Batched(result)));
+        self.still_open(tx, recorded)
+    }
+
+    /// Not the effect's own deadline: missing a short one here would repeat the call.
+    fn record_deadline(&self) -> Duration {
+        self.service.longest().max(self.timing().min_statement_timeout)
+    }
+
+    /// Fails if recording has ended the transaction: the next statements would autocommit.
+    fn still_open<T>(&self, tx: &S::Tx, recorded: Outcome<T>) -> Result<T, HandlerError> {
         let recorded = recorded.and_then(|events| tx.check().map(|()| events).map_err(Failure::from));
         recorded.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))
     }
@@ -109,4 +148,15 @@ impl<S: ServiceStore> Consumer<S> {
         messaging::processed(system, name, envelope, error, begun.elapsed());
         outcome
     }
+}
+
+/// What the handler of a batch publishes itself has no single cause.
+fn clear_cause(tx: &mut impl Transaction) {
+    tx.sealer().cause = Causation { trace: telemetry::current(), ..Causation::default() };
+    tx.sealer().derive_ids_from(None);
+}
+
+/// The check found the call unnecessary, and the transaction finds otherwise.
+fn not_called() -> HandlerError {
+    HandlerError::new(Class::Conflict, "its call is still to be made")
 }

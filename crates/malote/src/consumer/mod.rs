@@ -9,7 +9,7 @@
 //!
 //! A *fetch* is what one receive returns. `receive.rs` has it routed (`route.rs`), and queues its messages by key in *shards*
 //! (`shards.rs`). A shard runs one *transaction* at a time: the messages that commit together. Under load it waits briefly
-//! for more of them (`gathering.rs`). Six calls lead from the receive loop to user code:
+//! for more of them (`../gathering.rs`). Six calls lead from the receive loop to user code:
 //!
 //! | call | file | what it does |
 //! |---|---|---|
@@ -34,7 +34,6 @@ mod effect_queue;
 mod effect_results;
 mod effects;
 mod failure;
-mod gathering;
 mod handlers;
 mod in_flight;
 mod invoke;
@@ -54,7 +53,7 @@ pub(crate) use in_flight::MAX_FETCHES;
 pub(crate) use releases::ANNOUNCE_INTERVAL;
 pub(crate) use retry::Retrier;
 
-use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
+use crate::{Outbox, Timing, gathering::Gathering, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Causation, ProcessId, ServiceStore, Store, StoreError, TransportError, internal::Tracked,
@@ -89,6 +88,7 @@ pub(crate) struct Consumer<S: Store> {
     /// Lets one crash suspect run at a time, so that the next crash names its cause.
     suspect_permit: Semaphore,
     transaction_size: Mutex<TransactionSize>,
+    gathering: Mutex<Gathering>,
     /// Whether transactions have conflicted since a shard last finished its work.
     had_conflict: AtomicBool,
     releases: Releases,
@@ -120,6 +120,7 @@ impl<S: ServiceStore> Consumer<S> {
             records_alone: AtomicBool::new(false),
             suspect_permit,
             transaction_size,
+            gathering: Mutex::default(),
             had_conflict,
             releases,
             tracker,
@@ -178,6 +179,10 @@ impl<S: ServiceStore> Consumer<S> {
 
     fn transaction_size(&self) -> MutexGuard<'_, TransactionSize> {
         self.transaction_size.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn gathering(&self) -> MutexGuard<'_, Gathering> {
+        self.gathering.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn record_time(&self) -> MutexGuard<'_, Duration> {

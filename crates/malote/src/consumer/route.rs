@@ -2,7 +2,7 @@
 
 use super::{Consumer, crash_tracking::OwnedPartitions, failure::HandlerError};
 use crate::{
-    any_handler::{AnyHandler, Call, Handle, HandleBatch, RecordResult},
+    any_handler::{AnyHandler, Call, CallResult, Handle, HandleBatch},
     saga::GIVEN_UP,
     service::{Registration, Service},
 };
@@ -41,7 +41,7 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) locked: bool,
     pub(super) attempt: AttemptInfo,
     /// The result of an effect's call, until a transaction takes it.
-    call_result: Mutex<Option<RecordResult<S>>>,
+    call_result: Mutex<Option<CallResult<S>>>,
     admission: Option<Admission>,
     record: RawRecord,
 }
@@ -151,9 +151,13 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         matches!(self.target, Target::Effect(..))
     }
 
-    /// Whether its handler takes many at once.
+    /// Whether its handler takes many messages at once, or many results of its effect.
     pub(super) fn is_batched(&self) -> bool {
-        matches!(self.target, Target::Batch(..))
+        match self.target {
+            Target::Batch(..) => true,
+            Target::Effect(_, effect) => effect.batch().is_some(),
+            _ => false,
+        }
     }
 
     /// Whether an attempt at it failed before.
@@ -162,7 +166,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     }
 
     /// The result of an effect's call, if it is still to be recorded.
-    pub(super) fn call_result(&self) -> MutexGuard<'_, Option<RecordResult<S>>> {
+    pub(super) fn call_result(&self) -> MutexGuard<'_, Option<CallResult<S>>> {
         self.call_result.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

@@ -8,6 +8,7 @@
 //! A short queue is one shard. Changing the number of shards moves keys between them, so it waits until none is
 //! running.
 
+use crate::gathering::Arrivals;
 use malote_core::parallel::Parallel;
 use std::{
     hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash},
@@ -89,9 +90,9 @@ impl<T> Shards<T> {
         self.parallel.transactions(usize::MAX, self.limit) == 1
     }
 
-    /// Since when the first message waits.
-    pub(super) fn oldest(&self) -> Option<Instant> {
-        self.waiting.first().map(|first| first.since)
+    /// When the waiting messages came. Running ones count too: they show that a backlog is being handled.
+    pub(super) fn arrivals(&self) -> Option<Arrivals> {
+        Some(Arrivals { count: self.len(), first: self.waiting.first()?.since, last: self.waiting.last()?.since })
     }
 
     /// How many messages wait or run.

@@ -22,7 +22,7 @@ use malote_core::{
 };
 use std::{
     collections::{BTreeSet, HashMap},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 /// What a transaction writes once its handlers have run.
@@ -68,6 +68,7 @@ impl<S: ServiceStore> Consumer<S> {
         // a timeout would repeat their calls
         let are_effects = messages.iter().any(RoutedMessage::is_effect);
         let timeout = if messages.len() == 1 || are_effects { Duration::MAX } else { self.timing().shared_tx_timeout };
+        let (asked, mut in_handlers) = (Instant::now(), Duration::ZERO);
         // the server's timeout is a second longer, and also covers a frozen process
         let mut tx = self.begin_within(timeout.saturating_add(Duration::from_secs(1))).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
@@ -80,7 +81,9 @@ impl<S: ServiceStore> Consumer<S> {
             // also for a known failure: a message that is parked in a lane which is just ending would never be retried
             let lanes = self.lanes(&mut tx, members.iter().map(|member| member.message)).await?;
             let plan = TransactionPlan { members, lanes, isolate, failed, until: None };
+            let handlers_begun = Instant::now();
             let outcomes = self.run_handlers(&mut tx, &plan).await?;
+            in_handlers = handlers_begun.elapsed();
             let waiting = if outcomes.first().is_some_and(MessageOutcome::blocks_lane) { behind } else { &[] };
             let mut writes = self.writes_of(&mut tx, plan, outcomes);
             let waits = self.admit(&mut tx, waiting).await?;
@@ -104,6 +107,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
         };
         tx.commit().await.map_err(|error| ExecutionError::at_commit(&self.service.store, error))?;
+        self.gathering().ended(asked.elapsed().saturating_sub(in_handlers), Instant::now());
         if !are_effects {
             let size = *self.transaction_size();
             *self.transaction_size() = size.after(messages.len(), self.tx_time() - begun);

@@ -136,6 +136,12 @@ impl<S: IdempotencyStore> Execution<S> {
             Stage::Committed(buffered) => self.committed(buffered),
             Stage::Lost => self.superseded().await,
             Stage::Unknown => self.after_unknown_commit(claimed.owner, buffered.into_response()).await,
+            // the handler may have refused because another process has just committed this very request
+            _ if self.edge.unclaimed().is_some() => match Box::pin(self.winner()).await {
+                Some(RequestClaim::Won) => buffered.into_response(),
+                Some(_) => self.superseded().await,
+                None => unknown().into_response(),
+            },
             // nothing was committed, so the rejection is valid even if it is not stored
             _ => {
                 self.release(claimed.owner).await;
@@ -207,7 +213,7 @@ impl<S: IdempotencyStore> Execution<S> {
 
 /// Whether a repeat would get the same client error. Not so for authentication (401), unsupported methods (405) and
 /// temporary conditions (408, 425, 429).
-fn is_final(status: StatusCode) -> bool {
+pub(super) fn is_final(status: StatusCode) -> bool {
     status.is_client_error() && !matches!(status.as_u16(), 401 | 405 | 408 | 425 | 429)
 }
 

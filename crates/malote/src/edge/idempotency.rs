@@ -3,9 +3,9 @@
 use super::{
     Problem, buffer, claim_queue::ClaimQueue, fingerprint, service::IdempotencyService, single_commit::SingleCommit,
 };
-use crate::Outbox;
+use crate::{Outbox, telemetry};
 use http::request::Parts;
-use malote_core::{IdempotencyStore, StoreError, inspect::Inspect, internal::InternalStore};
+use malote_core::{Causation, IdempotencyStore, StoreError, inspect::Inspect, internal::InternalStore};
 use std::{sync::Arc, time::Duration};
 use tower::Layer;
 
@@ -138,8 +138,13 @@ impl<S: IdempotencyStore> Idempotency<S> {
 
     /// Begins a request's transaction. Under overload, a request that has not queued for a claim queues here.
     pub(super) async fn begin(&self) -> Result<S::Tx, StoreError> {
-        let _permit = if self.single_commit.is_some() { Some(self.claims.permit().await) } else { None };
-        self.outbox.begin().await
+        if self.single_commit.is_none() {
+            return self.outbox.begin().await;
+        }
+        let _permit = self.claims.permit().await;
+        // no lease ends the wait for a frozen process that has written the same key
+        let sealer = self.outbox.sealer(Causation { trace: telemetry::current(), ..Causation::default() });
+        self.outbox.store().begin_request(sealer, self.limits.work_time, false).await
     }
 
     /// Whether both write to one database, in the same way.

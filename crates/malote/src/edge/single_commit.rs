@@ -10,7 +10,7 @@ use crate::combiner::{Combiner, GroupLimits};
 use malote_core::{Class, RequestClaim, RequestKey, StoreError, chain, internal::InternalStore};
 use std::time::Duration;
 
-const LOOKUPS: GroupLimits = GroupLimits { size: 512, wait: Duration::from_millis(100) };
+const LOOKUPS: GroupLimits = GroupLimits { size: 512, wait: Duration::from_millis(100), gather: Duration::ZERO };
 
 /// The result of a lookup, with an error that can be cloned.
 type Found = Result<RequestClaim, (Class, String)>;

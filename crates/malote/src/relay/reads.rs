@@ -4,6 +4,7 @@ use super::{
     Position,
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
+use crate::gathering::{Arrivals, Gathering};
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,
     relay::{ResendBudget, SendScheduler, Window},
@@ -20,6 +21,9 @@ pub(super) const SHORTEST_POLL: Duration = Duration::from_millis(5);
 /// How long to poll quickly after rows have arrived without a wake-up.
 const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
 
+/// What a batch costs the relay, the broker and its consumers, in reads.
+const READS_PER_BATCH: f32 = 5.0;
+
 /// The reads of one leader, one at a time.
 pub(super) struct Reads {
     pub(super) reading: StoreTask<(Window, Result<Option<Read>, StoreError>)>,
@@ -28,7 +32,10 @@ pub(super) struct Reads {
     /// When the tail was last read.
     last: Instant,
     pace: PollInterval,
+    wake_ups: WakeUps,
     resends: Resends,
+    /// Whether the last read of the tail reached its limit.
+    has_backlog: bool,
     /// Average size of a row.
     row_bytes: usize,
 }
@@ -37,12 +44,31 @@ pub(super) struct Reads {
 struct PollInterval {
     poll: Duration,
     longest: Duration,
-    /// A wake-up came after the last read began, so that read may have missed its rows.
-    woken: bool,
     /// A wake-up came before the last read.
     announced: bool,
     /// When rows last arrived without a wake-up, from a writer that sends none.
     unannounced: Option<Instant>,
+}
+
+/// The commits that have woken the relay. Under load, one read waits for several.
+struct WakeUps {
+    /// Those after the last read began, whose rows that read may have missed.
+    unread: Option<Arrivals>,
+    gathering: Gathering,
+    max_wait: Duration,
+}
+
+impl WakeUps {
+    /// Only commits during the read show that the relay is busy. Those during its wait would justify any wait.
+    fn was_read(&mut self, took: Duration, now: Instant) {
+        self.gathering.began(self.unread.map_or(0, |unread| unread.count), now.into());
+        self.gathering.ended(took.mul_f32(READS_PER_BATCH), now.into());
+    }
+
+    /// When their rows should be read.
+    fn due(&self) -> Option<Instant> {
+        Some(self.gathering.due(self.unread?, usize::MAX, self.max_wait).into())
+    }
 }
 
 /// The rate limit on resends.
@@ -52,21 +78,17 @@ struct Resends {
 }
 
 impl Reads {
-    /// Polls at least every `idle`, and resends at most `again` rows per second.
-    pub(super) fn new(idle: Duration, again: u32) -> Self {
+    /// Polls at least every `idle`, resends at most `again` rows per second, and delays a read by at most `max_gathering`.
+    pub(super) fn new(idle: Duration, again: u32, max_gathering: Duration) -> Self {
         let now = Instant::now();
         Self {
             reading: StoreTask::none(),
             next: now,
             last: now,
-            pace: PollInterval {
-                poll: SHORTEST_POLL,
-                longest: idle,
-                woken: false,
-                announced: false,
-                unannounced: None,
-            },
+            pace: PollInterval { poll: SHORTEST_POLL, longest: idle, announced: false, unannounced: None },
+            wake_ups: WakeUps { unread: None, gathering: Gathering::default(), max_wait: max_gathering },
             resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
+            has_backlog: false,
             row_bytes: 1024,
         }
     }
@@ -88,9 +110,11 @@ impl Reads {
 
     /// Handles a wake-up: there are new rows.
     pub(super) fn wake(&mut self, scheduler: &SendScheduler) {
-        self.pace.woken = true;
-        if !is_full(scheduler) {
-            self.next = Instant::now();
+        let (now, unread) = (Instant::now(), &mut self.wake_ups.unread);
+        *unread = Some(unread.map_or(Arrivals::one(now.into()), |unread| unread.and_one(now.into())));
+        // a backlog is read without a pause
+        if !is_full(scheduler) && !self.has_backlog {
+            self.next = self.wake_ups.due().unwrap_or(now);
         }
     }
 
@@ -105,7 +129,7 @@ impl Reads {
             return;
         }
         if tail {
-            (self.pace.announced, self.pace.woken, self.last) = (self.pace.woken, false, now);
+            (self.pace.announced, self.last) = (self.wake_ups.unread.take().is_some(), now);
         }
         let (mut window, position) = (scheduler.window(limit, tail, again), position.clone());
         self.reading.begin(async move {
@@ -121,9 +145,14 @@ impl Reads {
     /// Records a read, of which `again` rows are resends, and schedules the next.
     pub(super) fn was_read(&mut self, rows: &[Row], window: &Window, again: usize, scheduler: &SendScheduler) {
         if has_tail(window) || is_full(scheduler) {
-            let at_once = rows.len() >= window.limit || (has_tail(window) && self.pace.woken);
-            let wait = self.pace.after(rows.len(), scheduler);
-            self.next = Instant::now() + if at_once { Duration::ZERO } else { wait };
+            let now = Instant::now();
+            self.has_backlog = rows.len() >= window.limit;
+            if has_tail(window) && self.pace.announced && !self.has_backlog {
+                self.wake_ups.was_read(now - self.last, now);
+            }
+            let poll = now + self.pace.after(rows.len(), scheduler);
+            let woken = self.wake_ups.due().filter(|_| has_tail(window));
+            self.next = if self.has_backlog { now } else { woken.unwrap_or(poll) };
         }
         self.resends.budget.spend(again);
         let bytes: usize = rows.iter().filter_map(|row| row.envelope.as_ref().ok()).map(Envelope::size).sum();
@@ -156,4 +185,28 @@ pub(super) fn is_full(scheduler: &SendScheduler) -> bool {
 /// Whether the window includes new rows, and not only gaps.
 pub(super) fn has_tail(window: &Window) -> bool {
     window.high != i64::MAX
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// How long a commit waits after reads during each of which so many others came.
+    fn wait(commits_per_read: usize) -> Duration {
+        let mut wake_ups = WakeUps { unread: None, gathering: Gathering::default(), max_wait: Duration::from_secs(1) };
+        let now = Instant::now();
+        let commit = Arrivals::one(now.into());
+        for _ in 0..40 {
+            wake_ups.unread = (commits_per_read > 0).then_some(Arrivals { count: commits_per_read, ..commit });
+            wake_ups.was_read(Duration::from_millis(1), now);
+        }
+        wake_ups.unread = Some(commit);
+        wake_ups.due().unwrap() - now
+    }
+
+    #[test]
+    fn a_relay_waits_only_if_commits_come_faster_than_it_reads() {
+        assert_eq!([wait(0), wait(1)], [Duration::ZERO; 2]);
+        assert!(wait(2) > Duration::ZERO);
+    }
 }

@@ -10,7 +10,7 @@
 use super::{Prefetch, UnitOfWork, seal};
 use crate::{
     Outbox,
-    any_handler::{Call, Handle, RecordResult, decode_event, rejected},
+    any_handler::{Call, CallResult, Handle, RecordResult, decode_event, rejected},
 };
 use malote_core::{
     BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome,
@@ -150,14 +150,14 @@ where
     E::Consumes: Command,
     R: EffectResultHandler<S, E::Yields, Answer<E::Consumes>>,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<RecordResult<S>>> {
+    fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
             let command = decode_event::<E::Consumes>(&envelope)?;
             let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
                 if let Err(instead) = self.begin(&envelope, address).await? {
-                    return Ok(instead);
+                    return Ok(CallResult::Single(instead));
                 }
                 key = address.operation.idempotency_key();
             }
@@ -178,7 +178,7 @@ where
                     Ok(vec![seal(tx, answer, address.as_ref().map(Address::headers).unwrap_or_default())?])
                 })
             });
-            Ok(record_result)
+            Ok(CallResult::Single(record_result))
         })
     }
 }

@@ -3,19 +3,21 @@
 //! They decide as those in `services/` do, with a few statements for a whole batch. In the statements, `unnest` turns arrays
 //! into rows, and `LATERAL` or `LIMIT` make the planner look each row up by its index.
 
-mod fraud;
+pub mod fraud;
 mod ledger;
+mod notification;
 mod payment;
 
-use crate::{config::Config, postgres};
+use crate::{channel::Channel, config::Config, postgres};
 use axum::Router;
 use malote::{Service, postgres::Postgres as Db, with};
 use support::{Result, app::Part};
 
-/// The four services; notification is the same as without batches.
+/// The four services.
 pub fn parts(config: &Config) -> Result<Vec<Part>> {
     let (rules, limits) = (config.rules.clone(), config.limits);
-    let mut parts = vec![
+    let channel = Channel::open(&config.notices, &config.common.data)?;
+    Ok(vec![
         Part::new("payment", 8080, include_str!("../../schema/payment.sql"), move |db: Db, kit| {
             let routes = postgres::payment::routes_to(
                 payment::route(limits),
@@ -31,9 +33,13 @@ pub fn parts(config: &Config) -> Result<Vec<Part>> {
         Part::new("ledger", 8082, include_str!("../../schema/ledger.sql"), |db: Db, kit| {
             (Service::new("ledger", db, kit.transport.clone()).on_batch(ledger::settle), Router::new())
         }),
-    ];
-    parts.extend(postgres::parts(config)?.into_iter().filter(|part| part.name == "notification"));
-    Ok(parts)
+        Part::new("notification", 8083, include_str!("../../schema/notification.sql"), |db: Db, kit| {
+            let send = with(channel.clone(), postgres::notification::settled);
+            let service = Service::new("notification", db, kit.transport.clone());
+            let service = service.effect_batch(send, notification::record).effects_at_once(128);
+            (postgres::notification::complete(service, channel), Router::new())
+        }),
+    ])
 }
 
 /// One field of all rows, to bind as an array.

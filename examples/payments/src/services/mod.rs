@@ -11,7 +11,7 @@
 
 pub mod fraud;
 pub mod ledger;
-mod notification;
+pub mod notification;
 pub mod payment;
 
 use super::{Db, Tx};

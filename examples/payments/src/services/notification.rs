@@ -13,17 +13,19 @@ use std::sync::Arc;
 
 /// It emits nothing, so nothing of its own is relayed.
 pub fn service(db: Db, transport: Arc<dyn Transport>, channel: Channel) -> Service<Db> {
-    Service::new("notification", db, transport)
-        .effect(with(channel.clone(), settled), record)
-        .effect(with(channel.clone(), rejected), record)
-        .effect(with(channel, failed), record)
-        .without_relay()
+    complete(Service::new("notification", db, transport).effect(with(channel.clone(), settled), record), channel)
+}
+
+/// Adds all but the effect of settlements, of which `batches/` has its own.
+pub fn complete(service: Service<Db>, channel: Channel) -> Service<Db> {
+    service.effect(with(channel.clone(), rejected), record).effect(with(channel, failed), record).without_relay()
 }
 
 /// A notice that was sent, and the name of its channel.
-type Sent = (Notice, &'static str);
+pub type Sent = (Notice, &'static str);
 
-async fn settled(PaymentSettled(payment): PaymentSettled, key: IdempotencyKey, channel: &Channel) -> Outcome<Sent> {
+/// Sends the notice of a settlement.
+pub async fn settled(PaymentSettled(payment): PaymentSettled, key: IdempotencyKey, channel: &Channel) -> Outcome<Sent> {
     send(Notice::new(key, PaymentSettled::TYPE, &payment, "settled", None), channel).await
 }
 

@@ -1,6 +1,8 @@
 //! Tests of the handlers and of the map. `tests/system` runs the services as processes.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
+#[cfg(feature = "servers")]
+mod batches;
 mod map;
 
 // the handlers are compiled for each store, and so are their tests

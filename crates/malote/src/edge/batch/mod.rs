@@ -12,6 +12,7 @@ mod handler;
 use super::{
     Idempotency, Problem,
     attempt::{Stage, WonClaim, store_responses},
+    execution::is_final,
     outage::log_failure,
     stored_response::BufferedResponse,
 };
@@ -29,12 +30,14 @@ use tracing::Instrument;
 
 /// The most requests in a transaction.
 const MAX_REQUESTS: usize = 256;
+/// The longest that a request waits for others, under load.
+const MAX_GATHERING: Duration = Duration::from_millis(50);
 
 /// Writes the items of many requests in one transaction; see [`Attempt::commit_in`](super::Attempt::commit_in). Cheap to
 /// clone; clones share their transactions.
 ///
-/// One such transaction runs at a time, and the next takes the requests that have come meanwhile, up to 256. A request
-/// that comes alone does not wait.
+/// One such transaction runs at a time, and the next takes the requests that have come meanwhile, up to 256. Under load
+/// it waits up to 50 ms for more. A request that comes alone does not wait.
 ///
 /// ```no_run
 /// # #[cfg(feature = "postgres")] mod example {
@@ -84,7 +87,8 @@ struct Member<S: IdempotencyStore> {
 /// Why a handler's transaction is not to be committed.
 enum Refusal {
     Problem(Problem),
-    ServerError(Box<Response>),
+    /// A server error or a temporary refusal.
+    Unstored(Box<Response>),
 }
 
 impl<P: Into<Problem>> From<P> for Refusal {
@@ -97,7 +101,7 @@ impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
         match self {
             Self::Problem(problem) => problem.into_response(),
-            Self::ServerError(response) => *response,
+            Self::Unstored(response) => *response,
         }
     }
 }
@@ -111,11 +115,12 @@ impl<S: IdempotencyStore, T> Clone for Batch<S, T> {
 impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     /// `handler` is an `async fn(items: &[T], tx: &mut Tx, state: &X) -> Result<Vec<(impl IntoResponse, impl Events)>, Problem>`.
     /// It returns for each item, in their order, the response and the events to publish. Those belong to the trace of their
-    /// request; events that it publishes itself belong to none.
+    /// request; events that it publishes itself have no trace if the transaction is shared.
     ///
-    /// To refuse one item, return a 4xx response for it. If the handler fails, panics, returns a 5xx response, or takes
-    /// longer than a tenth of [`Limits::work_time`](super::Limits::work_time), the transaction is rolled back and the
-    /// handler is called again for each item alone. So it must change nothing outside its transaction.
+    /// To refuse one item, write nothing for it and return a 4xx response, which is stored like any other. If the handler
+    /// fails, panics, returns a response that a repeat should not get (5xx, 401, 405, 408, 425, 429), or takes longer than a
+    /// tenth of [`Limits::work_time`](super::Limits::work_time), the transaction is rolled back and the handler is called
+    /// again for each item alone. So it must change nothing outside its transaction.
     pub fn new<X, F, R, E>(state: X, handler: F) -> Self
     where
         X: Send + Sync + 'static,
@@ -141,7 +146,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
 impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
     async fn run(&self, member: Member<S>, item: T) -> Response {
         let edge = member.claim.edge.clone();
-        let limits = GroupLimits { size: MAX_REQUESTS, wait: shared_time(&edge) };
+        let limits = GroupLimits { size: MAX_REQUESTS, wait: shared_time(&edge), gather: MAX_GATHERING };
         match self.combiner.run((member, item), limits, |requests| self.run_group(&edge, requests)).await {
             Some(Ok(response)) => response,
             Some(Err((member, item))) => Box::pin(self.run_alone(member, item)).await,
@@ -161,7 +166,10 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         }
         let mut results: Vec<_> = match self.commit_together(edge, &members, &items).await {
             Some(responses) => responses.into_iter().map(Ok).collect(),
-            None => members.into_iter().zip(items).map(Err).collect(),
+            None => {
+                tracing::debug!(requests = members.len(), "a batch was rolled back; its requests run alone");
+                members.into_iter().zip(items).map(Err).collect()
+            }
         };
         left_out.into_iter().for_each(|(at, request)| results.insert(at, Err(request)));
         results
@@ -177,7 +185,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         let trace = members.first()?.trace.clone().filter(|_| members.len() == 1);
         let sealer = edge.outbox.sealer(Causation { trace, ..Causation::default() });
         // the server needs the limit too: a dropped transaction keeps its locks until its statement ends
-        let begin = edge.outbox.store().begin_bounded(sealer, shared_time(edge));
+        let begin = edge.outbox.store().begin_request(sealer, shared_time(edge), true);
         let mut tx = match timeout(edge.limits.work_time, begin).await.ok()? {
             Ok(tx) => tx,
             Err(error) => {
@@ -203,6 +211,10 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         }
         let write = async {
             let mut tx = claim.edge.begin().await?;
+            // its request may have timed out in the queue
+            if !claim.is_open() {
+                return Err(Refusal::Unstored(Box::new(Stage::Closed.as_response())));
+            }
             let mut responses = self.write(&mut tx, slice::from_ref(&member), slice::from_ref(&item)).await?;
             Ok::<_, Refusal>((tx, responses.pop().ok_or_else(Problem::internal)?))
         };
@@ -228,8 +240,9 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         }
         let (mut responses, mut envelopes) = (Vec::new(), Vec::new());
         for (Member { claim, trace }, (response, messages)) in members.iter().zip(replies) {
-            if response.status().is_server_error() {
-                return Err(Refusal::ServerError(Box::new(response)));
+            let status = response.status();
+            if status.is_server_error() || (status.is_client_error() && !is_final(status)) {
+                return Err(Refusal::Unstored(Box::new(response)));
             }
             responses.push(BufferedResponse::read(response, claim.edge.limits.work_time).await?);
             tx.sealer().cause.trace = trace.clone();

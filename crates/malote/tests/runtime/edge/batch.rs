@@ -55,6 +55,7 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
         let status = match key.as_str() {
             "refused" => StatusCode::FORBIDDEN,
             "fault" => StatusCode::BAD_GATEWAY,
+            "busy" => StatusCode::TOO_MANY_REQUESTS,
             "problem" => return Err(Problem::new(StatusCode::CONFLICT, "The account is closed.")),
             "broken" => {
                 tx.run("insert into payment values (null, null, null)".into()).await.map(|()| StatusCode::OK)?
@@ -141,9 +142,15 @@ async fn a_request_that_fails_fails_alone<S: Bank>() {
     store.execute("create table parent (id int primary key)").await;
     store.execute("create table child (id int references parent deferrable initially deferred)").await;
     let process = Process::start(Idempotency::new(store.clone(), "bank").single_commit()).await;
-    for (bad, status) in
-        [("problem", 409), ("fault", 502), ("broken", 500), ("late", 503), ("panic", 500), ("missing", 500)]
-    {
+    for (bad, status) in [
+        ("problem", 409),
+        ("fault", 502),
+        ("busy", 429),
+        ("broken", 500),
+        ("late", 503),
+        ("panic", 500),
+        ("missing", 500),
+    ] {
         let (before, after) = (format!("before-{bad}"), format!("after-{bad}"));
         let replies = process.send_together(&[&before, bad, &after], async {}).await;
         assert_eq!(replies.iter().map(|reply| reply.status).collect::<Vec<_>>(), [202, status, 202], "{bad}");

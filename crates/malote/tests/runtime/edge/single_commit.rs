@@ -2,10 +2,10 @@
 
 use super::{
     cases,
-    fixture::{Bank, EdgeFixture, HELD, PAY, Setup},
+    fixture::{Bank, EdgeFixture, HELD, PAY, SHORT, Setup},
 };
-use crate::common::Fixture;
-use malote::edge::Idempotency;
+use crate::common::{Fixture, TestStore};
+use malote::{edge::Idempotency, postgres::Postgres};
 
 on_each_store!(
     a_running_request_is_known,
@@ -85,4 +85,37 @@ async fn the_claims_of_other_processes_count_until_they_expire<S: Bank>(Unclaime
     overtaken.await.unwrap().problem(409, "another one took over");
     assert_eq!(old.pay("k", HELD).await, first.again());
     assert_eq!(new.store.payments("k").await, 1);
+}
+
+#[tokio::test]
+async fn a_refusal_that_cannot_be_stored_does_not_hide_another_process_s_commit() {
+    let Some(Unclaimed::<Postgres>(slow)) = Unclaimed::create().await else { return };
+    slow.store.execute("alter table malote.idempotency add check (status < 400)").await;
+    let quick = EdgeFixture::over(slow.store.clone(), Setup::default(), Idempotency::single_commit).await;
+    let order = r#"{"amount": 5, "hold": "before", "first": "refuse"}"#;
+    // uses up the refusal of the other process; nothing else has happened, so it is valid
+    quick.state.gate.add_permits(2);
+    let refusal = quick.pay("k", order).await;
+    assert!((400..500).contains(&refusal.status), "{refusal:?}");
+    let overtaken = slow.spawn_payment("k", order);
+    slow.state.until_waiting(1).await;
+    let first = quick.pay("k", order).await;
+    assert_eq!(first.status, 202);
+    slow.state.gate.add_permits(1);
+    assert_eq!(overtaken.await.unwrap(), first.again());
+}
+
+/// The lock stands for a frozen process that has written the same key.
+#[tokio::test]
+async fn a_request_does_not_outwait_its_time_limit_for_a_locked_key() {
+    let mut setup = Setup::default();
+    setup.limits.work_time = 5 * SHORT;
+    let Some(bank) = EdgeFixture::<Postgres>::start(setup, Idempotency::single_commit).await else { return };
+    let mut frozen = bank.store.pool().begin().await.unwrap();
+    sqlx::query("lock table malote.idempotency in share mode").execute(&mut *frozen).await.unwrap();
+    assert_eq!(bank.pay("k", PAY).await.status, 503);
+    let waiting =
+        "select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'";
+    bank.store.until_count(waiting, 0).await;
+    assert_eq!(bank.store.payments("k").await, 0);
 }

@@ -1,5 +1,6 @@
 //! Calls to the outside run concurrently with other messages, and in order within their key.
 
+mod batch;
 mod fairness;
 mod fixture;
 mod killed;

@@ -8,10 +8,10 @@ use std::time::Duration;
 const CALLS: i64 = 8;
 /// The results that cannot be recorded the first time: a failure, a conflict, and a statement that fails.
 const BAD: [i64; 3] = [2, 4, 5];
-const TOGETHER: Timing = Timing { effect_group_wait: HOUR, ..Timing::QUICK };
+pub(super) const TOGETHER: Timing = Timing { effect_group_wait: HOUR, ..Timing::QUICK };
 
 /// Holds all calls until each has begun, and returns when their results are committed.
-async fn call_together<S: TestStore>(scene: &Scene<S>, provider: &Provider, keys: std::ops::Range<i64>) {
+pub(super) async fn call_together<S: TestStore>(scene: &Scene<S>, provider: &Provider, keys: std::ops::Range<i64>) {
     provider.hold(keys.clone());
     ask(&scene.asker, keys.clone().map(|n| ping(&format!("k{n}"), n))).await;
     provider.begun.until(|all| keys.clone().all(|n| all.contains(&n))).await;
@@ -80,5 +80,77 @@ async fn results_share_a_transaction_while_they_are_quick_to_record() {
         let count = format!("select count(distinct tx) from recorded where round = {round}");
         assert_eq!(scene.caller.count(&count).await, transactions, "round {round}");
     }
+    running.stop().await;
+}
+
+/// Notes the transaction of each result. A result waits while its number is held, or conflicts once if it is failing.
+async fn record_on_cue(ping: Ping, tx: &mut malote::postgres::Tx, cues: &Provider) -> Outcome<Pong> {
+    tx.run(format!("insert into recorded values ({}, txid_current())", ping.n)).await?;
+    reply(call(ping, malote::IdempotencyKey(String::new()), cues).await?, tx).await
+}
+
+/// The calls go to the first provider, and the second one gives the cues for their results.
+async fn on_cue(effects: usize, timing: Timing) -> Option<(Scene<Postgres>, Running, Provider, Provider)> {
+    let scene = Scene::<Postgres>::create().await?;
+    scene.caller.execute("create table recorded (n int, tx int8)").await;
+    let (provider, cues) = (Provider::default(), Provider::default());
+    let caller = Service::new("caller", scene.caller.clone(), scene.log.clone()).retry(quick());
+    let caller = caller.effect(with(provider.clone(), call), with(cues.clone(), record_on_cue));
+    let caller = caller.on(with(scene.done.clone(), tick::<malote::postgres::Tx>)).effects_at_once(effects);
+    let running = start_with(timing, scene.runtime(caller)).await;
+    Some((scene, running, provider, cues))
+}
+
+/// How many transactions record the next [`CALLS`] results, once all before them are heard.
+async fn transactions_of_next_round(scene: &Scene<Postgres>, provider: &Provider, heard: i64) -> i64 {
+    scene.heard.until(|all| all.len() as i64 == heard).await;
+    Box::pin(call_together(scene, provider, heard..heard + CALLS)).await;
+    scene.caller.count(&format!("select count(distinct tx) from recorded where n >= {heard}")).await
+}
+
+#[tokio::test]
+async fn a_result_that_is_blocked_does_not_stop_all_calls() {
+    let Some((scene, running, provider, cues)) = on_cue(4, Timing::QUICK).await else { return };
+    cues.hold([0]);
+    provider.hold(0..4);
+    ask(&scene.asker, (0..5).map(|n| ping(&format!("k{n}"), n))).await;
+    provider.begun.until(|all| all.len() >= 4).await;
+    provider.release_all();
+    cues.until_blocked(0).await;
+    ask(&scene.asker, [ping("later", 5)]).await;
+    scene.heard(5).await;
+    cues.release_all();
+    running.stop().await;
+}
+
+#[tokio::test]
+async fn results_stop_sharing_after_a_conflict() {
+    let Some((scene, running, provider, cues)) = on_cue(16, TOGETHER).await else { return };
+    cues.fail([1]);
+    let mend = async {
+        cues.until_begun_times(1, 2).await;
+        cues.mend();
+    };
+    tokio::join!(Box::pin(call_together(&scene, &provider, 0..CALLS)), mend);
+    assert_eq!(transactions_of_next_round(&scene, &provider, CALLS).await, CALLS);
+    running.stop().await;
+}
+
+#[tokio::test]
+async fn a_lane_that_ends_while_its_next_message_waits_does_not_stop_sharing() {
+    let Some((scene, running, provider, cues)) = on_cue(16, TOGETHER).await else { return };
+    provider.fail([0]);
+    ask(&scene.asker, [ping("retried", 0)]).await;
+    provider.until_begun_times(0, 2).await;
+    // while this result is recorded, the next group forms: a message of the busy lane, and a result
+    cues.hold([1]);
+    ask(&scene.asker, [ping("leader", 1)]).await;
+    cues.until_blocked(1).await;
+    ask(&scene.asker, [ping("retried", 2), ping(&neighbour("retried"), 3)]).await;
+    provider.until_begun(3).await;
+    provider.mend();
+    scene.heard(0).await;
+    cues.release_all();
+    assert_eq!(transactions_of_next_round(&scene, &provider, 4).await, 1);
     running.stop().await;
 }
