@@ -37,7 +37,7 @@ start_malote() {
   [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
   for n in 0 1 2 3; do
     launch "$1" "${SERVICES[n]}" MALOTE_HTTP="$(address $n)" MALOTE_STORE="$STORE${store_options:+&$store_options}" \
-      MALOTE_TRANSPORT="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options" MALOTE_REDIS="redis://$REDIS" MALOTE_DATA="$NOTICES" \
+      MALOTE_TRANSPORT="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options" MALOTE_DATA="$NOTICES" \
       MALOTE_FRAUD_APPROVE_PERCENT=100 MALOTE_BATCHES=$batches -- "$(program_of "$1")" "${SERVICES[n]}"
   done
   wait_for_services

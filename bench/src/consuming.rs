@@ -4,7 +4,7 @@
 use crate::{
     Fallible,
     fixtures::{BenchStore, Ping, Pong, by_writers, fill, log, ping, start},
-    rounds::{self, Row},
+    rounds::{self, Row, Unit},
 };
 use malote::{
     Outbox, Outcome, Runtime, Service, Transport,
@@ -126,14 +126,14 @@ async fn by_statement(store: Postgres) -> Fallible<Duration> {
 pub async fn measure(server: &servers::Postgres, files: &Path) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
     for (by, what) in [
-        (By::Handler, "a handler that changes an account and causes an event"),
+        (By::Handler, "a handler that changes an account and emits an event"),
         (By::Statement, "that handler's statement alone, with no inbox and no event"),
-        (By::BatchHandler, "a handler of batches that changes an account and causes an event"),
+        (By::BatchHandler, "a batch handler that changes an account and emits an event"),
     ] {
         let samples =
             rounds::alternate(async |malote| run(server, files, if malote { by } else { By::Hand }).await).await?;
-        let what = format!("PostgreSQL: {what}, against set-based SQL by hand");
-        rows.push(Row::of_times(what, &samples));
+        let row = Row::of_times(format!("PostgreSQL: {what}, against hand-written set-based SQL"), &samples);
+        rows.push(if matches!(by, By::Statement) { row } else { row.headline(Unit::PerSecond(EVENTS)) });
     }
     Ok(rows)
 }

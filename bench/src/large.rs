@@ -43,11 +43,11 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         rounds::alternate(async |is_old| drain(if is_old { old.clone() } else { new.clone() }, &topic.kafka).await);
     Ok(vec![
         Row::of_times(
-            "PostgreSQL to Kafka: rows that wait behind 20 million small published ones, against none",
+            "PostgreSQL to Kafka: a backlog behind 20 million small published rows, against none",
             &samples.await?,
         ),
         Row::of_amounts(
-            "PostgreSQL to Kafka: the relay's memory with 2 million waiting rows, against 200,000 (one round)",
+            "PostgreSQL to Kafka: the relay's memory with a backlog of 2 million rows, against 200,000 (one round)",
             vec![(memory[0], memory[1])],
         ),
     ])

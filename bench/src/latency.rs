@@ -7,7 +7,7 @@ use crate::{
     Fallible,
     fixtures::{BenchStore, BenchTx, Ping, Topic, append, ping, producer, start},
     relaying::{Observed, Polling, Stored, make_polled},
-    rounds::{ROUNDS, Row},
+    rounds::{ROUNDS, Row, Unit},
 };
 use cpu::Cpu;
 use malote::{Envelope, Outbox, Runtime, Transport, kafka::Kafka, postgres::Postgres};
@@ -171,8 +171,8 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         Row::of_times(what, &pairs)
     };
     Ok(vec![
-        row("median from commit to acknowledgement", |sample| sample.p50),
-        row("99th percentile from commit to acknowledgement", |sample| sample.p99),
+        row("median from commit to acknowledgement", |sample| sample.p50).headline(Unit::Milliseconds),
+        row("99th percentile from commit to acknowledgement", |sample| sample.p99).headline(Unit::Milliseconds),
         row("CPU of service and database", |sample| sample.cpu),
     ])
 }

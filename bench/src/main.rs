@@ -18,7 +18,6 @@ mod bad_keys;
 mod charts;
 mod console;
 mod consuming;
-mod embedded;
 mod end_to_end;
 mod fixtures;
 mod large;
@@ -39,7 +38,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 15] = [
+const GROUPS: [(&str, &str); 14] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -47,7 +46,6 @@ const GROUPS: [(&str, &str); 15] = [
     ("watermill", "an outbox to Kafka, against Watermill's forwarder"),
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
-    ("embedded", "the demonstration against the first release's: payments, CPU for one, CPU when idle"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
     ("bad-keys", "good keys beside failing ones, against none that fail"),
     ("catch-up", "everything, where each key has failed once, against none that has"),
@@ -74,7 +72,6 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "watermill" => peers::watermill::measure(&server).await?,
         "consuming" => consuming::measure(&server, files).await?,
         "sagas" => sagas::measure(&server).await?,
-        "embedded" => embedded::measure().await?,
         "end-to-end" => {
             both(end_to_end::measure::<Sqlite>(files).await?, end_to_end::measure::<Postgres>(postgres).await?)
         }

@@ -36,11 +36,11 @@ fn kept<T: DeserializeOwned>(group: &str) -> Fallible<Option<T>> {
     Ok(Some(serde_json::from_slice(&fs::read(file(group))?)?))
 }
 
-/// Writes the rows of these groups into the page, and draws its charts.
+/// Writes the headline rows of these groups into the page, and draws its charts.
 pub fn write(groups: impl IntoIterator<Item = &'static str>) -> Fallible<()> {
     let mut rows: Vec<Row> = Vec::new();
     for group in groups {
-        rows.extend(kept::<Vec<Row>>(group)?.unwrap_or_default());
+        rows.extend(kept::<Vec<Row>>(group)?.into_iter().flatten().filter(Row::is_headline));
     }
     let page = home().join("docs/performance.md");
     let text = fs::read_to_string(&page)?;

@@ -4,7 +4,7 @@ use crate::{
     Fallible,
     fixtures::{BenchStore, PARTITIONS, Ping, Topic, ping, producer, start, write},
     latency::cpu::Cpu,
-    rounds::{self, Row},
+    rounds::{self, Row, Unit},
 };
 use malote::{Event, Message, Runtime, SystemClock, Transport, TransportError, kafka::Kafka, postgres::Postgres};
 use malote_core::{BoxFuture, Envelope, Publisher, RawRecord, Reports, Sealer, Subscription, partition, wire};
@@ -249,16 +249,16 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let mut rows = Vec::new();
     for (other, what) in [
         (None, "the same records from memory"),
-        (Some(Polling::Tuned), "polling by hand, a thousand rows at a time"),
-        (Some(Polling::EachRow), "polling by hand, row by row"),
+        (Some(Polling::Tuned), "hand-written polling of 1,000 rows at a time"),
+        (Some(Polling::EachRow), "hand-written polling, row by row"),
     ] {
         let samples = rounds::alternate(async |relay| match (relay, other) {
             (true, _) => by_relay(server, &kafka).await,
             (false, None) => from_memory(node.bootstrap()).await,
             (false, Some(polling)) => by_polling(server, &kafka, polling).await,
         });
-        let what = format!("PostgreSQL to Kafka: rows that wait in an outbox, against {what}");
-        rows.push(Row::of_times(what, &samples.await?));
+        let row = Row::of_times(format!("PostgreSQL to Kafka: a backlog, against {what}"), &samples.await?);
+        rows.push(if matches!(other, Some(Polling::Tuned)) { row.headline(Unit::PerSecond(ROWS)) } else { row });
     }
     Ok(rows)
 }

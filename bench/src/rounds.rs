@@ -2,7 +2,7 @@
 
 use crate::Fallible;
 use serde::{Deserialize, Serialize};
-use std::{fmt::Write, time::Duration};
+use std::time::Duration;
 
 /// So often each of two ways is measured.
 pub const ROUNDS: usize = 5;
@@ -12,8 +12,26 @@ pub const ROUNDS: usize = 5;
 pub struct Row {
     what: String,
     /// What each round took: the way in question, and the other.
-    #[serde(alias = "seconds")]
     amounts: Vec<(f64, f64)>,
+    /// Headline rows have one; they are shown on the performance page.
+    unit: Option<Unit>,
+}
+
+/// How a row's times are shown.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub enum Unit {
+    /// As a rate, for rounds of so many items.
+    PerSecond(i64),
+    Milliseconds,
+}
+
+impl Unit {
+    fn show(self, seconds: f64) -> String {
+        match self {
+            Self::PerSecond(items) => format!("{}/s", rounded(items as f64 / seconds)),
+            Self::Milliseconds => format!("{} ms", short(seconds * 1e3)),
+        }
+    }
 }
 
 impl Row {
@@ -29,32 +47,51 @@ impl Row {
         let what = what.into();
         let pairs: Vec<String> = amounts.iter().map(|(this, other)| format!("{this:.4}/{other:.4}")).collect();
         eprintln!("{what}, in turn: {}", pairs.join(" "));
-        Self { what, amounts }
+        Self { what, amounts, unit: None }
     }
 
+    /// Makes it a headline row.
+    pub fn headline(self, unit: Unit) -> Self {
+        Self { unit: Some(unit), ..self }
+    }
+
+    pub fn is_headline(&self) -> bool {
+        self.unit.is_some()
+    }
+
+    /// The median of its ratios.
     pub fn median(&self) -> f64 {
-        self.ratios().get(self.amounts.len() / 2).copied().unwrap_or(f64::NAN)
+        self.spread(|(this, other)| other / this).map_or(f64::NAN, |[_, median, _]| median)
     }
 
-    /// From the lowest to the highest.
-    fn ratios(&self) -> Vec<f64> {
-        let mut ratios: Vec<f64> = self.amounts.iter().map(|(this, other)| other / this).collect();
-        ratios.sort_by(f64::total_cmp);
-        ratios
+    /// The lowest, the median and the highest value over the rounds.
+    fn spread(&self, value: fn(&(f64, f64)) -> f64) -> Option<[f64; 3]> {
+        let mut values: Vec<f64> = self.amounts.iter().map(value).collect();
+        values.sort_by(f64::total_cmp);
+        Some([*values.first()?, values[values.len() / 2], *values.last()?])
+    }
+
+    fn line(&self) -> Option<String> {
+        let [lowest, median, highest] = self.spread(|(this, other)| other / this)?.map(short);
+        let [this, other] = [self.spread(|round| round.0)?, self.spread(|round| round.1)?]
+            .map(|[_, median, _]| self.unit.map(|unit| unit.show(median)).unwrap_or_default());
+        Some(format!("| {} | {this} | {other} | **{median}** ({lowest}–{highest}) |\n", self.what))
     }
 }
 
-/// The rows as a table, of Markdown's kind.
+/// The rows as a Markdown table.
 pub fn table(rows: &[Row]) -> String {
-    let mut table = String::from("| measured | ratio | lowest to highest |\n|---|---|---|\n");
-    for row in rows {
-        let ratios = row.ratios();
-        let (Some(lowest), Some(highest)) = (ratios.first(), ratios.last()) else { continue };
-        let median = short(row.median());
-        let range = format!("{}–{}", short(*lowest), short(*highest));
-        let _ = writeln!(table, "| {} | **{median}** | {range} |", row.what);
+    let head = "| measured | malote | baseline | ratio (range) |\n|---|---|---|---|\n".to_owned();
+    std::iter::once(head).chain(rows.iter().filter_map(Row::line)).collect()
+}
+
+/// Three significant digits, with a comma before the thousands.
+fn rounded(rate: f64) -> String {
+    let step = 10_f64.powf((rate.log10().floor() - 2.0).max(0.0));
+    match ((rate / step).round() * step) as u64 {
+        whole @ ..1000 => whole.to_string(),
+        whole => format!("{},{:03}", whole / 1000, whole % 1000),
     }
-    table
 }
 
 /// Two digits behind the point, or as many as say something.

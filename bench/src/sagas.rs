@@ -4,7 +4,7 @@ use crate::{
     Fallible,
     fixtures::{BenchStore, by_writers, log, start},
     peers::dbos,
-    rounds::{self, Row},
+    rounds::{self, Row, Unit},
 };
 use malote::{
     Outcome, Runtime, Service, Transport,
@@ -117,9 +117,10 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let local = against_dbos(server, &program, log(folder.path()).await?, Steps::Local).await?;
     Ok(vec![
         Row::of_times(
-            "PostgreSQL: sagas of five steps, each a command and an answer over Kafka, against DBOS in one process",
+            "PostgreSQL: sagas of five steps, each a command and a reply over Kafka, against DBOS in one process",
             &remote,
-        ),
+        )
+        .headline(Unit::PerSecond(SAGAS)),
         Row::of_times("PostgreSQL: sagas of five local steps, which share a transaction, against DBOS", &local),
     ])
 }

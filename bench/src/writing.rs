@@ -3,7 +3,7 @@
 use crate::{
     Fallible,
     fixtures::{BenchStore, BenchTx, append, by_writers, ping},
-    rounds::{self, Row},
+    rounds::{self, Row, Unit},
 };
 use malote::{Outbox, Transaction, postgres::Postgres, sqlite::Sqlite};
 use sqlx::postgres::{PgPool, PgPoolOptions};
@@ -70,5 +70,5 @@ async fn run<S: Baseline>(home: &S::Home, event: bool) -> Fallible<Duration> {
 pub async fn measure<S: Baseline>(home: &S::Home) -> Fallible<Vec<Row>> {
     let samples = rounds::alternate(async |event| run::<S>(home, event).await).await?;
     let what = format!("{}: a row and an event in one transaction, against the row ({WRITERS} writers)", S::NAME);
-    Ok(vec![Row::of_times(what, &samples)])
+    Ok(vec![Row::of_times(what, &samples).headline(Unit::PerSecond(TRANSACTIONS))])
 }

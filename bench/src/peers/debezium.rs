@@ -4,7 +4,7 @@ use crate::{
     Fallible,
     fixtures::{Ping, Topic},
     relaying::{ROWS, by_relay},
-    rounds::{self, Row},
+    rounds::{self, Row, Unit},
 };
 use malote::Event;
 use malote_testkit::servers;
@@ -85,7 +85,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         true => by_relay(server, &topic.kafka).await,
         false => Outbox::fresh(server, &program, &topic).await?.cold().await,
     });
-    let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Debezium's engine";
+    let what = "PostgreSQL to Kafka: a backlog, against Debezium's engine";
     let cold = Row::of_times(format!("{what}, just started"), &cold.await?);
 
     let mut outbox = Outbox::fresh(server, &program, &topic).await?;
@@ -97,5 +97,5 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         true => super::suspended(&engine, by_relay(server, &topic.kafka)).await,
         false => outbox.warm().await,
     });
-    Ok(vec![cold, Row::of_times(format!("{what}, warmed up"), &warm.await?)])
+    Ok(vec![cold, Row::of_times(format!("{what}, warmed up"), &warm.await?).headline(Unit::PerSecond(ROWS))])
 }

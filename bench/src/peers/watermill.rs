@@ -33,6 +33,6 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
         true => by_relay(server, &topic.kafka).await,
         false => by_forwarder(server, &program, &topic).await,
     });
-    let what = "PostgreSQL to Kafka: rows that wait in an outbox, against Watermill's forwarder";
+    let what = "PostgreSQL to Kafka: a backlog, against Watermill's forwarder";
     Ok(vec![Row::of_times(what, &samples.await?)])
 }
