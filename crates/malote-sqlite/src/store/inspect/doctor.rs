@@ -160,11 +160,15 @@ async fn lock(store: &Sqlite) -> Finding {
 /// Which process has the write lock: SQLite's is byte 120 of the shared memory file, and Linux tells.
 fn holder(shared: &Path) -> Option<u32> {
     let inode = std::fs::metadata(shared).ok()?.ino().to_string();
-    let locks = std::fs::read_to_string("/proc/locks").ok()?;
+    // the list is read in pieces, and skips lines if other locks are released meanwhile
+    (0..20).find_map(|_| holder_in(&std::fs::read_to_string("/proc/locks").ok()?, &inode))
+}
+
+fn holder_in(locks: &str, inode: &str) -> Option<u32> {
     locks.lines().find_map(|line| {
         let words: Vec<&str> = line.split_whitespace().collect();
         let [_, "POSIX", _, "WRITE", pid, place, from, to] = words[..] else { return None };
         let covers = from.parse::<u64>().ok()? <= 120 && to.parse::<u64>().unwrap_or(u64::MAX) >= 120;
-        (covers && place.rsplit(':').next() == Some(&inode)).then(|| pid.parse().ok())?
+        (covers && place.rsplit(':').next() == Some(inode)).then(|| pid.parse().ok())?
     })
 }
