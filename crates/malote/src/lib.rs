@@ -49,7 +49,7 @@
 //!
 //! async fn settle(payment: PaymentApproved, tx: &mut Tx) -> Outcome<PaymentSettled> {
 //!     let debited = sqlx::query("UPDATE accounts SET balance = balance - $1 WHERE id = $2")
-//!         .bind(payment.cents).bind(payment.account).execute(&mut **tx).await?;
+//!         .bind(payment.cents).bind(payment.account).execute(&mut *tx).await?;
 //!     if debited.rows_affected() == 0 {
 //!         return Err(Failure::reject("no such account"));
 //!     }
@@ -97,6 +97,7 @@
 //! | `kafka-tls`, `kafka-tls-vendored` | TLS and SCRAM for Kafka, with the system's OpenSSL or a bundled one |
 //! | `http` | the idempotent HTTP edge for axum, `malote::edge` |
 //! | `redis` | Redis as a cache for the edge |
+//! | `otel-propagation` | trace propagation with your own OpenTelemetry setup |
 //! | `metrics-prometheus`, `otel` | exporters for Prometheus and OTLP; see [`telemetry`] |
 //!
 //! # Failures

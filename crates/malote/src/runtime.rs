@@ -28,6 +28,16 @@ type ReadOnlyCheck = Box<dyn FnOnce(Duration) -> BoxFuture<'static, RuntimeError
 const DEFAULT_STALL: Duration = Duration::from_secs(30);
 
 /// Runs any number of services in one process. They may use different stores.
+///
+/// ```no_run
+/// use malote::{ServiceStore, prelude::*};
+///
+/// async fn run<S: ServiceStore>(shop: Service<S>, warehouse: Service<S>) -> Outcome {
+///     let runtime = Runtime::new().with(shop).with(warehouse);
+///     runtime.run_until(shutdown_signal()).await?; // until SIGTERM or Ctrl-C
+///     Ok(())
+/// }
+/// ```
 #[derive(Default)]
 pub struct Runtime {
     starts: Vec<Start>,

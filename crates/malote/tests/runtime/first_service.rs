@@ -53,7 +53,7 @@ async fn pack(order: OrderPlaced, tx: &mut Tx) -> Outcome<OrderPacked> {
         return Err(Failure::reject("an order has at least one copy")); // will never succeed: a dead letter
     }
     let taken = sqlx::query("UPDATE shelf SET copies = copies - $1 WHERE copies >= $1")
-        .bind(order.copies).execute(&mut **tx).await?;
+        .bind(order.copies).execute(&mut *tx).await?;
     if taken.rows_affected() == 0 {
         return Err(Failure::retry("not enough on the shelf")); // may succeed later: tried again
     }
@@ -79,7 +79,7 @@ async fn notify(order: OrderPacked, key: IdempotencyKey, mail: &Mail) -> Outcome
 
 /// Records the result, once.
 async fn notified(id: i64, tx: &mut Tx) -> Outcome {
-    sqlx::query("UPDATE orders SET notified = true WHERE id = $1").bind(id).execute(&mut **tx).await?;
+    sqlx::query("UPDATE orders SET notified = true WHERE id = $1").bind(id).execute(&mut *tx).await?;
     Ok(())
 }
 // >>>

@@ -57,11 +57,11 @@ pub fn buy() -> Saga<Order> {
 
 async fn reserve(ReserveStock(order): ReserveStock, tx: &mut Tx) -> Outcome<Answer<ReserveStock>> {
     let sql = "INSERT INTO reserved SELECT $1 WHERE (SELECT count(*) FROM reserved) < 2"; // two are in the shop
-    let rows = sqlx::query(sql).bind(order.id.to_string()).execute(&mut **tx).await?.rows_affected();
+    let rows = sqlx::query(sql).bind(order.id.to_string()).execute(&mut *tx).await?.rows_affected();
     Ok(if rows == 1 { Ok(StockReserved(order)) } else { Err(OutOfStock(order)) })
 }
 async fn release(ReleaseStock(order): ReleaseStock, tx: &mut Tx) -> Outcome<Answer<ReleaseStock>> {
-    sqlx::query("DELETE FROM reserved WHERE id = $1").bind(order.id.to_string()).execute(&mut **tx).await?;
+    sqlx::query("DELETE FROM reserved WHERE id = $1").bind(order.id.to_string()).execute(&mut *tx).await?;
     Ok(Ok(StockReleased(order)))
 }
 async fn charge(ChargeCard(order): ChargeCard, _: &mut Tx) -> Outcome<Answer<ChargeCard>> {

@@ -82,7 +82,7 @@ async fn authorised(called: Called<AuthorisePayment>, tx: &mut Tx) -> Outcome<An
         .bind(amount)
         .bind(status)
         .bind(&authorisation)
-        .fetch_optional(&mut **tx)
+        .fetch_optional(&mut *tx)
         .await?;
     Ok(match (version, authorisation) {
         (Some(version), Some(authorisation)) => Ok(PaymentAuthorised { order, authorisation, version }),
@@ -151,7 +151,7 @@ async fn captured(called: Called<CapturePayment>, tx: &mut Tx) -> Outcome<Answer
 async fn write_capture(order: Uuid, authorisation: &str, key: &IdempotencyKey, tx: &mut Tx) -> Outcome {
     let insert = "INSERT INTO captures (order_id, authorisation, amount, key)
                   SELECT order_id, $2, amount, $3 FROM payments WHERE order_id = $1";
-    sqlx::query(insert).bind(order.to_string()).bind(authorisation).bind(&key.0).execute(&mut **tx).await?;
+    sqlx::query(insert).bind(order.to_string()).bind(authorisation).bind(&key.0).execute(&mut *tx).await?;
     Ok(())
 }
 
@@ -181,7 +181,7 @@ async fn refunded(
     if change(order, "CAPTURED", "REFUNDED", tx).await? {
         let insert = "INSERT INTO refunds (order_id, amount, fee, key)
                       SELECT order_id, amount, $2, $3 FROM captures WHERE order_id = $1";
-        sqlx::query(insert).bind(order.to_string()).bind(fee).bind(called.key.0).execute(&mut **tx).await?;
+        sqlx::query(insert).bind(order.to_string()).bind(fee).bind(called.key.0).execute(&mut *tx).await?;
     }
     Ok(Ok(PaymentRefunded { order, fee }))
 }
@@ -195,13 +195,13 @@ fn undone<C: Command>(command: &Received<C>) -> Outcome<IdempotencyKey> {
 
 async fn current(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let find = "SELECT status, version FROM payments WHERE order_id = $1";
-    Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut **tx).await?)
+    Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut *tx).await?)
 }
 
 /// Brings a payment from one status to another; false where it is in neither, or not known.
 async fn change(order: Uuid, from: &str, to: &str, tx: &mut Tx) -> Outcome<bool> {
     let change = "UPDATE payments SET status = $3, version = version + 1, changed_at = CURRENT_TIMESTAMP
                    WHERE order_id = $1 AND status = $2";
-    let changed = sqlx::query(change).bind(order.to_string()).bind(from).bind(to).execute(&mut **tx).await?;
+    let changed = sqlx::query(change).bind(order.to_string()).bind(from).bind(to).execute(&mut *tx).await?;
     Ok(changed.rows_affected() == 1)
 }

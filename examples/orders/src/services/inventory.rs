@@ -58,14 +58,14 @@ async fn reserve(command: ReserveStock, tx: &mut Tx, ttl: &Duration) -> Outcome<
     sqlx::query("INSERT INTO reservations (order_id, expiry) VALUES ($1, $2)")
         .bind(order.to_string())
         .bind(expiry.to_string())
-        .execute(&mut **tx)
+        .execute(&mut *tx)
         .await?;
     for Line { sku, quantity } in &lines {
         sqlx::query("INSERT INTO reservation_lines (order_id, sku, quantity) VALUES ($1, $2, $3)")
             .bind(order.to_string())
             .bind(sku)
             .bind(quantity)
-            .execute(&mut **tx)
+            .execute(&mut *tx)
             .await?;
     }
     move_stock(order, "UPDATE items SET available = available - $2, reserved = reserved + $2 WHERE sku = $1", tx)
@@ -122,7 +122,7 @@ pub async fn expire(due: ExpireReservation, tx: &mut Tx) -> Outcome {
 /// lock that both stores have.
 async fn lock(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let locked = "UPDATE reservations SET version = version WHERE order_id = $1 RETURNING status, version";
-    Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut **tx).await?)
+    Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut *tx).await?)
 }
 
 /// Brings a reservation to another status; if it still waits to expire, it does not any more.
@@ -130,21 +130,21 @@ async fn end(order: Uuid, status: &str, tx: &mut Tx) -> Outcome {
     let id = order.to_string();
     let expiry: Option<String> = sqlx::query_scalar("SELECT expiry FROM reservations WHERE order_id = $1")
         .bind(&id)
-        .fetch_one(&mut **tx)
+        .fetch_one(&mut *tx)
         .await?;
     if let Some(expiry) = expiry.and_then(|id| id.parse().ok()) {
         tx.cancel(expiry).await?;
     }
     let change = "UPDATE reservations SET status = $2, version = version + 1, expiry = NULL,
                          changed_at = CURRENT_TIMESTAMP WHERE order_id = $1";
-    sqlx::query(change).bind(&id).bind(status).execute(&mut **tx).await?;
+    sqlx::query(change).bind(&id).bind(status).execute(&mut *tx).await?;
     Ok(())
 }
 
 /// Locks an item and returns how many are free.
 async fn available(sku: &str, tx: &mut Tx) -> Outcome<Option<i64>> {
     let locked = "UPDATE items SET total = total WHERE sku = $1 RETURNING available";
-    Ok(sqlx::query_scalar(locked).bind(sku).fetch_optional(&mut **tx).await?)
+    Ok(sqlx::query_scalar(locked).bind(sku).fetch_optional(&mut *tx).await?)
 }
 
 /// Moves what an order has between the columns of its items, in the order of their names.
@@ -152,10 +152,10 @@ async fn move_stock(order: Uuid, update: &'static str, tx: &mut Tx) -> Outcome {
     let lines: Vec<(String, i64)> =
         sqlx::query_as("SELECT sku, quantity FROM reservation_lines WHERE order_id = $1 ORDER BY sku")
             .bind(order.to_string())
-            .fetch_all(&mut **tx)
+            .fetch_all(&mut *tx)
             .await?;
     for (sku, quantity) in lines {
-        sqlx::query(update).bind(sku).bind(quantity).execute(&mut **tx).await?;
+        sqlx::query(update).bind(sku).bind(quantity).execute(&mut *tx).await?;
     }
     Ok(())
 }

@@ -52,7 +52,7 @@ async fn refuse(order: Uuid, current: Option<(String, i64)>, wanted: &str, tx: &
         .bind(status)
         .bind(version)
         .bind(wanted)
-        .execute(&mut **tx)
+        .execute(&mut *tx)
         .await?;
     Ok(())
 }

@@ -61,13 +61,13 @@ pub fn service(db: Db, transport: Arc<dyn Transport>, sagas: Sagas<Db>, mailbox:
 async fn create(command: CreateOrder, tx: &mut Tx) -> Outcome<Answer<CreateOrder>> {
     let CreateOrder { order, lines, amount } = command;
     let id = order.to_string();
-    sqlx::query("INSERT INTO orders (id, amount) VALUES ($1, $2)").bind(&id).bind(amount).execute(&mut **tx).await?;
+    sqlx::query("INSERT INTO orders (id, amount) VALUES ($1, $2)").bind(&id).bind(amount).execute(&mut *tx).await?;
     for Line { sku, quantity } in lines {
         sqlx::query("INSERT INTO order_lines (order_id, sku, quantity) VALUES ($1, $2, $3)")
             .bind(&id)
             .bind(sku)
             .bind(quantity)
-            .execute(&mut **tx)
+            .execute(&mut *tx)
             .await?;
     }
     Ok(Ok(OrderCreated { order }))
@@ -80,7 +80,7 @@ async fn cancel(command: CancelOrder, tx: &mut Tx) -> Outcome<Answer<CancelOrder
                          reason = CASE WHEN unwanted AND $3 = 'NOT_FINISHED' THEN 'CUSTOMER' ELSE $3 END
                    WHERE id = $1 AND status = 'PENDING'";
     let changed = sqlx::query(change).bind(order.to_string()).bind(ending.as_str()).bind(reason.as_str());
-    if changed.execute(&mut **tx).await?.rows_affected() == 1 {
+    if changed.execute(&mut *tx).await?.rows_affected() == 1 {
         let about = match ending {
             Ending::Rejected => About::Rejected,
             Ending::Cancelled => About::Cancelled,
@@ -112,7 +112,7 @@ async fn correct(command: CorrectOrder, tx: &mut Tx) -> Outcome<Answer<CorrectOr
 async fn transition(order: Uuid, (from, to): (&str, &str), about: About, tx: &mut Tx) -> Outcome {
     let change = "UPDATE orders SET status = $3, version = version + 1, changed_at = CURRENT_TIMESTAMP
                    WHERE id = $1 AND status = $2";
-    let changed = sqlx::query(change).bind(order.to_string()).bind(from).bind(to).execute(&mut **tx).await?;
+    let changed = sqlx::query(change).bind(order.to_string()).bind(from).bind(to).execute(&mut *tx).await?;
     if changed.rows_affected() == 1 {
         tx.publish(Notice { order, about }).await?;
         return Ok(());
@@ -122,7 +122,7 @@ async fn transition(order: Uuid, (from, to): (&str, &str), about: About, tx: &mu
 
 async fn current(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let find = "SELECT status, version FROM orders WHERE id = $1";
-    Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut **tx).await?)
+    Ok(sqlx::query_as(find).bind(order.to_string()).fetch_optional(&mut *tx).await?)
 }
 
 /// A notice that was sent, and its key.
@@ -144,7 +144,7 @@ async fn record(sent: Sent, tx: &mut Tx) -> Outcome {
         .bind(sent.notice.order.to_string())
         .bind(sent.notice.about.as_str())
         .bind(sent.body)
-        .execute(&mut **tx)
+        .execute(&mut *tx)
         .await?;
     Ok(())
 }

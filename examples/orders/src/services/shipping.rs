@@ -51,7 +51,7 @@ async fn request(command: RequestShipment, tx: &mut Tx) -> Outcome<Answer<Reques
         .bind(order.to_string())
         .bind(shipment.to_string())
         .bind(address)
-        .execute(&mut **tx)
+        .execute(&mut *tx)
         .await?;
     if made.rows_affected() == 0 {
         return request_again(order, shipment, tx).await;
@@ -61,7 +61,7 @@ async fn request(command: RequestShipment, tx: &mut Tx) -> Outcome<Answer<Reques
             .bind(order.to_string())
             .bind(sku)
             .bind(quantity)
-            .execute(&mut **tx)
+            .execute(&mut *tx)
             .await?;
     }
     Ok(Ok(ShipmentRequested { order, shipment }))
@@ -116,13 +116,13 @@ async fn request_return(command: RequestReturn, tx: &mut Tx) -> Outcome<Answer<R
 /// Locks an order's shipment and returns its status and version.
 async fn lock(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
     let locked = "UPDATE shipments SET version = version WHERE order_id = $1 RETURNING status, version";
-    Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut **tx).await?)
+    Ok(sqlx::query_as(locked).bind(order.to_string()).fetch_optional(&mut *tx).await?)
 }
 
 async fn change(order: Uuid, status: &str, tx: &mut Tx) -> Outcome {
     let change = "UPDATE shipments SET status = $2, version = version + 1, changed_at = CURRENT_TIMESTAMP
                    WHERE order_id = $1";
-    sqlx::query(change).bind(order.to_string()).bind(status).execute(&mut **tx).await?;
+    sqlx::query(change).bind(order.to_string()).bind(status).execute(&mut *tx).await?;
     Ok(())
 }
 

@@ -38,7 +38,7 @@ pub async fn assess(events: &[PaymentReceived], tx: &mut Tx, rules: &Rules) -> O
         .bind(column(events, |event| event.payment.amount))
         .bind(column(&windows, |(_, minute)| *minute))
         .bind(refusals)
-        .fetch_all(&mut **tx)
+        .fetch_all(&mut *tx)
         .await?;
     let refused: HashMap<_, _> = decided.into_iter().filter_map(|(id, reason)| Some((id, reason?))).collect();
     Ok(column(events, |PaymentReceived { payment, .. }| match refused.get(&payment.id.to_string()) {
@@ -54,7 +54,7 @@ async fn count(windows: &[Window], tx: &mut Tx) -> Outcome<HashMap<Window, i64>>
            FROM (SELECT DISTINCT unnest($1) AS sender, unnest($2) AS minute) AS w",
     );
     let count = count.bind(column(windows, |(sender, _)| sender.as_str())).bind(column(windows, |(_, minute)| *minute));
-    let counts: Vec<(String, i64, i64)> = count.fetch_all(&mut **tx).await?;
+    let counts: Vec<(String, i64, i64)> = count.fetch_all(&mut *tx).await?;
     Ok(counts.into_iter().map(|(sender, minute, count)| ((sender, minute), count)).collect())
 }
 
@@ -62,5 +62,5 @@ async fn count(windows: &[Window], tx: &mut Tx) -> Outcome<HashMap<Window, i64>>
 async fn decided(ids: &[String], tx: &mut Tx) -> Outcome<HashSet<String>> {
     let find =
         "SELECT id FROM unnest($1) AS id, LATERAL (SELECT FROM decisions WHERE payment_id = id LIMIT 1) AS decision";
-    Ok(sqlx::query_scalar(find).bind(ids).fetch_all(&mut **tx).await?.into_iter().collect())
+    Ok(sqlx::query_scalar(find).bind(ids).fetch_all(&mut *tx).await?.into_iter().collect())
 }

@@ -32,7 +32,7 @@ pub(super) async fn settle(events: &[PaymentApproved], tx: &mut Tx) -> Outcome<V
     if !refused.is_empty() {
         let (ids, reasons): (Vec<_>, Vec<_>) = refused.into_iter().unzip();
         let refuse = sqlx::query("INSERT INTO refusals (payment_id, reason) SELECT unnest($1), unnest($2)");
-        refuse.bind(ids).bind(reasons).execute(&mut **tx).await?;
+        refuse.bind(ids).bind(reasons).execute(&mut *tx).await?;
     }
     Ok(settlements)
 }
@@ -54,7 +54,7 @@ async fn lock(events: &[PaymentApproved], tx: &mut Tx) -> Outcome<Balances> {
         "SELECT account.* FROM unnest($1) AS wanted,
                 LATERAL (SELECT name, balance FROM accounts WHERE name = wanted FOR NO KEY UPDATE) AS account",
     );
-    Ok(lock.bind(Vec::from_iter(names)).fetch_all(&mut **tx).await?.into_iter().collect())
+    Ok(lock.bind(Vec::from_iter(names)).fetch_all(&mut *tx).await?.into_iter().collect())
 }
 
 /// The payments that have an answer. Asked with their accounts locked, so that it sees what a concurrent handler did.
@@ -65,7 +65,7 @@ async fn answered(events: &[PaymentApproved], tx: &mut Tx) -> Outcome<HashSet<St
                          SELECT FROM refusals WHERE payment_id = id LIMIT 1) AS answer",
     );
     let ids = column(events, |PaymentApproved(payment)| payment.id.to_string());
-    Ok(find.bind(ids).fetch_all(&mut **tx).await?.into_iter().collect())
+    Ok(find.bind(ids).fetch_all(&mut *tx).await?.into_iter().collect())
 }
 
 /// Writes both entries of each payment, and the new balances.
@@ -85,7 +85,7 @@ async fn book(payments: &[&Payment], balances: Balances, tx: &mut Tx) -> Outcome
     .bind(column(payments, |payment| payment.amount))
     .bind(names)
     .bind(balances)
-    .execute(&mut **tx)
+    .execute(&mut *tx)
     .await?;
     Ok(())
 }

@@ -14,7 +14,7 @@ pub(super) async fn record(sent: &[Sent], tx: &mut Tx) -> Outcome {
     .bind(column(sent, |(notice, _)| notice.event))
     .bind(column(sent, |(_, channel)| *channel))
     .bind(column(sent, |(notice, _)| &*notice.body))
-    .execute(&mut **tx)
+    .execute(&mut *tx)
     .await?;
     Ok(())
 }

@@ -51,7 +51,7 @@ async fn insert(
     .bind(column(payments, |payment| &*payment.from))
     .bind(column(payments, |payment| &*payment.to))
     .bind(column(&deadlines, Uuid::to_string))
-    .execute(&mut **tx)
+    .execute(&mut *tx)
     .await?;
     let received = |payment: &Payment| PaymentReceived { payment: payment.clone(), received_at: Utc::now() };
     Ok(column(payments, |payment| (postgres::payment::accepted(payment.id), received(payment))))
@@ -64,7 +64,7 @@ pub(super) async fn settled(events: &[PaymentSettled], tx: &mut Tx) -> Outcome {
           WHERE payments.id = settled.id AND status IN ('CREATED', 'UNDER_REVIEW') RETURNING payments.id, deadline",
     );
     let ids = column(events, |PaymentSettled(payment)| payment.id.to_string());
-    let mut ended: HashMap<String, Option<String>> = end.bind(&ids).fetch_all(&mut **tx).await?.into_iter().collect();
+    let mut ended: HashMap<String, Option<String>> = end.bind(&ids).fetch_all(&mut *tx).await?.into_iter().collect();
     let mut deadlines = Vec::new();
     for (event, id) in events.iter().zip(&ids) {
         match ended.remove(id) {

@@ -24,7 +24,7 @@ pub async fn assess(event: PaymentReceived, tx: &mut Tx, rules: &Rules) -> Outco
     let earlier = match rules.per_minute {
         Some(_) => {
             let count = sqlx::query_scalar("SELECT count(*) FROM decisions WHERE sender = $1 AND minute = $2");
-            count.bind(&payment.from).bind(minute).fetch_one(&mut **tx).await?
+            count.bind(&payment.from).bind(minute).fetch_one(&mut *tx).await?
         }
         None => 0,
     };
@@ -42,7 +42,7 @@ pub async fn assess(event: PaymentReceived, tx: &mut Tx, rules: &Rules) -> Outco
         .bind(minute)
         .bind(refusal.is_none())
         .bind(refusal)
-        .fetch_one(&mut **tx)
+        .fetch_one(&mut *tx)
         .await?;
     Ok(match refusal {
         None => PaymentApproved(payment).into(),

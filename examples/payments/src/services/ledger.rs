@@ -37,7 +37,7 @@ pub async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> O
         }
         Err(reason) => {
             let refusal = sqlx::query("INSERT INTO refusals (payment_id, reason) VALUES ($1, $2)");
-            refusal.bind(payment.id.to_string()).bind(reason).execute(&mut **tx).await?;
+            refusal.bind(payment.id.to_string()).bind(reason).execute(&mut *tx).await?;
             PaymentFailed { payment, reason: reason.into() }.into()
         }
     }))
@@ -59,7 +59,7 @@ async fn lock(from: &str, to: &str, tx: &mut Tx) -> Outcome<(Option<i64>, Option
 /// stores have.
 async fn balance(account: &str, tx: &mut Tx) -> Outcome<Option<i64>> {
     let locked = sqlx::query_scalar("UPDATE accounts SET balance = balance WHERE name = $1 RETURNING balance");
-    Ok(locked.bind(account).fetch_optional(&mut **tx).await?)
+    Ok(locked.bind(account).fetch_optional(&mut *tx).await?)
 }
 
 /// Asked with both accounts locked, so that of two concurrent handlers the second sees what the first did.
@@ -68,7 +68,7 @@ async fn was_answered(payment: &Payment, tx: &mut Tx) -> Outcome<bool> {
         "SELECT payment_id FROM entries WHERE payment_id = $1 UNION
          SELECT payment_id FROM refusals WHERE payment_id = $1",
     );
-    Ok(answer.bind(payment.id.to_string()).fetch_optional(&mut **tx).await?.is_some())
+    Ok(answer.bind(payment.id.to_string()).fetch_optional(&mut *tx).await?.is_some())
 }
 
 /// Writes both entries in one statement with one amount, and the new balances.
@@ -77,9 +77,9 @@ async fn book(payment: &Payment, (left, held): (i64, i64), tx: &mut Tx) -> Outco
         "INSERT INTO entries (payment_id, side, account, amount) VALUES ($1, 'DEBIT', $2, $4), ($1, 'CREDIT', $3, $4)",
     );
     let entries = entries.bind(payment.id.to_string()).bind(&payment.from).bind(&payment.to).bind(payment.amount);
-    entries.execute(&mut **tx).await?;
+    entries.execute(&mut *tx).await?;
     let change = "UPDATE accounts SET balance = CASE name WHEN $1 THEN $2 ELSE $4 END WHERE name IN ($1, $3)";
     let change = sqlx::query(change);
-    change.bind(&payment.from).bind(left).bind(&payment.to).bind(held).execute(&mut **tx).await?;
+    change.bind(&payment.from).bind(left).bind(&payment.to).bind(held).execute(&mut *tx).await?;
     Ok(())
 }

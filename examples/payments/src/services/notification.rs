@@ -54,7 +54,7 @@ async fn record((notice, channel_name): Sent, tx: &mut Tx) -> Outcome {
     .bind(notice.event)
     .bind(channel_name)
     .bind(notice.body)
-    .execute(&mut **tx)
+    .execute(&mut *tx)
     .await?;
     Ok(())
 }

@@ -74,7 +74,7 @@ async fn overdue(PaymentOverdue(payment): PaymentOverdue, tx: &mut Tx) -> Outcom
         "UPDATE payments SET status = 'UNDER_REVIEW', changed_at = CURRENT_TIMESTAMP, deadline = NULL
           WHERE id = $1 AND status = 'CREATED'",
     );
-    if review.bind(&id).execute(&mut **tx).await?.rows_affected() == 1 {
+    if review.bind(&id).execute(&mut *tx).await?.rows_affected() == 1 {
         tracing::warn!(payment = id, "the payment has no outcome in time: under review");
     }
     Ok(())
@@ -87,7 +87,7 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
         "UPDATE payments SET status = $2, reason = $3, changed_at = CURRENT_TIMESTAMP
           WHERE id = $1 AND status IN ('CREATED', 'UNDER_REVIEW') RETURNING deadline",
     );
-    let changed: Option<Option<String>> = change.bind(&id).bind(status).bind(&reason).fetch_optional(&mut **tx).await?;
+    let changed: Option<Option<String>> = change.bind(&id).bind(status).bind(&reason).fetch_optional(&mut *tx).await?;
     if let Some(deadline) = changed {
         if let Some(deadline) = deadline.and_then(|id| id.parse().ok()) {
             tx.cancel(deadline).await?;
@@ -98,7 +98,7 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
         "INSERT INTO refused_changes (payment_id, status, wanted, reason)
          SELECT id, status, $2, $3 FROM payments WHERE id = $1",
     );
-    if refusal.bind(&id).bind(status).bind(reason).execute(&mut **tx).await?.rows_affected() == 0 {
+    if refusal.bind(&id).bind(status).bind(reason).execute(&mut *tx).await?.rows_affected() == 0 {
         return Err(Failure::reject(format!("there is no payment {id} that could become {status}")));
     }
     tracing::warn!(payment = id, wanted = status, "the payment has ended already: refused and recorded");

@@ -56,7 +56,7 @@ const MAX_GATHERING: Duration = Duration::from_millis(50);
 /// async fn insert(transfers: &[Transfer], tx: &mut Tx, _: &()) -> Result<Vec<(StatusCode, Transfer)>, Problem> {
 ///     let (amounts, receivers): (Vec<i64>, Vec<&str>) = transfers.iter().map(|t| (t.amount, &*t.to)).unzip();
 ///     sqlx::query("insert into transfers (amount, receiver) select unnest($1), unnest($2)")
-///         .bind(amounts).bind(receivers).execute(&mut **tx).await?;
+///         .bind(amounts).bind(receivers).execute(&mut *tx).await?;
 ///     Ok(transfers.iter().map(|transfer| (StatusCode::ACCEPTED, transfer.clone())).collect())
 /// }
 ///
