@@ -26,14 +26,18 @@ pub struct Args {
     /// With --sql: only the migrations after this version
     #[arg(long, value_name = "VERSION", requires = "sql")]
     from: Option<u32>,
-    /// The reason, for the audit log
-    #[arg(long, value_name = "TEXT", value_parser = not_blank, default_value = "an update of malote")]
+    /// Reason to record in the audit log
+    #[arg(long, value_name = "TEXT", value_parser = not_blank, default_value = "malote upgrade")]
     reason: String,
-    /// The actor, for the audit log [default: your login name]
+    /// Name to record in the audit log [default: your login name]
     #[arg(long, value_name = "NAME", value_parser = not_blank)]
     actor: Option<String>,
     #[command(flatten)]
     database: DatabaseArgs,
+}
+
+fn applied(migrations: u32) -> String {
+    format!("{} applied", count(migrations.into(), "migration"))
 }
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
@@ -52,7 +56,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         let migrated = async {
             let steps = store.migrate().await?;
             if steps > 0 {
-                let outcome = format!("{} taken", count(steps.into(), "step"));
+                let outcome = applied(steps);
                 store.inspect().note(&act, "migrate", "malote's tables", &outcome).await?;
             }
             Ok(steps)
@@ -61,8 +65,8 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         store.close().await;
         let steps = migrated.map_err(failed)?;
         if !args.json {
-            let taken = if steps == 0 { String::new() } else { format!(", {} taken", count(steps.into(), "step")) };
-            print(&format!("{}: malote's tables are up to date{taken}\n", plain(&name)))?;
+            let detail = if steps == 0 { String::new() } else { format!(", {}", applied(steps)) };
+            print(&format!("{}: malote's tables are up to date{detail}\n", plain(&name)))?;
         }
         done.push(json!({"service": name, "migrated": true, "steps": steps}));
     }

@@ -88,14 +88,13 @@ impl Url {
         let store = self.open_any().await?;
         let (has, knows) = store.inspect().tables().await.map_err(|error| chain(&error))?;
         if has >= knows {
-            let newer =
-                format!("its tables are of version {has}, and this malote knows {knows}: take the newer malote");
+            let newer = format!("its schema version is {has}, but this malote supports up to {knows}; upgrade malote");
             return Ok((store, (has > knows).then_some(newer)));
         }
         store.close().await;
         Err(match has {
-            0 => "it has no tables of malote; `malote migrate` makes them".to_owned(),
-            _ => format!("its tables are of version {has}, and this malote needs {knows}: run `malote migrate`"),
+            0 => "it has no malote tables; run `malote migrate`".to_owned(),
+            _ => format!("its schema version is {has}, but this malote requires {knows}; run `malote migrate`"),
         })
     }
 
@@ -104,7 +103,7 @@ impl Url {
         if let Self::Sqlite(path) = self
             && !Sqlite::holds_tables(path).await.map_err(|error| self.explained(&error))?
         {
-            return Err(format!("{path:?} has no tables of malote; `malote migrate` makes them"));
+            return Err(format!("{path:?} has no malote tables; run `malote migrate`"));
         }
         self.open_or_make().await.map_err(|error| self.explained(&error))
     }
@@ -122,8 +121,8 @@ impl Url {
         match (file.is_dir(), file.exists(), folder.is_dir()) {
             (true, ..) => why + &beneath().map(|file| format!(", such as {}", file.display())).unwrap_or_default(),
             (_, true, _) => why,
-            (_, _, true) => why + "; `malote migrate` makes it",
-            _ => why + "; its folder is not there either",
+            (_, _, true) => why + "; `malote migrate` creates it",
+            _ => why + "; its directory does not exist",
         }
     }
 
@@ -146,7 +145,7 @@ impl Url {
 /// The error for a PostgreSQL URL in the demonstration's SQLite-only build.
 #[cfg(files_only)]
 pub fn without_postgres() -> StoreError {
-    let why = "this malote is the demonstration's, for files only: name files in --store or MALOTE_STORE, or build the whole one with `cargo install --path crates/malote-cli`";
+    let why = "this demo build supports only SQLite; pass a file in --store or MALOTE_STORE, or install the full build with `cargo install --path crates/malote-cli`";
     StoreError { doing: "connecting to PostgreSQL".into(), class: malote::Class::Final, source: why.into() }
 }
 

@@ -55,7 +55,7 @@ pub struct Runtime {
 #[non_exhaustive]
 pub enum RuntimeError {
     /// The service definitions are invalid.
-    #[error("the services are not well defined: {}", .0.join("; "))]
+    #[error("invalid service definitions: {}", .0.join("; "))]
     Definition(Vec<String>),
     /// A service's database is read-only.
     #[error("service {0} cannot run: {1}")]
@@ -195,7 +195,9 @@ impl Runtime {
             Some(error) = read_only_checks.next() => Err(error),
         };
         if !tasks.stop().await {
-            tracing::warn!("not everything was finished within {grace:?}; the rest is done again at the next start");
+            tracing::warn!(
+                "graceful shutdown timed out after {grace:?}; unfinished work is repeated at the next start"
+            );
         }
         ended
     }

@@ -61,12 +61,12 @@ fn a_store_that_cannot_be_used_says_why_and_what_to_do() {
     let closed = ClosedPort::new();
     for (store, expected) in [
         ("gone.db", "no such file"),
-        ("gone.db", "`malote migrate --store gone.db` makes it"),
+        ("gone.db", "`malote migrate --store gone.db` creates it"),
         ("data", "it is a directory"),
         (".", "it is a directory"),
         ("data", "data/ledger.db"),
         ("text.db", "not a database"),
-        ("empty.db", "`malote migrate --store empty.db` makes them"),
+        ("empty.db", "run `malote migrate --store empty.db`"),
         ("postgres://app@ADDRESS/ledger", "Connection refused"),
         ("postgres://app@::1/ledger", "[::1]"),
         ("postgres://app@ADDRESS,ADDRESS/ledger?target_session_attrs=read-write", "Connection refused"),

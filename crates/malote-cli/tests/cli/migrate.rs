@@ -9,7 +9,7 @@ fn it_makes_the_tables_of_a_file_and_may_be_repeated() {
     let (_, err) = cli.ends(2, "status --store ledger.db");
     assert!(err.contains("no such file (relative to ") && !cli.path("ledger.db").exists(), "{err}");
     let steps = fs::read_dir(root().join("crates/malote-sqlite/sql/migrations")).expect("there").count();
-    let taken = format!("{steps} steps taken");
+    let taken = format!("{steps} migrations applied");
     for (store, taken) in
         [("ledger.db", format!(", {taken}")), ("sqlite:ledger.db", "".into()), ("ledger.db", "".into())]
     {

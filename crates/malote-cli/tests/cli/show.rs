@@ -124,7 +124,7 @@ async fn a_flow_has_not_ended_while_its_service_expects_an_outcome() {
     cli.sql("ledger.db", handled);
     cli.prints(0, "show payment-7", &["payment-7: in progress", "ledger expects an outcome of moved.v1 within"]);
     cli.sql("ledger.db", "UPDATE malote_flow SET due_at = begun_at");
-    cli.prints(0, "show payment-7", &["payment-7: needs a person", "the flow is still open"]);
+    cli.prints(0, "show payment-7", &["payment-7: needs an operator", "the flow is still open"]);
     cli.sql("ledger.db", "DELETE FROM malote_flow");
     assert_eq!(cli.json("show payment-7")["stands"], "ended");
     cli.sql("ledger.db", "DROP TABLE malote_flow");

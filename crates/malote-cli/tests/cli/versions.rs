@@ -54,7 +54,7 @@ impl Versions for Postgres {
 
 async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: Versions>(cli: Cli, store: S) {
     for arguments in COMMANDS {
-        cli.complains(2, arguments, &["no tables of malote; `malote migrate` makes them"]);
+        cli.complains(2, arguments, &["no malote tables; run `malote migrate`"]);
     }
     for step in S::SECOND {
         store.run(step).await;
@@ -62,7 +62,7 @@ async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: V
     let knows = store.tables().await.expect("asked").1;
     for arguments in COMMANDS {
         let (out, err) = cli.ends(2, arguments);
-        let told = format!("its tables are of version 2, and this malote needs {knows}: run `malote migrate`");
+        let told = format!("its schema version is 2, but this malote requires {knows}; run `malote migrate`");
         assert!(err.contains(&told) && err.lines().count() == 1, "{arguments:?}: {out}{err}");
     }
     // what is wrong is the doctor's to say, whatever the version
@@ -74,7 +74,7 @@ async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: V
 async fn newer_tables_are_looked_at_and_told<S: Versions>(cli: Cli, Ledger { store, .. }: Ledger<S>) {
     store.run(S::LATER).await;
     let told =
-        format!("its tables are of version 99, and this malote knows {}", store.tables().await.expect("asked").1);
+        format!("its schema version is 99, but this malote supports up to {}", store.tables().await.expect("asked").1);
     // what is as it was still answers
     cli.ends(0, "outbox");
     for look in ["status", "dead list", "dead show 1", "dead redrive --all --dry-run"] {

@@ -254,7 +254,7 @@ impl State {
     /// In a few words.
     pub fn as_str(self) -> &'static str {
         match self {
-            Self::GivenUp => "failed again, needs a person",
+            Self::GivenUp => "failed again, needs an operator",
             Self::Denied => "denied",
             Self::Failed => "failed again, will be retried",
             Self::Waiting => "not done yet",

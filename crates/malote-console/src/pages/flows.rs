@@ -41,7 +41,7 @@ pub(super) struct Search {
 
 /// The states to filter by, and their names for people.
 const STATES: [(&str, &str); 3] =
-    [("needs_person", "needs a person"), ("retrying", "retrying"), ("overdue", "overdue")];
+    [("needs_person", "needs an operator"), ("retrying", "retrying"), ("overdue", "overdue")];
 
 impl Search {
     fn filters(&self) -> [(&str, &str); 3] {

@@ -110,5 +110,5 @@ async fn answer<T>(
 ) -> Result<T, String> {
     let answer = async { question(&service.name, service.store().await?).await.map_err(|error| chain(&error)) };
     let answer = tokio::time::timeout(timeout, answer).await;
-    answer.unwrap_or_else(|_| Err(format!("no answer within {timeout:?}")))
+    answer.unwrap_or_else(|_| Err(format!("no response within {timeout:?}")))
 }

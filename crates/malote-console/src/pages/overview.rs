@@ -1,4 +1,4 @@
-//! What needs a person, and how everything stands.
+//! What needs an operator, and how everything stands.
 
 use super::{
     Console,
@@ -67,7 +67,7 @@ fn figures(
     let knows_unsent = !services.iter().any(ServiceSnapshot::is_relay_stopped);
     html! {
         ul.figures {
-            (figure("bad", "/failures", "Need a person", undecided, "dead letters, stuck sagas", true))
+            (figure("bad", "/failures", "Need an operator", undecided, "dead letters, stuck sagas", true))
             (figure("warn", "/failures", "Retrying", retried, "failed messages", has_all_groups))
             (figure("busy", "/relays", "Consumer backlog", unhandled, &oldest(late), knows_backlogs))
             (figure("busy", "/relays", "Unpublished", unsent, &oldest(unsent_for), knows_unsent))

@@ -99,7 +99,7 @@ impl FlowState {
     /// For people.
     pub fn as_str(self) -> &'static str {
         match self {
-            Self::NeedsPerson => "needs a person",
+            Self::NeedsPerson => "needs an operator",
             Self::Retrying => "retrying",
             Self::UnderWay => "in progress",
             Self::Ended => "ended",

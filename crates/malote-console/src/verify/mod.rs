@@ -95,7 +95,7 @@ impl Verifier {
     }
 
     fn no_answer(&self) -> String {
-        format!("no answer within {:?}", self.timeout)
+        format!("no response within {:?}", self.timeout)
     }
 }
 

@@ -158,7 +158,7 @@ async fn dead_letters_are_redriven_and_the_outcome_is_told() {
     assert!(ledger.store.audit(10).await.unwrap().is_empty());
 
     let again = ledger.press(&button).await.text;
-    assert!(again.contains("<strong>3</strong>") && again.contains("needs a person"), "{again}");
+    assert!(again.contains("<strong>3</strong>") && again.contains("needs an operator"), "{again}");
     assert!(again.contains("the bank is closed"), "{again}");
     *ledger.bank.lock().unwrap() = None;
     let helped = ledger.press(&ledger.button("redrive", 3).await).await.text;
@@ -223,7 +223,7 @@ async fn is_told_after_others(count: u32) {
     ledger.settled(&outcome).await;
     ledger.change(others(1_000..=1_000 + count)).await;
     let told = ledger.browser.get(&outcome).await.text;
-    assert!(told.contains("<strong>3</strong>") && told.contains("needs a person"), "{told}");
+    assert!(told.contains("<strong>3</strong>") && told.contains("needs an operator"), "{told}");
     ledger.close().await;
 }
 

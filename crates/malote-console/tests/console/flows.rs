@@ -32,7 +32,7 @@ async fn a_flow_shows_that_its_saga_is_stuck() {
     then.headers.push((malote_core::saga::INSTANCE.into(), stuck.id.to_string()));
     shop.publish([first, then]).await;
     let page = shop.browser(Topology::default()).get("/flows").await.text;
-    assert!(page.contains("order-17") && page.contains("needs a person"), "{page}");
+    assert!(page.contains("order-17") && page.contains("needs an operator"), "{page}");
 }
 
 #[tokio::test]
@@ -104,7 +104,7 @@ async fn a_silent_service_is_not_waited_for_once_more_for_each_flow() {
     let console = console(silent, Some(shop.index), Topology::default(), Access::open());
     let pages = router(console.with_timeout(Duration::from_millis(10)));
     let page = Browser::new(&pages).get("/flows").await.text;
-    assert!(page.contains("order-19") && page.contains("no answer within"), "{page}");
+    assert!(page.contains("order-19") && page.contains("no response within"), "{page}");
     assert!(asked.load(Ordering::Relaxed) <= 2, "once for what stands still, once for what waits: {asked:?}");
 }
 

@@ -128,10 +128,8 @@ async fn lock(order: Uuid, tx: &mut Tx) -> Outcome<Option<(String, i64)>> {
 /// Brings a reservation to another status; if it still waits to expire, it does not any more.
 async fn end(order: Uuid, status: &str, tx: &mut Tx) -> Outcome {
     let id = order.to_string();
-    let expiry: Option<String> = sqlx::query_scalar("SELECT expiry FROM reservations WHERE order_id = $1")
-        .bind(&id)
-        .fetch_one(&mut *tx)
-        .await?;
+    let expiry: Option<String> =
+        sqlx::query_scalar("SELECT expiry FROM reservations WHERE order_id = $1").bind(&id).fetch_one(&mut *tx).await?;
     if let Some(expiry) = expiry.and_then(|id| id.parse().ok()) {
         tx.cancel(expiry).await?;
     }

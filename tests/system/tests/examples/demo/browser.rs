@@ -185,13 +185,13 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.finds("declined-card", &declined, &["ended", "the card was declined"]).await;
     demo.prints(&["show", &nowhere], &["request delivery", "1 attempt", "nobody delivers there", "malote saga retry"])
         .await;
-    demo.finds("no-delivery", &nowhere, &["needs a person", "request delivery", "nobody delivers there", "Retry"])
+    demo.finds("no-delivery", &nowhere, &["needs an operator", "request delivery", "nobody delivers there", "Retry"])
         .await;
     demo.readme_screenshot().await;
     demo.finds("confirmed", &refund, &["ended", "Compensate"]).await;
     demo.acts("Compensate").await;
     demo.prints(&["show", &refund], &["capture payment", "takes no refunds", "malote saga skip"]).await;
-    demo.finds("refused-refund", &refund, &["needs a person", "capture payment", "takes no refunds", "Skip"]).await;
+    demo.finds("refused-refund", &refund, &["needs an operator", "capture payment", "takes no refunds", "Skip"]).await;
 
     demo.system.inject(Fault::FailMessages("notification"));
     let untold = pay(&demo.payments, 5).await;
@@ -209,7 +209,7 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     demo.system.inject(Fault::RejectMessages("ledger"));
     let lost = pay(&demo.payments, 1).await;
     demo.prints(&["show", &lost], &["ledger gave up on", "1 attempt", "for good", "malote dead redrive"]).await;
-    demo.finds("failing-for-good", &lost, &["needs a person", "ledger: payment.approved.v1", "Redrive"]).await;
+    demo.finds("failing-for-good", &lost, &["needs an operator", "ledger: payment.approved.v1", "Redrive"]).await;
     demo.system.repair(Fault::RejectMessages("ledger")).await;
     demo.acts("Redrive").await;
     demo.finds("redriven", &lost, &["notification: payment.settled.v1"]).await;
