@@ -142,7 +142,7 @@ pub const ALL: &[Metric] = &[
     counter(
         "malote_observations_total",
         &["service"],
-        "Looks at the service's store. When it stands still, the gauges of this service are old.",
+        "Reads of the service's database. If it stops increasing, the gauges are stale.",
     ),
     // the relay
     gauge("malote_relay_leader", Unit::Count, &["service"], "1 in the process whose relay holds the lease, else 0."),
@@ -151,14 +151,10 @@ pub const ALL: &[Metric] = &[
         "malote_publish_seconds",
         LAG,
         &["service"],
-        "Time from the writing of an event to the transport's confirmation, the wait in the outbox included.",
+        "Latency from writing an event to the transport's confirmation.",
     ),
-    counter(
-        "malote_fenced_total",
-        &["service"],
-        "Acts that came after their lease or claim had ended, and changed nothing.",
-    ),
-    counter("malote_resent_total", &["service"], "Rows handed over once more, since nobody knew what became of them."),
+    counter("malote_fenced_total", &["service"], "Writes rejected because their lease or claim had expired."),
+    counter("malote_resent_total", &["service"], "Rows resent for lack of a delivery report."),
     counter("messaging.client.sent.messages", SENT, "Messages handed to the transport."),
     seconds(
         "messaging.client.operation.duration",
@@ -175,33 +171,28 @@ pub const ALL: &[Metric] = &[
         "Duration of one attempt of a handler or an effect; `error.type` is the class of its failure.",
     ),
     counter("malote_consumed_total", &["consumer"], "Messages that took effect."),
-    counter("malote_duplicates_total", &["consumer"], "Deliveries that the inbox knew already, and that did nothing."),
-    gauge(
-        "malote_backlog",
-        Unit::Count,
-        &["consumer"],
-        "Messages on the transport that no process of the consumer has acknowledged.",
-    ),
+    counter("malote_duplicates_total", &["consumer"], "Duplicate deliveries skipped by the inbox."),
+    gauge("malote_backlog", Unit::Count, &["consumer"], "Unacknowledged messages on the transport."),
     gauge(
         "malote_backlog_oldest_age_seconds",
         Unit::Seconds,
         &["consumer"],
-        "Age of the oldest of them, from when the transport took it; 0 when there is none.",
+        "Age of the oldest unacknowledged message, by the transport's timestamp; 0 when there is none.",
     ),
     gauge(
         "malote_backlog_stands",
         Unit::Count,
         &["consumer"],
-        "1 when the first message that waits in some partition has been the same for longer than handlers may take.",
+        "1 when a partition has a backlog and no progress for longer than handlers may take.",
     ),
     // what fails
     counter("malote_retries_total", &["consumer"], "Second and later attempts at a message."),
-    gauge("malote_parked_keys", Unit::Count, &["consumer"], "Keys of which something waits for its next attempt."),
+    gauge("malote_parked_keys", Unit::Count, &["consumer"], "Keys with a message awaiting a retry."),
     gauge(
         "malote_parked_messages",
         Unit::Count,
         &["consumer"],
-        "Messages that are parked, those that wait behind another of their key included.",
+        "Parked messages, including those queued behind another.",
     ),
     gauge(
         "malote_parked_oldest_age_seconds",
@@ -213,70 +204,50 @@ pub const ALL: &[Metric] = &[
         "malote_unhandled_oldest_age_seconds",
         Unit::Seconds,
         &["consumer", "type"],
-        "Age of the oldest parked message that waits for a process with a handler for its type; 0 when there is none.",
+        "Age of the oldest message parked for lack of a handler; 0 when there is none.",
     ),
-    gauge("malote_held_keys", Unit::Count, &["consumer"], "Keys that stand still until a person decides."),
-    gauge(
-        "malote_dead_letters",
-        Unit::Count,
-        &["by"],
-        "Messages given up, by `consumer NAME` or `relay NAME`, that nobody has redriven or discarded.",
-    ),
+    gauge("malote_held_keys", Unit::Count, &["consumer"], "Keys blocked by a dead letter."),
+    gauge("malote_dead_letters", Unit::Count, &["by"], "Unresolved dead letters, by `consumer NAME` or `relay NAME`."),
     // sagas
     gauge(
         "malote_sagas",
         Unit::Count,
         &["service", "definition", "status"],
-        "Sagas that are kept, all versions together; those that have ended are counted up to 10,000 for each version.",
+        "Retained sagas of all versions; finished ones are counted up to 10,000 per version.",
     ),
     gauge(
         "malote_saga_oldest_age_seconds",
         Unit::Seconds,
         &["service", "definition"],
-        "For how long the saga that has not ended, and is unchanged for longest, has been so; 0 when there is none.",
+        "Longest idle time of an unfinished saga; 0 when there is none.",
     ),
-    gauge(
-        "malote_saga_open_acts",
-        Unit::Count,
-        &["service"],
-        "Acts on sagas that people asked for, and that no process has dealt with.",
-    ),
+    gauge("malote_saga_open_acts", Unit::Count, &["service"], "Saga actions that are recorded but not executed."),
     // flows that have to end
-    gauge(
-        "malote_stuck_flows",
-        Unit::Count,
-        &["service", "type"],
-        "Flows that began with an event of this type and have not ended in the time that was declared for them.",
-    ),
+    gauge("malote_stuck_flows", Unit::Count, &["service", "type"], "Overdue flows, by the type of their first event."),
     gauge(
         "malote_stuck_flow_oldest_age_seconds",
         Unit::Seconds,
         &["service", "type"],
-        "How long ago the oldest of them began; 0 when there is none.",
+        "Age of the oldest overdue flow; 0 when there is none.",
     ),
-    gauge(
-        "malote_late_flows",
-        Unit::Count,
-        &["service", "type"],
-        "Flows that ended within the last day, and later than they had to.",
-    ),
+    gauge("malote_late_flows", Unit::Count, &["service", "type"], "Flows that ended late within the last day."),
     // timers and clean-up
-    gauge("malote_scheduled", Unit::Count, &["service"], "Envelopes that are not due yet."),
+    gauge("malote_scheduled", Unit::Count, &["service"], "Scheduled messages that are not due yet."),
     gauge(
         "malote_scheduled_late_seconds",
         Unit::Seconds,
         &["service"],
-        "By how much the oldest due envelope is late; 0 when none is.",
+        "Delay of the oldest due message; 0 when there is none.",
     ),
-    counter("malote_scheduled_fired_total", &["service"], "Envelopes that were due and went to the outbox."),
-    counter("malote_janitor_rounds_total", &["service"], "Rounds of the clean-up that finished without an error."),
+    counter("malote_scheduled_fired_total", &["service"], "Scheduled messages moved to the outbox."),
+    counter("malote_janitor_rounds_total", &["service"], "Successful clean-up rounds."),
     counter("malote_janitor_failures_total", &["service", "kind"], "Clean-ups of one kind of row that failed."),
-    counter("malote_janitor_removed_total", &["service", "kind"], "Rows removed because they were kept long enough."),
+    counter("malote_janitor_removed_total", &["service", "kind"], "Expired rows deleted."),
     gauge(
         "malote_janitor_refused",
         Unit::Count,
         &["service"],
-        "1 when the inbox is not cleaned up, because it is kept for a shorter time than messages can come back after.",
+        "1 when the inbox is not pruned, because duplicates could arrive after its retention.",
     ),
     // the diagnosis
     gauge(
@@ -286,7 +257,7 @@ pub const ALL: &[Metric] = &[
         "Findings about the service and its broker, as `malote status` reports them.",
     ),
     // the process
-    counter("malote_task_restarts_total", &["service", "task"], "Tasks that failed or stood still, and began anew."),
+    counter("malote_task_restarts_total", &["service", "task"], "Restarts of failed or stalled tasks."),
     gauge("malote_build_info", Unit::Count, &["version"], "Always 1; the version of malote is its label."),
 ];
 
