@@ -3,7 +3,7 @@
 //! It is malote's own type so that `publish` knows the cause of an event, commit can wake the relay, and nothing is left
 //! open:
 //!
-//! * Dropped, it rolls back before its connection is handed to anyone (see `connect.rs`).
+//! * Dropped, it rolls back before its connection is handed to anyone (see `connect/pools.rs`).
 //! * A transaction in which a statement failed is dead, but PostgreSQL answers its `COMMIT` with
 //!   `ROLLBACK` and no error. `commit` sends a `SAVEPOINT` before it, which fails in a dead transaction, so a
 //!   swallowed error is not taken for success, and where none is open. Where nothing has run since an event was written,

@@ -1,0 +1,120 @@
+//! The connection pool, and how a connection gets back into it.
+//!
+//! Every returned connection is checked for two things:
+//!
+//! * It must not be inside a transaction. sqlx does not know of one that was begun by a statement,
+//!   so nobody will ever commit it, and the next borrower's writes would go into it.
+//!   The check is `BEGIN; ROLLBACK` in one message: it ends whatever was open, and warns of nothing
+//!   where nothing was. It costs the borrower no time; the connection comes back a little later.
+//! * It must be newer than the last sign that the server was down, stopping or demoted. One failed statement thus
+//!   replaces all older connections, and none needs a test before use. The maximum lifetime is 15 minutes.
+//!
+//! An application's pool has neither check, and unknown session settings. On it, every operation is a transaction that
+//! brings its own settings, and no connection is kept back (docs/decisions/0044-managed-postgres.md).
+
+use super::{Builder, ConnectionCutoff};
+use crate::store::SessionDefaults;
+use futures::FutureExt;
+use sqlx::{
+    AssertSqlSafe, Connection, Executor, PgConnection, PgPool, SqlSafeStr,
+    postgres::{PgConnectOptions, PgPoolOptions},
+};
+use std::{sync::Arc, time::Duration};
+
+/// The maximum lifetime of a connection, so that a failover behind a DNS name is noticed.
+const MAX_LIFETIME: Duration = Duration::from_secs(15 * 60);
+
+/// How long a connection may take to end what was left running on it, before it is thrown away.
+const CLEAN_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The session settings of the relay's connections, sent as statements because poolers refuse them at startup.
+///
+/// A partition that is empty now will be large when its plan is used again, so scans are discouraged. An unavoidable
+/// one then looks costly enough for JIT compilation, which takes a second. Planning a read of a few rows costs more than
+/// running it, so plans are kept.
+const RELAY_SETTINGS: &str = "SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off; \
+    SET plan_cache_mode = force_generic_plan; SET default_transaction_isolation = 'read committed'";
+
+impl Builder {
+    pub(super) fn pool(
+        &self,
+        options: &PgConnectOptions,
+        cutoff: &Arc<ConnectionCutoff>,
+        defaults: &Arc<SessionDefaults>,
+        set_path: Option<String>,
+    ) -> PgPool {
+        let (after, defaults) = (cutoff.clone(), defaults.clone());
+        let behind_pooler = self.behind_pooler;
+        let setup = session_setup(set_path);
+        self.pool_options(cutoff)
+            .max_connections(self.connections)
+            .after_connect(move |connection, _| {
+                let (defaults, setup) = (defaults.clone(), setup.clone());
+                Box::pin(async move {
+                    // behind a pooler, the settings would stay on a server connection that others use
+                    if !behind_pooler {
+                        connection.execute(AssertSqlSafe(setup)).await?;
+                    }
+                    defaults.ask(connection).await
+                })
+            })
+            .after_release(move |connection, is| {
+                let trusted = after.covers(is.age);
+                Box::pin(async move {
+                    if trusted { clean(connection, behind_pooler).await.map(|()| true) } else { Ok(false) }
+                })
+            })
+            .connect_lazy_with(options.clone())
+    }
+
+    /// The relay has its own connections, so that handlers cannot starve it. Only its statements run on them, so they
+    /// need no check when they return.
+    pub(super) fn relay_pool(
+        &self,
+        options: &PgConnectOptions,
+        cutoff: &Arc<ConnectionCutoff>,
+        setup: Vec<String>,
+    ) -> PgPool {
+        let setup = session_setup(setup.into_iter().chain([RELAY_SETTINGS.to_owned()]));
+        self.pool_options(cutoff)
+            .max_connections(2)
+            .after_connect(move |connection, _| {
+                let setup = AssertSqlSafe(setup.clone());
+                Box::pin(async move { connection.execute(setup).await.map(drop) })
+            })
+            .connect_lazy_with(options.clone())
+    }
+
+    /// Neither pool tests a connection before use; both discard those older than the cutoff.
+    fn pool_options(&self, cutoff: &Arc<ConnectionCutoff>) -> PgPoolOptions {
+        let cutoff = cutoff.clone();
+        PgPoolOptions::new()
+            .acquire_timeout(self.timeout())
+            .max_lifetime(MAX_LIFETIME)
+            .test_before_acquire(false)
+            .before_acquire(move |_, is| Box::pin(std::future::ready(Ok(cutoff.covers(is.age)))))
+    }
+}
+
+/// The statements for a new connection, for the simple protocol: TCP keepalives, so that the server notices a dead
+/// client, and `more`.
+fn session_setup(more: impl IntoIterator<Item = String>) -> Arc<str> {
+    let all: Vec<_> = [include_str!("../../sql/keep_alive.sql").to_owned()].into_iter().chain(more).collect();
+    all.join("; ").into()
+}
+
+/// Ends whatever the last borrower left open.
+async fn clean(connection: &mut PgConnection, behind_pooler: bool) -> Result<(), sqlx::Error> {
+    let quiet = async {
+        match behind_pooler {
+            // The next transaction may get another server connection. The cache cannot be turned off instead: sqlx then
+            // uses unnamed statements, and loses one when it looks up a custom type.
+            true => connection.clear_cached_statements().await,
+            // sends nothing from the second time on, and waits for what is in flight
+            false => connection.prepare("SELECT".into_sql_str()).await.map(drop),
+        }
+    };
+    tokio::time::timeout(CLEAN_TIMEOUT, quiet).await.map_err(|late| sqlx::Error::Io(late.into()))??;
+    // The pool tests the connection right after this, and waits for both answers together.
+    connection.execute("BEGIN; ROLLBACK").now_or_never().transpose().map(drop)
+}
