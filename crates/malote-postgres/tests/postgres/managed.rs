@@ -9,6 +9,13 @@ use std::{process::Command, time::Duration};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
+/// The statements under a heading of "Running in production".
+pub fn documented_sql(heading: &str) -> &'static str {
+    let page = include_str!("../../../../docs/operating/production.md");
+    let (_, section) = page.split_once(&format!("## {heading}\n")).unwrap();
+    section.split_once("```sql\n").unwrap().1.split_once("```").unwrap().0
+}
+
 #[tokio::test]
 async fn an_applications_pool_keeps_its_settings() {
     let Some(url) = servers::fresh_database("store") else { return };
@@ -35,8 +42,7 @@ async fn the_documented_grants_maintain_partitions_and_remove_nothing_live() {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
     let owner = migrated(Postgres::builder(server.url("postgres")).partition_rows(10)).await;
     stop_clock(&owner).await;
-    let page = include_str!("../../../../docs/operating/production.md");
-    execute(&owner, page.split("```sql\n").nth(1).unwrap().split("```").next().unwrap()).await;
+    execute(&owner, documented_sql("PostgreSQL grants")).await;
     execute(&owner, "GRANT SELECT ON standing TO malote_service").await;
     let url = server.url("postgres").replace("postgres@", "malote_service@");
     let store = migrated(Postgres::builder(url).partition_rows(10).keep_outbox(DAY)).await;
@@ -152,9 +158,8 @@ async fn the_urls_search_path_reaches_transactions() {
     }
 }
 
-#[tokio::test]
-async fn tls_checks_are_made_or_refused() {
-    let Some(server) = servers::Postgres::start_or_skip() else { return };
+/// Turns TLS on, with a certificate for `localhost`. Returns the folder of its authority `right.crt`, and of `wrong.crt`.
+pub async fn enable_tls(server: &servers::Postgres) -> String {
     let admin = Postgres::connect(&server.url("postgres")).await.unwrap();
     let data: String = scalar(&admin, "SHOW data_directory").await;
     let make = "k='-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes'; set -e
@@ -166,11 +171,19 @@ async fn tls_checks_are_made_or_refused() {
     assert!(made.status.success(), "{made:?}");
     execute(&admin, "ALTER SYSTEM SET ssl = on").await;
     execute(&admin, "SELECT pg_reload_conf()").await;
+    let url = format!("{}?sslmode=require", server.url("postgres"));
+    wait_until("TLS is on", async || Postgres::connect(&url).await.is_ok(), |is_on| *is_on).await;
+    data
+}
+
+#[tokio::test]
+async fn tls_checks_are_made_or_refused() {
+    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let data = enable_tls(&server).await;
     let connect = async |query: &str| {
         let url = format!("{}?{}", server.url("postgres"), query.replace('@', &data));
         Postgres::connect(&url).await.map_or_else(|error| error.to_string(), |_| "connected".into())
     };
-    wait_until("TLS is on", || connect("sslmode=require"), |outcome| outcome == "connected").await;
     for (query, expected) in [
         ("sslmode=require&sslrootcert=@/right.crt&host=localhost&hostaddr=127.0.0.1", "connected"),
         ("sslmode=require&sslrootcert=@/wrong.crt", "UnknownIssuer"),

@@ -1,6 +1,6 @@
 //! `malote.publish()`, for programs in any language.
 
-use crate::common::{execute, open, outbox};
+use crate::common::{execute, open, outbox, scalar};
 use sqlx::Executor;
 
 /// The first two as a driver sends them that writes its parameters into the statement.
@@ -29,4 +29,16 @@ async fn what_is_no_json_is_refused_where_it_is_written() {
     let Some(store) = open().await else { return };
     let refused = store.pool().execute("SELECT malote.publish('a.v1', 'no json')").await;
     assert!(refused.is_err_and(|error| error.to_string().contains("json")));
+}
+
+/// Drivers such as tokio-postgres ask the server for the types, and cannot bind a JSON value as text. An overload for text
+/// headers would take this call.
+#[tokio::test]
+async fn an_untyped_headers_parameter_is_json() {
+    let Some(store) = open().await else { return };
+    let describe = "PREPARE call AS SELECT malote.publish($1, $2, $3, $4, $5); CREATE TABLE described AS \
+                    SELECT parameter_types::text[] AS types FROM pg_prepared_statements WHERE name = 'call'";
+    execute(&store, describe).await;
+    let types: Vec<String> = scalar(&store, "SELECT types FROM described").await;
+    assert_eq!(types, ["text", "text", "text", "text", "json"]);
 }
