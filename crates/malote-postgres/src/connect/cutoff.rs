@@ -14,12 +14,25 @@ use std::{
 };
 use tokio::sync::Notify;
 
+/// PgBouncer reports a refused login as a protocol violation, as it does an outage, so only the text tells them apart.
+const POOLER_REFUSALS: [&str; 8] = [
+    "authentication failed",
+    "login rejected",
+    "no such user",
+    "no such database",
+    // the server's, which PgBouncer passes on
+    "is not permitted to log in",
+    "\" does not exist",
+    "permission denied for database",
+    "pg_hba.conf",
+];
+
 /// Whether an error, or one that caused it, is a refused login.
 pub(crate) fn is_refused_login(error: &(dyn Error + 'static)) -> bool {
     std::iter::successors(Some(error), |&error| error.source()).any(|error| match error.downcast_ref() {
-        // PgBouncer reports a protocol violation
         Some(error) => sqlstate(error).is_some_and(|state| {
-            state.starts_with("28") || state == "08P01" && error.to_string().contains("authentication failed")
+            state.starts_with("28")
+                || state == "08P01" && POOLER_REFUSALS.iter().any(|words| error.to_string().contains(words))
         }),
         None => error.downcast_ref().is_some_and(Problem::refuses_login),
     })

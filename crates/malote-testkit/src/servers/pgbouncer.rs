@@ -27,7 +27,7 @@ impl PgBouncer {
     /// When it is not installed or does not start; the message holds the end of
     /// its log.
     pub fn before(postgres: &Postgres) -> io::Result<Self> {
-        Self::start(|port| settings(port, postgres.port()))
+        Self::start("", |port| settings(port, postgres.port()))
     }
 
     /// Starts one with default settings in this pool `mode`. It logs in to the server as `user`.
@@ -35,7 +35,7 @@ impl PgBouncer {
     /// # Errors
     /// See [`Self::before`].
     pub fn with_defaults(postgres: &Postgres, mode: &str, user: &str) -> io::Result<Self> {
-        Self::start(|port| {
+        Self::start("", |port| {
             format!(
                 "[databases]\n* = host=127.0.0.1 port={} user={user}\n[pgbouncer]\nlisten_addr = 127.0.0.1\n\
                  listen_port = {port}\nunix_socket_dir =\nauth_type = any\npool_mode = {mode}\n",
@@ -44,19 +44,36 @@ impl PgBouncer {
         })
     }
 
-    fn start(settings: impl FnOnce(u16) -> String) -> io::Result<Self> {
+    /// Starts one in transaction mode that asks for passwords. It knows `postgres` and the `users`, all with the
+    /// password `secret`.
+    #[doc(hidden)]
+    pub fn with_passwords(postgres: &Postgres, users: &[&str]) -> io::Result<Self> {
+        let users: Vec<_> = users.iter().chain(&["postgres"]).map(|user| format!("\"{user}\" \"secret\"\n")).collect();
+        Self::start(&users.concat(), |port| {
+            format!(
+                "[databases]\n* = host=127.0.0.1 port={}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
+                 unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = users\npool_mode = transaction\n\
+                 server_login_retry = 0\n",
+                postgres.port()
+            )
+        })
+    }
+
+    fn start(users: &str, settings: impl FnOnce(u16) -> String) -> io::Result<Self> {
         let port = Port::claim()?;
         let scratch = Scratch::new("pgbouncer")?;
         let user = service_user()?;
         let config = scratch.path().join("pgbouncer.ini");
-        fs::write(&config, settings(port.number()))?;
-        if let Some(user) = user {
-            chown(&config, Some(user.id), Some(user.group))?;
+        for (file, text) in [(&config, &*settings(port.number())), (&scratch.path().join("users"), users)] {
+            fs::write(file, text)?;
+            if let Some(user) = user {
+                chown(file, Some(user.id), Some(user.group))?;
+            }
         }
         let mut command = Command::new(process::find("pgbouncer")?);
         command.arg("-q").arg(&config).current_dir(scratch.path());
         let mut process = Process::start("PgBouncer", command, user, scratch.path().join("log"), Signal::Kill)?;
-        let at = super::PostgresAt::new(base(&port));
+        let at = super::PostgresAt::new(base(&port).replace('@', ":secret@"));
         process.wait_ready(|| at.psql("postgres", "SELECT 1").is_ok())?;
         Ok(Self { process: Some(process), port, _scratch: scratch })
     }

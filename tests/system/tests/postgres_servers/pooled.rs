@@ -93,6 +93,16 @@ async fn behind_a_pooler_in_transaction_mode() {
     assert_eq!(relay.sent.len(), 8 * 20);
 }
 
+#[tokio::test]
+async fn the_doctor_finds_a_pooler_that_the_url_denies() {
+    let Some((pooler, _server)) = start() else { return };
+    // one client, so that PgBouncer has one server connection until the doctor looks for a second
+    let store = Postgres::builder(pooler.url("postgres") + "?pooler=session").connections(1).connect().await.unwrap();
+    let findings = store.doctor().await.unwrap();
+    let found = findings.iter().find(|finding| finding.what == "pooler");
+    assert!(found.is_some_and(|found| found.says.contains("add pooler=transaction")), "{findings:#?}");
+}
+
 async fn use_all(store: Postgres, user: u64) {
     for n in 0..20u32 {
         let mut tx = store.begin(sealer()).await.unwrap();
