@@ -8,6 +8,7 @@ mod console;
 mod databases;
 mod diagnosis;
 mod documented;
+mod former_names;
 mod input;
 mod map;
 mod messages;

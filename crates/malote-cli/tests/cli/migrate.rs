@@ -1,6 +1,8 @@
 //! `malote migrate`, on both stores.
 
 use crate::common::*;
+use malote::postgres::Postgres;
+use malote_testkit::servers;
 use std::fs;
 
 #[test]
@@ -25,13 +27,41 @@ fn it_makes_the_tables_of_a_file_and_may_be_repeated() {
 
 #[test]
 fn it_makes_the_tables_of_a_database() {
-    let Some(url) = malote_testkit::servers::fresh_database("cli") else { return };
+    let Some(url) = servers::fresh_database("cli") else { return };
     let cli = Cli::new(&[]).env("MALOTE_STORE", url);
     let both = [0; 2].map(|_| cli.command("migrate").spawn().expect("starts"));
     for mut one in both {
         assert!(one.wait().expect("ends").success());
     }
     cli.ends(0, "migrate");
+}
+
+#[tokio::test]
+async fn after_its_script_nothing_needs_ddl() {
+    const FORBID_DDL: &str =
+        "CREATE FUNCTION refuse() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'DDL'; END $$;
+        CREATE EVENT TRIGGER refuse ON ddl_command_start EXECUTE FUNCTION refuse()";
+    let Some(url) = servers::fresh_database("cli") else { return };
+    // it does not connect
+    let cli = Cli::new(&[]).env("MALOTE_STORE", ClosedPort::new().fill("postgres://u@ADDRESS/d"));
+    let psql = |code, script: &str| {
+        cli.write("script.sql", script);
+        let mut psql = cli.program(servers::postgres_program("psql").expect("installed"));
+        ended(&psql.args(["-Xq", "-v", "ON_ERROR_STOP=1", "-f", "script.sql", &url]).output().expect("starts"), code);
+    };
+    let [all, rest] = ["", "--from 11"].map(|from| cli.text(&format!("migrate --sql --schema shop {from}")));
+    // the later migrations alone are refused; they complete the schema of an earlier release
+    psql(3, &rest);
+    psql(0, all.split_once("\n-- 12: ").expect("a migration").0);
+    for script in [&rest, &all, FORBID_DDL] {
+        psql(0, script);
+    }
+
+    let store = Postgres::builder(&url).schema("shop").connect().await.expect("connected");
+    assert_eq!(store.migrate().await.expect("only reads"), 0);
+    psql(0, "SELECT shop.publish('moved.v1', '{}')");
+    assert_eq!(rows(&cli.json(&format!("outbox --store {url} --schema shop"))), 1);
+    cli.rejects("migrate --sql --from 999", "999");
 }
 
 #[test]
