@@ -66,6 +66,15 @@ impl Postgres {
                         let fix = "run `malote migrate` as the owner of the tables, or apply `malote migrate --sql`";
                         return Err(self.inner.failed(format!("{} without the privilege ({fix})", doing()), error));
                     }
+                    // duplicate function, duplicate table
+                    Err(error) if *version == 1 && matches!(sqlstate(&error).as_deref(), Some("42723" | "42P07")) => {
+                        let schema = self.inner.schema.quoted();
+                        let cause = format!(
+                            "malote's objects exist, but {schema}.migration is empty, as after a schema-only dump; restore \
+                             the data of {schema} too, or drop it if it has none, and migrate again"
+                        );
+                        return Err(self.inner.failed(format!("{} ({cause})", doing()), error));
+                    }
                     step => break step.map_err(|error| self.inner.failed(doing(), error))?,
                 }
             };

@@ -28,7 +28,8 @@ impl Coverage<'_> {
         let Some(name) = only.map(|outbox| outbox.service.clone()) else { return };
         if self.needs_other_stores(report) {
             let reason = "no other store is configured, and it has events from or for other services; list their stores \
-                          in malote.toml, and leave out --store and MALOTE_STORE";
+                          in malote.toml, and leave out --store and MALOTE_STORE; or list a flow document there that \
+                          declares those events terminal";
             add_unknown(report, &name, reason);
         } else if self.declared().next().is_none() {
             report

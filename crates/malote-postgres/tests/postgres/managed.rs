@@ -100,6 +100,16 @@ async fn functions_and_partitions_of_another_role_go_to_the_tables_owner() {
 }
 
 #[tokio::test]
+async fn tables_without_their_migration_rows_name_the_cause_and_the_fix() {
+    let Some(store) = crate::common::open().await else { return };
+    crate::common::execute(&store, "DELETE FROM malote.migration").await;
+    let error = store.migrate().await.unwrap_err().to_string();
+    assert!(error.contains("schema-only dump"), "{error}");
+    crate::common::execute(&store, "DROP SCHEMA malote CASCADE").await;
+    assert!(store.migrate().await.unwrap() > 0);
+}
+
+#[tokio::test]
 async fn the_script_has_the_effect_of_migrate() {
     let Some(url) = servers::fresh_database("store") else { return };
     let Some(scripted) = servers::fresh_database("store") else { return };

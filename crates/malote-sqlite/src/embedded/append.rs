@@ -98,7 +98,9 @@ fn place(log: &mut LogTx<'_>, new: &NewRecord, largest: usize) -> rusqlite::Resu
     if size > largest {
         return Ok(Err(format!("the record has {size} bytes; the log's limit is {largest}")));
     }
-    let Some(topic) = topic(log, &new.topic)? else { return Ok(Err(format!("unknown topic {:?}", new.topic))) };
+    let Some(topic) = topic(log, &new.topic)? else {
+        return Ok(Err(format!("unknown topic {:?}; declare its events with `Service::emits`", new.topic)));
+    };
     let number = partition::of_key(new.record.key.as_deref().unwrap_or_default(), topic.partitions.len() as u32);
     Ok(Ok(topic.partitions[number as usize]))
 }
