@@ -1,13 +1,16 @@
 //! `malote doctor`: checks databases, their settings and malote's tables in them, and the broker.
 
 mod broker;
+#[cfg(not(files_only))]
+mod table;
 
 use crate::{
     CommandError, Exit,
     database::DatabaseArgs,
     out::{ServiceRow, list},
     secrets::redacted,
-    store::Store,
+    settings,
+    store::{Store, Url},
 };
 use malote::inspect::{Finding, Severity};
 
@@ -32,7 +35,15 @@ pub struct Args {
 }
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
-    let mut results = args.database.query_any_version(async |store: &Store| store.inspect().doctor().await).await?;
+    let relays = settings::relays()?;
+    let check = async |name: &str, url: &Url, store: &Store| match (relays.get(name), url, store) {
+        #[cfg(not(files_only))]
+        (Some(relay), Url::Postgres(server), Store::Postgres(store)) if relay.table.is_some() => {
+            Ok(Box::pin(table::check(store, server, relay)).await)
+        }
+        _ => store.inspect().doctor().await,
+    };
+    let mut results = args.database.query_any_version(check).await?;
     let mut found = results.take_rows();
     for ServiceRow { service, row } in &mut found {
         row.says = args.database.complete_commands(&row.says, results.several.then_some(service.as_str()));

@@ -147,17 +147,23 @@ impl fmt::Display for Failure {
 
 /// Formats an error and its sources on one line, omitting text that an error repeats from its source.
 pub fn chain(error: &(dyn Error + 'static)) -> String {
-    let mut text = error.to_string();
-    let mut next = error.source();
-    while let Some(inner) = next {
-        let message = inner.to_string();
-        if !text.ends_with(&message) {
-            text.push_str(": ");
-            text.push_str(&message);
-        }
-        next = inner.source();
+    let join =
+        |text: String, message: String| if text.ends_with(&message) { text } else { format!("{text}: {message}") };
+    messages(error).into_iter().reduce(join).unwrap_or_default()
+}
+
+/// The messages of an error and its sources. sqlx appends a line number in PostgreSQL's C source to a server's message,
+/// which readers mistake for a line of their SQL; it is removed.
+pub(crate) fn messages(error: &(dyn Error + 'static)) -> Vec<String> {
+    let messages: Vec<String> = successors(Some(error), |&error| error.source()).map(ToString::to_string).collect();
+    if let [.., driver, server] = &messages[..]
+        && driver.strip_prefix("error returned from database: ") == Some(server)
+        && let Some((without_line, line)) = server.rsplit_once(" at line ")
+        && line.parse::<u32>().is_ok()
+    {
+        return messages.iter().map(|message| message.replace(server, without_line)).collect();
     }
-    text
+    messages
 }
 
 impl fmt::Debug for Failure {

@@ -12,6 +12,14 @@ SELECT a.attname::text AS name, quote_ident(a.attname) AS quoted, format_type(a.
            AND NOT (c.relkind = 'r' AND c.relhassubclass) AS unique,
        EXISTS (SELECT FROM pg_depend p JOIN pg_index i ON i.indexrelid = p.objid
                 WHERE p.classid = 'pg_class'::regclass AND p.refobjid = a.attrelid AND p.refobjsubid = a.attnum) AS indexed,
+       -- the indexes of a view or a parent table are on other tables; 1970 and 1971 occur in the conditions on sentinels
+       (SELECT bool_and(predicate !~ '197[01]|<= [(]?0')
+          FROM pg_attribute same JOIN pg_index i ON i.indrelid = same.attrelid AND i.indisvalid,
+               pg_get_expr(i.indpred, i.indrelid) AS predicate
+         WHERE same.attname = a.attname AND i.indpred IS NOT NULL
+           AND (same.attrelid = a.attrelid OR c.relkind <> 'r' OR c.relhassubclass)
+           AND (strpos(predicate, '(' || quote_ident(a.attname) || ' IS NULL)') > 0
+                OR strpos(predicate, '(' || quote_ident(a.attname) || ' = 0)') > 0)) IS TRUE AS index_omits_sentinels,
        ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = base.oid ORDER BY enumsortorder) AS labels,
        ARRAY(SELECT pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k
               WHERE k.conrelid = a.attrelid AND k.contype = 'c' AND k.conkey = ARRAY[a.attnum] ORDER BY k.conname) AS checks

@@ -50,7 +50,8 @@ impl ConnectFailure {
             runtime.spawn(async move {
                 let connect = async { options.connect().await?.close().await };
                 let error = tokio::time::timeout(PROBE_TIMEOUT, connect).await.ok().and_then(Result::err);
-                this.lock().error = error.map(|error| format!("the last attempt to connect failed: {error}"));
+                this.lock().error =
+                    error.map(|error| format!("the last attempt to connect failed: {}", malote_core::chain(&error)));
             });
         }
         probe.error.clone()

@@ -26,6 +26,9 @@ use sqlx::{
 };
 use std::{error::Error, fmt, iter::successors};
 
+const POOLER_ADVICE: &str = "a prepared statement was lost or duplicated, probably by a pooler in transaction mode. Add \
+                             pooler=transaction to the URL, or call Builder::behind_pooler";
+
 /// Errors of the PostgreSQL store, with more context than the driver gives.
 #[derive(thiserror::Error)]
 #[non_exhaustive]
@@ -57,13 +60,11 @@ pub enum Problem {
     )]
     Standby,
     /// Prepared statements were mixed up (26000, 42P05).
-    #[error(
-        "{0}; is there a pooler in transaction mode between? Then add pooler=transaction to the URL, or call Builder::behind_pooler"
-    )]
+    #[error("{POOLER_ADVICE}: {0}")]
     Statements(#[source] sqlx::Error),
     /// The transaction was already aborted (25P02).
     #[error(
-        "{0}: an earlier statement of this transaction failed and its error was not passed on. After an error PostgreSQL accepts nothing but a rollback; do what may fail inside `tx.attempt()`"
+        "an earlier statement of this transaction failed and its error was not passed on. After an error PostgreSQL accepts nothing but a rollback; do what may fail inside `tx.attempt()`: {0}"
     )]
     Aborted(#[source] sqlx::Error),
     /// An attempt within the transaction was dropped half-way.
@@ -216,7 +217,16 @@ pub(crate) fn classify(error: &(dyn Error + Send + Sync + 'static)) -> Class {
         let of_server = || error.downcast_ref().map(|refusal: &Refusal| class_of_refusal(&**refusal));
         of_store.or_else(of_driver).or_else(of_server).or_else(|| error.is::<InvalidEvent>().then_some(Class::Final))
     };
+    explain_pooler(error);
     causes(error).find_map(known).unwrap_or(Class::Transient)
+}
+
+/// Logs the likely cause of 26000 and 42P05. The error of a handler's own query is reported as the driver worded it.
+fn explain_pooler(error: &(dyn Error + 'static)) {
+    let state = causes(error).find_map(|error| error.downcast_ref::<Refusal>()?.code());
+    if matches!(state.as_deref(), Some("26000" | "42P05")) && !causes(error).any(<dyn Error>::is::<Problem>) {
+        tracing::warn!("{POOLER_ADVICE}");
+    }
 }
 
 /// How the driver's error appears in the source chain of a `#[error(transparent)]` wrapper.

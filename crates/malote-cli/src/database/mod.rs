@@ -89,7 +89,7 @@ impl DatabaseArgs {
         &self,
         fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, CommandError> {
-        let results = self.query_each(async |url: &Url| open_and_query(url, &fetch).await).await?;
+        let results = self.query_each(async |_: &str, url: &Url| open_and_query(url, &fetch).await).await?;
         for ServiceRow { service, row } in &results.failed {
             say(&format!("malote: {service}: {row}"));
         }
@@ -97,21 +97,25 @@ impl DatabaseArgs {
     }
 
     /// As [`DatabaseArgs::query`], but accepts any schema version and leaves reporting failures to the caller.
+    /// `fetch` also gets the service's name and URL.
     pub async fn query_any_version<T>(
         &self,
-        fetch: impl AsyncFn(&Store) -> Result<T, StoreError>,
+        fetch: impl AsyncFn(&str, &Url, &Store) -> Result<T, StoreError>,
     ) -> Result<ServiceResults<T>, CommandError> {
-        self.query_each(async |url: &Url| query_and_close(url.open_any().await?, &fetch).await).await
+        self.query_each(async |name: &str, url: &Url| {
+            query_and_close(url.open_any().await?, &async |store: &Store| fetch(name, url, store).await).await
+        })
+        .await
     }
 
     async fn query_each<T>(
         &self,
-        run: impl AsyncFn(&Url) -> Result<T, String>,
+        run: impl AsyncFn(&str, &Url) -> Result<T, String>,
     ) -> Result<ServiceResults<T>, CommandError> {
         let services = self.services().await?;
         let several = services.len() > 1;
         let answers = join_all(services.into_iter().map(async |(name, url)| {
-            let answer = tokio::time::timeout(QUERY_TIMEOUT, run(&url)).await;
+            let answer = tokio::time::timeout(QUERY_TIMEOUT, run(&name, &url)).await;
             let answer = answer.unwrap_or_else(|_| Err(format!("no response within {} s", QUERY_TIMEOUT.as_secs())));
             (name, answer)
         }));

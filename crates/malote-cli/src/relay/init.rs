@@ -106,6 +106,7 @@ fn entries(settings: &Settings) -> Vec<(&'static str, Entry)> {
         ("published_value", text(&settings.published_value)),
         ("delete", flag(settings.delete)),
         ("filter", text(&settings.filter)),
+        ("type", text(&settings.event_type)),
         ("topic", text(&settings.topic)),
         ("topic_prefix", text(&settings.topic_prefix)),
         ("routes", map("route", &settings.routes)),

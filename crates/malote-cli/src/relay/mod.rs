@@ -11,7 +11,7 @@ mod reset;
 mod run;
 mod settings;
 #[cfg(not(files_only))]
-mod table;
+pub mod table;
 
 use crate::{CommandError, Exit};
 use clap::Subcommand;

@@ -33,6 +33,9 @@ const FLAG: &str = "published ispublished processed isprocessed sent issent disp
 const STATUS: &str = "status state statusname";
 const PENDING: &str = "pending new created ready scheduled queued unpublished notpublished unprocessed unsent waiting";
 const PUBLISHED: &str = "published sent processed succeeded dispatched delivered completed done success";
+/// Parts of the names of unused columns that deserve a warning.
+const LIKE_STATE: &str = "status state abandon cancel discard dead poison fail error skip delete expire reject ignore";
+const LIKE_HEADERS: &str = "header meta properties attributes context";
 
 /// Settings, and what to check about them.
 pub struct Proposal<'t> {
@@ -52,6 +55,7 @@ impl<'t> Proposal<'t> {
         proposal.times();
         proposal.filter().await?;
         proposal.advise();
+        proposal.list_unused();
         Ok(proposal)
     }
 
@@ -65,7 +69,8 @@ impl<'t> Proposal<'t> {
             self.named(ID, |column| column.unique).or_else(unique).or(self.named("id eventid messageid", |_| true));
         let payload = self.named(PAYLOAD, |column| column.kind.holds_payloads());
         let kind = self.named(TYPE, |column| Some(&column.name) != payload.map(|payload| &payload.name));
-        for (role, column) in [(Role::Id, id), (Role::Type, kind), (Role::Payload, payload)] {
+        self.event_type(kind);
+        for (role, column) in [(Role::Id, id), (Role::Payload, payload)] {
             if self.assign(role, column).is_none() && self.settings.column(role).is_none() {
                 let all = self.table.columns.iter().map(|column| &*column.name).collect::<Vec<_>>().join(", ");
                 return Err(
@@ -82,6 +87,21 @@ impl<'t> Proposal<'t> {
         Ok(())
     }
 
+    /// Without a type column, the type is the topic, or else the table's name.
+    fn event_type(&mut self, column: Option<&'t Column>) {
+        if self.settings.event_type.is_some() {
+            return;
+        }
+        self.assign(Role::Type, column.or(self.assigned(Role::Topic)).or(self.named(TOPIC, |_| true)));
+        if self.settings.column(Role::Type).is_none() {
+            self.settings.event_type = Some(self.settings.topic.clone().unwrap_or(self.table.name.clone()));
+            self.notes.push(
+                "No type column was found, so all events have the same type. Choose its name, or set --column type=COLUMN."
+                    .into(),
+            );
+        }
+    }
+
     /// A sequence orders the rows of one transaction, which a time may not.
     fn order(&mut self) {
         let created = self.named(CREATED, is_time);
@@ -96,7 +116,7 @@ impl<'t> Proposal<'t> {
         if self.settings.delete {
             return Ok(());
         }
-        let time = self.named(PUBLISHED_AT, |column| is_time(column) && !column.not_null);
+        let time = self.time_mark().await?;
         let flag = self.named(FLAG, |column| column.kind == Kind::Boolean);
         let is_status = |column: &Column| matches!(column.kind, Kind::Text | Kind::Enum | Kind::Number);
         let given = self.settings.column(Role::Published).map(|name| self.table.column(name));
@@ -129,6 +149,16 @@ impl<'t> Proposal<'t> {
             ));
         }
         Ok(())
+    }
+
+    /// The time of publication. It must have a value for "not yet": NULL, or a sentinel.
+    async fn time_mark(&self) -> Result<Option<&'t Column>, CommandError> {
+        let nullable = self.named(PUBLISHED_AT, |column| is_time(column) && !column.not_null);
+        let Some(column) = self.named(PUBLISHED_AT, is_time).filter(|_| nullable.is_none()) else {
+            return Ok(nullable);
+        };
+        let sentinel = self.table.sentinel(self.store, column).await.map_err(|error| CommandError(chain(&error)))?;
+        Ok(sentinel.map(|_| column))
     }
 
     /// Columns without a known purpose. If one is the mark, deleting rows would resend and remove the published ones.
@@ -180,8 +210,11 @@ impl<'t> Proposal<'t> {
             return Ok(());
         }
         let topic = self.assign(Role::Topic, self.named(TOPIC, |_| true));
-        let Some(column) = topic.or(self.assigned(Role::Type)) else { return Ok(()) };
-        if let Some(invalid) = self.values(column).await?.into_iter().find(|value| !is_topic(value)) {
+        let topics = match topic.or(self.assigned(Role::Type)) {
+            Some(column) => self.values(column).await?,
+            None => self.settings.event_type.iter().cloned().collect(),
+        };
+        if let Some(invalid) = topics.into_iter().find(|value| !is_topic(value)) {
             self.settings.topic = Some("events".into());
             self.notes.push(format!(
                 "{invalid:?} is not a valid topic name, so all events go to one topic. Choose its name, or map types to \
@@ -235,9 +268,7 @@ impl<'t> Proposal<'t> {
         let pending = match (&self.settings.pending_values[..], mark.kind, mark.not_null) {
             ([], Kind::Boolean, true) => format!("NOT {}", mark.quoted),
             ([], Kind::Boolean, false) => format!("{} IS NOT TRUE", mark.quoted),
-            ([], _, true) => format!("{} = 0", mark.quoted),
-            ([], Kind::Number, false) => format!("{0} IS NULL OR {0} = 0", mark.quoted),
-            ([], _, false) => format!("{} IS NULL", mark.quoted),
+            ([], ..) => mark.is_unset(""),
             (values, ..) => values.iter().map(is).collect::<Vec<_>>().join(" OR "),
         };
         if !mark.indexed {
@@ -245,6 +276,36 @@ impl<'t> Proposal<'t> {
                 "Without an index, each poll scans the published rows. Run: CREATE INDEX CONCURRENTLY ON {} ({}) WHERE {pending}",
                 self.table.quoted, order.quoted
             ));
+        }
+    }
+
+    /// Lists the columns that no setting uses, and warns of those that may matter.
+    fn list_unused(&mut self) {
+        let Settings { columns, headers, filter, layout, topic, .. } = &self.settings;
+        let names = columns.iter().map(|(_, name)| &**name).chain(headers.iter().map(|(_, name)| &**name));
+        let is_debezium = *layout == Some(Layout::Debezium);
+        let implied =
+            (is_debezium && topic.is_none() && self.assigned(Role::Topic).is_none()).then_some("aggregatetype");
+        let words = filter.iter().flat_map(|filter| filter.split(|c: char| !c.is_alphanumeric() && c != '_'));
+        let used: Vec<String> =
+            names.chain(implied).chain(words).map(|name| name.trim_matches('"').to_lowercase()).collect();
+        let unused: Vec<&Column> =
+            self.table.columns.iter().filter(|column| !used.contains(&column.name.to_lowercase())).collect();
+        if unused.is_empty() {
+            return;
+        }
+        let names = unused.iter().map(|column| &*column.name).collect::<Vec<_>>().join(", ");
+        self.notes.push(format!("These columns are not sent: {names}. To send one, add --header NAME=COLUMN."));
+        for Column { name, kind, .. } in unused {
+            let is_like = |words: &str| words.split(' ').any(|word| plain(name).contains(word));
+            if is_like(LIKE_HEADERS) && kind.holds_payloads() {
+                self.notes
+                    .push(format!("Warning: {name} may hold headers. To send them, set --column headers={name}."));
+            } else if is_like(LIKE_STATE) || matches!(kind, Kind::Boolean | Kind::Enum) {
+                self.notes.push(format!(
+                    "Warning: {name} may hold a state, but rows are published whatever its value. To exclude some, set --filter."
+                ));
+            }
         }
     }
 

@@ -63,6 +63,10 @@ pub struct Settings {
     /// Publish only rows that meet this SQL condition, such as 'available_at <= now()'
     #[arg(long, value_name = "SQL", help_heading = TABLE)]
     pub filter: Option<String>,
+    /// Type of all events, for a table without a type column [default: the topic]
+    #[arg(long = "type", value_name = "TYPE", help_heading = TABLE)]
+    #[serde(rename = "type")]
+    pub event_type: Option<String>,
     /// Topic for all events without a route [default: the topic column, or else the type]
     #[arg(long, value_name = "TOPIC", help_heading = TABLE)]
     pub topic: Option<String>,
@@ -239,6 +243,7 @@ impl Settings {
             published_value: self.published_value.or(file.published_value),
             delete: self.delete || file.delete,
             filter: self.filter.or(file.filter),
+            event_type: self.event_type.or(file.event_type),
             topic: self.topic.or(file.topic),
             routes: [file.routes, self.routes].concat(),
             headers,

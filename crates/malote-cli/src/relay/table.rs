@@ -52,8 +52,23 @@ pub fn adoption(table: &Table, settings: &Settings) -> Result<(Adoption, Vec<Str
     if settings.delete && settings.column(ColumnRole::Published).is_some() {
         return Err(invalid("--delete and --column published exclude each other: remove one"));
     }
-    let (layout, warnings) = fitted(layout(&table.schema, &table.name, settings), table, settings);
-    let mut adoption = Adoption::of(layout);
+    if settings.event_type.is_some() && settings.column(ColumnRole::Type).is_some() {
+        return Err(invalid("--type and --column type exclude each other: remove one"));
+    }
+    let (mut layout, mut warnings) = fitted(layout(&table.schema, &table.name, settings), table, settings);
+    let mut event_type = settings.event_type.clone();
+    let lacks_type = settings.column(ColumnRole::Type).is_none() && table.column(&layout.kind).is_none();
+    let topic_column = settings.column(ColumnRole::Topic);
+    if lacks_type && event_type.is_none() && (settings.topic.is_some() || topic_column.is_some()) {
+        warnings.push(format!(
+            "{} has no column {}, so each event's type is its topic. Set --column type=COLUMN, or --type TYPE for all events",
+            table.full_name(),
+            layout.kind
+        ));
+        event_type.clone_from(&settings.topic);
+        layout.kind = topic_column.map_or(layout.kind, unquoted);
+    }
+    let mut adoption = event_type.iter().fold(Adoption::of(layout), Adoption::event_type);
     adoption = match (&settings.pending_values[..], &settings.published_value) {
         ([], None) => adoption,
         (pending @ [_, ..], Some(published)) => adoption.status(pending, published),

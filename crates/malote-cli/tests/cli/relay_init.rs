@@ -3,7 +3,7 @@
 use crate::common::{relay::*, *};
 use malote::sqlite::Embedded;
 use malote_testkit::{servers, wait::wait_until};
-use sqlx::{AssertSqlSafe, PgPool};
+use sqlx::{AssertSqlSafe, PgPool, postgres::PgConnectOptions};
 
 struct Case {
     table: &'static str,
@@ -16,7 +16,7 @@ struct Case {
     is_marked: &'static str,
 }
 
-const CASES: [Case; 9] = [
+const CASES: [Case; 12] = [
     // nothing but the event, and names without quotes
     Case {
         table: "OutboxMessages",
@@ -96,6 +96,34 @@ const CASES: [Case; 9] = [
         topic: "mails",
         shows: &["published = \"published\""],
         is_marked: "SELECT count(*) = 2 FROM message WHERE published = 1",
+    },
+    // Entity Framework Core, with a DateTime that is not nullable
+    Case {
+        table: "min_value",
+        create: r#"CREATE TABLE min_value (id int PRIMARY KEY, type text, payload json, created_at timestamptz,
+                processed_on timestamptz NOT NULL);
+            INSERT INTO min_value VALUES (1, 'a', '{"n": 0}', now(), now()), (2, 'a', '{"n": 1}', now(), '-infinity')"#,
+        topic: "a",
+        shows: &["whose processed_on is -infinity count as pending", "WHERE processed_on < '1971-01-01 UTC'"],
+        is_marked: "SELECT bool_and(processed_on > '2000-01-01') FROM min_value",
+    },
+    // GORM, with Go's zero time
+    Case {
+        table: "zero_time",
+        create: r#"CREATE TABLE zero_time (id int PRIMARY KEY, type text, payload json, sent_at timestamptz);
+            INSERT INTO zero_time VALUES (1, 'a', '{"n": 0}', now()), (2, 'a', '{"n": 1}', '0001-01-01')"#,
+        topic: "a",
+        shows: &["whose sent_at is 0001-01-01"],
+        is_marked: "SELECT bool_and(sent_at > '2000-01-01') FROM zero_time",
+    },
+    // Watermill, which has no type
+    Case {
+        table: "watermill_orders",
+        create: r#"CREATE TABLE watermill_orders ("offset" bigserial, uuid varchar(36) UNIQUE, payload json, metadata json);
+            INSERT INTO watermill_orders (uuid, payload) VALUES (gen_random_uuid(), '{"n": 1}')"#,
+        topic: "watermill_orders",
+        shows: &["type = \"watermill_orders\"", "ce_type: watermill_orders"],
+        is_marked: "SELECT count(*) = 0 FROM watermill_orders",
     },
     // Prisma
     Case {
@@ -183,6 +211,11 @@ async fn the_url_names_the_schema_of_the_table() {
         let expected = format!("table = \"{schema}.outbox\"");
         cli.prints(0, &format!("relay init --table outbox --store {url}{query}"), &[&expected]);
     }
+    let options: PgConnectOptions = url.parse().expect("a URL");
+    let (host, port, user) = (options.get_host(), options.get_port(), options.get_username());
+    let database = options.get_database().expect("named");
+    let dotnet = format!("Host={host};Port={port};Username={user};Database={database};Search Path=none,shop");
+    cli.env("MALOTE_STORE", dotnet).prints(0, "relay init --table outbox", &["table = \"shop.outbox\""]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -208,4 +241,31 @@ async fn routes_and_numeric_statuses_may_stand_in_the_file() {
     found.sort_by_key(|event| event.key.clone());
     assert_eq!(found.iter().map(|event| &*event.topic).collect::<Vec<_>>(), ["orders", "rest"]);
     assert!(relay.stop().contains("--column key=COLUMN"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sentinel_is_named_even_if_the_table_is_empty() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let table =
+        "CREATE TABLE a (id int PRIMARY KEY, type text, payload json, sent_at timestamp NOT NULL DEFAULT 'epoch')";
+    connect(&url, table).await;
+    let expected = ["published = \"sent_at\"", "whose sent_at is 1970-01-01 00:00:00 count as pending"];
+    Cli::new(&[]).prints(0, &format!("relay init --store {url} --table a"), &expected);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn columns_that_are_not_sent_are_listed() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let table =
+        "CREATE TABLE a (id int PRIMARY KEY, type text, payload json, sent_at timestamptz, available_at timestamptz,
+        segment text, headerbag text, abandoned_at timestamptz)";
+    connect(&url, table).await;
+    let cli = Cli::new(&[]).env("MALOTE_STORE", &url);
+    let expected =
+        ["not sent: segment, headerbag, abandoned_at.", "--column headers=headerbag", "abandoned_at may hold a state"];
+    cli.prints(0, "relay init --table a", &expected);
+    let all =
+        "--column key=segment --column headers=headerbag --header due=available_at --filter 'abandoned_at IS NULL'";
+    let proposal = cli.text(&format!("relay init --table a {all}"));
+    assert!(!proposal.contains("not sent") && !proposal.contains("may hold"), "{proposal}");
 }

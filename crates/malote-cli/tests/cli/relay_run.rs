@@ -156,3 +156,84 @@ fn without_run_it_lists_who_publishes() {
     assert_eq!(cli.text("relay"), "no relay has run yet\n");
     assert_eq!(cli.text("relay --json --most 3 --store a.db"), "[]\n");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_table_without_a_type_column_gets_a_constant_type() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let db =
+        connect(&url, "CREATE TABLE outbox (id serial PRIMARY KEY, queue text DEFAULT 'q', payload json DEFAULT '{}')")
+            .await;
+    for (options, topic, kind) in [
+        ("--topic orders", "orders", "orders"),
+        ("--column topic=queue", "q", "q"),
+        ("--topic orders --type 'Order {placed}'", "orders", "Order {placed}"),
+        ("--type placed --topic-prefix shop.", "shop.placed", "placed"),
+        ("--type placed --route 'p*=routed'", "routed", "placed"),
+    ] {
+        run(&db, "TRUNCATE outbox; INSERT INTO outbox DEFAULT VALUES").await;
+        let cli = Cli::new(&[]).env("MALOTE_STORE", &url);
+        let relay = Relay::start(&cli, &format!("--transport embedded:log.db --table outbox --delete {options}"));
+        relay.logs("publishes the rows of");
+        let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
+        assert_eq!(events(&reader, &[topic.to_owned()], 1).await[0].kind, kind, "{options}");
+        relay.stop();
+    }
+    let cli = Cli::new(&[]).env("MALOTE_STORE", &url);
+    let relay = "relay run --http none --transport embedded:log.db --table outbox --delete";
+    cli.rejects(&format!("{relay} --type a --column type=queue"), "exclude each other");
+    cli.rejects(&format!("{relay} --type 'a b'"), "not a valid topic");
+    cli.rejects(&format!("{relay} --type ' ' --topic a"), "must not be blank");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_doctor_checks_what_the_relay_of_a_table_needs() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let role = servers::unique("relay").replace(['-', '.'], "_");
+    let db = connect(&url, &format!("{TABLE}; CREATE ROLE {role}; GRANT SELECT, UPDATE ON outbox TO {role}")).await;
+    let store = format!("{url}?options=-crole%3D{role}");
+    let file = "[services.shop]\nstore = '${DATABASE}'\nrelay = { table = 'outbox' }";
+    let configured = Cli::new(&[("malote.toml", file)]).env("DATABASE", &store);
+    let bare = Cli::new(&[]).env("MALOTE_STORE", &store);
+    // the test's server may run without fsync, which is a fault
+    let findings = |cli: &Cli| {
+        let all: serde_json::Value = serde_json::from_slice(&cli.output("doctor --json").stdout).expect("JSON");
+        let others = items(&all).filter(|found| found["what"] != "durability");
+        others.map(|found| format!("{} {}\n", found["grade"], found["says"])).collect::<String>()
+    };
+    let passes = |cli: &Cli, expected: &str| {
+        let found = findings(cli);
+        assert!(found.contains(expected) && !found.contains("\"fault\"") && !found.contains("denied"), "{found}");
+    };
+    passes(&configured, "do not become dead letters: run");
+    bare.text(&format!("migrate --store {url}"));
+    passes(&configured, "do not become dead letters: grant");
+    let tables = "malote.dead, malote.lane, malote.skipped";
+    run(&db, &format!("GRANT USAGE ON SCHEMA malote TO {role}; GRANT ALL ON {tables} TO {role}")).await;
+    passes(&bare, "does not appear in the status");
+    run(&db, &format!("GRANT ALL ON malote.setting TO {role}")).await;
+    passes(&bare, "but not run a service");
+    passes(&configured, "may publish the rows of public.outbox");
+    run(&db, &format!("REVOKE UPDATE ON outbox FROM {role}; GRANT ALL ON malote.outbox TO {role}")).await;
+    configured.prints(1, "doctor", &["GRANT UPDATE (published_at)"]);
+    bare.prints(1, "doctor", &["this role lacks privileges on"]);
+    run(&db, &format!("DROP OWNED BY {role}; DROP ROLE {role}")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_database_error_has_no_line_of_the_servers_source() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let said = Cli::new(&[]).rejects(&format!("relay init --table outbox --store {url}_gone"), "does not exist");
+    assert!(said.trim_end().ends_with("does not exist") && !said.contains("at line"), "{said}");
+}
+
+#[cfg(feature = "kafka")]
+#[tokio::test(flavor = "multi_thread")]
+async fn a_collision_of_topic_names_is_named() {
+    let (Some(url), Some(kafka)) = (servers::fresh_database("shop"), servers::kafka()) else { return };
+    let (db, name) = (connect(&url, TABLE).await, servers::unique("order"));
+    insert(&db, &format!("{name}_paid"), 1, 1).await;
+    insert(&db, &format!("{name}.paid"), 2, 2).await;
+    let relay = Relay::start(&Cli::new(&[]), &format!("--store {url} --table outbox --transport kafka://{kafka}"));
+    relay.logs(&format!("collides with the topic \"{name}"));
+    relay.stop();
+}

@@ -226,7 +226,7 @@ impl<S: ParkingStore + TimerStore + RetentionStore + SagaStore + Inspect> Servic
 
 /// An error from the store.
 #[derive(thiserror::Error)]
-#[error("{doing}: {source}")]
+#[error("{doing}: {}", crate::failure::messages(&**source)[0])]
 pub struct StoreError {
     /// What was being attempted, such as `admitting 100 events`.
     pub doing: String,

@@ -129,7 +129,7 @@ impl Topics {
                 return Err(TransportError::transient(doing, "a partition has no leader"));
             }
             pending.retain(|topic| !layouts.contains_key(topic));
-            failed.extend(self.create(&pending).await?);
+            failed.extend(self.create(&pending, &layouts).await?);
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -230,7 +230,11 @@ impl Topics {
     }
 
     /// Returns the topics that could not be created.
-    async fn create(&self, topics: &[String]) -> Result<Vec<(String, TransportError)>, TransportError> {
+    async fn create(
+        &self,
+        topics: &[String],
+        existing: &BTreeMap<String, Layout>,
+    ) -> Result<Vec<(String, TransportError)>, TransportError> {
         let refused = self.try_create(topics, true).await?;
         // some managed services do not let clients set segment.ms
         let is_about_setting =
@@ -238,7 +242,12 @@ impl Topics {
         let (again, mut refused): (Vec<_>, Vec<_>) = refused.into_iter().partition(|(_, code)| is_about_setting(*code));
         let again: Vec<String> = again.into_iter().map(|(topic, _)| topic).collect();
         refused.extend(self.try_create(&again, false).await?);
-        Ok(refused.into_iter().map(|(topic, code)| (topic.clone(), self.creation_error(&topic, code))).collect())
+        let errors = refused.into_iter().map(|(topic, code)| {
+            let collides = |other: &&String| **other != topic && other.replace('.', "_") == topic.replace('.', "_");
+            let error = self.creation_error(&topic, code, existing.keys().chain(topics).find(collides));
+            (topic, error)
+        });
+        Ok(errors.collect())
     }
 
     async fn try_create(&self, topics: &[String], set_segment: bool) -> Result<Vec<(String, Code)>, TransportError> {
@@ -263,12 +272,16 @@ impl Topics {
         i32::try_from(count).unwrap_or(i32::MAX)
     }
 
-    fn creation_error(&self, topic: &str, code: Code) -> TransportError {
+    fn creation_error(&self, topic: &str, code: Code, collision: Option<&String>) -> TransportError {
         let replication = match self.config.replication {
             ..=0 => "the default replication factor".to_owned(),
             factor => format!("replication factor {factor}"),
         };
         let doing = format!("creating the topic {topic:?} with {} partitions and {replication}", self.new_count(topic));
+        if let (Code::InvalidTopic, Some(other)) = (code, collision) {
+            let why = "Kafka does not allow names that differ only in `.` and `_`. Use that topic, or another name";
+            return TransportError::permanent(doing, format!("its name collides with the topic {other:?}: {why}"));
+        }
         match code {
             Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed => TransportError::permanent(
                 doing,

@@ -55,6 +55,8 @@ pub struct Column {
     /// The type under all domains, without a length.
     pub(super) base: String,
     pub(super) generated: bool,
+    /// Whether a partial index covers its NULLs or zeros, and none covers its sentinels.
+    pub(super) index_omits_sentinels: bool,
     pub(super) readable: bool,
     pub(super) writable: bool,
     labels: Vec<String>,
@@ -202,6 +204,7 @@ impl Column {
             indexed: row.try_get("indexed")?,
             base: row.try_get("base")?,
             generated: row.try_get("generated")?,
+            index_omits_sentinels: row.try_get("index_omits_sentinels")?,
             readable: row.try_get("readable")?,
             writable: row.try_get("writable")?,
             labels: row.try_get("labels")?,

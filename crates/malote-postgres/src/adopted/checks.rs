@@ -46,9 +46,15 @@ pub(super) async fn verify(adopted: &Adopted, roles: &Roles<'_>, try_marks: bool
 
 impl Roles<'_> {
     fn check_settings(&self) -> Checked {
+        if self.adoption.event_type.as_ref().is_some_and(|name| name.trim().is_empty()) {
+            return Err(refused!("--type must not be blank"));
+        }
+        let fixed = self.adoption.fixed_topic();
         let routed = self.adoption.routes.iter().map(|(_, topic)| topic);
-        if let Some(topic) = routed.chain(&self.adoption.topic).find(|topic| !is_topic(topic)) {
-            return Err(refused!("{topic:?} is not a valid topic: use 1 to 249 of the characters a-z A-Z 0-9 . _ -"));
+        if let Some(topic) = routed.chain(&fixed).find(|topic| !is_topic(topic)) {
+            return Err(refused!(
+                "{topic:?} is not a valid topic: use 1 to 249 of the characters a-z A-Z 0-9 . _ - in --topic and --route"
+            ));
         }
         match self.adoption.epoch_unit {
             Some(unit) if unit.is_zero() => Err(refused!("the unit of Unix times must not be zero")),
@@ -139,7 +145,10 @@ impl Roles<'_> {
         let warning = match self.marking {
             Marking::Delete => return Ok(None),
             Marking::Flag(_) => None,
-            Marking::Time(column) => self.check_time_mark(inner, column).await.map(|()| None)?,
+            Marking::Time(column) => {
+                self.check_time_mark(inner, column).await?;
+                self.check_sentinels(inner, column).await?
+            }
             Marking::Status { column, pending, published } => {
                 for value in pending.iter().map(String::as_str).chain([published]) {
                     check_status_value(inner, column, value).await?;
@@ -153,14 +162,7 @@ impl Roles<'_> {
 
     /// A status column that is mistaken for a time is never NULL, and nothing would be published.
     async fn check_time_mark(&self, inner: &Inner, column: &Column) -> Checked {
-        let Column { name, declared, quoted, .. } = column;
-        if column.kind.is_time() && column.not_null {
-            return Err(refused!(
-                "{name} is NOT NULL, so no row is ever pending: name another column with --column published=COLUMN, \
-                 or run: ALTER TABLE {} ALTER {quoted} DROP NOT NULL",
-                self.table.quoted
-            ));
-        }
+        let Column { name, declared, .. } = column;
         if self.holds_times(column) {
             return Ok(());
         }
@@ -176,6 +178,22 @@ impl Roles<'_> {
             "{name} is of type {declared}, not a time or a boolean. Set --pending-value and --published-value to its \
              status values{found}{or_time}. `malote relay init` proposes them"
         ))
+    }
+
+    /// Says how sentinels are treated, if the column has or needs one.
+    async fn check_sentinels(&self, inner: &Inner, column: &Column) -> Checked<Option<String>> {
+        if let Some(missed) = self.table.missed_sentinels(inner, column).await? {
+            return Err(AdoptionError::Refused(missed));
+        }
+        let (name, table) = (&column.name, self.table.full_name());
+        Ok(match self.table.find_sentinel(inner, column, "true").await? {
+            Some(value) if value != "0" => Some(format!("rows of {table} whose {name} is {value} count as pending")),
+            None if column.not_null && column.kind.is_time() => Some(format!(
+                "{name} of {table} is NOT NULL, so only rows with a time before 1971 or after 2199 are pending, and none was \
+                 found. If the application writes no such time, name another column with --column published=COLUMN"
+            )),
+            _ => None,
+        })
     }
 
     /// Rows with any other status are never published, which is intended for some and a typing error for others.

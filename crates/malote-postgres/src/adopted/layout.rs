@@ -43,7 +43,8 @@ pub enum Topic {
 /// How a row of an adopted table is marked as published.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// The column holds the time at which it was published, and NULL before; a `boolean` is true once it is published.
+    /// The column holds the time at which it was published, and before that NULL or a sentinel (a time before 1971 or
+    /// after 2199); a `boolean` is true once it is published.
     /// For a column with named values, add [`Adoption::status`].
     Time(String),
     /// It is deleted.
@@ -99,6 +100,7 @@ pub struct Adoption {
     /// The pending values and the published one.
     pub(super) status: Option<(Vec<String>, String)>,
     pub(super) published_at: Option<String>,
+    pub(super) event_type: Option<String>,
     pub(super) topic: Option<String>,
     /// Type patterns with their topics.
     pub(super) routes: Vec<(String, String)>,
@@ -124,6 +126,7 @@ impl Adoption {
             one_at_a_time: false,
             status: None,
             published_at: None,
+            event_type: None,
             topic: None,
             routes: Vec::new(),
             headers: None,
@@ -176,6 +179,14 @@ impl Adoption {
     #[must_use]
     pub fn published_at_column(mut self, column: impl Into<String>) -> Self {
         self.published_at = Some(column.into());
+        self
+    }
+
+    /// Gives all events this type, for a table without a type column (`--type`). It also stands in for that column in the
+    /// layout's topic.
+    #[must_use]
+    pub fn event_type(mut self, name: impl Into<String>) -> Self {
+        self.event_type = Some(name.into());
         self
     }
 
@@ -274,6 +285,16 @@ impl Adoption {
     pub async fn preview(self, store: &Postgres) -> Result<Preview, StoreError> {
         let (adopted, warnings) = Box::pin(Adopted::adopt(store, &self, false)).await?;
         adopted.preview(warnings).await.map_err(|error| store.inner.failed("reading the first row", error))
+    }
+
+    /// The topic of events without a route, unless it comes from a column.
+    pub(super) fn fixed_topic(&self) -> Option<String> {
+        let (prefix, column) = match &self.layout.topic {
+            Topic::Column(column) => ("", column),
+            Topic::Prefixed(prefix, column) => (&**prefix, column),
+        };
+        let of_type = self.event_type.as_ref().filter(|_| *column == self.layout.kind);
+        self.topic.clone().or(of_type.map(|name| format!("{prefix}{name}")))
     }
 
     pub(super) fn zone_literal(&self) -> String {

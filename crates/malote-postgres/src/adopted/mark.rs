@@ -9,7 +9,7 @@ use super::{
 
 pub(super) enum Marking<'t> {
     Delete,
-    /// NULL until the row is published, then a time. A Unix time may also be 0 until then.
+    /// NULL or a [sentinel](super::sentinel) until the row is published, then a time.
     Time(&'t Column),
     /// True once the row is published.
     Flag(&'t Column),
@@ -53,7 +53,8 @@ impl<'t> Marking<'t> {
     pub(super) fn is_pending(&self) -> String {
         match self {
             Self::Delete => "true".into(),
-            Self::Time(column) if column.not_null => format!("t.{} = 0", column.quoted),
+            Self::Time(column) if !column.index_omits_sentinels => format!("({})", column.is_unset("t.")),
+            Self::Time(column) if column.kind == Kind::Number && column.not_null => format!("t.{} = 0", column.quoted),
             Self::Time(column) if column.kind == Kind::Number => format!("(t.{0} IS NULL OR t.{0} = 0)", column.quoted),
             Self::Time(column) => format!("t.{} IS NULL", column.quoted),
             Self::Flag(column) if column.not_null => format!("NOT t.{}", column.quoted),

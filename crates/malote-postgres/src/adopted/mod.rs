@@ -25,12 +25,13 @@ mod layout;
 mod mark;
 mod roles;
 mod row;
+mod sentinel;
 mod statements;
 
 pub use layout::{Adoption, Layout, Mark, Topic};
 
 use crate::{Postgres, store::Inner};
-use catalog::Table;
+use catalog::{Column, Table};
 use error::{AdoptionError, refused, rejection};
 use malote_core::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, Class, DeadLetter, GivenUpBy, ReadRow, StoreError,
@@ -39,6 +40,7 @@ use malote_core::{
     internal::UnmarkedRows,
     wire::verbatim::is_topic,
 };
+use mark::Marking;
 use roles::Roles;
 use row::{Locked, RowDefaults, topic_of};
 use sqlx::{Executor, PgConnection, Postgres as Db, Row, postgres::PgRow};
@@ -67,6 +69,8 @@ pub struct Adopted {
     one_at_a_time: bool,
     deletes: bool,
     force_row_security: bool,
+    /// The mark, if it is a time.
+    time_mark: Option<Column>,
     /// Whether malote's tables can record the publishing process.
     names_process: bool,
     /// The table's insert and delete counts when it was adopted.
@@ -149,7 +153,7 @@ impl Adopted {
             sql: roles.statements(&inner.schema, by),
             common: RowDefaults {
                 source: adoption.source.clone().unwrap_or(source),
-                kind: roles.kind.name.clone(),
+                kind: roles.kind.map_or("type".into(), |column| column.name.clone()),
                 topic: roles.topic.map_or("topic".into(), |column| column.name.clone()),
                 payload: roles.payload.kind,
                 media_type: adoption.media_type.clone(),
@@ -158,6 +162,7 @@ impl Adopted {
             one_at_a_time: adoption.one_at_a_time,
             deletes: adoption.layout.mark == Mark::Delete,
             force_row_security: adoption.force_row_security,
+            time_mark: if let Marking::Time(column) = roles.marking { Some(column.clone()) } else { None },
             names_process: about.try_get("names_process")?,
             before: (0, 0),
             seen: Arc::default(),
@@ -331,6 +336,17 @@ impl Adopted {
         self.inner.execute(statement.query()).await.map(drop)
     }
 
+    /// Looks for sentinels that were written after the start. This scans the table, so it ends with the first claimed row.
+    async fn missed_sentinels(&self, observed: &Observation) -> Result<Option<String>, sqlx::Error> {
+        let is_idle = observed.status.pending == 0 && !self.seen.rows.load(Ordering::Relaxed);
+        // only plain tables count their inserts
+        let may_have_grown = self.table.kind != "r" || observed.counts.0 != self.before.0;
+        match self.time_mark.as_ref().filter(|_| is_idle && may_have_grown) {
+            Some(column) => self.table.missed_sentinels(&self.inner, column).await,
+            None => Ok(None),
+        }
+    }
+
     /// Warns of rows that no claim can see: those without an id, and those that are deleted as they are inserted.
     fn warning(&self, observed: &Observation) -> Option<String> {
         let name = &self.name;
@@ -414,13 +430,13 @@ impl ClaimSource for Adopted {
     }
 
     async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {
-        let observed = async {
+        let status = async {
             self.prune_skipped().await?;
-            self.observe().await
+            let observed = self.observe().await?;
+            let warning = self.warning(&observed).or(self.missed_sentinels(&observed).await?);
+            Ok(Some(TableStatus { warning, ..observed.status }))
         };
-        let observed =
-            observed.await.map_err(|error| self.inner.failed("reading the status of an adopted table", error))?;
-        Ok(Some(TableStatus { warning: self.warning(&observed), ..observed.status }))
+        status.await.map_err(|error| self.inner.failed("reading the status of an adopted table", error))
     }
 }
 

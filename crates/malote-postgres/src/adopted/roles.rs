@@ -15,7 +15,8 @@ pub(super) struct Roles<'t> {
     pub(super) table: &'t Table,
     pub(super) adoption: &'t Adoption,
     pub(super) id: &'t Column,
-    pub(super) kind: &'t Column,
+    /// `None` with a fixed type.
+    pub(super) kind: Option<&'t Column>,
     /// `None` with a fixed topic.
     pub(super) topic: Option<&'t Column>,
     pub(super) key: &'t Column,
@@ -33,7 +34,8 @@ impl<'t> Roles<'t> {
     pub(super) fn of(table: &'t Table, adoption: &'t Adoption) -> Result<Self, AdoptionError> {
         let layout = &adoption.layout;
         let (Topic::Column(topic) | Topic::Prefixed(_, topic)) = &layout.topic;
-        let topic = adoption.topic.is_none().then_some(topic);
+        let topic = adoption.fixed_topic().is_none().then_some(topic);
+        let kind = adoption.event_type.is_none().then_some(&layout.kind);
         let mark = if let Mark::Time(name) = &layout.mark { Some(name) } else { None };
         let mut missing: Vec<&str> = Vec::new();
         let mut find = |name: Option<&'t String>| {
@@ -44,14 +46,13 @@ impl<'t> Roles<'t> {
             column
         };
         let [id, kind, topic, key, payload] =
-            [Some(&layout.id), Some(&layout.kind), topic, Some(&layout.key), Some(&layout.payload)].map(&mut find);
+            [Some(&layout.id), kind, topic, Some(&layout.key), Some(&layout.payload)].map(&mut find);
         let [order, mark] = [layout.order.as_ref(), mark].map(&mut find);
         let [time, headers, trace, published_at] =
             [&adoption.time, &adoption.headers, &adoption.trace, &adoption.published_at]
                 .map(|name| find(name.as_ref()));
         let header_columns = adoption.header_columns.iter().filter_map(|(_, name)| find(Some(name))).collect();
-        let (Some(id), Some(kind), Some(key), Some(payload), true) = (id, kind, key, payload, missing.is_empty())
-        else {
+        let (Some(id), Some(key), Some(payload), true) = (id, key, payload, missing.is_empty()) else {
             let there = table.columns.iter().map(|column| &*column.name).collect::<Vec<_>>().join(", ");
             return Err(Problem::Columns { table: table.full_name(), missing: missing.join(", "), there }.into());
         };
@@ -105,8 +106,8 @@ impl<'t> Roles<'t> {
 
     /// The columns that the relay reads.
     pub(super) fn read(&self) -> impl Iterator<Item = &'t Column> + use<'t> {
-        let optional = [self.topic, self.order, self.time, self.headers, self.trace, self.marking.column()];
-        let required = [self.id, self.kind, self.key, self.payload].into_iter();
+        let optional = [self.kind, self.topic, self.order, self.time, self.headers, self.trace, self.marking.column()];
+        let required = [self.id, self.key, self.payload].into_iter();
         required.chain(optional.into_iter().flatten()).chain(self.header_columns.clone())
     }
 

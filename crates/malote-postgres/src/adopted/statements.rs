@@ -80,7 +80,7 @@ impl Roles<'_> {
             ("TYPE", self.id.base.clone()),
             ("PLACE", place.into()),
             ("REWRITTEN", rewritten.into()),
-            ("KIND", self.bytes(self.kind)),
+            ("KIND", self.kind.map_or_else(|| self.encoded(&self.fixed_type()), |column| self.bytes(column))),
             ("TOPIC", self.topic()),
             ("TOPIC_BYTES", self.encoded(&self.topic())),
             ("KEY", self.bytes(self.key)),
@@ -126,18 +126,27 @@ impl Roles<'_> {
         }
     }
 
+    fn fixed_type(&self) -> String {
+        format!("{}::text", literal(self.adoption.event_type.as_deref().unwrap_or_default()))
+    }
+
     /// A row's topic. The server computes it, so that a claim can skip the rows of a failing topic.
     fn topic(&self) -> String {
         let prefix = if let Topic::Prefixed(prefix, _) = &self.adoption.layout.topic { &**prefix } else { "" };
         let default = match self.topic {
             Some(column) => format!("{} || nullif({}, '')", literal(prefix), text(column)),
-            None => format!("{}::text", literal(self.adoption.topic.as_deref().unwrap_or_default())),
+            None => format!("{}::text", literal(&self.adoption.fixed_topic().unwrap_or_default())),
         };
         let mut routes: Vec<&(String, String)> = self.adoption.routes.iter().rev().collect();
         routes.sort_by_key(|(pattern, _)| (pattern.contains('*'), Reverse(pattern.len())));
         let routes = routes.iter().map(|(pattern, topic)| {
             let like = pattern.replace('\\', r"\\").replace('%', r"\%").replace('_', r"\_").replace('*', "%");
-            format!("WHEN {} LIKE {} THEN {} ", text(self.kind), literal(&like), literal(topic))
+            format!(
+                "WHEN {} LIKE {} THEN {} ",
+                self.kind.map_or_else(|| self.fixed_type(), text),
+                literal(&like),
+                literal(topic)
+            )
         });
         match routes.collect::<String>() {
             none if none.is_empty() => default,

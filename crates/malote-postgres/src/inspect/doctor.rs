@@ -1,7 +1,7 @@
 //! Checks of the server, its settings and the connection.
 
 use super::doctor_tables::CheckResult;
-use crate::{connect::shares_backend, error::sqlstate, store::Inner};
+use crate::{Postgres, connect::shares_backend, error::sqlstate, store::Inner};
 use malote_core::inspect::{Finding, Severity};
 use sqlx::{
     ConnectOptions, Connection, Executor, Row,
@@ -31,9 +31,21 @@ pub(super) fn fault(what: &str, says: impl Into<String>) -> Finding {
     Finding { grade: Severity::Fault, what: what.into(), says: says.into() }
 }
 
+impl Postgres {
+    /// The checks of `malote doctor`, for a role that is known to relay an existing table.
+    #[doc(hidden)]
+    pub async fn doctor_for_table(&self) -> Vec<Finding> {
+        self.inner.run_checks(true).await
+    }
+}
+
 impl Inner {
-    /// Never fails: a check that cannot run is a finding.
     pub(super) async fn doctor(&self) -> Vec<Finding> {
+        self.run_checks(false).await
+    }
+
+    /// Never fails: a check that cannot run is a finding.
+    async fn run_checks(&self, relays_table: bool) -> Vec<Finding> {
         let mut found = match self.check_server().await {
             Ok(found) => found,
             Err(error) => {
@@ -53,13 +65,17 @@ impl Inner {
             ("cursor", Box::pin(self.check_cursor())),
             ("space", Box::pin(self.check_space())),
         ];
-        for (what, check) in checks {
+        // if this fails, so does the check of the tables, which reports it
+        let of_relay = self.check_table_relay(relays_table).await.ok().flatten();
+        let is_needed = |what| of_relay.is_none() || !["tables", "partitions", "gaps", "cursor"].contains(&what);
+        for (what, check) in checks.into_iter().filter(|(what, _)| is_needed(*what)) {
             let findings = check
                 .await
                 .unwrap_or_else(|error| vec![warning(what, self.failed("running this check", error).to_string())]);
             found.extend(findings);
         }
-        found.push(self.wake.finding());
+        // the relay of an existing table only polls
+        found.extend(of_relay.unwrap_or_else(|| vec![self.wake.finding()]));
         found
     }
 

@@ -45,7 +45,47 @@ const TABLES: &[&str] = &[
     "pause",
 ];
 
+/// Where the relay of an existing table keeps its dead letters.
+const DEAD_LETTER_TABLES: [&str; 3] = ["dead", "lane", "skipped"];
+
 impl Inner {
+    /// The findings for a role that only relays an existing table; `None` for any other role. Unless it `is_known` to be
+    /// one, its privileges tell.
+    pub(super) async fn check_table_relay(&self, is_known: bool) -> Result<Option<Vec<Finding>>, sqlx::Error> {
+        let rows = self.fetch_all(self.sql.doctor_tables.query().bind(TABLES).bind(self.schema.as_str())).await?;
+        let tables_that_are = |what: &str| -> Result<Vec<&str>, sqlx::Error> {
+            let matching = rows.iter().filter(|row| row.try_get(what).is_ok_and(|is: bool| is));
+            matching.map(|row| row.try_get("name")).collect()
+        };
+        let (present, usable) = (tables_that_are("there")?, tables_that_are("usable")?);
+        let has_dead_letters = |tables: &[&str]| DEAD_LETTER_TABLES.iter().all(|table| tables.contains(table));
+        let has_no_more = usable.iter().all(|table| *table == "setting" || DEAD_LETTER_TABLES.contains(table));
+        if !(has_no_more && (is_known || has_dead_letters(&usable))) {
+            return Ok(None);
+        }
+        let schema = self.schema.quoted();
+        let grant = |tables: &[&str]| {
+            let tables = tables.iter().map(|table| format!("{schema}.{table}")).collect::<Vec<_>>().join(", ");
+            format!("grant this role USAGE on the schema {schema}, and SELECT, INSERT, UPDATE, DELETE on {tables}")
+        };
+        let no_letters = "invalid rows are logged and skipped, and do not become dead letters";
+        let mut found = vec![if !has_dead_letters(&present) {
+            warning("tables", format!("{no_letters}: run `malote migrate`"))
+        } else if !has_dead_letters(&usable) {
+            warning("rights", format!("{no_letters}: {}", grant(&DEAD_LETTER_TABLES)))
+        } else {
+            fine("rights", "this role may keep the dead letters of an existing table, but not run a service")
+        }];
+        if present.contains(&"setting") && !usable.contains(&"setting") {
+            found.push(warning("rights", format!("the relay does not appear in the status: {}", grant(&["setting"]))));
+        }
+        if !is_known {
+            let says = "not checked: name the relay's table in malote.toml, or run `malote relay init --table TABLE`";
+            found.push(warning("outbox", says));
+        }
+        Ok(Some(found))
+    }
+
     pub(super) async fn check_tables(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let mut session = self.session().await?;
         let query = self.sql.doctor_tables.query().bind(TABLES).bind(self.schema.as_str());

@@ -1,8 +1,11 @@
 //! What went wrong is told by codes; and only the inbox's own key means "handled already".
 
 use crate::common::{admission, execute, open, open_with, sealer};
-use malote_core::{Class, Store};
+use malote_core::{Class, Failure, Store, StoreError, chain};
+use malote_postgres::Problem;
 use sqlx::{Executor, Row};
+use std::sync::{Arc, Mutex};
+use tracing::{Event, Metadata, Subscriber, field::Field, span};
 
 /// A server that speaks German, as far as a trigger can make it: the code is the same, the words are not.
 const GERMAN: &str = "
@@ -26,6 +29,49 @@ async fn codes_count_and_not_words() {
         let mut tx = store.begin(sealer()).await.unwrap();
         let raised = sqlx::query("SELECT raise($1, $2)").bind(code).bind(words).execute(&mut *tx).await;
         assert_eq!(store.classify(&raised.unwrap_err()), class, "{code} {words}");
+    }
+}
+
+#[tokio::test]
+async fn a_message_ends_as_the_server_worded_it() {
+    let Some(store) = open().await else { return };
+    let raise = async || store.pool().execute("DO $$BEGIN RAISE 'bad CSV at line 3'; END$$").await.unwrap_err();
+    let of_store = StoreError { doing: "a".into(), class: Class::Final, source: Problem::from(raise().await).into() };
+    let of_handler = Failure::from(HandlerError::Wrapped(raise().await));
+    for text in [chain(&raise().await), chain(&of_store), of_store.to_string(), of_handler.to_string()] {
+        assert!(text.ends_with("database: bad CSV at line 3") && text.matches("CSV").count() == 1, "{text}");
+    }
+}
+
+/// Collects the fields of all events.
+#[derive(Default)]
+struct Log(Mutex<String>);
+
+impl Subscriber for Log {
+    fn event(&self, event: &Event<'_>) {
+        event.record(&mut |_: &Field, value: &dyn std::fmt::Debug| *self.0.lock().unwrap() += &format!("{value:?}"));
+    }
+    fn enabled(&self, _: &Metadata<'_>) -> bool {
+        true
+    }
+    fn new_span(&self, _: &span::Attributes<'_>) -> span::Id {
+        span::Id::from_u64(1)
+    }
+    fn record(&self, _: &span::Id, _: &span::Record<'_>) {}
+    fn record_follows_from(&self, _: &span::Id, _: &span::Id) {}
+    fn enter(&self, _: &span::Id) {}
+    fn exit(&self, _: &span::Id) {}
+}
+
+#[tokio::test]
+async fn a_lost_prepared_statement_points_to_the_pooler() {
+    let Some(store) = open().await else { return };
+    for statement in ["EXECUTE lost", "PREPARE twice AS SELECT; PREPARE twice AS SELECT"] {
+        let (error, log) = (store.pool().execute(statement).await.unwrap_err(), Arc::new(Log::default()));
+        tracing::subscriber::with_default(log.clone(), || store.classify(&error));
+        assert!(log.0.lock().unwrap().contains("pooler=transaction"), "a handler's {statement}");
+        let own = chain(&Problem::from(error));
+        assert!(own.contains("pooler=transaction") && own.matches("from database").count() == 1, "{own}");
     }
 }
 

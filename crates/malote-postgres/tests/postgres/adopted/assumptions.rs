@@ -9,6 +9,7 @@ use malote_testkit::servers;
 const COLUMNS: &str = "id int NOT NULL, aggregate_id text, event_type text DEFAULT 't', payload json,
     created_at timestamptz DEFAULT now(), published_at timestamptz, status varchar(9) DEFAULT 'NEW'";
 const CANCEL: &str = "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'";
+const NULL_INDEX: &str = "CREATE INDEX ON outbox (created_at) WHERE published_at IS NULL";
 const SECURED: &str = "ALTER TABLE outbox ENABLE ROW LEVEL SECURITY";
 
 /// A database as its owner, and as a role that is neither owner nor superuser.
@@ -69,6 +70,10 @@ async fn a_table_that_cannot_be_published_is_refused_with_the_fix() {
     let deferred = trigger("RAISE 'too late'", "CONSTRAINT TRIGGER t AFTER UPDATE")
         .replace("FOR EACH", "INITIALLY DEFERRED FOR EACH");
     let hidden_view = format!("{SECURED}; CREATE VIEW v WITH (security_invoker) AS TABLE outbox");
+    let sentinel_row = format!("{NULL_INDEX}; UPDATE outbox SET published_at = '-infinity'");
+    let sentinel_default =
+        format!("{NULL_INDEX}; TRUNCATE outbox; ALTER TABLE outbox ALTER published_at SET DEFAULT 'epoch'");
+    let sentinel_in_view = format!("{sentinel_row}; CREATE VIEW v AS TABLE outbox");
     let cases: Vec<(&str, Adoption, &str)> = vec![
         ("CREATE MATERIALIZED VIEW v AS TABLE outbox", of("v"), "materialized view"),
         ("CREATE VIEW v AS SELECT DISTINCT ON (id) * FROM outbox", of("v"), "cannot be locked and marked"),
@@ -110,7 +115,9 @@ async fn a_table_that_cannot_be_published_is_refused_with_the_fix() {
         ("ALTER TABLE outbox ALTER published_at SET DEFAULT now()", usual(), "--force-default"),
         ("ALTER TABLE outbox ADD done boolean DEFAULT true", marked_by(Mark::Time("done".into())), "look published"),
         ("ALTER TABLE outbox ALTER status SET DEFAULT 'SENT'", status("NEW", "SENT"), "look published"),
-        ("TRUNCATE outbox; ALTER TABLE outbox ALTER published_at SET NOT NULL", usual(), "DROP NOT NULL"),
+        (&sentinel_row, usual(), "whose published_at is -infinity seem to be pending"),
+        (&sentinel_default, usual(), "WHERE published_at IS NULL OR published_at < '1971"),
+        (&sentinel_in_view, of("v"), "seem to be pending"),
         (
             "",
             marked_by(Mark::Time("status".into())),
@@ -215,6 +222,8 @@ async fn what_works_but_may_surprise_gets_a_warning() {
         ("ALTER TABLE outbox DROP CONSTRAINT outbox_id_key", usual(), Some("no unique index")),
         ("ALTER TABLE outbox ALTER id DROP NOT NULL; INSERT INTO outbox (id) VALUES (NULL)", usual(), Some("NULL id")),
         ("UPDATE outbox SET status = 'RETRY'", status("NEW", "SENT"), Some("is RETRY are not published")),
+        ("TRUNCATE outbox; ALTER TABLE outbox ALTER published_at SET NOT NULL", usual(), Some("is NOT NULL")),
+        ("UPDATE outbox SET published_at = 'infinity'", usual(), Some("is infinity count as pending")),
         (zone, usual(), Some("--time-zone Asia/Tokyo")),
         (zone, usual().time_zone("UTC"), None),
     ] {
@@ -252,5 +261,21 @@ async fn a_row_is_not_marked_because_another_has_its_id() {
     let (claimed, _) = source.claim(1, &[]).await.unwrap();
     source.mark(claimed, &[0]).await.unwrap();
     assert_eq!(scalar::<i64>(&db.owner, "SELECT count(published_at) FROM outbox").await, 1);
+    db.close().await;
+}
+
+#[tokio::test]
+async fn a_sentinel_that_the_index_omits_is_reported_with_a_fix_that_works() {
+    let Some(db) = Database::new().await else { return };
+    // a view, because the statistics of a table arrive late
+    db.reset(&format!("TRUNCATE outbox; {NULL_INDEX}; CREATE VIEW v AS TABLE outbox")).await;
+    let source = of("v").open(&db.relay).await.unwrap();
+    let warning = async || source.standing().await.unwrap().unwrap().warning;
+    assert_eq!(warning().await, None);
+    execute(&db.owner, "INSERT INTO outbox (id, published_at) VALUES (1, '0001-01-01')").await;
+    let warning = warning().await.expect("a warning");
+    let condition = warning.split_once(" WHERE ").unwrap().1.split_once(',').unwrap().0;
+    execute(&db.owner, &format!("CREATE INDEX ON outbox (created_at) WHERE {condition}")).await;
+    assert_eq!(rows(&of("v").open(&db.relay).await.unwrap()).await.len(), 1);
     db.close().await;
 }

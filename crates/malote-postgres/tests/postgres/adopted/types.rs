@@ -205,6 +205,25 @@ async fn times_and_flags_mark_rows() {
 }
 
 #[tokio::test]
+async fn rows_with_a_sentinel_are_pending() {
+    let Some(store) = open_with_types().await else { return };
+    let times = ["now()", "'-infinity'", "'0001-01-01 00:00+14'", "'1970-01-01 03:00'", "'9999-12-31'", "'infinity'"];
+    for (kind, values) in [
+        ("timestamptz", &times[..]),
+        ("timestamp NOT NULL", &times),
+        ("date NOT NULL DEFAULT '0001-01-01'", &times),
+        ("moment DEFAULT to_timestamp(0)", &times),
+        ("bigint NOT NULL", &["1767960000", "0", "-62135596800"]),
+        ("text", &["'2026-01-09T12:00:00Z'", "'0001-01-01T00:00:00Z'", "NULL"]),
+    ] {
+        create(&store, "published_at", kind, values).await;
+        let records = publish(&store, usual().epoch_unit(Duration::from_secs(1)), kind).await;
+        let ids: Vec<usize> = records.iter().map(|record| header(record, "id").unwrap().parse().unwrap()).collect();
+        assert_eq!(ids, Vec::from_iter(2..=values.len()), "{kind}");
+    }
+}
+
+#[tokio::test]
 async fn statuses_mark_rows_and_other_statuses_stay() {
     let Some(store) = open_with_types().await else { return };
     for (kind, pending, published, other) in [
