@@ -19,7 +19,8 @@ SELECT a.attname::text AS name, quote_ident(a.attname) AS quoted, format_type(a.
          WHERE same.attname = a.attname AND i.indpred IS NOT NULL
            AND (same.attrelid = a.attrelid OR c.relkind <> 'r' OR c.relhassubclass)
            AND (strpos(predicate, '(' || quote_ident(a.attname) || ' IS NULL)') > 0
-                OR strpos(predicate, '(' || quote_ident(a.attname) || ' = 0)') > 0)) IS TRUE AS index_omits_sentinels,
+                OR strpos(predicate, '(' || quote_ident(a.attname) || ' = 0)') > 0)) IS TRUE
+           AND NOT (a.attnotnull AND base.typcategory = 'D') AS index_omits_sentinels,
        ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = base.oid ORDER BY enumsortorder) AS labels,
        ARRAY(SELECT pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k
               WHERE k.conrelid = a.attrelid AND k.contype = 'c' AND k.conkey = ARRAY[a.attnum] ORDER BY k.conname) AS checks

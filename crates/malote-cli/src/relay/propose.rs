@@ -179,7 +179,10 @@ impl<'t> Proposal<'t> {
         let among = |words: &str| words.split(' ').find_map(|word| values.iter().find(|v| plain(v) == word).cloned());
         // DotNetCore.CAP's, which its table does not declare
         let cap = |value: &str| (name == "StatusName").then(|| value.to_owned());
-        let zero = || (column.kind == Kind::Number && is_needed).then(|| "0".to_owned());
+        // a numeric flag starts at 0, but a status may start at any number
+        let is_flag = FLAG.split(' ').any(|word| plain(name) == word) && values.iter().all(|value| value == "1");
+        let has_zero = is_flag || values.iter().any(|value| value == "0");
+        let zero = || (column.kind == Kind::Number && is_needed && has_zero).then(|| "0".to_owned());
         let pending = among(PENDING).or(column
             .default_value()
             .filter(|_| among(PUBLISHED).as_deref() != column.default_value())
@@ -194,12 +197,15 @@ impl<'t> Proposal<'t> {
             let published = among(PUBLISHED).or(cap("Succeeded"));
             if published.is_none() || column.kind == Kind::Number {
                 self.notes.push(format!(
-                    "published_value is a guess. Check that the application knows it as a value of {name}."
+                    "published_value is a guess. Check that it means \"published\" as a value of {name}."
                 ));
             }
             self.settings.published_value = Some(published.unwrap_or_else(|| successor(&pending)));
         }
         if self.settings.pending_values.is_empty() {
+            if column.kind == Kind::Number {
+                self.notes.push(format!("pending_values is a guess. Check that new rows have the {name} {pending}."));
+            }
             self.settings.pending_values.push(pending);
         }
         Ok(true)

@@ -32,9 +32,9 @@ fn row(service: &ServiceSnapshot, broker: &Broker) -> Vec<Cell> {
     let is_stopped = service.is_relay_stopped();
     vec![
         out::text(&service.name),
-        match is_stopped {
-            true => Cell::new("?"),
-            false => with(Cell::new(status.outbox.pending), " for", status.outbox.oldest_seconds),
+        match service.knows_pending() {
+            false => Cell::new("?"),
+            true => with(Cell::new(status.outbox.pending), " for", status.outbox.oldest_seconds),
         },
         match () {
             () if is_stopped => Cell::new("stopped").fg(Color::Red),

@@ -178,6 +178,8 @@ async fn what_cannot_be_proposed_names_the_option() {
         CREATE TABLE c (id int PRIMARY KEY, event_type text, serialized_event text, listener_id text);
         INSERT INTO c VALUES (1, 't', '1', 'one'), (2, 't', '1', 'two');
         CREATE TABLE e (id int PRIMARY KEY, type text, payload json, acked bigint, done boolean, phase text);
+        CREATE TABLE f (id int PRIMARY KEY, type text, payload json, status int);
+        INSERT INTO f VALUES (1, 't', '1', 2), (2, 't', '1', 1);
         CREATE SCHEMA other; CREATE TABLE other.d ()";
     connect(&url, tables).await;
     let cli = Cli::new(&[]).env("MALOTE_STORE", &url);
@@ -185,6 +187,7 @@ async fn what_cannot_be_proposed_names_the_option() {
         ("", "--table"),
         ("--table a", "--column payload=COLUMN"),
         ("--table b", "(it has X): set --pending-value"),
+        ("--table f", "(it has 1, 2): set --pending-value"),
         ("--table c", "(found: one, two)"),
         ("--table e", "--column published=COLUMN: acked, done, phase"),
         ("--table d", "there is no table d, but other.d"),

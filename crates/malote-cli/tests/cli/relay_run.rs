@@ -150,6 +150,26 @@ async fn who_publishes_a_table_is_named() {
     assert!(cli.text("status").contains("no process publishes its events"));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_status_includes_the_backlog_of_a_table() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let cli = Cli::new(&[]).env("MALOTE_STORE", &url);
+    cli.text("migrate");
+    // otherwise the record of who leads would expire
+    Postgres::connect(&url).await.expect("connected").stop_clock().await;
+    let db = connect(&url, TABLE).await;
+    insert(&db, "paid", 1, 3).await;
+    run(&db, "UPDATE outbox SET created_at = now() - interval '1 hour'").await;
+    // the relay skips locked rows
+    let mut lock = db.begin().await.expect("begun");
+    sqlx::query("SELECT FROM outbox FOR UPDATE").execute(&mut *lock).await.expect("locked");
+    let relay = Relay::start(&cli, "--table outbox --transport embedded:log.db");
+    cli.until("status", |found| found[0]["outbox"]["pending"] == 3).await;
+    cli.complains(1, "status --check", &["3 unpublished events"]);
+    relay.stop();
+    cli.complains(2, "status --check", &["no relay of public.outbox is running"]);
+}
+
 #[test]
 fn without_run_it_lists_who_publishes() {
     let cli = Cli::on_file();
@@ -233,7 +253,8 @@ async fn a_collision_of_topic_names_is_named() {
     let (db, name) = (connect(&url, TABLE).await, servers::unique("order"));
     insert(&db, &format!("{name}_paid"), 1, 1).await;
     insert(&db, &format!("{name}.paid"), 2, 2).await;
-    let relay = Relay::start(&Cli::new(&[]), &format!("--store {url} --table outbox --transport kafka://{kafka}"));
+    let cli = Cli::new(&[]);
+    let relay = Relay::start(&cli, &format!("--store {url} --table outbox --transport kafka://{kafka}"));
     relay.logs(&format!("collides with the topic \"{name}"));
     relay.stop();
 }

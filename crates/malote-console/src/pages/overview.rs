@@ -124,7 +124,7 @@ fn row(service: &ServiceSnapshot, broker: &Broker, traffic: Option<&Traffic>) ->
             (number(service.dead_letters(), true))
             (number(service.sum(|consumer| consumer.parked_messages), true))
             (backlog_cells(service.knows_backlog(broker).then_some((backlog, oldest))))
-            @if service.is_relay_stopped() { td.number { "?" } } @else { (number(service.status.outbox.pending, false)) }
+            @if !service.knows_pending() { td.number { "?" } } @else { (number(service.status.outbox.pending, false)) }
             (number(service.status.scheduled, false))
         }
     }

@@ -73,7 +73,7 @@ fn relay_row(service: &ServiceSnapshot, publisher: &Publisher) -> Markup {
                 @if let Some(process) = &process { (sanitize(process)) } @else if publisher.leads { (layout::signed("badge good", "✓", "yes")) }
             }
             @if let Some(relay) = relay {
-                @if service.is_relay_stopped() { td.number { "?" } } @else { (number(outbox.pending, false)) }
+                @if !service.knows_pending() { td.number { "?" } } @else { (number(outbox.pending, false)) }
                 td.number { (outbox.oldest_seconds.map_or_else(|| "–".into(), age)) }
                 td.number { (relay.high) }
             } @else { @for _ in 0..3 { td.number { "–" } } }

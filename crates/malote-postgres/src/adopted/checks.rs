@@ -182,8 +182,9 @@ impl Roles<'_> {
 
     /// Says how sentinels are treated, if the column has or needs one.
     async fn check_sentinels(&self, inner: &Inner, column: &Column) -> Checked<Option<String>> {
-        if let Some(missed) = self.table.missed_sentinels(inner, column).await? {
-            return Err(AdoptionError::Refused(missed));
+        if column.index_omits_sentinels {
+            let missed = self.table.missed_sentinels(inner, column).await?;
+            return missed.map_or(Ok(None), |missed| Err(AdoptionError::Refused(missed)));
         }
         let (name, table) = (&column.name, self.table.full_name());
         Ok(match self.table.find_sentinel(inner, column, "true").await? {
@@ -216,7 +217,7 @@ impl Roles<'_> {
         }
         Ok((!others.is_empty()).then(|| {
             format!(
-                "rows of {} whose {} is {} are not published. To publish them, add --pending-value",
+                "rows of {} whose {} is {} are not published. If they are pending, add --pending-value",
                 self.table.full_name(),
                 column.name,
                 others.join(" or ")

@@ -330,6 +330,20 @@ impl Adopted {
         Ok(Observation { status, counts, lacks_ids: row.try_get("lacks_ids")? })
     }
 
+    /// Records the backlog for `malote status` and the console. Publishing does not depend on it.
+    async fn report_backlog(&self, status: &TableStatus) {
+        if !self.names_process {
+            return;
+        }
+        let prefix = format!("table-backlog:{}:", self.name);
+        let pending = (format!("{prefix}pending"), status.pending.cast_signed());
+        let oldest = status.oldest_seconds.map(|seconds| (format!("{prefix}oldest-seconds"), seconds as i64));
+        let report: Vec<_> = [pending].into_iter().chain(oldest).collect();
+        if let Err(error) = self.inner.keep_settings(&prefix, &report).await {
+            tracing::warn!("{}", self.inner.failed("reporting the backlog of an adopted table", error));
+        }
+    }
+
     /// Stops skipping rows that were resolved directly in the table.
     async fn prune_skipped(&self) -> Result<(), sqlx::Error> {
         let Some(statement) = &self.sql.prune_skipped else { return Ok(()) };
@@ -433,6 +447,7 @@ impl ClaimSource for Adopted {
         let status = async {
             self.prune_skipped().await?;
             let observed = self.observe().await?;
+            self.report_backlog(&observed.status).await;
             let warning = self.warning(&observed).or(self.missed_sentinels(&observed).await?);
             Ok(Some(TableStatus { warning, ..observed.status }))
         };

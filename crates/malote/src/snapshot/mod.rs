@@ -3,6 +3,7 @@
 mod broker;
 mod processes;
 mod service;
+mod tables;
 
 pub use broker::BrokerAccess;
 pub(crate) use broker::{Group, read_owners, read_reachability};

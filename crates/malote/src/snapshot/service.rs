@@ -16,10 +16,13 @@ const MAX_ROWS: u32 = 100;
 /// # Errors
 /// When the status itself cannot be read.
 pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnapshot, StoreError> {
-    complete(name, store, store.status().await?).await
+    let mut service = complete(name, store, store.status().await?).await?;
+    let added = super::tables::add_backlogs(store, &mut service).await;
+    known(&mut service.unknown, Part::AdoptedTables, added);
+    Ok(service)
 }
 
-/// Like [`read_service`], with a status that was just read.
+/// Like [`read_service`], with a status that was just read, and without adopted tables.
 pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<ServiceSnapshot, StoreError> {
     let unhandled = store.unhandled().await?;
     let mut service = ServiceSnapshot { name: name.to_owned(), status, unhandled, ..ServiceSnapshot::default() };

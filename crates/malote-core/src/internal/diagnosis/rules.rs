@@ -148,7 +148,10 @@ fn outbox_lag(service: &ServiceSnapshot, broker: &Broker, limits: &Limits) -> Op
     let outbox = &service.status.outbox;
     delay(outbox.oldest_seconds, limits, |age| {
         let summary = format!("{}, the oldest for {age}", count(outbox.pending, "unpublished event"));
-        Finding::new(Kind::OutboxLag, summary).advice(advice).command(&["outbox", "--pending"])
+        let finding = Finding::new(Kind::OutboxLag, summary).advice(advice);
+        // the command does not list the rows of an adopted table
+        let is_adopted = outbox.pending > 0 && outbox.last == 0;
+        if is_adopted { finding } else { finding.command(&["outbox", "--pending"]) }
     })
 }
 

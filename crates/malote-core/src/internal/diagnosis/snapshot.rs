@@ -99,6 +99,8 @@ pub enum Part {
     Lag,
     /// [`ServiceSnapshot::partitions`].
     Owners,
+    /// The pending rows of adopted tables.
+    AdoptedTables,
 }
 
 impl Part {
@@ -112,6 +114,7 @@ impl Part {
             Self::Flows => "overdue flows",
             Self::Lag => "consumer lag",
             Self::Owners => "partition owners",
+            Self::AdoptedTables => "the backlog of an existing table",
         }
     }
 }
@@ -197,6 +200,11 @@ impl ServiceSnapshot {
     /// The highest position that a relay has read, if the outbox is behind it.
     pub fn cursor_ahead(&self) -> Option<i64> {
         self.status.relays.iter().map(|relay| relay.high).max().filter(|high| *high > self.status.outbox.last)
+    }
+
+    /// Whether the count of pending events is complete.
+    pub fn knows_pending(&self) -> bool {
+        !self.is_relay_stopped() && self.knows(Part::AdoptedTables)
     }
 
     /// Whether the relay waits for a reset. Rows below its cursor then only seem to be published.
