@@ -10,7 +10,7 @@ use malote_testkit::conformance::messages::{AT_ONCE, act};
 use malote_testkit::faults::{Fate, Faulty};
 use std::sync::{
     Arc,
-    atomic::{AtomicBool, Ordering::Relaxed},
+    atomic::{AtomicBool, AtomicI64, Ordering::Relaxed},
 };
 
 on_postgres!(
@@ -20,6 +20,7 @@ on_postgres!(
     a_topic_that_takes_nothing_holds_up_no_other,
     many_broken_topics_with_a_backlog_block_no_other,
     a_topic_that_never_answers_blocks_no_other,
+    a_batch_that_exceeds_a_quota_is_sent_in_parts,
     invalid_topics_block_no_other_without_dead_letters,
     a_row_that_cannot_be_marked_is_sent_once_and_reported,
     a_producer_lives_as_long_as_its_relay,
@@ -211,6 +212,29 @@ async fn a_topic_that_never_answers_blocks_no_other(db: Postgres) {
     let relay = AdoptedRelay::new(source, Arc::new(transport)).batch(10).answered_within(HOUR);
     let relay = Running::task(|stopped| relay.run_until(stopped));
     db.until_count(UNPUBLISHED, 30).await;
+    relay.stop().await;
+}
+
+/// The broker answers in time only for the next 15 rows, so a whole batch never gets its reports.
+async fn a_batch_that_exceeds_a_quota_is_sent_in_parts(db: Postgres) {
+    create_table(&db, "outbox").await;
+    insert(&db, "outbox", 1, 40).await;
+    let marked = Arc::new(AtomicI64::new(0));
+    let seen = marked.clone();
+    let (transport, _) = transport(move |envelope| {
+        let n = serde_json::from_slice::<serde_json::Value>(&envelope.payload).unwrap()["n"].as_i64().unwrap();
+        if n <= seen.load(Relaxed) + 15 { Fate::Pass } else { Fate::Silence }
+    })
+    .await;
+    let source = Adopted::open(&db, Layout::published_at("outbox")).await.unwrap();
+    let relay = AdoptedRelay::new(source, Arc::new(transport)).answered_within(std::time::Duration::from_millis(300));
+    let relay = Running::task(|stopped| relay.run_until(stopped));
+    let pending = async || {
+        let pending = db.count(UNPUBLISHED).await;
+        marked.store(40 - pending, Relaxed);
+        pending
+    };
+    malote_testkit::wait::wait_until("all rows are published", pending, |pending| *pending == 0).await;
     relay.stop().await;
 }
 

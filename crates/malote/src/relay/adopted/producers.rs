@@ -8,6 +8,9 @@
 //! A topic with an unconfirmed row is *failing*. Claims skip its rows until its backoff has passed, and every other claim
 //! skips them anyway, so they cannot crowd out the rest. A batch waits only briefly for a slow topic: its task goes on, and
 //! the topic is skipped until that has ended.
+//!
+//! A slow send that fails may have been too large for the broker's quota, and would fail again in the same way. So the topic
+//! gets fewer rows at a time, until its sends are quick again.
 
 use super::{AdoptedRelay, Counters};
 use crate::telemetry::metrics::messaging;
@@ -44,6 +47,10 @@ pub(super) struct Producers {
     failing: BTreeMap<String, FailingTopic>,
     /// Sends that have outlasted their batch, by topic.
     late: BTreeMap<String, TopicSend>,
+    /// The most rows in one send, for topics that have timed out.
+    limits: BTreeMap<String, usize>,
+    /// The relay's batch size, at which a limit ends.
+    batch: usize,
     /// Whether the last batch had rows of a failing topic.
     has_retried: bool,
 }
@@ -65,6 +72,7 @@ struct FailingTopic {
 struct TopicSend {
     rows: Vec<ClaimedRow>,
     reports: RemoteHandle<Vec<Report>>,
+    started: Instant,
 }
 
 impl Producers {
@@ -76,6 +84,8 @@ impl Producers {
             known: BTreeSet::new(),
             failing: BTreeMap::new(),
             late: BTreeMap::new(),
+            limits: BTreeMap::new(),
+            batch: relay.batch as usize,
             has_retried: false,
         }
     }
@@ -122,6 +132,7 @@ impl Producers {
         let mut all = Vec::new();
         for (topic, mut send) in std::mem::take(&mut self.late) {
             if let Some(reports) = (&mut send.reports).now_or_never() {
+                self.adjust_limit(&topic, send.started, &reports);
                 self.record_outcome(topic, &reports);
                 all.extend(
                     send.rows.into_iter().zip(reports).filter(|(_, report)| !matches!(report, Report::Unknown(_))),
@@ -139,8 +150,11 @@ impl Producers {
         let mut by_topic: BTreeMap<String, (Vec<usize>, Vec<ClaimedRow>)> = BTreeMap::new();
         for (place, row) in batch.into_iter().enumerate() {
             let (places, rows) = by_topic.entry(row.1.topic.clone()).or_default();
-            places.push(place);
-            rows.push(row);
+            // the others stay unconfirmed, and are claimed again
+            if self.limits.get(&row.1.topic).is_none_or(|limit| rows.len() < *limit) {
+                places.push(place);
+                rows.push(row);
+            }
         }
         let mut waiting = FuturesUnordered::new();
         for (topic, (places, rows)) in by_topic {
@@ -158,6 +172,7 @@ impl Producers {
             }
             match reports {
                 Some(reports) => {
+                    self.adjust_limit(&topic, send.started, &reports);
                     self.record_outcome(topic, &reports);
                     places.into_iter().zip(reports).for_each(|(place, report)| all[place] = report);
                 }
@@ -171,6 +186,7 @@ impl Producers {
         let (context, unknown_topic) = (self.context.clone(), (!self.known.contains(topic)).then(|| topic.to_owned()));
         // a clone shares the payloads' bytes
         let batch: Vec<Envelope> = rows.iter().map(|(_, envelope)| envelope.clone()).collect();
+        let started = Instant::now();
         let send = async move {
             let (count, deadline) = (batch.len(), context.deadline);
             let (mut reports, why) = match timeout(deadline, context.send(&producer, unknown_topic, batch)).await {
@@ -183,7 +199,26 @@ impl Producers {
         };
         let (task, reports) = send.remote_handle();
         tokio::spawn(task);
-        TopicSend { rows, reports }
+        TopicSend { rows, reports, started }
+    }
+
+    fn adjust_limit(&mut self, topic: &str, started: Instant, reports: &[Report]) {
+        let is_slow = started.elapsed() >= PATIENCE.min(self.context.deadline);
+        let has_failed = reports.iter().any(|report| matches!(report, Report::Unknown(_)));
+        if is_slow && has_failed && reports.len() > 1 {
+            let limit = reports.len().div_ceil(4);
+            self.limits.insert(topic.to_owned(), limit);
+            tracing::warn!(
+                topic,
+                "a send timed out, so the next ones have at most {limit} rows. If the broker is reachable, it may be \
+                 throttling this client: check its produce quota"
+            );
+        } else if !is_slow
+            && !has_failed
+            && let Some(limit) = self.limits.remove(topic).map(|limit| limit * 2).filter(|limit| *limit < self.batch)
+        {
+            self.limits.insert(topic.to_owned(), limit);
+        }
     }
 
     fn record_outcome(&mut self, topic: String, reports: &[Report]) {
