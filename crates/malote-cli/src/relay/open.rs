@@ -79,9 +79,7 @@ pub async fn service(
             (Url::Sqlite(_), Some(_)) => Err(OpenError::Permanent("--table is supported on PostgreSQL only".into())),
             (Url::Sqlite(path), None) => {
                 if !Sqlite::holds_tables(path).await? {
-                    return Err(OpenError::Permanent(format!(
-                        "{path:?} has no tables of malote; run `malote migrate`"
-                    )));
+                    return Err(OpenError::Permanent(format!("{path:?} has no malote tables; run `malote migrate`")));
                 }
                 outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, transport, health).await
             }
@@ -114,8 +112,8 @@ async fn outbox<S: ServiceStore>(
     let (has, knows) = store.tables().await?;
     if has < knows {
         return Err(OpenError::Permanent(match has {
-            0 => "it has no tables of malote; run `malote migrate`, or name an existing table with --table".into(),
-            _ => format!("its tables are of version {has}, and this malote needs {knows}: run `malote migrate`"),
+            0 => "it has no malote tables; run `malote migrate`, or name an existing table with --table".into(),
+            _ => format!("its tables are at version {has}, but this release needs {knows}: run `malote migrate`"),
         }));
     }
     let mut waits = false;

@@ -91,7 +91,7 @@ async fn what_waiting_does_not_mend_ends_it() {
         (&format!("{log} --table shop.outbox"), "no table shop.outbox"),
         (&format!("{log} --table outbox --column colour=blue"), "such as key=order_id"),
         (&format!("{log} --table 'outbox; DROP TABLE x'"), "there is no table"),
-        (log, "no tables of malote"),
+        (log, "no malote tables"),
     ] {
         cli.rejects(&format!("relay run --http none --store {url} {arguments}"), expected);
     }

@@ -83,7 +83,7 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     for right in rights {
         run(format!("REVOKE {right} FROM {role}")).await;
         if let Some(table) = optional.iter().find(|name| right.ends_with(*name)) {
-            let denied = format!(" {} ", table.trim_start_matches("malote."));
+            let denied = format!(" {}\n", table.trim_start_matches("malote."));
             viewer.prints(0, "status", &["\nUNKNOWN ", "could not be read", &denied]);
         } else {
             let fails = |look: &&str| viewer.output(look).status.code() == Some(2);
