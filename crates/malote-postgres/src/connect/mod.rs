@@ -74,13 +74,43 @@ impl Builder {
         let relay = self.relay_pool(&options, &cutoff, relay_setup.collect());
         let url_warnings = url.map(|url| url.warnings.clone()).unwrap_or_default();
         url_warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        let (lost, refused, sql) = (cutoff.lost.clone(), cutoff.refused.clone(), Statements::new(&schema));
-        let inner = Arc::new(Inner {
+        let (lost, refused) = (cutoff.lost.clone(), cutoff.refused.clone());
+        let mut inner = self.inner(schema, options, pool, relay, cutoff, defaults);
+        (inner.set_local_path, inner.url_warnings) = (set_path(true), url_warnings);
+        let inner = Arc::new(inner);
+        if let Some(credentials) = credentials {
+            tokio::spawn(credentials.keep_current(hosts.clone(), Arc::downgrade(&inner), refused));
+        }
+        tokio::spawn(failover::follow(hosts, server, Arc::downgrade(&inner), lost));
+        Ok(Postgres { inner })
+    }
+
+    /// A store whose pools are closed, and which has no listener.
+    pub(crate) async fn offline() -> Postgres {
+        let (builder, options) =
+            (Self::new("").behind_pooler(true), PgConnectOptions::new_without_pgpass().socket("/dev/null"));
+        let pool = PgPool::connect_lazy_with(options.clone());
+        pool.close().await;
+        let schema = Identifier::new("the schema", &builder.schema).expect("the default is valid");
+        Postgres { inner: Arc::new(builder.inner(schema, options, pool.clone(), pool, Arc::default(), Arc::default())) }
+    }
+
+    fn inner(
+        &self,
+        schema: Identifier,
+        options: PgConnectOptions,
+        pool: PgPool,
+        relay: PgPool,
+        cutoff: Arc<ConnectionCutoff>,
+        defaults: Arc<SessionDefaults>,
+    ) -> Inner {
+        let sql = Statements::new(&schema);
+        Inner {
             request_permits: Arc::new(Semaphore::new(request_permits(pool.options().get_max_connections()))),
             spares: Spares::new(pool.clone()),
             followed: Arc::new(options.clone()).into(),
             pool,
-            is_shared,
+            is_shared: matches!(self.source, Source::Pool(_)),
             relay: relay.into(),
             failed_over: Notify::new(),
             anchored: AnchoredStatements::new(&sql),
@@ -90,8 +120,8 @@ impl Builder {
             cutoff,
             defaults,
             behind_pooler: self.behind_pooler,
-            set_local_path: set_path(true),
-            url_warnings,
+            set_local_path: None,
+            url_warnings: Vec::new(),
             partition_rows: self.partition_rows,
             attaching: Default::default(),
             keep_outbox: self.keep_outbox,
@@ -99,12 +129,7 @@ impl Builder {
             connect_failure: Default::default(),
             has_large_rows: AtomicBool::default(),
             expectations: Expectations::default(),
-        });
-        if let Some(credentials) = credentials {
-            tokio::spawn(credentials.keep_current(hosts.clone(), Arc::downgrade(&inner), refused));
         }
-        tokio::spawn(failover::follow(hosts, server, Arc::downgrade(&inner), lost));
-        Ok(Postgres { inner })
     }
 
     /// The hosts, and their credentials unless the application's pool has them.

@@ -99,6 +99,12 @@ impl Postgres {
         Builder::from_pool(pool).connect().await
     }
 
+    /// Creates a store without a server, on which every operation fails. Use it to build a service for its flow document
+    /// where no database runs, such as in CI.
+    pub async fn offline() -> Self {
+        Builder::offline().await
+    }
+
     /// Returns a builder for other settings.
     pub fn builder(url: impl Into<String>) -> Builder {
         Builder::new(url)

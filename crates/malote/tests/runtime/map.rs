@@ -146,3 +146,15 @@ async fn services_that_mean_different_keys_are_refused() {
     let unknown = map(|shop, warehouse| [shop.emits::<Placed>(), warehouse.on(answers::<PlacedSomehow, ()>)]);
     assert_eq!(unknown.await.check(), []);
 }
+
+#[tokio::test]
+async fn a_service_on_postgres_is_mapped_without_a_server() {
+    use crate::common::{Ping, log, reply};
+    use malote::postgres::{Postgres, Tx};
+
+    let service = malote::Service::new("ledger", Postgres::offline().await, log().await).on(reply::<Tx>);
+    let outbox = service.outbox();
+    let runtime = malote::Runtime::new().with(service);
+    assert_eq!(runtime.map().flow.services[0].routes[0].consumes, malote::EventType::of::<Ping>());
+    assert!(outbox.begin().await.is_err());
+}
