@@ -97,8 +97,10 @@ fn arrows(topology: &Topology) -> Vec<Arrow<'_>> {
     // what a saga does in its own transaction is no event
     let steps = steps.filter(|step| step.deadline_ms.is_some()).map(|step| &step.asks.command);
     let rest = topology.services.iter().flat_map(ServiceTopology::all_emitted);
+    // an earlier version is still handled when nothing publishes it any more
+    let consumed = topology.services.iter().flat_map(|service| &service.routes).map(|route| &route.consumes);
     let mut arrows: Vec<Arrow<'_>> = Vec::new();
-    for event in steps.chain(edges).chain(rest) {
+    for event in steps.chain(edges).chain(rest).chain(consumed) {
         let mut next = VecDeque::from([event.name.as_str()]);
         while let Some(event) = next.pop_front() {
             if arrows.iter().any(|arrow| arrow.event == event) {
@@ -164,7 +166,7 @@ fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Rows]) -> Markup {
     html! {
         tr {
             th scope="row" { a.id href=(flows) { (sanitize(arrow.event)) } }
-            td { (sanitize(&arrow.from.join(", "))) }
+            td { @if arrow.from.is_empty() { "none" } @else { (sanitize(&arrow.from.join(", "))) } }
             td { @if arrow.to.is_empty() { "none" } @else { (sanitize(&arrow.to.join(", "))) } }
             td.number { @if let Some(rates) = rates { (sum(rates, |_, kind| kind == arrow.event)) } @else { "–" } }
             td {
@@ -172,5 +174,19 @@ fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Rows]) -> Markup {
                 @if parked > 0 { a href="/failures" { (layout::signed("badge warn", "↻", &format!("{parked} parked"))) } }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_type_that_is_only_consumed_has_a_row() {
+        let route = r#"{"consumes": {"type": "paid.v1", "topic": "paid"}, "by": "handler"}"#;
+        let topology =
+            serde_json::from_str(&format!(r#"{{"services": [{{"name": "ledger", "routes": [{route}]}}]}}"#)).unwrap();
+        let rows: Vec<_> = arrows(&topology).into_iter().map(|arrow| (arrow.event, arrow.from, arrow.to)).collect();
+        assert_eq!(rows, [("paid.v1", vec![], vec!["ledger"])]);
     }
 }
