@@ -11,7 +11,7 @@
 //! `listing.rs`; those that change something share `confirm.rs`.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
-#![cfg_attr(files_only, allow(dead_code, reason = "options for PostgreSQL are still read"))]
+#![cfg_attr(any(files_only, not(feature = "contracts")), allow(dead_code, reason = "their options are still read"))]
 
 mod audit;
 mod causes;
@@ -19,6 +19,8 @@ mod clock;
 mod completions;
 mod confirm;
 mod console;
+#[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
+mod contracts;
 mod database;
 mod dead;
 mod demo;
@@ -69,7 +71,7 @@ struct Cli {
 const HELP: &str = "\
 Exit codes:
   0  success
-  1  a check failed (map, doctor, verify, status --check)
+  1  a check failed (map, contracts, doctor, verify, status --check)
   2  usage error, or something could not be read
   3  action refused (even in part), not confirmed, or nothing matched
   4  action recorded but not yet executed, or --wait or --follow timed out
@@ -112,6 +114,7 @@ enum Command {
     Migrate(migrate::Args),
     Doctor(doctor::Args),
     Map(map::Args),
+    Contracts(contracts::Args),
     Demo(demo::Args),
     Completions(completions::Completions),
     Man(completions::Man),
@@ -196,6 +199,7 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Doctor(args) => doctor::run(&args).await,
             Command::Demo(args) => demo::run(&args).await,
             Command::Map(args) => map::run(&args),
+            Command::Contracts(args) => args.run().await,
             Command::Completions(args) => args.run(),
             Command::Man(args) => args.run(),
         }

@@ -7,7 +7,12 @@
 //! store = "postgres://ledger:${LEDGER_PASSWORD}@db/ledger"
 //! ```
 
-use crate::{CommandError, files, relay, store::Url};
+use crate::{
+    CommandError, files,
+    map::declared::{Answer, Consumed, Declared, Emitted},
+    relay,
+    store::Url,
+};
 use figment::{
     Figment,
     error::Kind,
@@ -33,6 +38,30 @@ struct SettingsFile {
     strict: bool,
     services: BTreeMap<String, Service>,
     relay: relay::Process,
+    waivers: Vec<Waiver>,
+}
+
+/// A section `[[waivers]]`: a finding of `malote contracts check` that does not fail it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Waiver {
+    pub problem: String,
+    pub event: String,
+    #[serde(default)]
+    pub consumer: String,
+    #[serde(default)]
+    pub field: String,
+    /// Whether it is about what an earlier version wrote.
+    #[serde(default)]
+    pub earlier: bool,
+    pub reason: String,
+}
+
+/// What a `malote.toml` says about the topology.
+#[derive(Default)]
+pub struct TopologySettings {
+    pub flows: Vec<PathBuf>,
+    pub declared: Vec<Declared>,
 }
 
 /// A section `[services.NAME]`.
@@ -40,22 +69,52 @@ struct SettingsFile {
 #[serde(deny_unknown_fields)]
 struct Service {
     /// As for `--store`; `${NAME}` stands for an environment variable.
-    store: String,
+    store: Option<String>,
     /// The schema of malote's tables on PostgreSQL.
     schema: Option<String>,
     relay: Option<relay::Settings>,
+    /// These three declare a service that has no flow document.
+    #[serde(default)]
+    consumes: Vec<Consumed>,
+    #[serde(default)]
+    emits: Vec<Emitted>,
+    #[serde(default)]
+    answers: Vec<Answer>,
+}
+
+impl Service {
+    fn is_declared(&self) -> bool {
+        !(self.consumes.is_empty() && self.emits.is_empty() && self.answers.is_empty())
+    }
 }
 
 /// The nearest file: the one in the current folder, or in the closest folder above it that has one.
-fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, CommandError> {
+pub fn nearest() -> Result<Option<PathBuf>, CommandError> {
     let here = env::current_dir().map_err(|error| CommandError::new("current directory", error))?;
-    let Some(file) = here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()) else {
-        return Ok(None);
-    };
+    Ok(here.ancestors().map(|folder| folder.join(FILE)).find(|file| file.is_file()))
+}
+
+fn load_nearest() -> Result<Option<(PathBuf, SettingsFile)>, CommandError> {
+    let Some(file) = nearest()? else { return Ok(None) };
     let text = files::text(&file).map_err(|error| CommandError::new(file.display(), error))?;
-    let settings = Figment::from(Toml::string(&text)).extract();
-    let settings = settings.map_err(|error| CommandError::new(file.display(), without_values(error)))?;
+    let settings = parse(&file, &text)?;
     Ok(Some((file, settings)))
+}
+
+fn parse(file: &Path, text: &str) -> Result<SettingsFile, CommandError> {
+    let settings = Figment::from(Toml::string(text)).extract::<SettingsFile>();
+    let settings = settings.map_err(|error| CommandError::new(file.display(), without_values(error)))?;
+    let lacks_store =
+        |service: &Service| service.store.is_none() && (service.relay.is_some() || !service.is_declared());
+    if let Some((name, _)) = settings.services.iter().find(|(_, service)| lacks_store(service)) {
+        return Err(CommandError::new(file.display(), format!("services.{name}: `store` is missing")));
+    }
+    match settings.waivers.iter().find(|waiver| waiver.reason.trim().is_empty()) {
+        Some(Waiver { event, .. }) => {
+            Err(CommandError::new(file.display(), format!("the waiver for {event} needs a reason")))
+        }
+        None => Ok(settings),
+    }
 }
 
 /// What is wrong, without the values: they may hold passwords.
@@ -93,9 +152,35 @@ fn unquoted(message: &str) -> String {
 
 /// The flow documents that the nearest `malote.toml` names; none when there is no such file, or it names none.
 pub fn flows() -> Result<Vec<PathBuf>, CommandError> {
-    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
-    let folder = file.parent().unwrap_or(Path::new(""));
-    Ok(settings.flows.iter().map(|flow| folder.join(flow)).collect())
+    Ok(load_nearest()?.map(|(file, settings)| settings.topology(&file).flows).unwrap_or_default())
+}
+
+/// The flow documents and declared services in some version of a `malote.toml`.
+pub fn topology(file: &Path, text: &str) -> Result<TopologySettings, CommandError> {
+    Ok(parse(file, text)?.topology(file))
+}
+
+impl SettingsFile {
+    fn topology(self, file: &Path) -> TopologySettings {
+        let folder = file.parent().unwrap_or(Path::new(""));
+        let declared = self.services.into_iter().filter(|(_, service)| service.is_declared());
+        let declared = declared.map(|(name, Service { consumes, emits, answers, .. })| Declared {
+            name,
+            folder: folder.to_owned(),
+            consumes,
+            emits,
+            answers,
+        });
+        TopologySettings {
+            flows: self.flows.iter().map(|flow| folder.join(flow)).collect(),
+            declared: declared.collect(),
+        }
+    }
+}
+
+/// The sections `[[waivers]]` of the nearest `malote.toml`.
+pub fn waivers() -> Result<Vec<Waiver>, CommandError> {
+    Ok(load_nearest()?.map(|(_, settings)| settings.waivers).unwrap_or_default())
 }
 
 /// Whether the nearest `malote.toml` asks for a strict check of its flow documents.
@@ -108,18 +193,17 @@ pub fn is_strict() -> Result<bool, CommandError> {
 pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, CommandError> {
     let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
     let folder = file.parent().unwrap_or(Path::new(""));
-    let services = settings.services.into_iter().map(|(name, service)| {
+    let services = settings.services.into_iter().filter_map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
-        let url = url(folder, &service, schema).map_err(|why| CommandError::new(what, why))?;
-        Ok((name, url))
+        let url = url(folder, &service.store?, schema.or(service.schema.as_deref()));
+        Some(url.map(|url| (name, url)).map_err(|why| CommandError::new(what, why)))
     });
     services.collect()
 }
 
 /// A path starts from the settings' own folder.
-fn url(folder: &Path, service: &Service, schema: Option<&str>) -> Result<Url, String> {
-    let ExpandedUrl { text, coded } = filled(&service.store, &|name| env::var(name).ok())?;
-    let schema = schema.or(service.schema.as_deref());
+fn url(folder: &Path, store: &str, schema: Option<&str>) -> Result<Url, String> {
+    let ExpandedUrl { text, coded } = filled(store, &|name| env::var(name).ok())?;
     let read = |store: &str| Url::new(store, schema).map_err(|why| why.to_string());
     Ok(read(&text)?.within(folder).or(coded.as_deref().map(read).transpose()?))
 }

@@ -3,7 +3,9 @@
 use crate::{
     CommandError,
     database::DatabaseArgs,
-    demo, map,
+    demo,
+    files::Current,
+    map::Documents,
     store::{Store, Url},
 };
 use malote::{inspect::Inspect, topology::Topology};
@@ -108,5 +110,5 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
 
 /// The services' topology; an empty one where nobody has left a document.
 pub fn topology() -> Result<Topology, CommandError> {
-    map::found().map_or_else(|_| Ok(Topology::default()), |files| Ok(map::together(&files)?.flow))
+    Documents::find().ok().flatten().map_or_else(|| Ok(Topology::default()), |found| Ok(found.load(&Current)?.flow))
 }

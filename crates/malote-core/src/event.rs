@@ -1,10 +1,11 @@
 //! The [`Event`] trait, and [`Events`]: the types that a handler may return.
 
-use crate::{Envelope, InvalidEvent, Message, topology::Contracts};
+use crate::{Envelope, InvalidEvent, Message, internal::schemas::Direction, topology::Contracts};
 use serde::{
     Deserialize, Serialize,
     de::{DeserializeOwned, IgnoredAny},
 };
+use std::any::Any;
 
 /// A fact with a public contract. [`event!`](crate::event!) implements it in a line.
 pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
@@ -25,10 +26,22 @@ pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
         None
     }
 
-    /// The JSON schema of its data, for the AsyncAPI document that `malote map` writes: with the crate `schemars`,
-    /// `Some(schemars::schema_for!(Self).into())`.
+    /// A hand-written JSON Schema of its data, for `malote contracts check` and AsyncAPI. It takes precedence over the
+    /// schemas that [`schemas!`](crate::schemas) derives from the type.
     fn payload_schema() -> Option<serde_json::Value> {
         None
+    }
+
+    /// Implemented by [`schemas!`](crate::schemas).
+    #[doc(hidden)]
+    fn derived_schema(_: Direction) -> Option<serde_json::Value> {
+        None
+    }
+
+    /// Takes the result of a conversion, if it has this type.
+    #[doc(hidden)]
+    fn from_converted(event: Box<dyn Any>, _: &Envelope) -> Option<Self> {
+        event.downcast().ok().map(|event| *event)
     }
 
     /// Reads the event from its envelope; by default from the payload alone.

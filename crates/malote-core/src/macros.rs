@@ -1,4 +1,4 @@
-//! `event!` and `command!`: short forms of `impl Event` and `impl Command`.
+//! `event!`, `schemas!` and `command!`: short forms of `impl Event` and `impl Command`.
 
 /// Implements [`Event`](crate::Event) for types that find their key in the same way.
 ///
@@ -26,7 +26,9 @@
 /// | `on TOPIC` | [`topic`](crate::Event::topic) | optional |
 /// | `key` | [`key`](crate::Event::key) | anything that implements `Display` |
 /// | `keyed_by` | [`keyed_by`](crate::Event::keyed_by) | optional |
-/// | `schema` | [`payload_schema`](crate::Event::payload_schema) | optional: `schemars::schema_for!(Self)` |
+/// | `schema` | [`payload_schema`](crate::Event::payload_schema) | optional: a hand-written JSON Schema |
+///
+/// With the feature `schemars`, a type that derives `JsonSchema` gets its [schemas](crate::schemas) from that.
 #[macro_export]
 macro_rules! event {
     (@each $shared:tt $($name:ty = $type:literal $(on $topic:expr)?),+) => { $(
@@ -34,6 +36,7 @@ macro_rules! event {
             const TYPE: &'static str = $type;
             $(fn topic() -> &'static str { $topic })?
             $crate::event!(@shared $shared);
+            $crate::schemas!();
         }
     )+ };
     (@shared [key = |$event:pat_param| $key:expr $(, keyed_by = $by:expr)? $(, schema = $schema:expr)? $(,)?]) => {
@@ -46,6 +49,35 @@ macro_rules! event {
     };
     ($($name:ty = $type:literal $(on $topic:expr)?),+; $($shared:tt)+) => {
         $crate::event!(@each [$($shared)+] $($name = $type $(on $topic)?),+);
+    };
+}
+
+/// Within a hand-written `impl Event`, derives the event's schemas from its `JsonSchema` implementation: one for what its
+/// producer writes, and one for what its consumers read. [`event!`](crate::event!) does this by itself.
+///
+/// It has no effect without the feature `schemars`, or if the type does not implement `JsonSchema`; `malote contracts check`
+/// then reports the missing schema.
+///
+/// ```
+/// # use malote_core::{Event, schemas};
+/// # #[derive(serde::Serialize, serde::Deserialize)] struct OrderPlaced { order: u64 }
+/// impl Event for OrderPlaced {
+///     const TYPE: &'static str = "order.placed.v1";
+///     schemas!();
+///
+///     fn key(&self) -> String {
+///         self.order.to_string()
+///     }
+/// }
+/// ```
+#[macro_export]
+macro_rules! schemas {
+    () => {
+        fn derived_schema(direction: $crate::internal::schemas::Direction) -> ::std::option::Option<$crate::__Json> {
+            #[allow(unused_imports)]
+            use $crate::internal::schemas::WithoutSchema as _;
+            $crate::internal::schemas::Probe::<Self>(::std::marker::PhantomData).schema(direction)
+        }
     };
 }
 

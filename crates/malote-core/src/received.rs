@@ -1,6 +1,6 @@
 //! An event together with the envelope in which it came.
 
-use crate::{Envelope, Event, InvalidEvent};
+use crate::{Envelope, Event, InvalidEvent, internal::schemas::Direction};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// An event with its envelope, for a handler or an effect that wants to know the event's id, time, source,
@@ -26,6 +26,12 @@ impl<E: Event> Event for Received<E> {
     }
     fn payload_schema() -> Option<serde_json::Value> {
         E::payload_schema()
+    }
+    fn derived_schema(direction: Direction) -> Option<serde_json::Value> {
+        E::derived_schema(direction)
+    }
+    fn from_converted(event: Box<dyn std::any::Any>, envelope: &Envelope) -> Option<Self> {
+        E::from_converted(event, envelope).map(|event| Self { event, envelope: envelope.clone() })
     }
     fn open(envelope: &Envelope) -> Result<Self, InvalidEvent> {
         E::open(envelope).map(|event| Self { event, envelope: envelope.clone() })

@@ -3,20 +3,31 @@
 
 use crate::{
     batch_effect::{AnyResult, RecordBatch},
+    decoder::Decoder,
     saga::{Prefetch, UnitOfWork},
     telemetry,
 };
 use malote_core::{
-    BatchHandler, BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Event, Events, Failure, Handler,
+    BatchHandler, BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Events, Failure, Handler,
     IdempotencyKey, Message, Outcome, Store, Transaction,
 };
 use std::{fmt::Display, marker::PhantomData, sync::Arc};
 
 /// A handler or an effect.
 pub(crate) enum AnyHandler<S: Store> {
-    Handler(Box<dyn Handle<S>>),
-    Batch(Box<dyn HandleBatch<S>>),
-    Effect(Box<dyn Call<S>>),
+    Handler(Arc<dyn Handle<S>>),
+    Batch(Arc<dyn HandleBatch<S>>),
+    Effect(Arc<dyn Call<S>>),
+}
+
+impl<S: Store> Clone for AnyHandler<S> {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Handler(handler) => Self::Handler(handler.clone()),
+            Self::Batch(handler) => Self::Batch(handler.clone()),
+            Self::Effect(effect) => Self::Effect(effect.clone()),
+        }
+    }
 }
 
 /// Opens an envelope and handles it in a transaction.
@@ -66,17 +77,20 @@ pub(crate) trait Call<S: Store>: Send + Sync {
 }
 
 /// A user's function, with a marker for its types.
-struct Typed<M, F>(F, PhantomData<fn(M)>);
+struct Typed<M, F>(F, Decoder, PhantomData<fn(M)>);
 
-pub(crate) fn handler<S: Store, M: 'static, H: Handler<S, M>>(handler: H) -> AnyHandler<S> {
-    AnyHandler::Handler(Box::new(Typed(handler, PhantomData::<fn(M)>)))
+pub(crate) fn handler<S: Store, M: 'static, H: Handler<S, M>>(handler: H, decoder: Decoder) -> AnyHandler<S> {
+    AnyHandler::Handler(Arc::new(Typed(handler, decoder, PhantomData::<fn(M)>)))
 }
 
-pub(crate) fn batch_handler<S: Store, M: 'static, H: BatchHandler<S, M>>(handler: H) -> AnyHandler<S> {
-    AnyHandler::Batch(Box::new(Typed(handler, PhantomData::<fn(M)>)))
+pub(crate) fn batch_handler<S: Store, M: 'static, H: BatchHandler<S, M>>(
+    handler: H,
+    decoder: Decoder,
+) -> AnyHandler<S> {
+    AnyHandler::Batch(Arc::new(Typed(handler, decoder, PhantomData::<fn(M)>)))
 }
 
-pub(crate) fn effect<S, M, E, R, O>(effect: E, record: R) -> AnyHandler<S>
+pub(crate) fn effect<S, M, E, R, O>(effect: E, record: R, decoder: Decoder) -> AnyHandler<S>
 where
     S: Store,
     M: 'static,
@@ -84,7 +98,7 @@ where
     R: EffectResultHandler<S, E::Yields, O>,
     O: Events,
 {
-    AnyHandler::Effect(Box::new(Typed((effect, Arc::new(record)), PhantomData::<fn((M, O))>)))
+    AnyHandler::Effect(Arc::new(Typed((effect, Arc::new(record)), decoder, PhantomData::<fn((M, O))>)))
 }
 
 impl<S: Store, M: 'static, H: Handler<S, M>> Handle<S> for Typed<M, H> {
@@ -94,7 +108,7 @@ impl<S: Store, M: 'static, H: Handler<S, M>> Handle<S> for Typed<M, H> {
         tx: &'t mut S::Tx,
         _: &'t mut UnitOfWork<'_, S>,
     ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
-        let event = decode_event::<H::Consumes>(envelope);
+        let event = self.1.decode::<H::Consumes>(envelope);
         Box::pin(async move {
             let events = self.0.handle(event?, tx).await?;
             seal_events(tx, events)
@@ -110,7 +124,7 @@ impl<S: Store, M: 'static, H: BatchHandler<S, M>> HandleBatch<S> for Typed<M, H>
     ) -> BoxFuture<'t, Outcome<Vec<Vec<Envelope>>>> {
         Box::pin(async move {
             let events =
-                envelopes.iter().map(|envelope| decode_event::<H::Consumes>(envelope)).collect::<Outcome<Vec<_>>>()?;
+                envelopes.iter().map(|envelope| self.1.decode::<H::Consumes>(envelope)).collect::<Outcome<Vec<_>>>()?;
             let caused = self.0.handle(&events, tx).await?;
             seal_for_each(tx, envelopes, caused)
         })
@@ -126,7 +140,7 @@ where
     O: Events,
 {
     fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
-        let event = decode_event::<E::Consumes>(envelope);
+        let event = self.1.decode::<E::Consumes>(envelope);
         let (effect, record) = &self.0;
         Box::pin(async move {
             let yielded = effect.call(event?, key).await?;
@@ -157,10 +171,6 @@ pub(crate) fn set_cause(tx: &mut impl Transaction, envelope: &Envelope) {
 /// A permanent failure, for a message that cannot be read or written: no retry would change that.
 pub(crate) fn rejected(invalid: impl Display) -> Failure {
     Failure::reject(invalid.to_string())
-}
-
-pub(crate) fn decode_event<E: Event>(envelope: &Envelope) -> Outcome<E> {
-    envelope.open().map_err(rejected)
 }
 
 /// Seals the events that a batch handler returns, each with the message that caused it.

@@ -1,8 +1,11 @@
 //! An effect whose results are recorded in batches, with its types erased.
 
-use crate::any_handler::{AnyHandler, Call, CallResult, decode_event, seal_for_each};
+use crate::{
+    any_handler::{AnyHandler, Call, CallResult, seal_for_each},
+    decoder::Decoder,
+};
 use malote_core::{BatchResultHandler, BoxFuture, Effect, Envelope, ForEach, IdempotencyKey, Outcome, Store};
-use std::{any::Any, marker::PhantomData};
+use std::{any::Any, marker::PhantomData, sync::Arc};
 
 /// What such an effect has returned.
 pub(crate) type AnyResult = Box<dyn Any + Send>;
@@ -21,10 +24,11 @@ pub(crate) trait RecordBatch<S: Store>: Send + Sync {
 struct BatchEffect<E, R, Marker> {
     effect: E,
     record: R,
+    decoder: Decoder,
     marker: PhantomData<fn(Marker)>,
 }
 
-pub(crate) fn new<S, M, E, R, O>(effect: E, record: R) -> AnyHandler<S>
+pub(crate) fn new<S, M, E, R, O>(effect: E, record: R, decoder: Decoder) -> AnyHandler<S>
 where
     S: Store,
     M: 'static,
@@ -32,7 +36,7 @@ where
     R: BatchResultHandler<S, E::Yields, O>,
     O: ForEach,
 {
-    AnyHandler::Effect(Box::new(BatchEffect { effect, record, marker: PhantomData::<fn((M, O))> }))
+    AnyHandler::Effect(Arc::new(BatchEffect { effect, record, decoder, marker: PhantomData::<fn((M, O))> }))
 }
 
 impl<S, M, E, R, O> Call<S> for BatchEffect<E, R, (M, O)>
@@ -43,7 +47,7 @@ where
     O: ForEach,
 {
     fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
-        let event = decode_event::<E::Consumes>(envelope);
+        let event = self.decoder.decode::<E::Consumes>(envelope);
         Box::pin(async move { Ok(CallResult::Batched(Box::new(self.effect.call(event?, key).await?))) })
     }
 

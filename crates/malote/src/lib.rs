@@ -98,6 +98,7 @@
 //! | `http` | the idempotent HTTP edge for axum, `malote::edge` |
 //! | `redis` | Redis as a cache for the edge |
 //! | `otel-propagation` | trace propagation with your own OpenTelemetry setup |
+//! | `schemars` (not a default) | the [`schemas!`] of events, for `malote contracts check` |
 //! | `metrics-prometheus`, `otel` | exporters for Prometheus and OTLP; see [`telemetry`] |
 //!
 //! # Failures
@@ -187,6 +188,7 @@ mod batch_effect;
 mod clock;
 mod combiner;
 mod consumer;
+mod decoder;
 #[cfg(feature = "http")]
 pub mod edge;
 mod flow_rules;
@@ -219,8 +221,8 @@ pub use malote_core::{
     BatchHandler, BatchResultHandler, Budget, Causation, Class, Clock, DeadLetter, Effect, EffectResultHandler,
     Envelope, Event, EventType, Events, Failure, Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message,
     Outcome, Publisher, Received, Sealer, ServiceStore, Store, StoreError, TraceContext, Tracer, Transaction,
-    Transport, TransportError, When, chain, command, event, events, inspect, partition, retry, retrying, store_url,
-    topology, with,
+    Transport, TransportError, When, chain, command, event, events, inspect, partition, retry, retrying, schemas,
+    store_url, topology, with,
 };
 #[allow(deprecated, reason = "their former names")]
 #[doc(hidden)]

@@ -1,22 +1,27 @@
 //! The builder of a [`Service`]: its handlers, its declarations and its settings. It only describes; a runtime runs it.
 
+mod convert;
+mod sagas;
+mod settings;
+
+pub(crate) use settings::Settings;
+
 use crate::{
-    Outbox, Retention, Timing,
+    Outbox,
     any_handler::{self, AnyHandler},
     batch_effect,
-    saga::{
-        self, CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type,
-    },
+    decoder::Decoder,
+    saga::{self, ReplyTo, Sagas},
 };
+use convert::PendingConversion;
 use malote_core::{
-    BatchHandler, BatchResultHandler, Budget, Effect, EffectResultHandler, Envelope, Event, EventType, Events,
-    Expectation, FlowKey, ForEach, Handler, Outcome, ServiceStore, Store, Transport,
+    BatchHandler, BatchResultHandler, Effect, EffectResultHandler, Envelope, Event, EventType, Events, Expectation,
+    FlowKey, ForEach, Handler, Outcome, Store, Transport,
     inspect::RetryLimits,
-    retry::{Backoff, OnDeadLetter, Policy},
-    saga::{Answer, Command, CommandType},
+    retry::{OnDeadLetter, Policy},
     topology::{Contract, Contracts, Reaction, Route, ServiceTopology},
 };
-use std::{collections::HashMap, marker::PhantomData, sync::Arc, time::Duration};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 
 /// A service: its database, its transport, and the handlers of its messages.
 ///
@@ -33,6 +38,9 @@ pub struct Service<S: Store> {
     pub(crate) sagas: Option<Sagas<S>>,
     /// Declared by [`Service::must_lead_to`].
     pub(crate) expectations: Vec<Expectation>,
+    /// Declared by [`Service::convert`], until their later version has a handler.
+    conversions: Vec<PendingConversion>,
+    decoder: Decoder,
     topology: ServiceTopology,
     pub(crate) contracts: Contracts,
 }
@@ -46,68 +54,6 @@ pub(crate) struct Registration<S: Store> {
     pub policy: Option<Policy>,
     /// Where to notify the saga when a message of this type is dead-lettered.
     pub reply_to: Option<Box<ReplyTo>>,
-}
-
-/// How a service is run.
-#[derive(Clone, Copy)]
-pub(crate) struct Settings {
-    /// How long a relay's lease lasts without being renewed.
-    pub lease: Duration,
-    /// Maximum number of records in one consumer transaction.
-    pub batch: usize,
-    /// Maximum interval between polls of an idle outbox.
-    pub idle_poll: Duration,
-    /// Backoff while the store or the transport is unavailable.
-    pub backoff: Backoff,
-    /// Retry policy of handlers that have none of their own.
-    pub retry: Policy,
-    /// Rate limit on retries, shared by all processes of the service.
-    pub budget: Budget,
-    /// How long data is kept.
-    pub retention: Retention,
-    /// Maximum number of concurrent effects.
-    pub effects: usize,
-    /// Whether this process runs a relay.
-    pub relay: bool,
-    /// Whether this process runs only the relay.
-    pub only_relay: bool,
-    /// The relay's settings.
-    pub sending: crate::relay::RelaySettings,
-    /// Polling intervals and internal time limits.
-    pub timing: Timing,
-}
-
-impl Settings {
-    /// Replaces the timing, and the settings that still have their value from it.
-    pub(crate) fn set_timing(&mut self, timing: Timing) {
-        if self.lease == self.timing.lease {
-            self.lease = timing.lease;
-        }
-        if self.idle_poll == self.timing.outbox_poll {
-            self.idle_poll = timing.outbox_poll;
-        }
-        self.timing = timing;
-    }
-}
-
-impl Default for Settings {
-    fn default() -> Self {
-        let timing = Timing::default();
-        Self {
-            lease: timing.lease,
-            batch: 500,
-            idle_poll: timing.outbox_poll,
-            backoff: Backoff::default(),
-            retry: Policy::default(),
-            budget: Budget::default(),
-            retention: Retention::default(),
-            effects: 16,
-            relay: true,
-            only_relay: false,
-            sending: crate::relay::RelaySettings::default(),
-            timing,
-        }
-    }
 }
 
 impl<S: Store> Service<S> {
@@ -133,6 +79,8 @@ impl<S: Store> Service<S> {
             faults: Vec::new(),
             sagas: None,
             expectations: Vec::new(),
+            conversions: Vec::new(),
+            decoder: Decoder::default(),
             topology: ServiceTopology { name: name.into(), ..ServiceTopology::default() },
             contracts: Contracts::default(),
         }
@@ -148,7 +96,7 @@ impl<S: Store> Service<S> {
     /// # event!(Deposited = "deposited.v1"; key = |event| event.account);
     /// async fn credit(event: Deposited, tx: &mut Tx) -> Outcome {
     ///     sqlx::query("UPDATE accounts SET balance = balance + $1 WHERE id = $2")
-    ///         .bind(event.cents).bind(event.account).execute(&mut **tx).await?;
+    ///         .bind(event.cents).bind(event.account).execute(&mut *tx).await?;
     ///     Ok(())
     /// }
     ///
@@ -159,7 +107,8 @@ impl<S: Store> Service<S> {
     /// ```
     pub fn on<M: 'static, H: Handler<S, M>>(self, handler: H) -> Self {
         let policy = handler.policy();
-        self.route::<H::Consumes, H::Emits>(Reaction::Handler, any_handler::handler(handler), policy)
+        let handler = any_handler::handler(handler, self.decoder.clone());
+        self.route::<H::Consumes, H::Emits>(Reaction::Handler, handler, policy)
     }
 
     /// Adds a handler that takes all events of a batch at once: `async fn(&[E], &mut Tx) -> Outcome<Vec<impl Events>>`.
@@ -173,7 +122,7 @@ impl<S: Store> Service<S> {
     /// async fn record(events: &[Deposited], tx: &mut Tx) -> Outcome {
     ///     let (accounts, cents): (Vec<_>, Vec<_>) = events.iter().map(|event| (event.account, event.cents)).unzip();
     ///     sqlx::query("INSERT INTO entries (account, cents) SELECT * FROM unnest($1, $2)")
-    ///         .bind(accounts).bind(cents).execute(&mut **tx).await?;
+    ///         .bind(accounts).bind(cents).execute(&mut *tx).await?;
     ///     Ok(())
     /// }
     ///
@@ -184,7 +133,8 @@ impl<S: Store> Service<S> {
     /// ```
     pub fn on_batch<M: 'static, H: BatchHandler<S, M>>(self, handler: H) -> Self {
         let policy = handler.policy();
-        self.route::<H::Consumes, H::Emits>(Reaction::Handler, any_handler::batch_handler(handler), policy)
+        let handler = any_handler::batch_handler(handler, self.decoder.clone());
+        self.route::<H::Consumes, H::Emits>(Reaction::Handler, handler, policy)
     }
 
     /// Adds an [`Effect`], which calls an external service: `async fn(event, IdempotencyKey) -> Outcome<R>`; and the
@@ -202,7 +152,7 @@ impl<S: Store> Service<S> {
     /// }
     ///
     /// async fn record(email: String, tx: &mut Tx) -> Outcome {
-    ///     sqlx::query("INSERT INTO welcomed (email) VALUES ($1)").bind(email).execute(&mut **tx).await?;
+    ///     sqlx::query("INSERT INTO welcomed (email) VALUES ($1)").bind(email).execute(&mut *tx).await?;
     ///     Ok(())
     /// }
     ///
@@ -219,7 +169,8 @@ impl<S: Store> Service<S> {
         O: Events,
     {
         let policy = effect.policy();
-        self.route::<E::Consumes, O>(Reaction::Effect, any_handler::effect::<_, M, _, _, O>(effect, record), policy)
+        let handler = any_handler::effect::<_, M, _, _, O>(effect, record, self.decoder.clone());
+        self.route::<E::Consumes, O>(Reaction::Effect, handler, policy)
     }
 
     /// Adds an [`Effect`] whose results are recorded in batches: `async fn(&[R], &mut Tx) -> Outcome<Vec<impl Events>>`.
@@ -238,7 +189,7 @@ impl<S: Store> Service<S> {
     /// }
     ///
     /// async fn record(emails: &[String], tx: &mut Tx) -> Outcome {
-    ///     sqlx::query("INSERT INTO welcomed SELECT unnest($1)").bind(emails).execute(&mut **tx).await?;
+    ///     sqlx::query("INSERT INTO welcomed SELECT unnest($1)").bind(emails).execute(&mut *tx).await?;
     ///     Ok(())
     /// }
     ///
@@ -255,14 +206,16 @@ impl<S: Store> Service<S> {
         O: ForEach,
     {
         let policy = effect.policy();
-        self.route::<E::Consumes, O::One>(Reaction::Effect, batch_effect::new::<_, M, _, _, O>(effect, record), policy)
+        let handler = batch_effect::new::<_, M, _, _, O>(effect, record, self.decoder.clone());
+        self.route::<E::Consumes, O::One>(Reaction::Effect, handler, policy)
     }
 
     fn route<E: Event, O: Events>(mut self, by: Reaction, handler: AnyHandler<S>, policy: Option<Policy>) -> Self {
         let mut emits = Vec::new();
         O::types(&mut emits);
         O::contracts(&mut self.contracts);
-        let mut contract = Contract::of::<E>();
+        self.contracts.add_consumed::<E>();
+        let mut contract = Contract::default();
         contract.always_followed = O::is_certain();
         self.contracts.declare(E::TYPE, contract);
         let route = Route { consumes: EventType::of::<E>(), by, emits };
@@ -272,7 +225,7 @@ impl<S: Store> Service<S> {
     fn add_route(mut self, route: Route, entry: Registration<S>) -> Self {
         self.register(&route.consumes.name, entry);
         self.topology.routes.push(route);
-        self
+        self.add_conversions()
     }
 
     fn register(&mut self, kind: &str, entry: Registration<S>) {
@@ -343,91 +296,13 @@ impl<S: Store> Service<S> {
         let unnoticed = unnoticed.filter(|(_, end)| !detects(end)).map(|(begins, end)| {
             format!("service {} cannot detect that {begins} has led to {end}; add a handler for {end}", self.name)
         });
-        self.faults.iter().cloned().chain(unnoticed).collect()
+        self.faults.iter().cloned().chain(unnoticed).chain(self.unused_conversions()).collect()
     }
 
     /// Returns the flows that handling this event ends.
     pub(crate) fn ended_by<'s>(&'s self, event: &'s Envelope) -> impl Iterator<Item = FlowKey> + 's {
-        self.expectations.iter().filter_map(|each| each.ended_by(&event.kind, &event.key))
-    }
-
-    /// Sets how long the relay's lease lasts without renewal, which is how long a standby waits for a killed relay.
-    /// Defaults to 5 s; the minimum is 500 ms.
-    pub fn lease(mut self, duration: Duration) -> Self {
-        self.settings.lease = duration.max(Duration::from_millis(500));
-        self
-    }
-
-    /// Sets the maximum number of records in one transaction. Defaults to 500.
-    pub fn batch(mut self, max: usize) -> Self {
-        self.settings.batch = max.max(1);
-        self
-    }
-
-    /// Sets how many effects a process runs concurrently; further ones queue in order. Defaults to 16.
-    ///
-    /// The same number of effect retries, up to 16, may run in addition.
-    pub fn effects_at_once(mut self, max: usize) -> Self {
-        self.settings.effects = max.max(1);
-        self
-    }
-
-    /// Sets the retry policy of handlers and effects that have none of their own (see [`retrying`](crate::retrying)).
-    ///
-    /// ```no_run
-    /// # #[cfg(feature = "postgres")] mod example {
-    /// # use malote::{postgres::{Postgres, Tx}, prelude::*};
-    /// # use std::time::Duration;
-    /// # fn set(service: Service<Postgres>) {
-    /// use malote::retry::Policy;
-    ///
-    /// // five attempts of at most 10 s each; after that, hold the key until an operator decides
-    /// let service = service.retry(Policy::default().attempts(5).deadline(Duration::from_secs(10)).hold());
-    /// # }
-    /// # }
-    /// ```
-    pub fn retry(mut self, policy: Policy) -> Self {
-        self.settings.retry = policy;
-        self
-    }
-
-    /// Limits the rate of retries across all processes of the service, so that an outage does not end in a retry storm.
-    /// Defaults to 100 per second.
-    pub fn retry_budget(mut self, budget: Budget) -> Self {
-        self.settings.budget = budget;
-        self
-    }
-
-    /// Sets how long data is kept.
-    pub fn retention(mut self, retention: Retention) -> Self {
-        self.settings.retention = retention;
-        self
-    }
-
-    /// Calls `guard` before each handler and effect, and treats its failure as theirs. Use it, for example, for a
-    /// switch that pauses a service.
-    pub fn guard(mut self, guard: impl Fn(&Envelope) -> Outcome + Send + Sync + 'static) -> Self {
-        self.guard = Some(Box::new(guard));
-        self
-    }
-
-    /// Sets the backoff used while the store or the transport is unavailable. Defaults to 50 ms, growing to 10 s.
-    pub fn backoff(mut self, backoff: Backoff) -> Self {
-        self.settings.backoff = backoff;
-        self
-    }
-
-    /// Disables the relay in this process. Another process must publish the outbox.
-    pub fn without_relay(mut self) -> Self {
-        self.settings.relay = false;
-        self
-    }
-
-    /// Runs only the relay, and leaves everything else to the service's own processes. Missing topics are created on
-    /// first use.
-    pub fn only_relay(mut self) -> Self {
-        (self.settings.relay, self.settings.only_relay) = (true, true);
-        self
+        let versions = || self.contracts.versions_from(&event.kind);
+        self.expectations.iter().filter_map(move |each| versions().find_map(|kind| each.ended_by(kind, &event.key)))
     }
 
     /// Returns what the service consumes and emits, derived from its handlers' types.
@@ -494,93 +369,5 @@ impl<S: Store> Service<S> {
     /// ```
     pub fn outbox(&self) -> Outbox<S> {
         Outbox::new(&self.name, self.store.clone())
-    }
-}
-
-/// Sagas: handling their commands, and coordinating them.
-impl<S: ServiceStore> Service<S> {
-    /// Adds the handler of a command: `async fn(command, &mut Tx) -> Outcome<Answer<Command>>`.
-    ///
-    /// A repeated command gets the stored reply without running the handler again. A command that arrives after its
-    /// compensation is not executed, so a compensating handler must accept that there may be nothing to undo. To read
-    /// the saga's operation id, take [`Received`](malote_core::Received)`<Command>`.
-    pub fn command<M, H>(self, handler: H) -> Self
-    where
-        M: 'static,
-        H: Handler<S, M, Emits = Answer<<H as Handler<S, M>>::Consumes>>,
-        H::Consumes: Command,
-    {
-        let policy = handler.policy();
-        let handler = CommandHandler::<S>(Box::new(CommandFn(handler, PhantomData::<fn(M)>)));
-        self.on_command::<H::Consumes>(Reaction::Handler, AnyHandler::Handler(Box::new(handler)), policy)
-    }
-
-    /// Adds a command that is executed by calling an external service, and the function that records the result and
-    /// answers: `async fn(result, &mut Tx) -> Outcome<Answer<Command>>`.
-    ///
-    /// The call's idempotency key derives from the saga's operation, so it is the same for every delivery of the
-    /// command.
-    pub fn command_effect<M, E, R>(self, effect: E, record: R) -> Self
-    where
-        M: 'static,
-        E: Effect<M>,
-        E::Consumes: Command,
-        R: EffectResultHandler<S, E::Yields, Answer<<E as Effect<M>>::Consumes>>,
-    {
-        let policy = effect.policy();
-        let external = ExternalCommand::<S, M, E, R>::new(&self.name, &self.store, effect, record);
-        self.on_command::<E::Consumes>(Reaction::Effect, AnyHandler::Effect(Box::new(external)), policy)
-    }
-
-    fn on_command<C: Command>(mut self, by: Reaction, handler: AnyHandler<S>, policy: Option<Policy>) -> Self {
-        let types = CommandType::of::<C>();
-        let emits = types.answers().cloned().collect();
-        self.contracts.add_command::<C>();
-        if types.refused.is_none() {
-            self = self.cannot_fail::<C>();
-        }
-        let reply_to = Some(Box::new(ReplyTo::Requester(C::Done::topic().to_owned())));
-        self.add_route(Route { consumes: EventType::of::<C>(), by, emits }, Registration { handler, policy, reply_to })
-    }
-
-    /// Makes this service the coordinator of these sagas: it handles their replies and timers.
-    ///
-    /// ```no_run
-    /// # #[cfg(feature = "postgres")] mod example {
-    /// # use malote::{postgres::{Postgres, Tx}, prelude::*};
-    /// # use malote::saga::{Saga, Sagas};
-    /// # #[derive(Clone, serde::Serialize, serde::Deserialize)] struct Order { id: uuid::Uuid }
-    /// # async fn run(store: Postgres, kafka: std::sync::Arc<dyn malote::Transport>, purchase: Saga<Order>, order: Order) -> Outcome {
-    /// let sagas = Sagas::new("shop", store.clone()).define(purchase);
-    /// let shop = Service::new("shop", store, kafka).sagas(sagas.clone());
-    ///
-    /// let mut tx = shop.outbox().begin().await?;
-    /// sagas.start(&mut tx, "purchase", order.id, &order).await?;
-    /// tx.commit().await?;
-    /// # Ok(()) }
-    /// # }
-    /// ```
-    pub fn sagas(mut self, sagas: Sagas<S>) -> Self {
-        let coordinator = sagas.coordinator().clone();
-        let mistakes = coordinator.check(&self.name);
-        self.faults.extend(mistakes.iter().cloned());
-        self.topology.mistakes.extend(mistakes);
-        self.topology.sagas.extend(coordinator.outlines());
-        if self.sagas.is_some() {
-            self.faults.push(format!("service {} calls sagas twice; put all definitions in one `Sagas`", self.name));
-        }
-        let timers = timer_type(&self.name).topic;
-        let entry = || {
-            let handler = AnyHandler::Handler(Box::new(CoordinatorHandler(coordinator.clone())));
-            Registration { handler, policy: None, reply_to: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
-        };
-        self.register(GIVEN_UP, entry());
-        self.topology.emits.extend(coordinator.emits());
-        self.contracts.extend(coordinator.contracts());
-        for route in coordinator.routes() {
-            self = self.add_route(route, entry());
-        }
-        self.sagas = Some(sagas);
-        self
     }
 }

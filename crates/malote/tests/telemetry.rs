@@ -15,7 +15,7 @@ mod pages;
 
 use common::{Log, Ping, TestStore, ask, asker, ping, start};
 use malote::{
-    Outcome, Runtime, Service,
+    Message, Outcome, Runtime, Service,
     sqlite::{Sqlite, Tx},
     telemetry::{
         self,
@@ -56,6 +56,7 @@ async fn child() {
         "own set-up, then init" => traces_cross_the_outbox(true).await,
         "own propagator" => requests_continue_the_trace_of_the_propagator().await,
         "own recorder" => the_own_recorder_has_the_series().await,
+        "retired type" => skip_a_retired_type().await,
         "own log" => {
             fmt().with_writer(std::io::stderr).with_ansi(false).init();
             handle_a_ping().await;
@@ -246,6 +247,40 @@ async fn the_own_recorder_has_the_series() {
 #[tokio::test]
 async fn the_application_s_own_recorder_has_the_series_of_all_alarms_and_panels() {
     run("own recorder", &[]).await;
+}
+
+/// The release that handled pings is long forgotten when some arrive, beside a type that none has handled.
+async fn skip_a_retired_type() {
+    #[derive(serde::Serialize, serde::Deserialize)]
+    struct Next(Ping);
+    #[derive(serde::Serialize, serde::Deserialize)]
+    struct Foreign(Ping);
+    malote::event!(Next = "ping.v2" on "ping.v1", Foreign = "foreign.v1" on "ping.v1"; key = |event| event.0.key);
+    async fn handle_next(next: Next, tx: &mut Tx, handled: &Log<Ping>) -> Outcome {
+        handle(next.0, tx, handled).await
+    }
+    fmt().with_writer(std::io::stderr).with_ansi(false).init();
+    let metrics = PrometheusBuilder::new().install_recorder().unwrap();
+    let (log, handled, store) = (common::log().await, Log::default(), Sqlite::fresh("asker").await.unwrap());
+    common::serve(asker(&store, &log).on(with(handled.clone(), handle))).await.stop().await;
+    store.execute("DELETE FROM malote.release").await;
+
+    let running = common::serve(asker(&store, &log).on(with(handled.clone(), handle_next))).await;
+    ask(&store, [ping("k", 1), ping("k", 2)]).await;
+    common::publish(&store, [Message::of(&Foreign(ping("k", 3))).unwrap(), Message::of(&Next(ping("k", 4))).unwrap()])
+        .await;
+    handled.until(|all| !all.is_empty()).await;
+    running.stop().await;
+    let text = metrics.render();
+    let skipped: Vec<_> = text.lines().filter(|line| line.starts_with("malote_skipped_messages_total")).collect();
+    assert_eq!(skipped, [r#"malote_skipped_messages_total{consumer="asker",type="ping.v1"} 2"#]);
+}
+
+#[tokio::test]
+async fn skipping_a_type_that_was_once_handled_is_logged_and_counted() {
+    let log = run("retired type", &[]).await;
+    let warnings: Vec<_> = log.lines().filter(|line| line.contains("no longer handles")).collect();
+    assert!(matches!(warnings[..], [only] if only.contains("WARN") && only.contains("ping.v1")), "{log}");
 }
 
 #[derive(Clone, Default)]

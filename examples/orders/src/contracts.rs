@@ -5,6 +5,7 @@
 //! stays in the envelope. Amounts are whole minor units (cents).
 
 use malote::saga::Never;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use uuid::Uuid;
@@ -21,7 +22,7 @@ pub const REPLIES: &str = "order.replies.v1";
 pub const LOCAL: &str = "order.commands.v1";
 
 /// One line of an order.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Line {
     /// What.
     pub sku: String,
@@ -33,7 +34,7 @@ pub struct Line {
 macro_rules! messages {
     ($topic:expr; $($(#[$meta:meta])* $name:ident = $type:literal { $($(#[$field_meta:meta])* $field:ident: $of:ty),* $(,)? })+) => { $(
         $(#[$meta])*
-        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
         pub struct $name {
             /// The order.
             pub order: Uuid,
@@ -233,7 +234,7 @@ malote::command! {
 }
 
 /// How an order came to nothing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum Ending {
     /// The payment was refused.
@@ -253,7 +254,7 @@ impl Ending {
 }
 
 /// Why an order came to nothing: a code for programs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum Reason {
     /// There is not enough of an item.
@@ -282,7 +283,7 @@ impl Reason {
 }
 
 /// What a customer is told. What was told is never taken back: another notice follows it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum About {
     /// The order is confirmed.

@@ -5,7 +5,7 @@
 
 use chrono::{DateTime, Utc};
 use malote::event;
-use schemars::{JsonSchema, schema_for};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -68,9 +68,9 @@ pub struct PaymentOverdue(pub Payment);
 
 event! {
     PaymentReceived = "payment.received.v1", PaymentRejected = "payment.rejected.v1", PaymentFailed = "payment.failed.v1";
-    key = |event| event.payment.id, keyed_by = "payment", schema = schema_for!(Self)
+    key = |event| event.payment.id, keyed_by = "payment"
 }
 event! {
     PaymentApproved = "payment.approved.v1", PaymentSettled = "payment.settled.v1", PaymentOverdue = "payment.overdue.v1";
-    key = |event| event.0.id, keyed_by = "payment", schema = schema_for!(Self)
+    key = |event| event.0.id, keyed_by = "payment"
 }

@@ -11,7 +11,9 @@ mod advice;
 mod unfiltered;
 
 use crate::{
-    CommandError, Exit, completions, demo, map,
+    CommandError, Exit, completions, demo,
+    files::Current,
+    map::Documents,
     out::{ServiceRow, say},
     settings,
     store::{Store, Url},
@@ -84,6 +86,11 @@ impl<T> ServiceResults<Vec<T>> {
 }
 
 impl DatabaseArgs {
+    /// Selects the database at a URL, or without one those that other commands would find.
+    pub fn at(store: Option<String>, schema: Option<String>) -> Self {
+        Self { store: store.or_else(|| env::var("MALOTE_STORE").ok()), service: None, schema }
+    }
+
     /// Queries all selected services concurrently, and reports those that fail.
     pub async fn query<T>(
         &self,
@@ -193,7 +200,10 @@ impl DatabaseArgs {
         }
         let names = match &self.service {
             Some(name) => vec![bare(name).to_owned()],
-            None => map::names(&settings::flows()?)?,
+            None => {
+                let map = Documents::of(&settings::flows()?).load(&Current)?;
+                map.flow.services.into_iter().map(|service| service.name).collect()
+            }
         };
         if names.is_empty() {
             let why = format!("{NAME} needs a service name from --service or a flow document");

@@ -94,7 +94,9 @@ fn message(event: &str, contracts: &[Contract], schemas: &mut Object) -> Value {
         "traits": [reference(&["components", "messageTraits", "cloudEvent"])],
         "bindings": { "kafka": { "key": key, "bindingVersion": "0.5.0" } },
     });
-    if let Some(schema) = contracts.iter().find_map(|contract| contract.schema.clone()) {
+    // the producer's schema says what is on the topic
+    let written = contracts.iter().find_map(|contract| contract.writes.as_ref().or(contract.schema.as_ref()));
+    if let Some(schema) = written.or_else(|| contracts.iter().find_map(|contract| contract.reads.as_ref())).cloned() {
         message["payload"] = reference(&["components", "schemas", &id(event)]);
         add_schema(schemas, &id(event), schema);
     }

@@ -4,23 +4,26 @@
 //! it as a document. Only together do they show whether an event is emitted that nobody consumes.
 
 mod asyncapi;
+pub mod declared;
+mod documents;
+pub mod schema_file;
+
+pub use documents::Documents;
 
 use crate::{
-    CommandError, Exit, demo, files,
+    CommandError, Exit,
+    files::Current,
     out::{plain_lines, print, say},
     settings,
 };
 use clap::ValueEnum;
 use malote::topology::{Map, Topology};
-use std::{
-    env,
-    path::{Path, PathBuf},
-};
+use std::path::PathBuf;
 
 /// Show which services consume and emit which events, and check the topology
 ///
 /// Each program exports a flow document: std::fs::write("flow.json", runtime.map().json()). List the documents in malote.toml:
-/// flows = ["flow.json", "../ledger/flow.json"].
+/// flows = ["flow.json", "../ledger/flow.json"]. A service in another language is declared there instead.
 ///
 /// Errors go to standard error, with exit code 1: an event without a consumer or publisher, or with two topics or keys; an
 /// endless cycle of events; an invalid saga, or a command without a handler; a duplicate name. Advice also goes to standard
@@ -59,8 +62,7 @@ enum Format {
 }
 
 pub fn run(args: &Args) -> Result<Exit, CommandError> {
-    let files = if args.files.is_empty() { found()? } else { args.files.clone() };
-    let map = together(&files)?;
+    let map = Documents::select(&args.files)?.load(&Current)?;
     print(&match (&args.saga, &args.service) {
         (Some(saga), _) => render_saga(&map.flow, saga, args.format)?,
         (None, Some(service)) => render_service(&map, service, args.format)?,
@@ -72,56 +74,6 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
     let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::is_strict()?));
     let is_fine = faults.is_empty() && !is_refused;
     Ok(if is_fine { Exit::Fine } else { Exit::Wrong })
-}
-
-/// The documents that are meant where none is named: as for databases, those of the demonstration that the environment
-/// names come first, and those of one that is just there last.
-pub fn found() -> Result<Vec<PathBuf>, CommandError> {
-    let in_demonstration = |folder: PathBuf| Some(folder.join("flow.json")).filter(|file| file.is_file());
-    if let Some(file) = demo::told().and_then(in_demonstration) {
-        return Ok(vec![file]);
-    }
-    let files = settings::flows()?;
-    if !files.is_empty() {
-        return Ok(files);
-    }
-    let here = env::current_dir().map_err(|error| CommandError::new("current directory", error))?;
-    in_demonstration(demo::usual()).map(|file| vec![file]).ok_or_else(|| {
-        let why = format!(
-            "not found in {} or its parents, or it lists no flow documents, and there is no demo. Pass the documents (malote \
-             map FILE…), or add `flows = [\"flow.json\"]` to it. A program exports its document with Runtime::map().json()",
-            here.display()
-        );
-        CommandError::new(settings::FILE, why)
-    })
-}
-
-/// The map of several documents.
-pub fn together(files: &[PathBuf]) -> Result<Map, CommandError> {
-    let mut map = Map::default();
-    for file in files {
-        map.extend(read(file)?);
-    }
-    Ok(map)
-}
-
-/// The names of the services in flow documents.
-pub fn names(files: &[PathBuf]) -> Result<Vec<String>, CommandError> {
-    let mut names = Vec::new();
-    for file in files {
-        names.extend(read(file)?.flow.services.into_iter().map(|service| service.name));
-    }
-    Ok(names)
-}
-
-fn read(file: &Path) -> Result<Map, CommandError> {
-    let text = files::text(file).map_err(|error| CommandError::new(file.display(), error))?;
-    let map: Map = serde_json::from_str(&text)
-        .map_err(|error| CommandError::new(file.display(), format!("not a flow document: {error}")))?;
-    match map.flow.services.is_empty() {
-        true => Err(CommandError::new(file.display(), "the flow document has no services")),
-        false => Ok(map),
-    }
 }
 
 fn render(map: &Map, format: Format) -> Result<String, CommandError> {

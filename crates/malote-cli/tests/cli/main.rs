@@ -5,6 +5,8 @@
 mod common;
 
 mod console;
+#[cfg(feature = "contracts")]
+mod contracts;
 mod databases;
 mod diagnosis;
 mod documented;

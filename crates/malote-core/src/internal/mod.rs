@@ -15,7 +15,9 @@ mod open_flows;
 mod outbox;
 mod pauses;
 mod requests;
+pub mod schemas;
 mod start;
+mod stored;
 pub mod text;
 
 pub use adopted::*;
@@ -30,10 +32,22 @@ pub use outbox::*;
 pub use pauses::*;
 pub use requests::*;
 pub use start::*;
+pub use stored::*;
 
 /// All internal store traits.
 pub trait InternalStore:
-    AnchoredOutbox + Calls + Failovers + Deliveries + Incidents + OpenFlows + Offsets + Pauses + Requests + Send + Sync
+    AnchoredOutbox
+    + Calls
+    + Failovers
+    + Deliveries
+    + Incidents
+    + OpenFlows
+    + Offsets
+    + Pauses
+    + Requests
+    + StoredMessages
+    + Send
+    + Sync
 {
 }
 impl<S> InternalStore for S where
@@ -46,6 +60,7 @@ impl<S> InternalStore for S where
         + Offsets
         + Pauses
         + Requests
+        + StoredMessages
         + Send
         + Sync
 {

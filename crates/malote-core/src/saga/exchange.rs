@@ -81,7 +81,7 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
             }
         };
         let write = move |state: &S, part: &str| Message::of(&make(state, part)).and_then(check_deliverable);
-        let contracts = Contracts::add_command::<C>;
+        let contracts = Contracts::add_request::<C>;
         let fields = fields::of::<C::Done>();
         Exchange { types, contracts, deadline, policy, local, fields, write: Box::new(write), read: Box::new(read) }
     }

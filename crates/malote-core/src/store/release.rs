@@ -30,6 +30,12 @@ impl Release {
         Uuid::new_v5(&Uuid::NAMESPACE_OID, types.join("\n").as_bytes())
     }
 
+    /// Its types without the marks of its flows.
+    #[doc(hidden)]
+    pub fn event_types(&self) -> impl Iterator<Item = &str> {
+        self.types.iter().map(String::as_str).filter(|kind| !kind.starts_with("flow "))
+    }
+
     /// Whether a running release handles this type, or the newest one, which may be restarting or temporarily rolled
     /// back. Types handled only by older releases are retired.
     pub fn handle(releases: &[Self], kind: &str) -> bool {

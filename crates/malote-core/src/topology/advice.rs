@@ -120,7 +120,8 @@ impl<'f> FlowStart<'f> {
     /// The endings that come from handlers which may fail.
     fn endings(&self, map: &Map) -> Vec<FlowEnd<'f>> {
         let may_fail = |service: &ServiceTopology, route: &Route| {
-            route.by != Reaction::Saga && !map.contract(&service.name, &route.consumes.name).cannot_fail
+            let handled = map.handled_as(&service.name, &route.consumes.name);
+            route.by != Reaction::Saga && !map.contract(&service.name, handled).cannot_fail
         };
         let reached = self.others.iter().filter(|(_, route)| self.follows.contains(route.consumes.name.as_str()));
         let mut endings = Vec::new();

@@ -180,9 +180,20 @@ impl Map {
     /// Like [`Topology::check`], and also finds conflicting keys and endless cycles, which need the contracts.
     pub fn check(&self) -> Vec<TopologyError> {
         let mut found = self.flow.check();
+        found.retain(
+            |fault| !matches!(fault, TopologyError::Unemitted { service, event } if self.has_publisher(service, event)),
+        );
         found.extend(self.key_faults());
         found.extend(self.endless());
         found
+    }
+
+    /// Whether some version that a service gives to the same handler as `event` has a publisher.
+    #[doc(hidden)]
+    pub fn has_publisher(&self, service: &str, event: &str) -> bool {
+        let handler = self.handled_as(service, event);
+        let mut emitted = self.flow.services.iter().flat_map(ServiceTopology::all_emitted);
+        emitted.any(|version| self.handled_as(service, &version.name) == handler)
     }
 
     /// Finds types that services key differently.

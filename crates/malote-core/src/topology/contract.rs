@@ -1,9 +1,9 @@
 //! Event contracts: the keys, schemas and guarantees that services declare.
 
 use super::{ServiceTopology, Topology};
-use crate::{Event, saga::Command};
+use crate::{Event, internal::schemas::Direction, saga::Command};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// A service's declarations about an event that it consumes or emits. Omitting one is never an error.
@@ -13,9 +13,18 @@ pub struct Contract {
     /// What its key is; see [`Event::keyed_by`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// The JSON schema of its data; see [`Event::payload_schema`].
+    /// A JSON Schema of its data for both writing and reading; see [`Event::payload_schema`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<Value>,
+    /// A JSON Schema of the data that the service writes; see [`schemas!`](crate::schemas).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub writes: Option<Value>,
+    /// A JSON Schema of the data that the service reads.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reads: Option<Value>,
+    /// The later version into which the service converts it for its handler.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub converts_to: Option<String>,
     /// Whether handling it always emits an event.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub always_followed: bool,
@@ -31,22 +40,64 @@ impl Contract {
     }
 }
 
+fn derived<E: Event>(direction: Direction) -> Option<Value> {
+    E::payload_schema().is_none().then(|| E::derived_schema(direction)).flatten()
+}
+
+/// One schema for two Rust types that a service uses for the same event.
+fn combined(keyword: &str, one: Option<Value>, other: Option<Value>) -> Option<Value> {
+    match (one, other) {
+        (Some(one), Some(other)) if one != other => {
+            let mut both = json!({ keyword: [one, other] });
+            (0..2).for_each(|index| move_references(&mut both[keyword][index], &format!("#/{keyword}/{index}")));
+            Some(both)
+        }
+        (one, other) => one.or(other),
+    }
+}
+
+fn move_references(schema: &mut Value, to: &str) {
+    match schema {
+        Value::Array(members) => members.iter_mut().for_each(|member| move_references(member, to)),
+        Value::Object(members) => {
+            if let Some(Value::String(target)) = members.get_mut("$ref") {
+                *target = target.replacen('#', to, 1);
+            }
+            members.values_mut().for_each(|member| move_references(member, to));
+        }
+        _ => {}
+    }
+}
+
 /// One service's contracts, by event type.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Contracts(BTreeMap<String, Contract>);
 
 impl Contracts {
-    /// Adds the contract of `E`.
+    /// Adds the contract of an event that the service emits.
     pub fn add<E: Event>(&mut self) {
-        self.declare(E::TYPE, Contract::of::<E>());
+        self.declare(E::TYPE, Contract { writes: derived::<E>(Direction::Write), ..Contract::of::<E>() });
     }
 
-    /// Adds the contracts of a command and its answers.
+    /// Adds the contract of an event that the service consumes.
+    #[doc(hidden)]
+    pub fn add_consumed<E: Event>(&mut self) {
+        self.declare(E::TYPE, Contract { reads: derived::<E>(Direction::Read), ..Contract::of::<E>() });
+    }
+
+    /// Adds the contracts of a command that the service handles, and of its replies.
     pub fn add_command<C: Command>(&mut self) {
-        self.add::<C>();
+        self.add_consumed::<C>();
         self.add::<C::Done>();
         self.add::<C::Refused>();
+    }
+
+    /// Adds the contracts of a command that the service sends, and of its replies.
+    pub(crate) fn add_request<C: Command>(&mut self) {
+        self.add::<C>();
+        self.add_consumed::<C::Done>();
+        self.add_consumed::<C::Refused>();
     }
 
     /// Merges `more` into the contract of a type.
@@ -57,6 +108,9 @@ impl Contracts {
         let known = self.0.entry(event.to_owned()).or_default();
         known.key = known.key.take().or(more.key);
         known.schema = known.schema.take().or(more.schema);
+        known.writes = combined("anyOf", known.writes.take(), more.writes);
+        known.reads = combined("allOf", known.reads.take(), more.reads);
+        known.converts_to = known.converts_to.take().or(more.converts_to);
         known.always_followed |= more.always_followed;
         known.cannot_fail |= more.cannot_fail;
     }
@@ -69,6 +123,13 @@ impl Contracts {
     /// Returns the contract of a type.
     pub fn get(&self, event: &str) -> Option<&Contract> {
         self.0.get(event)
+    }
+
+    /// Returns a type, followed by the later versions into which the service converts it.
+    #[doc(hidden)]
+    pub fn versions_from<'c>(&'c self, event: &'c str) -> impl Iterator<Item = &'c str> {
+        // an edited document may have a cycle
+        std::iter::successors(Some(event), |event| self.get(event)?.converts_to.as_deref()).take(self.0.len() + 1)
     }
 
     /// Iterates over types and their contracts.
@@ -127,6 +188,11 @@ impl Map {
     /// Returns a service's contract for a type, or the default.
     pub fn contract(&self, service: &str, event: &str) -> Contract {
         self.contracts.get(service).and_then(|known| known.get(event)).cloned().unwrap_or_default()
+    }
+
+    /// Returns the type whose handler a service gives an event to: its own, or that of the version it is converted into.
+    pub(super) fn handled_as<'m>(&'m self, service: &str, event: &'m str) -> &'m str {
+        self.contracts.get(service).and_then(|contracts| contracts.versions_from(event).last()).unwrap_or(event)
     }
 
     /// Serializes the map as the JSON that `malote map` reads.

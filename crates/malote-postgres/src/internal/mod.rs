@@ -8,5 +8,6 @@ mod open_flows;
 mod outbox;
 mod pauses;
 mod requests;
+mod stored;
 
 pub(crate) use outbox::bind_anchor;

@@ -41,6 +41,7 @@ mod offsets;
 mod progress;
 mod receive;
 mod releases;
+mod retired;
 mod retry;
 mod reused_ids;
 mod route;
@@ -62,6 +63,7 @@ use malote_core::{
 use offsets::Tracker;
 use receive::Ended;
 use releases::Releases;
+use retired::FormerTypes;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
     time::{Duration, Instant},
@@ -92,6 +94,7 @@ pub(crate) struct Consumer<S: Store> {
     /// Whether transactions have conflicted since a shard last finished its work.
     had_conflict: AtomicBool,
     releases: Releases,
+    former_types: FormerTypes,
     /// The offsets of the current subscription, if store and transport can track them.
     tracker: Mutex<Option<Arc<Tracker>>>,
 }
@@ -123,6 +126,7 @@ impl<S: ServiceStore> Consumer<S> {
             gathering: Mutex::default(),
             had_conflict,
             releases,
+            former_types: FormerTypes::default(),
             tracker,
         }
     }

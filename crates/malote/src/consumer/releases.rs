@@ -4,7 +4,7 @@
 //! ```text
 //!   handled here ──────────────────────────────▶ handled
 //!   another release of the service handles it ─▶ parked, and claimed by a process that has the handler
-//!   none does ─────────────────────────────────▶ passed over; or given up, if it was parked
+//!   none does ─────────────────────────────────▶ skipped (retired.rs); or given up, if it was parked
 //! ```
 //!
 //! Each process announces its types before it takes its first message. The types of other releases are looked up when
@@ -59,7 +59,7 @@ impl ReleaseCache {
 }
 
 /// Whether `every` has passed since `last`; if so, resets `last`.
-fn is_due(last: &mut Option<Instant>, every: Duration) -> bool {
+pub(super) fn is_due(last: &mut Option<Instant>, every: Duration) -> bool {
     let due = last.is_none_or(|last| last.elapsed() >= every);
     if due {
         *last = Some(Instant::now());
@@ -72,6 +72,10 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn announce_release(&self) -> ControlFlow<()> {
         self.retry_store(|| Box::pin(self.record_release())).await?;
         self.retry_store(|| Box::pin(self.refresh_releases())).await?;
+        if let Err(error) = Box::pin(self.exchange_former_types()).await {
+            let why = chain(&error);
+            tracing::warn!(service = %self.service.name, "skipped messages of retired types may go unreported: {why}");
+        }
         self.record_retry_limits().await;
         // after this time, all processes know of a release
         let propagation = self.timing().release_cache * 2;
@@ -125,6 +129,7 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let fetched = Some(Instant::now());
         let releases = self.service.store.releases(&self.service.name).await?;
+        self.former_types.add(&releases);
         let mut known = self.releases.known();
         (known.releases, known.fetched) = (releases, fetched);
         Ok(())

@@ -88,6 +88,7 @@ impl<S: ServiceStore> Consumer<S> {
         if messages.iter().any(|message| message.unhandled().is_some()) {
             self.retry_store(|| Box::pin(self.refresh_releases())).await?;
             let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
+            others.iter().for_each(|message| self.report_skipped(message));
             ignored.extend(others.into_iter().filter_map(|message| message.place));
             messages = ours;
         }

@@ -95,7 +95,7 @@ impl<S: ServiceStore> Sagas<S> {
         H: Handler<S, M, Emits = Answer<<H as Handler<S, M>>::Consumes>>,
         H::Consumes: Command,
     {
-        let handler = CommandFn(handler, PhantomData::<fn(M)>);
+        let handler = CommandFn(handler, Default::default(), PhantomData::<fn(M)>);
         self.change(|coordinator| coordinator.local(<H::Consumes as malote_core::Event>::TYPE, Box::new(handler)))
     }
 

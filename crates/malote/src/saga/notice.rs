@@ -21,6 +21,7 @@ pub(crate) const LAST_DELIVERY: &str = "malotesagalast";
 type Notice = (Message, Attributes);
 
 /// Who is notified of a dead letter, and on which topic.
+#[derive(Clone)]
 pub(crate) enum ReplyTo {
     /// The saga that sent the command, on the topic of its answers.
     Requester(String),

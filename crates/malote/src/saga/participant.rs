@@ -10,7 +10,8 @@
 use super::{Prefetch, UnitOfWork, seal};
 use crate::{
     Outbox,
-    any_handler::{Call, CallResult, Handle, RecordResult, decode_event, rejected},
+    any_handler::{Call, CallResult, Handle, RecordResult, rejected},
+    decoder::Decoder,
 };
 use malote_core::{
     BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome,
@@ -26,7 +27,7 @@ pub(crate) trait HandleCommand<S: Store>: Send + Sync {
 }
 
 /// A command's handler, with a marker for its types.
-pub(crate) struct CommandFn<M, H>(pub H, pub PhantomData<fn(M)>);
+pub(crate) struct CommandFn<M, H>(pub H, pub Decoder, pub PhantomData<fn(M)>);
 
 impl<S, M, H> HandleCommand<S> for CommandFn<M, H>
 where
@@ -36,7 +37,7 @@ where
     H::Consumes: Command,
 {
     fn handle_command<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<Message>> {
-        let command = decode_event::<H::Consumes>(envelope);
+        let command = self.1.decode::<H::Consumes>(envelope);
         Box::pin(async move { answer::<H::Consumes>(&self.0.handle(command?, tx).await?) })
     }
 }
@@ -122,13 +123,14 @@ pub(crate) struct ExternalCommand<S: Store, M, E, R> {
     outbox: Outbox<S>,
     effect: E,
     record: Arc<R>,
+    decoder: Decoder,
     types: PhantomData<fn(M)>,
 }
 
 impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
-    pub(crate) fn new(service: &Arc<str>, store: &S, effect: E, record: R) -> Self {
+    pub(crate) fn new(service: &Arc<str>, store: &S, effect: E, record: R, decoder: Decoder) -> Self {
         let outbox = Outbox::new(service, store.clone());
-        Self { service: service.clone(), outbox, effect, record: Arc::new(record), types: PhantomData }
+        Self { service: service.clone(), outbox, effect, record: Arc::new(record), decoder, types: PhantomData }
     }
 
     /// Runs `begin_operation` in its own transaction, which commits before the call.
@@ -153,7 +155,7 @@ where
     fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
-            let command = decode_event::<E::Consumes>(&envelope)?;
+            let command = self.decoder.decode::<E::Consumes>(&envelope)?;
             let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
                 if let Err(instead) = self.begin(&envelope, address).await? {

@@ -8,9 +8,10 @@ mod map;
 // the handlers are compiled for each store, and so are their tests
 #[path = "."]
 mod sqlite {
-    use malote::sqlite::Sqlite as Db;
+    use malote::sqlite::{Sqlite as Db, Tx};
     use payments::sqlite as services;
     mod handlers;
+    mod versions;
 
     const COUNT_SCHEDULED: &str = "SELECT count(*) FROM malote_scheduled";
 
@@ -22,9 +23,10 @@ mod sqlite {
 #[cfg(feature = "servers")]
 #[path = "."]
 mod postgres {
-    use malote::postgres::Postgres as Db;
+    use malote::postgres::{Postgres as Db, Tx};
     use payments::postgres as services;
     mod handlers;
+    mod versions;
 
     const COUNT_SCHEDULED: &str = "SELECT count(*) FROM malote.scheduled";
 

@@ -8,3 +8,4 @@ mod open_flows;
 mod outbox;
 mod pauses;
 mod requests;
+mod stored;

@@ -173,6 +173,11 @@ pub const ALL: &[Metric] = &[
     counter("malote_consumed_total", &["consumer"], "Messages that took effect."),
     counter("malote_duplicates_total", &["consumer"], "Duplicate deliveries skipped by the inbox."),
     gauge("malote_backlog", Unit::Count, &["consumer"], "Unacknowledged messages on the transport."),
+    counter(
+        "malote_skipped_messages_total",
+        &["consumer", "type"],
+        "Messages skipped because the service no longer handles their type.",
+    ),
     gauge(
         "malote_backlog_oldest_age_seconds",
         Unit::Seconds,

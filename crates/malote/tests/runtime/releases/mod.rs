@@ -1,6 +1,7 @@
 //! Two releases of a service side by side, on topics that both read: what only one of them handles waits for it.
 
 mod rollout;
+mod versions;
 
 use self::rollout::{note, *};
 use crate::common::*;

@@ -1,0 +1,279 @@
+//! Rewrites a schema in draft 2020-12, and spells out what its generator leaves to conventions.
+
+use super::{refs, shape::Role};
+use serde_json::{Map, Value, json};
+use std::collections::HashMap;
+
+type Object = Map<String, Value>;
+
+/// How many schemas a document may contain.
+const MAX_SCHEMAS: usize = 50_000;
+
+const SINGLE: [&str; 11] = [
+    "items",
+    "additionalItems",
+    "unevaluatedItems",
+    "contains",
+    "additionalProperties",
+    "unevaluatedProperties",
+    "propertyNames",
+    "not",
+    "if",
+    "then",
+    "else",
+];
+const LISTS: [&str; 5] = ["allOf", "anyOf", "oneOf", "prefixItems", "items"];
+const MAPS: [&str; 6] = ["properties", "patternProperties", "dependentSchemas", "dependencies", "$defs", "definitions"];
+
+/// Generators give the width of an integer only as its format.
+pub const INTEGER_WIDTHS: [(&str, i64, u64); 10] = [
+    ("int8", i8::MIN as i64, i8::MAX as u64),
+    ("int16", i16::MIN as i64, i16::MAX as u64),
+    ("int32", i32::MIN as i64, i32::MAX as u64),
+    ("int64", i64::MIN, i64::MAX as u64),
+    ("int", i64::MIN, i64::MAX as u64),
+    ("uint8", 0, u8::MAX as u64),
+    ("uint16", 0, u16::MAX as u64),
+    ("uint32", 0, u32::MAX as u64),
+    ("uint64", 0, u64::MAX),
+    ("uint", 0, u64::MAX),
+];
+
+pub fn normalized(document: &Value, role: Role) -> Result<Value, String> {
+    check_is_schema(document)?;
+    let mut root = document.clone();
+    resolve_references(&mut root)?;
+    let mut references = Vec::new();
+    each_subschema(&mut root, &mut |_, schema| {
+        upgrade_draft(schema);
+        upgrade_nullable(schema);
+        expand_format(schema);
+        if role == Role::Reader {
+            accept_aliases(schema);
+            accept_other_variants(schema);
+        }
+        references.extend(schema.get("$ref").and_then(Value::as_str).map(str::to_owned));
+    });
+    refs::check(&root, &references)?;
+    let referenced = root.get("$ref").and_then(Value::as_str).and_then(|reference| refs::target(&root, reference));
+    referenced.map(check_is_schema).transpose()?;
+    Ok(root)
+}
+
+/// Repeats until the copies that it makes need no further copies.
+fn resolve_references(root: &mut Value) -> Result<(), String> {
+    let mut copies = HashMap::new();
+    for _ in 0..refs::MAX_CHAIN {
+        let mut count = 0;
+        each_subschema(root, &mut |_, schema| {
+            count += 1;
+            // while references still have the names that its mapping uses
+            require_discriminator(schema);
+        });
+        if count > MAX_SCHEMAS {
+            return Err(format!("it contains {count} schemas; the limit is {MAX_SCHEMAS}"));
+        }
+        refs::to_pointers(root)?;
+        if !refs::hoist(root, &mut copies)? {
+            return Ok(());
+        }
+    }
+    Err(format!("more than {} references follow each other", refs::MAX_CHAIN))
+}
+
+/// Any JSON object is formally a schema that accepts everything, so a wrong file would pass every check.
+fn check_is_schema(document: &Value) -> Result<(), String> {
+    const TYPED: [&str; 12] =
+        ["type", "$ref", "properties", "required", "enum", "const", "allOf", "anyOf", "oneOf", "not", "if", "items"];
+    const ANNOTATIONS: [&str; 5] = ["$schema", "$id", "$comment", "title", "description"];
+    match document {
+        Value::Bool(_) => Ok(()),
+        Value::Object(keywords) if TYPED.iter().any(|keyword| keywords.contains_key(*keyword)) => Ok(()),
+        Value::Object(keywords) if keywords.keys().all(|keyword| ANNOTATIONS.contains(&keyword.as_str())) => Ok(()),
+        Value::Object(_) => Err(
+            "not a payload's schema: it has no `type`, `properties` or `$ref`; FILE#/POINTER selects one within a file"
+                .into(),
+        ),
+        _ => Err("not a JSON Schema: expected an object".into()),
+    }
+}
+
+/// Visits each schema with its JSON pointer, outer ones first.
+pub fn each_subschema(root: &mut Value, visit: &mut dyn FnMut(&str, &mut Object)) {
+    fn descend(schema: &mut Value, at: &str, visit: &mut dyn FnMut(&str, &mut Object)) {
+        let Value::Object(schema) = schema else { return };
+        visit(at, schema);
+        for (keyword, value) in schema {
+            match value {
+                Value::Array(list) if LISTS.contains(&keyword.as_str()) => {
+                    for (index, inner) in list.iter_mut().enumerate() {
+                        descend(inner, &format!("{at}/{keyword}/{index}"), visit);
+                    }
+                }
+                Value::Object(named) if MAPS.contains(&keyword.as_str()) => {
+                    for (name, inner) in named {
+                        descend(
+                            inner,
+                            &format!("{at}/{keyword}/{}", name.replace('~', "~0").replace('/', "~1")),
+                            visit,
+                        );
+                    }
+                }
+                inner if SINGLE.contains(&keyword.as_str()) => descend(inner, &format!("{at}/{keyword}"), visit),
+                _ => {}
+            }
+        }
+    }
+    descend(root, "", visit);
+}
+
+/// Adds a condition without moving anything that a pointer may lead to.
+fn also(schema: &mut Object, condition: Value) {
+    if let Value::Array(all) = schema.entry("allOf").or_insert_with(|| json!([])) {
+        all.push(condition);
+    }
+}
+
+fn upgrade_draft(schema: &mut Object) {
+    schema.remove("$schema");
+    if schema.get("items").is_some_and(Value::is_array) {
+        let (prefix, rest) = (schema.remove("items"), schema.remove("additionalItems"));
+        schema.extend(prefix.map(|prefix| ("prefixItems".to_owned(), prefix)));
+        schema.extend(rest.map(|rest| ("items".to_owned(), rest)));
+    }
+    for (exclusive, inclusive) in [("exclusiveMinimum", "minimum"), ("exclusiveMaximum", "maximum")] {
+        if let Some(&Value::Bool(is_exclusive)) = schema.get(exclusive) {
+            schema.remove(exclusive);
+            if is_exclusive && let Some(bound) = schema.remove(inclusive) {
+                schema.insert(exclusive.to_owned(), bound);
+            }
+        }
+    }
+    if let Some(Value::Object(dependencies)) = schema.remove("dependencies") {
+        for (name, dependency) in dependencies {
+            let keyword = if dependency.is_array() { "dependentRequired" } else { "dependentSchemas" };
+            if let Value::Object(all) = schema.entry(keyword).or_insert_with(|| json!({})) {
+                all.insert(name, dependency);
+            }
+        }
+    }
+    // these restrict nothing
+    for (keyword, trivial) in [("propertyNames", json!({ "type": "string" })), ("uniqueItems", json!(false))] {
+        if schema.get(keyword) == Some(&trivial) {
+            schema.remove(keyword);
+        }
+    }
+}
+
+/// OpenAPI's discriminator must be present, and has the values that its mapping gives to each variant.
+fn require_discriminator(schema: &mut Object) {
+    let Some(discriminator) = schema.remove("discriminator") else { return };
+    let Some(tag) = discriminator["propertyName"].as_str() else { return };
+    let union = if schema.contains_key("oneOf") { "oneOf" } else { "anyOf" };
+    let Some(Value::Array(variants)) = schema.get_mut(union) else { return };
+    let name = |reference: &Value| Some(reference.as_str()?.rsplit('/').next()?.to_owned());
+    let mut tags = HashMap::<_, Vec<_>>::new();
+    for (key, target) in discriminator["mapping"].as_object().into_iter().flatten() {
+        // keys are text, also where the tag is a number or a boolean
+        let parsed = serde_json::from_str::<Value>(&key.to_lowercase()).ok();
+        tags.entry(name(target)).or_default().extend([json!(key)].into_iter().chain(parsed));
+    }
+    for variant in variants.iter_mut().filter_map(Value::as_object_mut) {
+        let tags = variant.get("$ref").and_then(|reference| tags.get(&Some(name(reference)?)));
+        let field = tags.map_or(json!(true), |tags| json!({ "enum": tags }));
+        if variant.get("type").is_none_or(|kind| kind != "null") {
+            also(variant, json!({ "properties": { tag: field }, "required": [tag] }));
+        }
+    }
+    // the tag selects the variant, so their other fields may overlap
+    if !schema.contains_key("anyOf") {
+        let variants = schema.remove("oneOf");
+        schema.extend(variants.map(|variants| ("anyOf".to_owned(), variants)));
+    }
+}
+
+fn upgrade_nullable(schema: &mut Object) {
+    if ![schema.remove("nullable"), schema.remove("x-nullable")].contains(&Some(Value::Bool(true))) {
+        return;
+    }
+    if let Some(single @ Value::String(_)) = schema.get_mut("type")
+        && single != "null"
+    {
+        *single = json!([single, "null"]);
+    }
+    if let Some(Value::Array(values)) = schema.get_mut("enum")
+        && !values.contains(&Value::Null)
+    {
+        values.push(Value::Null);
+    }
+    let moved = ["$ref", "allOf", "anyOf", "oneOf"].into_iter().filter_map(|keyword| schema.remove_entry(keyword));
+    let moved: Object = moved.collect();
+    if !moved.is_empty() {
+        schema.insert("anyOf".to_owned(), json!([moved, { "type": "null" }]));
+    }
+}
+
+/// Adds what a format implies.
+fn expand_format(schema: &mut Object) {
+    let format = schema.get("format").and_then(Value::as_str).unwrap_or_default();
+    let implied = match format {
+        "uuid1" | "uuid3" | "uuid4" | "uuid5" | "uuid6" | "uuid7" | "uuid8" => json!({ "format": "uuid" }),
+        "guid" => return drop(schema.insert("format".to_owned(), json!("uuid"))),
+        // hints for user interfaces
+        "password" | "binary" => return drop(schema.remove("format")),
+        _ => match INTEGER_WIDTHS.into_iter().find(|(width, ..)| *width == format) {
+            Some((_, minimum, maximum)) => json!({ "minimum": minimum, "maximum": maximum }),
+            None => return,
+        },
+    };
+    also(schema, implied);
+}
+
+/// `x-aliases` on a field stands for `#[serde(alias)]`: the reader takes at most one of the names.
+fn accept_aliases(schema: &mut Object) {
+    let Some(Value::Object(fields)) = schema.get_mut("properties") else { return };
+    let aliased = fields.iter_mut().filter_map(|(name, field)| {
+        let aliases = match field.as_object_mut()?.remove("x-aliases")? {
+            Value::Array(aliases) => aliases,
+            alias => vec![alias],
+        };
+        let aliases = aliases.into_iter().filter_map(|alias| alias.as_str().map(str::to_owned));
+        Some(([name.clone()].into_iter().chain(aliases).collect::<Vec<_>>(), field.clone()))
+    });
+    for (names, field) in aliased.collect::<Vec<_>>() {
+        let mut is_required = false;
+        if let Some(Value::Array(required)) = schema.get_mut("required") {
+            is_required = required.iter().any(|name| *name == names[0]);
+            required.retain(|name| *name != names[0]);
+        }
+        for name in &names[1..] {
+            schema["properties"][name] = field.clone();
+        }
+        let only = |name: &String| {
+            let others = names.iter().filter(|other| *other != name).map(|other| (other.clone(), json!(false)));
+            json!({ "properties": others.collect::<Object>(), "required": Vec::from_iter(is_required.then_some(name)) })
+        };
+        also(schema, json!({ "anyOf": names.iter().map(only).collect::<Vec<_>>() }));
+    }
+}
+
+/// `x-other` on a variant stands for `#[serde(other)]`: it takes every name that no other variant has.
+fn accept_other_variants(schema: &mut Object) {
+    let Some(Value::Array(variants)) = schema.get_mut("oneOf") else { return };
+    let Some(other) = variants.iter().position(|variant| variant["x-other"] == true) else { return };
+    let mut fields = variants[other].get("properties").and_then(Value::as_object).into_iter().flatten();
+    let tag = fields.find(|(_, field)| field.get("const").is_some()).map(|(name, _)| name.clone());
+    let name_in = |variant: &Value| tag.as_ref().map_or(variant, |tag| &variant["properties"][tag]).clone();
+    let known = variants.iter().enumerate().filter(|(index, _)| *index != other).flat_map(|(_, variant)| {
+        let name = name_in(variant);
+        // a variant with data has its name as its only field
+        let listed = ["enum", "required"].into_iter().filter_map(|keyword| name[keyword].as_array()).flatten();
+        name.get("const").into_iter().chain(listed).cloned().collect::<Vec<_>>()
+    });
+    let known: Vec<_> = known.collect();
+    let any_other = json!({ "type": "string", "not": { "enum": known }, "x-known": known });
+    match &tag {
+        Some(tag) => variants[other]["properties"][tag] = any_other,
+        None => variants[other] = any_other,
+    }
+}

@@ -1,0 +1,203 @@
+//! Whether a reader's JSON Schema accepts all that a writer's schema allows.
+//!
+//! ```text
+//!   document ─▶ dialect.rs ─▶ shape.rs ─▶ compare.rs ─▶ renames.rs ─▶ sample.rs ─▶ Difference
+//!               one dialect   no unions   field by      lost fields   a payload,
+//!               (refs.rs)                 field                       validated
+//! ```
+//!
+//! This module walks objects and arrays. The crate `jsonschema` compares strings and numbers (`scalar.rs`), and validates
+//! every example. A writer is taken to write only the fields that it declares; see decision 49.
+
+mod compare;
+mod dialect;
+mod payload;
+mod refs;
+mod renames;
+mod sample;
+mod scalar;
+mod shape;
+#[cfg(test)]
+mod tests;
+mod text;
+mod trail;
+mod variants;
+
+use compare::Walk;
+use jsonschema::Validator;
+use serde_json::Value;
+use shape::{Role, TooComplex};
+use std::{collections::HashMap, mem::discriminant};
+use trail::Finding;
+
+/// Above this many differences, a comparison stops.
+const MAX_DIFFERENCES: usize = 200;
+const MAX_PER_FIELD: usize = 3;
+
+/// A valid JSON Schema.
+pub struct Schema {
+    as_writer: Prepared,
+    as_reader: Prepared,
+}
+
+/// A schema in draft 2020-12, with JSON pointers as its only references.
+struct Prepared {
+    root: Value,
+    validator: Validator,
+}
+
+/// One way in which a reader does not fit a writer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Difference {
+    /// The field, such as `lines[].sku`; empty for the payload as a whole.
+    pub field: String,
+    pub problem: Problem,
+    /// A predicate for the field, such as `is required, but the producer does not write it`.
+    pub why: String,
+    /// A payload that the writer allows and that shows the problem. A validator has confirmed it.
+    pub example: Option<Value>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Problem {
+    /// The reader requires a field that the writer may omit. The writer may have it under the other name.
+    Missing { written_as: Option<String> },
+    /// The reader rejects unknown fields, and this is one.
+    Unknown,
+    /// The reader rejects a type, a value or a variant.
+    Rejected,
+    /// The reader ignores the field, and seems to expect it under another name.
+    Renamed { read_as: String },
+    /// An earlier variant of the reader's union takes the payload, and ignores the field.
+    Shadowed,
+    /// The reader takes a variant for its catch-all one. If it has the variant in another spelling, that is a loss.
+    CatchAll { is_respelt: bool },
+    /// The reader rounds a number.
+    Rounded,
+    /// The same, if the writer's integers get that large and the reader has a float. Neither schema says so.
+    MayRound,
+    /// Neither compatibility nor a breaking payload was found.
+    Undecided,
+    /// The reader has an optional field that the writer never writes. This alone is compatible.
+    Unwritten,
+    /// The same, and an earlier writer wrote it.
+    Dropped,
+}
+
+impl Problem {
+    fn is_compatible(&self) -> bool {
+        matches!(self, Self::Unwritten | Self::Dropped | Self::MayRound | Self::CatchAll { is_respelt: false })
+    }
+
+    /// Whether the payload is read, and something of it is lost.
+    fn is_loss(&self) -> bool {
+        matches!(self, Self::Renamed { .. } | Self::Rounded | Self::Shadowed | Self::CatchAll { is_respelt: true })
+    }
+}
+
+impl Difference {
+    pub fn is_compatible(&self) -> bool {
+        self.problem.is_compatible()
+    }
+
+    fn too_complex(why: &str) -> Self {
+        Self { field: String::new(), problem: Problem::Undecided, why: why.to_owned(), example: None }
+    }
+}
+
+impl Schema {
+    /// Reads a schema of draft 4 to 2020-12, or of OpenAPI. Nothing is fetched: references must be within the document.
+    pub fn new(document: &Value) -> Result<Self, String> {
+        Ok(Self {
+            as_writer: Prepared::new(document, Role::Writer)?,
+            as_reader: Prepared::new(document, Role::Reader)?,
+        })
+    }
+
+    /// Returns the field for which this reader rejects a payload, and why. Neither contains a value of the payload.
+    pub fn rejection(&self, payload: &Value) -> Option<(String, String)> {
+        payload::rejection(&self.as_reader, payload)
+    }
+}
+
+impl Prepared {
+    fn new(document: &Value, role: Role) -> Result<Self, String> {
+        let root = dialect::normalized(document, role)?;
+        let validator = scalar::validator(&root).map_err(|error| match error.instance_path().as_str() {
+            "" => format!("not a valid JSON Schema: {}", error.masked()),
+            at if at.ends_with("/type") => {
+                format!(
+                    "not a valid JSON Schema: at {at}, expected string, integer, number, boolean, array, object or null"
+                )
+            }
+            at => format!("not a valid JSON Schema: at {at}, {}", error.masked()),
+        })?;
+        Ok(Self { root, validator })
+    }
+}
+
+/// Returns how `reader` fails to read what `writer` allows.
+///
+/// `before` has earlier writers and readers of the same event. They tell a renamed field from one that is ignored on purpose.
+pub fn compare(writer: &Schema, reader: &Schema, before: &[(&Schema, &Schema)]) -> Vec<Difference> {
+    if writer.as_writer.root == reader.as_writer.root {
+        return Vec::new();
+    }
+    differences(writer, reader, before).unwrap_or_else(|TooComplex| {
+        vec![Difference::too_complex("cannot be compared: the schemas are too large, or have too many alternatives")]
+    })
+}
+
+fn differences(writer: &Schema, reader: &Schema, before: &[(&Schema, &Schema)]) -> Result<Vec<Difference>, TooComplex> {
+    let mut walk = Walk::new(&writer.as_writer.root, &reader.as_reader.root);
+    let findings = walk.run()?;
+    let history = || {
+        let walks = before.iter().map(|(writer, reader)| Walk::new(&writer.as_writer.root, &reader.as_reader.root));
+        walks.filter_map(renames::Fields::of).collect()
+    };
+    let findings = renames::resolve(findings, history)?;
+
+    let (mut differences, mut seen) = (Vec::new(), HashMap::<_, Vec<_>>::new());
+    let mut failures = 0;
+    for finding in findings {
+        // the variants of a union repeat the fields that they share, and a wrong type has several wrong values
+        let reasons = seen.entry((finding.field(), discriminant(&finding.problem))).or_default();
+        if reasons.len() == MAX_PER_FIELD || reasons.contains(&finding.why) {
+            continue;
+        }
+        reasons.push(finding.why.clone());
+        if failures == MAX_DIFFERENCES {
+            differences.push(Difference::too_complex(&format!("has more than {MAX_DIFFERENCES} differences")));
+            break;
+        }
+        let difference = confirmed(finding, &walk, writer, reader)?;
+        failures += usize::from(!difference.is_compatible());
+        differences.push(difference);
+    }
+    Ok(differences)
+}
+
+/// Finds a payload that shows a finding. Without one, a rejection is only undecided.
+fn confirmed<'a>(
+    finding: Finding<'a>,
+    walk: &Walk<'a>,
+    writer: &Schema,
+    reader: &Schema,
+) -> Result<Difference, TooComplex> {
+    let (field, problem) = (finding.field(), finding.problem.clone());
+    if problem.is_compatible() {
+        return Ok(Difference { field, problem, why: finding.why, example: None });
+    }
+    let is_loss = problem.is_loss();
+    let shows = |payload: &Value| {
+        writer.as_writer.validator.is_valid(payload) && (is_loss || !reader.as_reader.validator.is_valid(payload))
+    };
+    let example = sample::payloads(&walk.writer, &finding)?.into_iter().find(shows);
+    Ok(match example {
+        None if !is_loss && problem != Problem::Undecided => {
+            let why = format!("{}; no payload was found that confirms this", finding.why);
+            Difference { field, problem: Problem::Undecided, why, example }
+        }
+        _ => Difference { field, problem, why: finding.why, example },
+    })
+}

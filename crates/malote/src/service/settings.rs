@@ -1,0 +1,153 @@
+//! How a service is run, and the methods that set it.
+
+use super::Service;
+use crate::{Retention, Timing};
+use malote_core::{
+    Budget, Envelope, Outcome, Store,
+    retry::{Backoff, Policy},
+};
+use std::time::Duration;
+
+/// How a service is run.
+#[derive(Clone, Copy)]
+pub(crate) struct Settings {
+    /// How long a relay's lease lasts without being renewed.
+    pub lease: Duration,
+    /// Maximum number of records in one consumer transaction.
+    pub batch: usize,
+    /// Maximum interval between polls of an idle outbox.
+    pub idle_poll: Duration,
+    /// Backoff while the store or the transport is unavailable.
+    pub backoff: Backoff,
+    /// Retry policy of handlers that have none of their own.
+    pub retry: Policy,
+    /// Rate limit on retries, shared by all processes of the service.
+    pub budget: Budget,
+    /// How long data is kept.
+    pub retention: Retention,
+    /// Maximum number of concurrent effects.
+    pub effects: usize,
+    /// Whether this process runs a relay.
+    pub relay: bool,
+    /// Whether this process runs only the relay.
+    pub only_relay: bool,
+    /// The relay's settings.
+    pub sending: crate::relay::RelaySettings,
+    /// Polling intervals and internal time limits.
+    pub timing: Timing,
+}
+
+impl Settings {
+    /// Replaces the timing, and the settings that still have their value from it.
+    pub(crate) fn set_timing(&mut self, timing: Timing) {
+        if self.lease == self.timing.lease {
+            self.lease = timing.lease;
+        }
+        if self.idle_poll == self.timing.outbox_poll {
+            self.idle_poll = timing.outbox_poll;
+        }
+        self.timing = timing;
+    }
+}
+
+impl Default for Settings {
+    fn default() -> Self {
+        let timing = Timing::default();
+        Self {
+            lease: timing.lease,
+            batch: 500,
+            idle_poll: timing.outbox_poll,
+            backoff: Backoff::default(),
+            retry: Policy::default(),
+            budget: Budget::default(),
+            retention: Retention::default(),
+            effects: 16,
+            relay: true,
+            only_relay: false,
+            sending: crate::relay::RelaySettings::default(),
+            timing,
+        }
+    }
+}
+
+/// Settings.
+impl<S: Store> Service<S> {
+    /// Sets how long the relay's lease lasts without renewal, which is how long a standby waits for a killed relay.
+    /// Defaults to 5 s; the minimum is 500 ms.
+    pub fn lease(mut self, duration: Duration) -> Self {
+        self.settings.lease = duration.max(Duration::from_millis(500));
+        self
+    }
+
+    /// Sets the maximum number of records in one transaction. Defaults to 500.
+    pub fn batch(mut self, max: usize) -> Self {
+        self.settings.batch = max.max(1);
+        self
+    }
+
+    /// Sets how many effects a process runs concurrently; further ones queue in order. Defaults to 16.
+    ///
+    /// The same number of effect retries, up to 16, may run in addition.
+    pub fn effects_at_once(mut self, max: usize) -> Self {
+        self.settings.effects = max.max(1);
+        self
+    }
+
+    /// Sets the retry policy of handlers and effects that have none of their own (see [`retrying`](crate::retrying)).
+    ///
+    /// ```no_run
+    /// # #[cfg(feature = "postgres")] mod example {
+    /// # use malote::{postgres::{Postgres, Tx}, prelude::*};
+    /// # use std::time::Duration;
+    /// # fn set(service: Service<Postgres>) {
+    /// use malote::retry::Policy;
+    ///
+    /// // five attempts of at most 10 s each; after that, hold the key until an operator decides
+    /// let service = service.retry(Policy::default().attempts(5).deadline(Duration::from_secs(10)).hold());
+    /// # }
+    /// # }
+    /// ```
+    pub fn retry(mut self, policy: Policy) -> Self {
+        self.settings.retry = policy;
+        self
+    }
+
+    /// Limits the rate of retries across all processes of the service, so that an outage does not end in a retry storm.
+    /// Defaults to 100 per second.
+    pub fn retry_budget(mut self, budget: Budget) -> Self {
+        self.settings.budget = budget;
+        self
+    }
+
+    /// Sets how long data is kept.
+    pub fn retention(mut self, retention: Retention) -> Self {
+        self.settings.retention = retention;
+        self
+    }
+
+    /// Calls `guard` before each handler and effect, and treats its failure as theirs. Use it, for example, for a
+    /// switch that pauses a service.
+    pub fn guard(mut self, guard: impl Fn(&Envelope) -> Outcome + Send + Sync + 'static) -> Self {
+        self.guard = Some(Box::new(guard));
+        self
+    }
+
+    /// Sets the backoff used while the store or the transport is unavailable. Defaults to 50 ms, growing to 10 s.
+    pub fn backoff(mut self, backoff: Backoff) -> Self {
+        self.settings.backoff = backoff;
+        self
+    }
+
+    /// Disables the relay in this process. Another process must publish the outbox.
+    pub fn without_relay(mut self) -> Self {
+        self.settings.relay = false;
+        self
+    }
+
+    /// Runs only the relay, and leaves everything else to the service's own processes. Missing topics are created on
+    /// first use.
+    pub fn only_relay(mut self) -> Self {
+        (self.settings.relay, self.settings.only_relay) = (true, true);
+        self
+    }
+}
