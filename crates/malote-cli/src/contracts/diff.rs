@@ -3,7 +3,7 @@
 use super::{
     finding::{Finding, Severity, Subject},
     report::paragraph,
-    schema::{Schema, compare},
+    schema::{History, Schema, compare},
 };
 use crate::{CommandError, Exit, files::Current, map::schema_file, out};
 use serde_json::json;
@@ -29,7 +29,7 @@ impl Args {
         let (old, new) = (load(&self.old)?, load(&self.new)?);
         let findings = |writer, reader| -> Vec<_> {
             // each version has all its fields, so none is ignored on purpose
-            let differences = compare(writer, reader, &[(&old, &old)]);
+            let differences = compare(writer, reader, &History { pairs: vec![(&old, &old)], writers: Vec::new() });
             // the advice is for services; here the verdict gives it
             let finding = |difference| Finding { advice: String::new(), ..Finding::of(difference, Subject::default()) };
             differences.into_iter().map(finding).collect()

@@ -77,7 +77,7 @@ impl Finding {
 
     /// Whether only a person can tell if it matters.
     pub fn needs_judgement(&self) -> bool {
-        ["renamed", "dropped", "rounded", "undecided", "not-handled"].contains(&self.problem)
+        ["renamed", "dropped", "catch-all", "rounded", "undecided", "not-handled"].contains(&self.problem)
     }
 
     /// What a waiver names.
@@ -126,7 +126,7 @@ fn advice(problem: &Problem, field: &str, is_earlier: bool) -> String {
             )
         }
         Problem::Renamed { .. } => {
-            format!("Keep one name in the JSON, or {new_version}. If these are two fields, waive this")
+            format!("Keep one name in the JSON, or {new_version}. If these are two fields, --against may show that; otherwise waive this")
         }
         Problem::Rounded => "Use the producer's number type in the consumer, or waive this".to_owned(),
         Problem::Undecided => {
@@ -134,7 +134,7 @@ fn advice(problem: &Problem, field: &str, is_earlier: bool) -> String {
                 .to_owned()
         }
         Problem::Shadowed => "Put the variant with more fields first, or tag the union".to_owned(),
-        Problem::CatchAll { is_respelt: true } => "Use one spelling on both sides".to_owned(),
+        Problem::CatchAll { is_lost: true } => "Keep the variant's name in the JSON on both sides, or waive this".to_owned(),
         Problem::Dropped => "Remove it from the consumer first, or waive this if the consumer can do without it".to_owned(),
         Problem::Unwritten | Problem::MayRound | Problem::CatchAll { .. } => return String::new(),
     };

@@ -5,7 +5,7 @@ use super::{
     history::Version,
     report::Report,
     routes::{self, is_internal, stem},
-    schema::{self, Difference, Problem, Schema},
+    schema::{self, Difference, History, Problem, Schema},
 };
 use crate::CommandError;
 use malote::topology::{Map, ServiceTopology};
@@ -111,9 +111,15 @@ impl<'m> Checker<'m> {
             .map(|it| (writes(&it.map, &of.producer, &of.event), reads(&it.map, &of.consumer, &of.event)));
         let mut documents: Vec<_> = documents.collect();
         documents.dedup();
-        let before: Vec<_> =
+        let pairs: Vec<_> =
             documents.into_iter().filter_map(|(writer, reader)| self.schema(writer).zip(self.schema(reader))).collect();
-        schema::compare(writer, reader, &Vec::from_iter(before.iter().map(|(writer, reader)| (&**writer, &**reader))))
+        let maps = [self.map].into_iter().chain(self.history.iter().map(|version| &version.map));
+        let mut written: Vec<_> =
+            maps.flat_map(|map| producers(map, &of.event).map(move |name| writes(map, name, &of.event))).collect();
+        written.dedup();
+        let writers: Vec<_> = written.into_iter().filter_map(|writer| self.schema(writer)).collect();
+        let pairs = pairs.iter().map(|(writer, reader)| (&**writer, &**reader)).collect();
+        schema::compare(writer, reader, &History { pairs, writers: writers.iter().map(Rc::as_ref).collect() })
     }
 
     pub fn run(&mut self) {

@@ -1,7 +1,9 @@
 //! Walks a writer's and a reader's schema side by side. What it does not report, the reader accepts.
 
 use super::{
-    Problem, sample, scalar,
+    Problem,
+    past::Variant,
+    sample, scalar,
     shape::{Identity, Key, Kind, Node, Role, Shape, Side, TooComplex, identity},
     text,
     trail::{Evidence, Finding, Place, Step, Unmatched},
@@ -19,6 +21,8 @@ pub struct Walk<'a> {
     pub reader: Side<'a>,
     /// The fields that both sides have.
     pub matched: HashSet<String>,
+    /// The listed strings of the writer that the reader accepts.
+    pub variants: HashSet<Variant>,
     trail: Vec<Step<'a>>,
     /// Pairs that are being compared, or that fit if those do. This ends the walk of recursive types.
     assumed: HashSet<(Identity, Identity)>,
@@ -32,6 +36,7 @@ impl<'a> Walk<'a> {
             writer,
             reader,
             matched: HashSet::new(),
+            variants: HashSet::new(),
             trail: Vec::new(),
             assumed: HashSet::new(),
             assumed_in_order: Vec::new(),
@@ -133,7 +138,7 @@ impl<'a> Walk<'a> {
         })
     }
 
-    fn scalar(&self, written: &Rc<Shape<'a>>, near: &[Rc<Shape<'a>>], readers: &[Rc<Shape<'a>>]) -> Findings<'a> {
+    fn scalar(&mut self, written: &Rc<Shape<'a>>, near: &[Rc<Shape<'a>>], readers: &[Rc<Shape<'a>>]) -> Findings<'a> {
         let schema = scalar::schema(written);
         let mut accepted = Vec::new();
         for read in near {
@@ -155,9 +160,14 @@ impl<'a> Walk<'a> {
         });
         let fits = is_same || is_listed || (written.values().is_none() && scalar::covers(&accepted, &schema));
         if fits && !near.iter().any(|read| scalar::overflows(written, read)) {
+            let (field, values) = (text::path(&self.trail), written.values().unwrap_or_default());
+            self.variants
+                .extend(values.iter().filter_map(Value::as_str).map(|value| (field.clone(), value.to_owned())));
             let rounded = near.iter().map(|read| scalar::rounded(written, read)).min_by_key(Vec::len);
             let rounded = sample::valid(rounded.unwrap_or_default(), &schema).into_iter().next();
-            let is_unknown = near.iter().all(|read| scalar::is_precision_unknown(written, read));
+            // a number that may also be a string is usually a decimal
+            let is_unknown = near.iter().all(|read| scalar::is_precision_unknown(written, read))
+                || readers.iter().any(|read| read.kind == Kind::String && read.keyword("format").next().is_none());
             let problem = if is_unknown { Problem::MayRound } else { Problem::Rounded };
             let finding = |value| self.finding(problem, text::rounded(&value), Evidence::Values(vec![value]));
             return Ok(rounded.map(finding).into_iter().chain(self.catch_all(written, near)).collect());
@@ -180,7 +190,7 @@ impl<'a> Walk<'a> {
             let respelt = known.iter().find(|name| text::letters(name) == text::letters(value));
             let instead = respelt.map(|name| format!(", not as {}", json!(name))).unwrap_or_default();
             let why = format!("can be {}, which the consumer reads as its catch-all variant{instead}", json!(value));
-            self.finding(Problem::CatchAll { is_respelt: respelt.is_some() }, why, Evidence::Values(vec![json!(value)]))
+            self.finding(Problem::CatchAll { is_lost: respelt.is_some() }, why, Evidence::Values(vec![json!(value)]))
         });
         findings.collect()
     }

@@ -11,6 +11,7 @@
 
 mod compare;
 mod dialect;
+mod past;
 mod payload;
 mod refs;
 mod renames;
@@ -25,6 +26,7 @@ mod variants;
 
 use compare::Walk;
 use jsonschema::Validator;
+use past::Past;
 use serde_json::Value;
 use shape::{Role, TooComplex};
 use std::{collections::HashMap, mem::discriminant};
@@ -70,8 +72,8 @@ pub enum Problem {
     Renamed { read_as: String },
     /// An earlier variant of the reader's union takes the payload, and ignores the field.
     Shadowed,
-    /// The reader takes a variant for its catch-all one. If it has the variant in another spelling, that is a loss.
-    CatchAll { is_respelt: bool },
+    /// The reader takes a variant for its catch-all one. That is a loss if it has, or had, the variant under some name.
+    CatchAll { is_lost: bool },
     /// The reader rounds a number.
     Rounded,
     /// The same, if the writer's integers get that large and the reader has a float. Neither schema says so.
@@ -86,12 +88,12 @@ pub enum Problem {
 
 impl Problem {
     fn is_compatible(&self) -> bool {
-        matches!(self, Self::Unwritten | Self::Dropped | Self::MayRound | Self::CatchAll { is_respelt: false })
+        matches!(self, Self::Unwritten | Self::Dropped | Self::MayRound | Self::CatchAll { is_lost: false })
     }
 
     /// Whether the payload is read, and something of it is lost.
     fn is_loss(&self) -> bool {
-        matches!(self, Self::Renamed { .. } | Self::Rounded | Self::Shadowed | Self::CatchAll { is_respelt: true })
+        matches!(self, Self::Renamed { .. } | Self::Rounded | Self::Shadowed | Self::CatchAll { is_lost: true })
     }
 }
 
@@ -136,32 +138,38 @@ impl Prepared {
     }
 }
 
+/// Other schemas of the same event. They tell a renamed field from one that is ignored on purpose.
+#[derive(Default)]
+pub struct History<'s> {
+    /// Earlier writers, each with the reader of its time.
+    pub pairs: Vec<(&'s Schema, &'s Schema)>,
+    /// The schemas of all its producers, at any time.
+    pub writers: Vec<&'s Schema>,
+}
+
 /// Returns how `reader` fails to read what `writer` allows.
-///
-/// `before` has earlier writers and readers of the same event. They tell a renamed field from one that is ignored on purpose.
-pub fn compare(writer: &Schema, reader: &Schema, before: &[(&Schema, &Schema)]) -> Vec<Difference> {
+pub fn compare(writer: &Schema, reader: &Schema, history: &History<'_>) -> Vec<Difference> {
     if writer.as_writer.root == reader.as_writer.root {
         return Vec::new();
     }
-    differences(writer, reader, before).unwrap_or_else(|TooComplex| {
+    differences(writer, reader, history).unwrap_or_else(|TooComplex| {
         vec![Difference::too_complex("cannot be compared: the schemas are too large, or have too many alternatives")]
     })
 }
 
-fn differences(writer: &Schema, reader: &Schema, before: &[(&Schema, &Schema)]) -> Result<Vec<Difference>, TooComplex> {
+fn differences(writer: &Schema, reader: &Schema, history: &History<'_>) -> Result<Vec<Difference>, TooComplex> {
     let mut walk = Walk::new(&writer.as_writer.root, &reader.as_reader.root);
-    let findings = walk.run()?;
-    let history = || {
-        let walks = before.iter().map(|(writer, reader)| Walk::new(&writer.as_writer.root, &reader.as_reader.root));
-        walks.filter_map(renames::Fields::of).collect()
-    };
-    let findings = renames::resolve(findings, history)?;
+    let mut findings = walk.run()?;
+    let past = Past::of(history, reader, &findings);
+    past.mark_lost_variants(&mut findings, &walk.variants);
+    let findings = renames::resolve(findings, &past)?;
 
     let (mut differences, mut seen) = (Vec::new(), HashMap::<_, Vec<_>>::new());
     let mut failures = 0;
     for finding in findings {
         // the variants of a union repeat the fields that they share, and a wrong type has several wrong values
-        let reasons = seen.entry((finding.field(), discriminant(&finding.problem))).or_default();
+        let reasons =
+            seen.entry((finding.field(), discriminant(&finding.problem), finding.problem.is_compatible())).or_default();
         if reasons.len() == MAX_PER_FIELD || reasons.contains(&finding.why) {
             continue;
         }

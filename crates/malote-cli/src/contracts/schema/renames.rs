@@ -5,7 +5,7 @@
 
 use super::{
     Problem,
-    compare::Walk,
+    past::Past,
     shape::{Key, Kind, Role, TooComplex},
     text,
     trail::{Finding, Place, Unmatched},
@@ -14,21 +14,8 @@ use std::{collections::HashSet, rc::Rc};
 
 /// How many pairs of fields are considered.
 const MAX_PAIRS: usize = 250_000;
-
-/// The paths of an earlier writer's and reader's fields.
-pub struct Fields {
-    matched: HashSet<String>,
-    ignored: HashSet<String>,
-    unwritten: HashSet<String>,
-}
-
-impl Fields {
-    pub fn of(mut walk: Walk<'_>) -> Option<Self> {
-        let findings = walk.run().ok()?;
-        let paths = |side| unmatched(&findings, side).into_iter().map(|field| field.path).collect();
-        Some(Self { ignored: paths(Role::Writer), unwritten: paths(Role::Reader), matched: walk.matched })
-    }
-}
+/// Names are similar below this Jaro-Winkler distance, in thousandths.
+const SIMILAR: usize = 150;
 
 /// A field that only one side has.
 struct Field<'f> {
@@ -55,25 +42,20 @@ fn unmatched<'f>(findings: &'f [Finding<'_>], side: Role) -> Vec<Field<'f>> {
 }
 
 /// Reports the ignored fields that seem renamed, and drops the other ignored fields.
-pub fn resolve<'a>(
-    mut findings: Vec<Finding<'a>>,
-    history: impl FnOnce() -> Vec<Fields>,
-) -> Result<Vec<Finding<'a>>, TooComplex> {
+pub fn resolve<'a>(mut findings: Vec<Finding<'a>>, past: &Past) -> Result<Vec<Finding<'a>>, TooComplex> {
     let (mut ignored, unwritten) = (unmatched(&findings, Role::Writer), unmatched(&findings, Role::Reader));
-    let history = match ignored.len() * unwritten.len() {
-        _ if unwritten.is_empty() => Vec::new(),
-        ..=MAX_PAIRS => history(),
-        _ => return Err(TooComplex),
-    };
+    if ignored.len() * unwritten.len() > MAX_PAIRS {
+        return Err(TooComplex);
+    }
     let mut dropped: HashSet<_> = ignored.iter().map(|field| field.index).collect();
     let (mut pairs, mut formerly_written) = (Vec::new(), Vec::new());
     for read in unwritten {
-        let ranked = ignored.iter().enumerate().filter_map(|(at, written)| Some((rank(written, &read, &history)?, at)));
+        let ranked = ignored.iter().enumerate().filter_map(|(at, written)| Some((rank(written, &read, past)?, at)));
         if let Some((_, at)) = ranked.min() {
             let written = ignored.remove(at);
             let sibling = (written.object == read.object).then(|| written.name.to_owned());
             pairs.push((written.index, sibling, read.index, read.path));
-        } else if !read.facts.is_required && history.iter().any(|then| then.matched.contains(&read.path)) {
+        } else if !read.facts.is_required && past.ever(|then| then.matched.contains(&read.path)) {
             formerly_written.push(read.index);
         }
     }
@@ -101,29 +83,36 @@ pub fn resolve<'a>(
 }
 
 /// Ranks two fields as one under two names, the likeliest lowest; `None` if they seem unrelated.
-fn rank(written: &Field<'_>, read: &Field<'_>, history: &[Fields]) -> Option<(u8, usize)> {
+fn rank(written: &Field<'_>, read: &Field<'_>, past: &Past) -> Option<(u8, usize)> {
     let (from, to) = (&written.path, &read.path);
     let is_sibling = written.object == read.object;
     if is_sibling && written.letters == read.letters {
         return Some((0, 0));
     }
-    let ever = |held: &dyn Fn(&Fields) -> bool| history.iter().any(held);
-    // the consumer ignored the one before it had the other
-    if ever(&|then| then.ignored.contains(from) && !then.unwritten.contains(to) && !then.matched.contains(to)) {
+    // they are two fields if the consumer had both, or if it never read the one and a producer had both
+    let was_read = past.ever(|then| then.matched.contains(from));
+    let mut all = past.meetings.iter().chain(&past.writers);
+    if past.ever(|then| then.is_read(from) && then.is_read(to))
+        || (!was_read && all.any(|it| it.is_written(from) && it.is_written(to)))
+    {
         return None;
     }
     let distance = || (1000.0 * (1.0 - strsim::jaro_winkler(&written.letters, &read.letters))) as usize;
+    // the consumer ignored the one before it had the other; with similar names, it has begun to read it with a typo
+    if past.ever(|then| then.ignored.contains(from) && !then.is_read(to)) && distance() >= SIMILAR {
+        return None;
+    }
     if is_sibling && written.facts.kinds.intersection(&read.facts.kinds).any(|kind| *kind != Kind::Null) {
         // a field keeps its type when it is renamed, so one that always has a value is not read as nullable
         let has_value = written.facts.is_required && !written.facts.kinds.contains(&Kind::Null);
         let is_alike = !has_value || !read.facts.kinds.contains(&Kind::Null);
-        let is_new = ever(&|then| !(then.ignored.contains(from) && then.unwritten.contains(to)));
-        if is_alike || is_new || distance() < 150 {
+        let is_new = past.ever(|then| !(then.ignored.contains(from) && then.unwritten.contains(to)));
+        if is_alike || is_new || distance() < SIMILAR {
             return Some((if is_alike { 1 } else { 2 }, distance()));
         }
     }
     // one stopped being delivered when the other appeared, whatever their types and places
-    let was_delivered = ever(&|then| then.matched.contains(from) || then.matched.contains(to));
-    let was_alone = ever(&|then| then.ignored.contains(from) != then.unwritten.contains(to));
+    let was_delivered = past.ever(|then| then.matched.contains(from) || then.matched.contains(to));
+    let was_alone = past.ever(|then| then.ignored.contains(from) != then.unwritten.contains(to));
     (was_delivered && !was_alone).then(|| (3, distance()))
 }

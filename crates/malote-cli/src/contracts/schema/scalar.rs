@@ -75,7 +75,15 @@ pub fn schema(shape: &Shape<'_>) -> Value {
     let applies =
         |keyword: &str| own.contains(&keyword) || ["const", "enum", "not", "if", "then", "else"].contains(&keyword);
     let parts = shape.parts.iter().map(|part| {
-        let keywords = part.schema.iter().filter(|(keyword, _)| applies(keyword));
+        // of an integer that may also be written as a string
+        let is_width = |value: &Value| {
+            part.schema.get("type").is_some_and(Value::is_array)
+                && INTEGER_WIDTHS.iter().any(|(width, ..)| value == width)
+        };
+        let keywords = part
+            .schema
+            .iter()
+            .filter(|(keyword, value)| applies(keyword) && !(*keyword == "format" && is_width(value)));
         keywords.map(|(keyword, value)| (keyword.clone(), value.clone())).collect::<Map<_, _>>()
     });
     let kind = json!({ "type": if is_integer(shape) { "integer" } else { shape.kind.name() } });

@@ -68,7 +68,58 @@ fn history_hides_no_rename() {
     let cli = project("id note?", "id note?");
     release(&cli, "id note? memo?", "id note?");
     release(&cli, "id memo?", "id note?");
-    assert_eq!(findings(&cli.json_of(1, "contracts check --against main")), ["error renamed memo"]);
+    assert_eq!(findings(&cli.json_of(1, "contracts check --against main")), ["error dropped note"]);
+
+    let cli = project("id coupon_code?", "id");
+    release(&cli, "id coupon_code?", "id coupon?");
+    assert_eq!(findings(&cli.json_of(1, "contracts check --against main")), ["error renamed coupon_code"]);
+}
+
+#[test]
+fn fields_that_were_both_written_or_both_read_are_not_a_rename() {
+    for releases in [
+        // the consumer stops reading one field, after it has gained another
+        [("id fax?", "id fax?"), ("id fax? note?", "id fax? note?"), ("id fax? note?", "id note?")],
+        // an unrelated field arrives before the awaited one
+        [("id", "id note?"), ("id ip?", "id note?"), ("id ip? note?", "id note?")],
+    ] {
+        let cli = project(releases[0].0, releases[0].1);
+        releases[1..].iter().for_each(|(writes, reads)| release(&cli, writes, reads));
+        cli.ends(0, "contracts check --against main");
+    }
+    // a new consumer reads only the later field
+    let cli = project("id email?", "id");
+    release(&cli, "id email? note?", "id");
+    commit(&cli);
+    cli.write("audit.json", fields("id note?").to_string());
+    cli.write(
+        "malote.toml",
+        "flows = ['flow.json']\n[services.audit]\nconsumes = [{ type = 'paid.v1', schema = 'audit.json' }]",
+    );
+    cli.ends(0, "contracts check --against main");
+}
+
+#[test]
+fn a_variant_is_not_renamed_behind_a_catch_all() {
+    let ways = |writes: &[&str], reads: &[&str]| {
+        document(
+            &json!({ "enum": writes }),
+            &json!({ "oneOf": [{ "enum": reads }, { "const": "Other", "x-other": true }] }),
+        )
+    };
+    let (before, renamed) = (["Card", "Pix"], ["Credit", "Pix"]);
+    for (flow, expected) in [
+        (ways(&["Card", "Pix", "Cash"], &before), "note catch-all"),
+        (ways(&renamed, &before), "error catch-all"),
+        (ways(&before, &renamed), "error catch-all"),
+        (ways(&renamed, &renamed), "error catch-all"),
+    ] {
+        let cli = Cli::new(&[("flow.json", &ways(&before, &before))]);
+        commit(&cli);
+        cli.write("flow.json", flow);
+        let report = cli.json_of(i32::from(expected.starts_with("error")), "contracts check flow.json --against main");
+        assert_eq!(findings(&report)[0], expected);
+    }
 }
 
 #[test]

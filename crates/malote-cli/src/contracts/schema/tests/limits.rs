@@ -102,7 +102,8 @@ fn a_keyword_with_any_value_does_not_panic() {
         let place = odd.pointer_mut(&places[rng.usize(..places.len())]).expect("a schema");
         place[KEYWORDS[rng.usize(..KEYWORDS.len())]] = values[rng.usize(..15)].clone();
         if let (Ok(sound), Ok(odd)) = (Schema::new(&sound), Schema::new(&odd)) {
-            let differences = [compare(&sound, &odd, &[]), compare(&odd, &sound, &[])].concat();
+            let differences =
+                [compare(&sound, &odd, &Default::default()), compare(&odd, &sound, &Default::default())].concat();
             assert!(differences.iter().all(|difference| !difference.why.is_empty()), "seed {seed}");
         }
     }

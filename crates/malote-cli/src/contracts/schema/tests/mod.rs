@@ -14,7 +14,10 @@ use serde_json::Value;
 fn failures(writer: &Value, reader: &Value) -> Vec<Difference> {
     let [writer, reader] =
         [writer, reader].map(|schema| Schema::new(schema).unwrap_or_else(|why| panic!("{why}: {schema}")));
-    compare(&writer, &reader, &[]).into_iter().filter(|difference| !difference.is_compatible()).collect()
+    compare(&writer, &reader, &Default::default())
+        .into_iter()
+        .filter(|difference| !difference.is_compatible())
+        .collect()
 }
 
 /// Each failure as `field: problem`, joined by commas.
