@@ -26,7 +26,7 @@ const TRACE: &str = "traceparent tracecontext tracingspancontext";
 const CONTENT_TYPE: &str = "contenttype";
 const CREATED: &str = "createdat occurredat occurredon occurredonutc createdon createdonutc createdatutc insertedat \
     created createddate creationtime timestamp publicationdate added senttime";
-const DUE: &str = "availableat scheduledat notbefore deliverat enqueuetime";
+const DUE: &str = "availableat scheduledat notbefore processafter publishafter sendafter deliverat enqueuetime";
 const PUBLISHED_AT: &str = "publishedat processedat sentat dispatchedat deliveredat completedat completiondate publishedon \
     processedon senton processedonutc publishedonutc processedatutc processeddate relayedat published processed dispatched sent";
 const FLAG: &str = "published ispublished processed isprocessed sent issent dispatched isdispatched delivered";
@@ -123,6 +123,10 @@ impl<'t> Proposal<'t> {
         let named = self.named(STATUS, is_status).or(self.named(FLAG, |column| column.kind == Kind::Number));
         let status = given.map_or(named, |given| given.filter(|column| is_status(column)));
         let status = status.filter(|status| time.is_none_or(|time| time.name != status.name));
+        let status = match status {
+            Some(column) if given.is_some() && self.holds_unix_times(column).await? => None,
+            status => status,
+        };
         let mut mark = flag.or(time);
         if let Some(status) = status {
             if self.status(status, mark.is_none() || given.is_some()).await? {
@@ -149,6 +153,12 @@ impl<'t> Proposal<'t> {
             ));
         }
         Ok(())
+    }
+
+    async fn holds_unix_times(&self, column: &Column) -> Result<bool, CommandError> {
+        let is_time = |value: &String| value.parse::<f64>().is_ok_and(|number| number > 1e8);
+        Ok(column.kind == Kind::Number
+            && (self.settings.epoch_unit.is_some() || self.values(column).await?.iter().any(is_time)))
     }
 
     /// The time of publication. It must have a value for "not yet": NULL, or a sentinel.

@@ -257,6 +257,16 @@ async fn a_sentinel_is_named_even_if_the_table_is_empty() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_named_mark_of_unix_times_is_not_taken_for_a_status() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let table = "CREATE TABLE a (id int PRIMARY KEY, type text, payload json, acked int8);
+        INSERT INTO a VALUES (1, 'sent', '{}', 1798364000001), (2, 'waits', '{}', NULL)";
+    connect(&url, table).await;
+    let proposal = Cli::new(&[]).text(&format!("relay init --store {url} --table a --column published=acked"));
+    assert!(proposal.contains("waits") && !proposal.contains("pending_values"), "{proposal}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn columns_that_are_not_sent_are_listed() {
     let Some(url) = servers::fresh_database("shop") else { return };
     let table =

@@ -183,11 +183,11 @@ impl Roles<'_> {
     /// Says how sentinels are treated, if the column has or needs one.
     async fn check_sentinels(&self, inner: &Inner, column: &Column) -> Checked<Option<String>> {
         if column.index_omits_sentinels {
-            let missed = self.table.missed_sentinels(inner, column).await?;
+            let missed = self.table.missed_sentinels(inner, column, true).await?;
             return missed.map_or(Ok(None), |missed| Err(AdoptionError::Refused(missed)));
         }
         let (name, table) = (&column.name, self.table.full_name());
-        Ok(match self.table.find_sentinel(inner, column, "true").await? {
+        Ok(match self.table.find_sentinel(inner, column, "true", true).await? {
             Some(value) if value != "0" => Some(format!("rows of {table} whose {name} is {value} count as pending")),
             None if column.not_null && column.kind.is_time() => Some(format!(
                 "{name} of {table} is NOT NULL, so only rows with a time before 1971 or after 2199 are pending, and none was \

@@ -27,6 +27,7 @@ mod roles;
 mod row;
 mod sentinel;
 mod statements;
+mod status;
 
 pub use layout::{Adoption, Layout, Mark, Topic};
 
@@ -35,10 +36,7 @@ use catalog::{Column, Table};
 use error::{AdoptionError, refused, rejection};
 use malote_core::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, Class, DeadLetter, GivenUpBy, ReadRow, StoreError,
-    TableStatus,
-    inspect::{LeaderProcess, Status},
-    internal::UnmarkedRows,
-    wire::verbatim::is_topic,
+    TableStatus, inspect::LeaderProcess, internal::UnmarkedRows, wire::verbatim::is_topic,
 };
 use mark::Marking;
 use roles::Roles;
@@ -86,6 +84,7 @@ struct Seen {
     rejected_mark: AtomicBool,
     /// Invalid topic names, whose rows are skipped if they cannot become dead letters.
     invalid_topics: Mutex<BTreeSet<String>>,
+    waiting: Mutex<status::Waiting>,
 }
 
 /// Rows that are locked until they are marked.
@@ -102,14 +101,6 @@ pub struct Preview {
     pub row: Option<ReadRow>,
     /// Whether that row is pending.
     pub is_pending: bool,
-}
-
-/// A table's status, with what its warnings are derived from.
-struct Observation {
-    status: TableStatus,
-    /// Total inserts and deletes.
-    counts: (i64, i64),
-    lacks_ids: bool,
 }
 
 impl Adopted {
@@ -313,70 +304,6 @@ impl Adopted {
         }
         Ok(all)
     }
-
-    async fn observe(&self) -> Result<Observation, sqlx::Error> {
-        let mut session = self.inner.inspection_session().await?;
-        let counted = i64::try_from(Status::COUNTED).unwrap_or(i64::MAX);
-        let row =
-            self.sql.status_adopted.query().bind(counted + 1).bind(self.table.oid).fetch_one(&mut *session).await?;
-        session.done().await?;
-        let status = TableStatus {
-            pending: row.try_get::<i64, _>("pending")?.cast_unsigned(),
-            oldest_seconds: row.try_get("oldest_seconds")?,
-            dead: row.try_get::<i64, _>("dead")?.cast_unsigned(),
-            warning: None,
-        };
-        let counts = (row.try_get("inserted")?, row.try_get("deleted")?);
-        Ok(Observation { status, counts, lacks_ids: row.try_get("lacks_ids")? })
-    }
-
-    /// Records the backlog for `malote status` and the console. Publishing does not depend on it.
-    async fn report_backlog(&self, status: &TableStatus) {
-        if !self.names_process {
-            return;
-        }
-        let prefix = format!("table-backlog:{}:", self.name);
-        let pending = (format!("{prefix}pending"), status.pending.cast_signed());
-        let oldest = status.oldest_seconds.map(|seconds| (format!("{prefix}oldest-seconds"), seconds as i64));
-        let report: Vec<_> = [pending].into_iter().chain(oldest).collect();
-        if let Err(error) = self.inner.keep_settings(&prefix, &report).await {
-            tracing::warn!("{}", self.inner.failed("reporting the backlog of an adopted table", error));
-        }
-    }
-
-    /// Stops skipping rows that were resolved directly in the table.
-    async fn prune_skipped(&self) -> Result<(), sqlx::Error> {
-        let Some(statement) = &self.sql.prune_skipped else { return Ok(()) };
-        self.inner.execute(statement.query()).await.map(drop)
-    }
-
-    /// Looks for sentinels that were written after the start. This scans the table, so it ends with the first claimed row.
-    async fn missed_sentinels(&self, observed: &Observation) -> Result<Option<String>, sqlx::Error> {
-        let is_idle = observed.status.pending == 0 && !self.seen.rows.load(Ordering::Relaxed);
-        // only plain tables count their inserts
-        let may_have_grown = self.table.kind != "r" || observed.counts.0 != self.before.0;
-        match self.time_mark.as_ref().filter(|_| is_idle && may_have_grown) {
-            Some(column) => self.table.missed_sentinels(&self.inner, column).await,
-            None => Ok(None),
-        }
-    }
-
-    /// Warns of rows that no claim can see: those without an id, and those that are deleted as they are inserted.
-    fn warning(&self, observed: &Observation) -> Option<String> {
-        let name = &self.name;
-        if observed.lacks_ids {
-            return Some(format!("pending rows of {name} have a NULL id, and are not published until they get one"));
-        }
-        let (inserted, deleted) = (observed.counts.0 - self.before.0, observed.counts.1 - self.before.1);
-        let vanish = self.deletes && observed.status.pending == 0 && inserted > 0 && deleted >= inserted;
-        (vanish && !self.seen.rows.load(Ordering::Relaxed)).then(|| {
-            format!(
-                "{inserted} rows were written to {name} and deleted again before this relay saw them. Unless another relay \
-                 published them, the application deletes them in the inserting transaction. For Debezium's Quarkus \
-                 extension, set quarkus.debezium-outbox.remove-after-insert=false"
-            )
-        })
-    }
 }
 
 impl ClaimSource for Adopted {
@@ -444,14 +371,10 @@ impl ClaimSource for Adopted {
     }
 
     async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {
-        let status = async {
-            self.prune_skipped().await?;
-            let observed = self.observe().await?;
-            self.report_backlog(&observed.status).await;
-            let warning = self.warning(&observed).or(self.missed_sentinels(&observed).await?);
-            Ok(Some(TableStatus { warning, ..observed.status }))
-        };
-        status.await.map_err(|error| self.inner.failed("reading the status of an adopted table", error))
+        self.status()
+            .await
+            .map(Some)
+            .map_err(|error| self.inner.failed("reading the status of an adopted table", error))
     }
 }
 

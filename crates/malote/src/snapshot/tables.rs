@@ -13,7 +13,7 @@ pub(super) async fn add_backlogs(store: &dyn Inspect, service: &mut ServiceSnaps
     for table in relays.iter().map(|relay| &relay.table).collect::<BTreeSet<_>>() {
         if !relays.iter().any(|relay| relay.table == *table && relay.leads) {
             let why = format!(
-                "no relay of {table} is running. If the table is retired, delete the rows named 'publishes:{table}:…' from \
+                "no relay of {table} is running and able to read it. If the table is retired, delete the rows named 'publishes:{table}:…' from \
                  malote's table setting"
             );
             service.unknown.insert(Part::AdoptedTables, Unknown::Failed(why));

@@ -279,3 +279,37 @@ async fn a_sentinel_that_the_index_omits_is_reported_with_a_fix_that_works() {
     assert_eq!(rows(&of("v").open(&db.relay).await.unwrap()).await.len(), 1);
     db.close().await;
 }
+
+#[tokio::test]
+async fn a_sentinel_at_the_end_of_a_large_table_is_found_and_counts_as_backlog() {
+    let Some(db) = Database::new().await else { return };
+    let published = "INSERT INTO outbox (id, published_at) SELECT n, now() FROM generate_series(1, 100500) AS n";
+    db.reset(&format!("TRUNCATE outbox; {NULL_INDEX}; {published}; INSERT INTO outbox (id) VALUES (0)")).await;
+    let source = of("outbox").open(&db.relay).await.unwrap();
+    let (claimed, _) = source.claim(1, &[]).await.unwrap();
+    source.mark(claimed, &[0]).await.unwrap();
+    let sentinel = "INSERT INTO outbox (id, published_at) VALUES (-1, '0001-01-01'); SELECT pg_stat_force_next_flush()";
+    execute(&db.owner, sentinel).await;
+    let status = async || source.standing().await.unwrap().unwrap();
+    let status =
+        malote_testkit::wait::wait_until("the sentinel is found", status, |status| status.warning.is_some()).await;
+    assert_eq!(status.pending, 1);
+    assert!(of("outbox").open(&db.relay).await.is_err_and(|error| error.to_string().contains("seem to be pending")));
+    db.close().await;
+}
+
+#[tokio::test]
+async fn a_pending_row_without_a_usable_time_ages() {
+    let Some(db) = Database::new().await else { return };
+    for time in ["NULL", "now() + interval '2 hours'"] {
+        let row = format!("INSERT INTO outbox (id, created_at) VALUES (1, {time})");
+        db.reset(&format!("TRUNCATE outbox; ALTER TABLE outbox ALTER created_at DROP NOT NULL; {row}")).await;
+        let source = of("outbox").open(&db.relay).await.unwrap();
+        let age = async || source.standing().await.unwrap().unwrap().oldest_seconds;
+        let (first, second) = (age().await, age().await);
+        assert!(second > first, "{time}: {first:?}, then {second:?}");
+        execute(&db.owner, "UPDATE outbox SET published_at = now()").await;
+        assert_eq!(age().await, None);
+    }
+    db.close().await;
+}
