@@ -15,6 +15,8 @@ pub(crate) async fn shares_backend(first: &mut PgConnection, options: &PgConnect
         // while `second` holds one server connection, a pooler has to give `first` another
         is_shared = backend(&mut second).await? == before || backend(first).await? != before;
         second.execute("ROLLBACK").await?;
+        // PgBouncer reuses the connection that was released last; without this, each would get its own again
+        is_shared |= backend(first).await? != before;
         if is_shared {
             break;
         }
