@@ -251,10 +251,14 @@ async fn slow_and_frozen(demo: &mut Demonstration) {
     demo.webhook.store(true, Ordering::Relaxed);
     let (mut charged, mut told) = (String::new(), String::new());
     for _ in 0..60 {
-        (charged, told) = (order(&demo.orders, "tok_ok", "Rua das Flores 1").await, pay(&demo.payments, 1).await);
+        charged = order(&demo.orders, "tok_ok", "Rua das Flores 1").await;
     }
     demo.prints(&["show", &charged], &["billing has not handled", "backlog of", "start more processes"]).await;
     demo.finds("slow-calls", &charged, &["billing: payment.", "it has a backlog of", "start more processes"]).await;
+    // only now, or this backlog would drain while the pages above are photographed
+    for _ in 0..60 {
+        told = pay(&demo.payments, 1).await;
+    }
     demo.prints(&["show", &told], &["notification has not handled", "backlog of", "start more processes"]).await;
     demo.finds("slow-consumer", &told, &["notification: payment.settled.v1", "it has a backlog of"]).await;
     demo.webhook.store(false, Ordering::Relaxed);
