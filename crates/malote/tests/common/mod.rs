@@ -242,12 +242,14 @@ impl TestStore for malote::postgres::Postgres {
     }
     async fn advance_clock(&self, by: Duration) {
         let ahead = self.count("SELECT (extract(epoch FROM malote.clock() - clock_timestamp()) * 1000)::int8").await;
-        self.execute(&format!(
-            "CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE \
+        // the lock waits for refills that still have the old clock in their plan, and would set the budget's time back
+        let replace = format!(
+            "LOCK TABLE malote.budget; \
+             CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE \
              AS $$SELECT clock_timestamp() + ({ahead} + {}) * interval '1 millisecond'$$",
             by.as_millis()
-        ))
-        .await;
+        );
+        sqlx::raw_sql(sqlx::AssertSqlSafe(replace)).execute(self.pool()).await.unwrap();
     }
 }
 
