@@ -3,10 +3,10 @@
 use crate::{
     Envelope,
     inspect::Finding,
-    internal::{PartitionOwner, Tracked},
+    internal::{PartitionOwner, Producer, Tracked},
 };
 use bytes::Bytes;
-use std::{error::Error, future::Future, pin::Pin, time::Duration};
+use std::{error::Error, future::Future, pin::Pin, sync::Arc, time::Duration};
 
 /// A boxed future, which keeps the ports dyn compatible.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
@@ -73,6 +73,19 @@ pub trait Transport: Send + Sync + 'static {
 
     /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>>;
+
+    /// Whether the transport keeps the checkpoints of relays; see [`producer`](Self::producer).
+    #[doc(hidden)]
+    fn keeps_checkpoints(&self) -> bool {
+        false
+    }
+
+    /// Begins a session for the outbox with this id. Checkpoints of its earlier sessions no longer count.
+    #[doc(hidden)]
+    fn producer(&self, _outbox: i64) -> BoxFuture<'_, Result<Arc<dyn Producer>, TransportError>> {
+        let unsupported = TransportError::permanent("beginning a producer session", "the transport has no checkpoints");
+        Box::pin(std::future::ready(Err(unsupported)))
+    }
 
     /// Joins `group` and starts delivering `topics`. A group without a position starts at the
     /// oldest record.

@@ -5,6 +5,8 @@
 //! updated. `sql/migrations/0001_first.sql` explains the tables, the other files in `sql/` hold one
 //! statement each, with its reason.
 //!
+//! [`Log`] is a transport: a log with consumer groups, which all services share.
+//!
 //! ```text
 //!   Tx (tx.rs) ── publish ──▶ outbox ──▶ read, save (relay.rs) ──▶ the relay in crate `malote`
 //!     │ commit ── wake.rs ──▶ wakes the relay, here or in another process
@@ -42,6 +44,8 @@ mod identifier;
 mod inbox;
 mod inspect;
 mod internal;
+mod listener;
+mod log;
 mod migrate;
 mod outbox;
 mod parking;
@@ -69,5 +73,8 @@ pub use connect::Builder;
 #[doc(hidden)]
 pub use connect_failure::is_unavailable;
 pub use error::Problem;
+#[doc(hidden)]
+pub use log::{GroupStatus, LogStatus, TopicStatus};
+pub use log::{Log, LogBuilder};
 pub use store::Postgres;
 pub use tx::Tx;

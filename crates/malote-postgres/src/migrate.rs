@@ -102,18 +102,21 @@ impl Postgres {
         if from == 0 {
             script += &format!("\n{}\n", create_migration_table(&schema).text().0);
         }
-        let step = Statement::new(include_str!("../sql/script_migration.sql"), &schema);
         for (version, name, sql) in MIGRATIONS.iter().filter(|(version, ..)| version.unsigned_abs() > from) {
-            let step =
-                step.with(&[("{schema}", schema.as_str()), ("{version}", &version.to_string()), ("{name}", name)]);
-            let step = step.nest("{statements}", &statements(*version, sql, &schema, PARTITION_ROWS));
-            script += &format!("\n-- {version}: {name}\n{}\n", step.text().0);
+            script += &script_step(&schema, *version, name, &statements(*version, sql, &schema, PARTITION_ROWS));
         }
         Ok(script)
     }
 }
 
-fn create_migration_table(schema: &Identifier) -> Statement {
+/// One migration of a script.
+pub(crate) fn script_step(schema: &Identifier, version: i32, name: &str, statements: &Statement) -> String {
+    let step = Statement::new(include_str!("../sql/script_migration.sql"), schema);
+    let step = step.with(&[("{schema}", schema.as_str()), ("{version}", &version.to_string()), ("{name}", name)]);
+    format!("\n-- {version}: {name}\n{}\n", step.nest("{statements}", statements).text().0)
+}
+
+pub(crate) fn create_migration_table(schema: &Identifier) -> Statement {
     Statement::new(include_str!("../sql/create_migration_table.sql"), schema).with(&[("{schema}", schema.as_str())])
 }
 
@@ -148,7 +151,7 @@ impl Inner {
     /// Returns `false` if the migration was already applied.
     async fn migrate(&self, version: i32, name: &str, sql: &str) -> Result<bool, sqlx::Error> {
         let mut tx = self.begin().await?;
-        self.lock(&mut tx).await?;
+        self.lock_migrations(&mut tx).await?;
         // all that use a table queue behind who waits to change it
         tx.execute("SET LOCAL lock_timeout = '200ms'").await?;
         let schema = self.schema.quoted();
@@ -164,7 +167,7 @@ impl Inner {
     }
 
     /// One at a time: by a lock that ends with the transaction, however that ends.
-    async fn lock(&self, tx: &mut PgConnection) -> Result<(), sqlx::Error> {
+    pub(crate) async fn lock_migrations(&self, tx: &mut PgConnection) -> Result<(), sqlx::Error> {
         let schema = self.schema.as_str();
         let lock = format!("SELECT pg_advisory_xact_lock(hashtextextended('malote migration {schema}', 0))");
         tx.execute(AssertSqlSafe(lock)).await.map(drop)

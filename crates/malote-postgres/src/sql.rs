@@ -53,20 +53,24 @@ impl Statement {
     }
 }
 
+/// Defines a struct with a statement for each named file in a folder of `sql/`.
 macro_rules! statements {
-    ($($name:ident),+ $(,)?) => {
-        /// All statements of the store, by the name of their file.
+    ($all:ident in $folder:literal: $($name:ident),+ $(,)?) => {
         #[derive(Clone)]
-        pub(crate) struct Statements {
+        pub(crate) struct $all {
             $(pub(crate) $name: Statement),+
         }
-        impl Statements {
+        impl $all {
             pub(crate) fn new(schema: &Identifier) -> Self {
-                Self { $($name: Statement::new(include_str!(concat!("../sql/", stringify!($name), ".sql")), schema)),+ }
+                Self { $($name: Statement::new(
+                    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/sql/", $folder, stringify!($name), ".sql")),
+                    schema,
+                )),+ }
             }
         }
     };
 }
+pub(crate) use statements;
 
 /// The relay's statements, with the checks of its anchor put in.
 pub(crate) struct AnchoredStatements {
@@ -89,7 +93,7 @@ impl AnchoredStatements {
     }
 }
 
-statements!(
+statements!(Statements in "":
     admit_events,
     advance_sequence,
     append_outbox,

@@ -6,15 +6,13 @@
 //! commits, and a notification can fail, which a payment must not. While the relay at work is in this
 //! very process nobody is notified at all.
 
-use crate::{identifier::Identifier, store::Inner};
-use malote_core::{
-    inspect::{Finding, Severity},
-    retry::Backoff,
+use crate::{
+    identifier::Identifier,
+    listener::{Listener, PING_TIMEOUT, RECONNECT},
+    store::Inner,
 };
-use sqlx::{
-    Executor, PgPool,
-    postgres::{PgConnectOptions, PgListener, PgPoolOptions},
-};
+use malote_core::inspect::{Finding, Severity};
+use sqlx::{Executor, postgres::PgConnectOptions};
 use std::{
     sync::{
         Arc, Mutex, PoisonError, Weak,
@@ -26,11 +24,6 @@ use tokio::{sync::Notify, task::JoinHandle};
 
 /// Between two notifications, so that a busy writer sends few.
 const PAUSE: Duration = Duration::from_millis(2);
-
-/// How long the connection that listens may be silent before it is asked whether it still lives, and how long
-/// it may take to answer. A dead one says nothing, and neither does one to a server that was demoted.
-const PING_AFTER: Duration = Duration::from_secs(20);
-const PING_TIMEOUT: Duration = Duration::from_secs(5);
 
 const UNUSED: u8 = 0;
 const LISTENING: u8 = 1;
@@ -169,32 +162,22 @@ async fn notify(unnotified: NotifyGuard) {
 
 /// Listens for ever, on a connection of its own; while it has none, polling must do.
 async fn listen(options: Arc<Mutex<PgConnectOptions>>, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
-    let backoff = Backoff { first: Duration::from_millis(100), most: Duration::from_secs(10) };
     let mut attempt = 0;
     loop {
-        // a new pool each time: it never gets back a connection to a server that hangs
-        let pool = PgPoolOptions::new().max_connections(1).max_lifetime(None).idle_timeout(None);
-        let pool = pool.connect_lazy_with(options.lock().unwrap_or_else(PoisonError::into_inner).clone());
-        let error = receive_notifications(&pool, &channel, &heard, &state).await;
+        let options = options.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let error = receive_notifications(options, &channel, &heard, &state).await;
         // told once, not with each attempt to come back
         if state.swap(LOST, Ordering::Relaxed) == LISTENING {
             attempt = 0;
             tracing::warn!(%error, "commits of other processes are not heard any more; polling goes on until they are");
         }
         attempt += 1;
-        tokio::time::sleep(backoff.wait(attempt, fastrand::f64())).await;
+        tokio::time::sleep(RECONNECT.wait(attempt, fastrand::f64())).await;
     }
 }
 
-async fn receive_notifications(pool: &PgPool, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
-    let connected = async {
-        let mut listener = PgListener::connect_with(pool).await?;
-        // this loop connects anew by itself, and so knows when it had to
-        listener.eager_reconnect(false);
-        listener.listen(channel).await?;
-        Ok(listener)
-    };
-    let mut listener = match connected.await {
+async fn receive_notifications(options: PgConnectOptions, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
+    let mut listener = match Listener::connect(options, &[channel.to_owned()]).await {
         Ok(listener) => listener,
         Err(error) => return error,
     };
@@ -204,23 +187,8 @@ async fn receive_notifications(pool: &PgPool, channel: &str, heard: &Notify, sta
     loop {
         // once for what was said before it listened, and after each reconnection
         heard.notify_one();
-        if let Err(error) = next(&mut listener).await {
+        if let Err(error) = listener.next().await {
             return error;
-        }
-    }
-}
-
-/// Waits for the next notification, and makes sure that there could be one.
-async fn next(listener: &mut PgListener) -> Result<(), sqlx::Error> {
-    let lost = |kind: std::io::ErrorKind| sqlx::Error::Io(kind.into());
-    loop {
-        if let Ok(received) = tokio::time::timeout(PING_AFTER, listener.try_recv()).await {
-            return received?.map(drop).ok_or_else(|| lost(std::io::ErrorKind::ConnectionReset));
-        }
-        let ask = sqlx::query_scalar("SELECT pg_is_in_recovery()").persistent(false).fetch_one(&mut *listener);
-        let answer = tokio::time::timeout(PING_TIMEOUT, ask).await;
-        if answer.map_err(|_| lost(std::io::ErrorKind::TimedOut))?? {
-            return Err(lost(std::io::ErrorKind::ConnectionAborted));
         }
     }
 }

@@ -44,7 +44,7 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     let mut tasks = StoreTasks { tasks, store: &service.store, pause: PauseGate::new(service.clone()) };
     if service.settings.relay {
         let (service, limit) = (shared_service(), stall.max(service.settings.lease * 2));
-        let position = Position::new(service.store.clone(), S::internal);
+        let position = Position::new(service.store.clone(), |store| Some(store));
         tasks.keep(part("relay", limit), move |heartbeat| {
             relay(service.clone(), position.clone(), process_id, heartbeat)
         });

@@ -86,6 +86,8 @@ pub struct PartitionState {
     pub topic_id: Option<String>,
     /// The group's committed offset.
     pub group: Option<GroupOffset>,
+    /// Whether the group's offset is stored with the records, so that it stays valid when the log goes back.
+    pub group_follows_log: bool,
     /// The oldest offset in the log.
     pub first: i64,
     /// The offset of the oldest record that the inbox is certain to remember if it was handled.

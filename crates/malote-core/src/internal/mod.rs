@@ -5,11 +5,13 @@
 
 mod adopted;
 mod calls;
+mod checkpoint;
 mod deliveries;
 pub mod diagnosis;
 mod failover;
 mod group;
 mod incidents;
+pub mod log;
 mod offsets;
 mod open_flows;
 mod outbox;
@@ -22,6 +24,7 @@ pub mod text;
 
 pub use adopted::*;
 pub use calls::*;
+pub use checkpoint::*;
 pub use deliveries::*;
 pub use failover::*;
 pub use group::*;

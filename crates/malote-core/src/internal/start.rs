@@ -25,7 +25,9 @@ pub enum Jump {
     Recreated,
     /// The log no longer has the records up to this offset, which the consumer had reached.
     Truncated(i64),
-    /// The group's offset is gone, and no topic id tells whether the stored offset still applies.
+    /// The log and the group's offset went back together, from this offset or a later one.
+    WentBack(i64),
+    /// The group's offset is gone, and nothing tells whether the stored offset still applies.
     Unverified(i64),
     /// The database is behind the group, which is at this offset.
     Rewound(i64),
@@ -54,10 +56,13 @@ impl Start {
 
         let (offset, jump, unread) = match (stored, group) {
             _ if same_topic == Some(false) => (reset.unwrap_or(first), Some(Jump::Recreated), first),
+            (_, Some(_)) if truncated && state.group_follows_log => {
+                (lowest.min(end), Some(Jump::WentBack(reached)), lowest)
+            }
             _ if truncated => (reset.unwrap_or(lowest.min(recent)), Some(Jump::Truncated(reached)), first),
             (None, None) => (first, None, first),
             (None, Some(Tracked(group))) if group > 0 => (group.min(recent), Some(Jump::NotStored(group)), group),
-            (Some(stored), None) if same_topic.is_none() && stored > first => {
+            (Some(stored), None) if (same_topic.is_none() || state.group_follows_log) && stored > first => {
                 (stored.min(recent), Some(Jump::Unverified(stored)), stored)
             }
             (Some(stored), None) => (stored, None, stored),
@@ -103,9 +108,14 @@ impl Jump {
                 Incident::TOPIC_RECREATED,
                 "The log was truncated. Unread records at its end are lost; the remaining ones are read again.",
             ),
+            Self::WentBack(_) => (
+                Incident::LOG_REWOUND,
+                "The log has lost records, as after a restore or a failover. Relays publish them again from malote's \
+                 outboxes, but not from existing outbox tables.",
+            ),
             Self::Unverified(_) => (
                 Incident::TOPIC_RECREATED,
-                "The group's offsets are gone, and without a topic id the topic may have been recreated. \
+                "The group's offsets are gone, so the topic may have been recreated or restored. \
                  Its records are read again.",
             ),
             Self::Rewound(_) => (
@@ -128,7 +138,7 @@ impl Jump {
             Self::Rewound(at) | Self::NotStored(at) if at <= start => {
                 format!("was at offset {at}, and the records up to there are gone")
             }
-            Self::Truncated(at) | Self::Unverified(at) | Self::Rewound(at) | Self::NotStored(at) => {
+            Self::Truncated(at) | Self::WentBack(at) | Self::Unverified(at) | Self::Rewound(at) | Self::NotStored(at) => {
                 format!("was at offset {at}, starts at {start}")
             }
             Self::Lost(from) if start - from == 1 => format!("offset {from} (1 record)"),
@@ -150,7 +160,7 @@ mod tests {
     /// The log has the offsets 10 to 99, and the inbox remembers those from 30 on.
     fn state(group: Option<GroupOffset>) -> PartitionState {
         let assigned = AssignedPartition { topic: "t".into(), partition: 0, assignment: 1, rejected: false };
-        PartitionState { assigned, topic_id: Some("a".into()), group, first: 10, recent: 30, end: 100 }
+        PartitionState { assigned, topic_id: Some("a".into()), group, group_follows_log: false, first: 10, recent: 30, end: 100 }
     }
 
     #[test]

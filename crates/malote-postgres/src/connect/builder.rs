@@ -29,6 +29,8 @@ pub struct Builder {
     pub(super) acquire_timeout: Duration,
     pub(super) at_once: bool,
     pub(super) behind_pooler: bool,
+    /// Whether only the log's statements run on the pool.
+    pub(super) is_log: bool,
     pub(super) partition_rows: i64,
     pub(super) keep_outbox: Duration,
 }
@@ -65,9 +67,14 @@ impl Builder {
             acquire_timeout: Duration::from_secs(10),
             at_once: false,
             behind_pooler: false,
+            is_log: false,
             partition_rows: PARTITION_ROWS,
             keep_outbox: Duration::from_secs(24 * 3600),
         }
+    }
+
+    pub(crate) fn for_log(self) -> Self {
+        Self { is_log: true, ..self }
     }
 
     /// The schema of malote's tables; `malote` by default.

@@ -27,7 +27,7 @@ const MAX_LIFETIME: Duration = Duration::from_secs(15 * 60);
 /// How long a connection may take to end what was left running on it, before it is thrown away.
 const CLEAN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The session settings of the relay's connections, sent as statements because poolers refuse them at startup.
+/// The session settings of the relay's and the log's connections, sent as statements because poolers refuse them at startup.
 ///
 /// A partition that is empty now will be large when its plan is used again, so scans are discouraged. An unavoidable
 /// one then looks costly enough for JIT compilation, which takes a second. Planning a read of a few rows costs more than
@@ -44,8 +44,8 @@ impl Builder {
         set_path: Option<String>,
     ) -> PgPool {
         let (after, defaults) = (cutoff.clone(), defaults.clone());
-        let behind_pooler = self.behind_pooler;
-        let setup = session_setup(set_path);
+        let (behind_pooler, is_log) = (self.behind_pooler, self.is_log);
+        let setup = session_setup(set_path.into_iter().chain(is_log.then(|| RELAY_SETTINGS.to_owned())));
         self.pool_options(cutoff)
             .max_connections(self.connections)
             .after_connect(move |connection, _| {
@@ -61,7 +61,13 @@ impl Builder {
             .after_release(move |connection, is| {
                 let trusted = after.covers(is.age);
                 Box::pin(async move {
-                    if trusted { clean(connection, behind_pooler).await.map(|()| true) } else { Ok(false) }
+                    match trusted {
+                        // the log leaves no transaction open, or else advances the cutoff
+                        true if is_log && behind_pooler => connection.clear_cached_statements().await?,
+                        true if !is_log => clean(connection, behind_pooler).await?,
+                        _ => {}
+                    }
+                    Ok(trusted)
                 })
             })
             .connect_lazy_with(options.clone())

@@ -61,8 +61,13 @@ impl Inner {
 
     /// Whether a single statement needs a transaction around it. Preparing and running are two messages, which a pooler
     /// keeps together only in one. And without one, it runs at the session's isolation level.
-    fn needs_transaction(&self) -> bool {
-        self.behind_pooler || self.is_shared || self.defaults.is_stricter.load(Ordering::Relaxed)
+    pub(crate) fn needs_transaction(&self) -> bool {
+        self.behind_pooler || self.is_shared || self.has_stricter_isolation()
+    }
+
+    /// Whether the sessions' default is above read committed.
+    pub(crate) fn has_stricter_isolation(&self) -> bool {
+        self.defaults.is_stricter.load(Ordering::Relaxed)
     }
 
     /// A connection for one operation outside of a transaction.

@@ -1,8 +1,8 @@
 //! Creates topics and appends records.
 
-use super::{frame, log, queue::Job, writer::LogTx};
+use super::{log, queue::Job, writer::LogTx};
 use bytes::Bytes;
-use malote_core::{RawRecord, Report, partition};
+use malote_core::{RawRecord, Report, internal::log::{Appended, frame}, partition};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::oneshot;
 
@@ -20,13 +20,6 @@ pub(super) struct NewRecord {
     topic: String,
     headers: Vec<u8>,
     record: Arc<RawRecord>,
-}
-
-/// A record that this process has appended, and where.
-pub(super) struct Appended {
-    pub(super) partition: i64,
-    pub(super) offset: i64,
-    pub(super) record: Arc<RawRecord>,
 }
 
 impl NewRecord {

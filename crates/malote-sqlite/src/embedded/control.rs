@@ -2,14 +2,13 @@
 
 use super::{
     LogInner,
-    groups::{Assignment, Membership},
     log,
     member::Member,
     writer::LogTx,
 };
 use malote_core::{
     BoxFuture, TransportError,
-    internal::{self, AssignedPartition, GroupOffset, MemberStatus, PartitionControl, PartitionState},
+    internal::{self, AssignedPartition, GroupOffset, MemberStatus, PartitionControl, PartitionState, log::{Assignment, MemberId}},
 };
 use rusqlite::OptionalExtension;
 use std::{sync::Arc, time::Duration};
@@ -39,7 +38,7 @@ impl PartitionControl for Control {
             let (who, found) = {
                 let state = self.member.state();
                 let find = |at: &AssignedPartition| {
-                    let held = state.find(&at.topic, at.partition, at.assignment)?;
+                    let held = state.find_assigned(at)?;
                     Some((at.clone(), held.partition, state.hole(held.partition)))
                 };
                 (state.who, partitions.iter().filter_map(find).collect::<Vec<_>>())
@@ -59,7 +58,7 @@ impl PartitionControl for Control {
             let (who, starts) = {
                 let state = self.member.state();
                 let find = |(PartitionState { assigned: at, .. }, offset): &(PartitionState, i64)| {
-                    Some((state.find(&at.topic, at.partition, at.assignment)?, *offset))
+                    Some((state.find_assigned(at)?, *offset))
                 };
                 (state.who, starts.iter().filter_map(find).collect::<Vec<_>>())
             };
@@ -85,7 +84,7 @@ impl PartitionControl for Control {
 /// For a member that has met a `hole`, the log begins behind it. `None` if the group was deleted.
 fn inspect(
     log: &LogTx<'_>,
-    who: Membership,
+    who: MemberId,
     assigned: &AssignedPartition,
     partition: i64,
     hole: Option<i64>,
@@ -107,7 +106,7 @@ fn inspect(
             _ => high = middle,
         }
     }
-    Ok(Some(PartitionState { assigned: assigned.clone(), topic_id, group, first, recent: low, end }))
+    Ok(Some(PartitionState { assigned: assigned.clone(), topic_id, group, group_follows_log: false, first, recent: low, end }))
 }
 
 /// The offset and the age of the first record in `from..until`.

@@ -1,37 +1,12 @@
 //! Consumer groups: membership, assignments and committed offsets.
 //!
-//! ```text
-//!   join ──▶ targets decided anew ──▶ free partitions go to their target at once
-//!                                └──▶ an owner that is not the target hands over when its records
-//!                                     are acknowledged ──▶ the target goes on from the group's position
-//!   no sign of life for a lease ──▶ its partitions are free
-//! ```
-//!
-//! Everything here runs in the writer's transaction, so it sees and leaves whole states only.
+//! [`Group`] decides. Everything here runs in the writer's transaction, so it sees and leaves whole states only.
 
-use super::{
-    append,
-    assign::{self, PartitionOwner},
-    writer::LogTx,
-};
-use malote_core::{PartitionBacklog, PartitionLag, internal};
+use super::{append, writer::LogTx};
+use malote_core::{PartitionBacklog, PartitionLag, internal::{self, log::{Assignment, Group, MemberId, Share}}};
 use rusqlite::{Connection, OptionalExtension};
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
-
-/// A member as it is known in the file.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Membership {
-    pub(super) group: i64,
-    pub(super) member: i64,
-}
-
-/// A partition that a member has, under an epoch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Assignment {
-    pub(super) partition: i64,
-    pub(super) epoch: i64,
-}
 
 fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX / 4).min(i64::MAX / 4)
@@ -44,7 +19,7 @@ pub(super) fn join(
     topics: &[String],
     partitions: u32,
     lease: Duration,
-) -> rusqlite::Result<Membership> {
+) -> rusqlite::Result<MemberId> {
     let group = match find(log, name)? {
         Some(group) => group,
         None => {
@@ -62,7 +37,7 @@ pub(super) fn join(
     }
     expire_members(log, &[group].into())?;
     rebalance(log, group)?;
-    Ok(Membership { group, member })
+    Ok(MemberId { group, member })
 }
 
 fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
@@ -73,7 +48,7 @@ fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
 /// Renews memberships in one statement. Returns those still alive, and their groups that have expired members.
 pub(super) fn renew(
     log: &Connection,
-    members: &[Membership],
+    members: &[MemberId],
     lease: Duration,
 ) -> rusqlite::Result<(HashSet<i64>, HashSet<i64>)> {
     let ids = Value::from_iter(members.iter().map(|who| who.member)).to_string();
@@ -100,37 +75,34 @@ fn numbers(log: &LogTx<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlit
 }
 
 /// Removes a member, and reassigns its partitions at once.
-pub(super) fn leave(log: &mut LogTx<'_>, who: Membership) -> rusqlite::Result<()> {
+pub(super) fn leave(log: &mut LogTx<'_>, who: MemberId) -> rusqlite::Result<()> {
     log.run(include_str!("../../sql/embedded/leave_group.sql"), [who.member])?;
     rebalance(log, who.group)
 }
 
-/// Computes the target assignment, and applies it to unowned partitions.
 fn rebalance(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_members.sql"))?;
-    let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;
-    let readers = readers.collect::<rusqlite::Result<Vec<_>>>()?;
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_targets.sql"))?;
-    let shares = statement.query_map([group], |row| {
-        Ok(PartitionOwner { partition: row.get(0)?, topic: row.get(1)?, target: row.get(2)? })
-    })?;
-    let shares = shares.collect::<rusqlite::Result<Vec<_>>>()?;
-    for share in assign::assign(&readers, &shares).iter().filter(|share| !shares.contains(share)) {
-        log.run(include_str!("../../sql/embedded/set_target.sql"), (group, share.partition, share.target))?;
-    }
-    log.run(include_str!("../../sql/embedded/assign_unowned.sql"), [group])?;
-    changed(log, group)
+    change(log, group, Group::rebalance)
 }
 
 /// Transfers partitions to their target members. Partitions that the member has already lost are ignored.
-pub(super) fn hand_over(log: &mut LogTx<'_>, who: Membership, held: &[Assignment]) -> rusqlite::Result<()> {
-    for Assignment { partition, epoch } in held {
-        log.run(include_str!("../../sql/embedded/transfer_partition.sql"), (who.group, partition, who.member, epoch))?;
-    }
-    changed(log, who.group)
+pub(super) fn hand_over(log: &mut LogTx<'_>, who: MemberId, held: &[Assignment]) -> rusqlite::Result<()> {
+    change(log, who.group, |group| group.hand_over(who.member, held))
 }
 
-fn changed(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
+/// Reads a group, stores the shares that `decide` changes, and tells the members.
+fn change(log: &mut LogTx<'_>, group: i64, decide: impl Fn(&Group) -> Vec<Share>) -> rusqlite::Result<()> {
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_members.sql"))?;
+    let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let readers = readers.collect::<rusqlite::Result<_>>()?;
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_shares.sql"))?;
+    let shares = statement.query_map([group], |row| {
+        let (target, owner, epoch) = (row.get(2)?, row.get(3)?, row.get(4)?);
+        Ok(Share { partition: row.get(0)?, topic: row.get(1)?, target, owner, epoch })
+    })?;
+    let shares = shares.collect::<rusqlite::Result<_>>()?;
+    for Share { partition, target, owner, epoch, .. } in decide(&Group { readers, shares, least_epoch: 0 }) {
+        log.run(include_str!("../../sql/embedded/save_share.sql"), (group, partition, target, owner, epoch))?;
+    }
     log.run(include_str!("../../sql/embedded/bump_generation.sql"), [group])?;
     log.changed.groups.insert(group);
     Ok(())
@@ -139,7 +111,7 @@ fn changed(log: &mut LogTx<'_>, group: i64) -> rusqlite::Result<()> {
 /// Moves the group's position to the offset given with each partition, where the member still has it.
 pub(super) fn acknowledge(
     log: &LogTx<'_>,
-    who: Membership,
+    who: MemberId,
     handled: &[(Assignment, i64)],
     tracked: bool,
 ) -> rusqlite::Result<()> {
@@ -218,7 +190,7 @@ mod tests {
         Connection::open(&path).unwrap().execute(expire, []).unwrap();
         let second = within(&queue, join).await;
         let all_of =
-            move |who: Membership, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
+            move |who: MemberId, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "the second member took over");
         let late = own.clone();
         within(&queue, move |log| acknowledge(log, first, &late, false)).await;

@@ -6,12 +6,13 @@
 
 use super::{
     Builder,
-    groups::{self, Membership},
-    member::{Assigned, Member},
+    groups,
+    member::Member,
     members::LocalMembers,
     writer::{LogTx, LogWriter},
 };
 use crate::fsync::LastWrite;
+use malote_core::internal::log::{Assigned, MemberId};
 use rusqlite::Connection;
 use std::{
     collections::{HashMap, HashSet},
@@ -127,7 +128,7 @@ impl Heartbeats {
     /// Sends heartbeats. A member that has expired rejoins.
     fn renew(&self, members: &[Arc<Member>], writer: &mut LogWriter) -> Result<()> {
         let joined = |member: &Arc<Member>| Some((member.clone(), member.state().who?));
-        let joined: Vec<(Arc<Member>, Membership)> = members.iter().filter_map(joined).collect();
+        let joined: Vec<(Arc<Member>, MemberId)> = members.iter().filter_map(joined).collect();
         let (who, lease) = (joined.iter().map(|(_, who)| *who).collect::<Vec<_>>(), self.lease);
         let (alive, groups) = groups::renew(writer.connection()?, &who, lease)?;
         if !groups.is_empty() {

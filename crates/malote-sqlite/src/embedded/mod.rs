@@ -17,13 +17,10 @@
 //! serialises them, and each detects the others' commits by the file's change counter.
 
 mod append;
-mod assign;
 mod control;
-mod frame;
 mod groups;
 mod heartbeat;
 mod log;
-mod lost_records;
 mod member;
 mod members;
 mod queue;

@@ -2,13 +2,12 @@
 //! process's records. It serves them round-robin.
 
 use super::{
-    frame, log, lost_records,
-    member::{READ_BATCH, ReadRange},
+    log,
     members::LocalMembers,
 };
 use bytes::Bytes;
-use malote_core::{RawRecord, TransportError};
-use rusqlite::Connection;
+use malote_core::{RawRecord, TransportError, internal::log::{READ_BATCH, ReadRange, frame}};
+use rusqlite::{Connection, Row, types::ValueRef};
 use std::{
     path::Path,
     sync::{
@@ -79,8 +78,8 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
         match read {
             Ok((_, _, true)) => member.removed(range),
             Ok((rows, more, false)) => {
-                if let Some((topic, number)) = member.state().name(range.partition).filter(|_| !tracked) {
-                    lost_records::warn(&member.group, topic, number, range.from, &rows);
+                if !tracked && let Some(loss) = member.state().describe_loss(range, &rows) {
+                    tracing::error!(group = member.group, "{loss}");
                 }
                 member.buffer_rows(range, rows, more);
             }
@@ -107,7 +106,7 @@ fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), READ_BATCH as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {
-        let record = frame::record(row)?;
+        let record = record(row)?;
         bytes += record.payload.as_ref().map_or(0, Bytes::len);
         read.push((log::offset(row.get(0)?), record));
         if bytes >= MAX_BYTES {
@@ -116,4 +115,21 @@ fn records(connection: &Connection, range: ReadRange) -> rusqlite::Result<(Vec<(
     }
     let more = read.len() == READ_BATCH;
     Ok((read, more))
+}
+
+/// Decodes a row `at, key, headers, payload`.
+fn record(row: &Row<'_>) -> rusqlite::Result<RawRecord> {
+    // outer none: something that we would not have written
+    let part = |column| -> rusqlite::Result<Option<Option<Bytes>>> {
+        Ok(match row.get_ref(column)? {
+            ValueRef::Null => Some(None),
+            ValueRef::Blob(bytes) => Some(Some(Bytes::copy_from_slice(bytes))),
+            ValueRef::Text(_) | ValueRef::Integer(_) | ValueRef::Real(_) => None,
+        })
+    };
+    let headers = part(2)?.flatten();
+    Ok(match (part(1)?, part(3)?) {
+        (Some(key), Some(payload)) => frame::record(key, headers, payload),
+        (key, payload) => frame::damaged(key.flatten(), headers, payload.flatten()),
+    })
 }

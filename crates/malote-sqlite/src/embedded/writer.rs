@@ -8,7 +8,7 @@
 
 use super::{
     Builder,
-    append::{Appended, TopicCache},
+    append::TopicCache,
     heartbeat::Heartbeats,
     log,
     members::LocalMembers,
@@ -17,7 +17,7 @@ use super::{
     retention,
 };
 use crate::fsync::Wal;
-use malote_core::TransportError;
+use malote_core::{TransportError, internal::log::Appended};
 use rusqlite::Connection;
 use std::{
     collections::HashSet,

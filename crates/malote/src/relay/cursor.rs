@@ -2,14 +2,16 @@
 
 use super::{
     Position,
+    leader::End,
     reads::is_full,
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use malote_core::{
     Lease, SaveOutcome, Store, StoreError,
+    internal::Producer,
     relay::{Cursor, SendScheduler, Ticket},
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
 
 /// The interval before the first save, and while too many gaps block reading.
@@ -21,6 +23,7 @@ pub(super) struct StoredCursor {
     pub(super) stored: Cursor,
     /// Whether the relay has advanced since the last save.
     pub(super) dirty: bool,
+    producer: Option<Arc<dyn Producer>>,
     lease: Lease,
     lease_ttl: Duration,
     /// The save interval while rows flow.
@@ -36,13 +39,15 @@ pub(super) struct Save {
     ticket: Ticket,
     cursor: Cursor,
     asked: Instant,
-    outcome: Result<SaveOutcome, StoreError>,
+    /// `None` if the session with the log has ended.
+    outcome: Result<Option<SaveOutcome>, StoreError>,
 }
 
 impl StoredCursor {
     /// Under a lease that was asked for at `asked`.
     pub(super) fn new(
         stored: Cursor,
+        producer: Option<Arc<dyn Producer>>,
         lease: &Lease,
         lease_ttl: Duration,
         save_every: Duration,
@@ -52,6 +57,7 @@ impl StoredCursor {
             saving: StoreTask::none(),
             stored,
             dirty: false,
+            producer,
             lease: lease.clone(),
             lease_ttl,
             save_every,
@@ -94,23 +100,32 @@ impl StoredCursor {
         let (ticket, cursor, asked) = (scheduler.ask_bound(), scheduler.cursor(), Instant::now());
         (self.dirty, self.saved_before, self.last_save) = (false, true, asked);
         let (position, lease, lease_ttl) = (position.clone(), self.lease.clone(), self.lease_ttl);
+        let (producer, stored) = (self.producer.clone(), self.stored.clone());
         self.saving.begin(async move {
+            let cursor = match producer {
+                None => cursor,
+                Some(producer) => match tokio::time::timeout(lease_ttl / 4, producer.save(&cursor)).await {
+                    Ok(Ok(true)) => cursor,
+                    Ok(Ok(false)) => return Save { ticket, cursor, asked, outcome: Ok(None) },
+                    // the stored cursor must not pass the checkpoint, so only the lease is renewed
+                    Ok(Err(_)) | Err(_) => stored,
+                },
+            };
             let outcome =
                 with_deadline("saving the cursor", STORE_TIMEOUT, position.save(&lease, &cursor, lease_ttl)).await;
-            Save { ticket, cursor, asked, outcome }
+            Save { ticket, cursor, asked, outcome: outcome.map(Some) }
         });
     }
 
-    /// Applies the outcome of a save.
-    pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<SaveOutcome, StoreError> {
+    /// Applies the outcome of a save. Returns why the relay must stop leading, if it must.
+    pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<Option<End>, StoreError> {
         let Save { ticket, cursor, asked, outcome } = save;
-        match &outcome {
-            Ok(SaveOutcome::Kept { bound }) => {
-                scheduler.bound(ticket, *bound);
-                (self.stored, self.ours_until) = (cursor, asked + self.lease_ttl);
-            }
-            Ok(SaveOutcome::Fenced) | Err(_) => scheduler.cancel_bound(ticket),
+        if let Ok(Some(SaveOutcome::Kept { bound })) = outcome {
+            scheduler.bound(ticket, bound);
+            (self.stored, self.ours_until) = (cursor, asked + self.lease_ttl);
+            return Ok(None);
         }
-        outcome
+        scheduler.cancel_bound(ticket);
+        Ok(Some(outcome?.map_or(End::SessionEnded, |_| End::Fenced)))
     }
 }

@@ -15,10 +15,11 @@ use super::{
     upkeep::Upkeep,
 };
 use malote_core::{
-    Lease, Read, Row, SaveOutcome, Store,
+    Lease, Read, Row, Store,
+    internal::Producer,
     relay::{Cursor, SendScheduler, Window},
 };
-use std::{collections::BTreeMap, pin::pin};
+use std::{collections::BTreeMap, pin::pin, sync::Arc};
 use tokio::{sync::mpsc, time::Instant};
 
 /// A sender's in-flight limit, in reads.
@@ -30,6 +31,8 @@ pub(super) enum End {
     Stopped,
     /// Somebody else has the lease, or the cursor in memory no longer describes the database.
     Fenced,
+    /// The session with the log has ended.
+    SessionEnded,
 }
 
 /// The relay's state during one lease.
@@ -49,11 +52,12 @@ struct Leader<'r, S: Store> {
 
 impl<S: Store> Relay<S> {
     /// Publishes from `cursor` on until the lease ends. `asked` is when the lease was requested.
-    pub(super) async fn lead(&self, lease: &Lease, cursor: Cursor, asked: Instant) -> Result<End, RelayError> {
+    pub(super) async fn lead(&self, lease: &Lease, cursor: Cursor, producer: Option<Arc<dyn Producer>>, asked: Instant) -> Result<End, RelayError> {
         let (service, settings) = (&self.service, &self.service.settings);
         let context = SendContext {
             service: service.name.clone(),
             transport: service.transport.clone(),
+            producer: producer.clone(),
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
             declared: (!settings.only_relay).then(|| service.topology().emitted_topics().into_iter().collect()),
@@ -70,7 +74,7 @@ impl<S: Store> Relay<S> {
             senders,
             reads: Reads::new(settings.idle_poll, settings.sending.resend_rate, &settings.timing),
             ready: BTreeMap::new(),
-            cursor: StoredCursor::new(cursor, lease, settings.lease, settings.timing.cursor_save, asked),
+            cursor: StoredCursor::new(cursor, producer, lease, settings.lease, settings.timing.cursor_save, asked),
             dead_letters: DeadLetters::none(),
             upkeep: Upkeep::new(),
             shutdown_deadline: None,
@@ -108,9 +112,9 @@ impl<S: Store> Leader<'_, S> {
                 () = self.relay.stop.cancelled(), if self.shutdown_deadline.is_none() => self.begin_shutdown(),
                 done = self.upkeep.running.result() => self.upkeep.report(&self.relay.service.name, done),
                 save = self.cursor.saving.result() => {
-                    if self.cursor.was_saved(save, &mut self.scheduler)? == SaveOutcome::Fenced {
+                    if let Some(end) = self.cursor.was_saved(save, &mut self.scheduler)? {
                         self.senders.abort().await;
-                        return Ok(End::Fenced);
+                        return Ok(end);
                     }
                 }
                 (window, read) = self.reads.reading.result() => {

@@ -10,7 +10,8 @@
 //!
 //! One relay is active per outbox, whatever its name; the others stand by, and take over when its lease ends.
 //! [`malote_core::relay::SendScheduler`] decides what to read, what is settled, which gaps close, and which rows wait
-//! for their sender. `position.rs` checks each read and save against the database.
+//! for their sender. `position.rs` checks each read and save against the database, and
+//! `checkpoint.rs` the cursor against the PostgreSQL log.
 //!
 //! The loop in `leader.rs` leads a row through these:
 //!
@@ -24,6 +25,7 @@
 //! | `save_if_due` | `cursor.rs` | saves the cursor, and renews the lease |
 
 mod adopted;
+mod checkpoint;
 mod counters;
 mod cursor;
 mod dead_letters;
@@ -109,18 +111,31 @@ impl<S: Store> Relay<S> {
                     if !self.position.resume(service, &cursor, last).await? {
                         continue;
                     }
+                    let (producer, cursor) = match self.stop.run_until_cancelled(self.begin_session(cursor)).await {
+                        // a session that began after the lease had ended could displace that of the next leader
+                        Some(Ok((Some(_), _))) if asked.elapsed() >= settings.lease => continue,
+                        Some(Ok(begun)) => begun,
+                        ended => {
+                            self.release_lease(&lease).await;
+                            return ended.transpose().map(drop);
+                        }
+                    };
                     match std::mem::replace(&mut is_takeover, true) {
                         true => tracing::info!(%service, epoch, high, "this process now publishes the outbox"),
                         false => tracing::debug!(%service, epoch, high, "this process now publishes the outbox"),
                     }
                     self.counters.leads(true);
                     let ended = tokio::select! {
-                        ended = self.lead(&lease, cursor, asked) => ended,
+                        ended = self.lead(&lease, cursor, producer, asked) => ended,
                         never = self.record_leader(&lease) => match never {},
                     };
                     self.counters.leads(false);
                     match ended {
                         Ok(End::Stopped) => self.release_lease(&lease).await,
+                        Ok(End::SessionEnded) => {
+                            tracing::warn!(%service, "the log may have lost records; comparing the cursor with its checkpoint");
+                            self.release_lease(&lease).await;
+                        }
                         Ok(End::Fenced) => {
                             self.counters.fenced();
                             tracing::warn!(%service, epoch, "lost the relay's lease: another process has it, or the database has changed");
@@ -138,12 +153,16 @@ impl<S: Store> Relay<S> {
         Ok(())
     }
 
-    /// Only for operators: nothing depends on it, or waits for it.
+    /// Nothing waits for this.
     async fn record_leader(&self, lease: &Lease) -> Infallible {
         let process = LeaderProcess { only_relay: self.service.settings.only_relay, ..this_process() };
         let recorded = self.service.store.keep_settings(LeaderProcess::PREFIX, &process.settings(lease.epoch)).await;
         if let Err(error) = recorded {
             tracing::debug!("could not record the relay's leader: {}", Failure::from(error));
+        }
+        if !self.service.transport.keeps_checkpoints() {
+            // after a return to the log, its old checkpoint would otherwise cause duplicates and an incident
+            let _ = self.service.store.keep_settings(checkpoint::OUTBOX_ID, &[]).await;
         }
         std::future::pending().await
     }

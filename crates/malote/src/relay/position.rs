@@ -3,6 +3,7 @@
 use super::RelayError;
 use malote_core::{
     Lease, Read, Row, SaveOutcome, Store, StoreError,
+    inspect::Inspect,
     internal::{Anchor, Incident, InternalStore, OutboxState},
     relay::{Cursor, Window},
 };
@@ -15,20 +16,35 @@ use std::{
 #[derive(Clone)]
 pub(crate) struct Position<S> {
     store: S,
-    internal: fn(&S) -> Option<&dyn InternalStore>,
+    inspect: fn(&S) -> Option<&dyn Inspect>,
     anchor: Arc<Mutex<Anchor>>,
 }
 
 impl<S: Store> Position<S> {
     /// Without an internal store, only the sequence is checked, when a lease begins.
-    pub(crate) fn new(store: S, internal: fn(&S) -> Option<&dyn InternalStore>) -> Self {
-        Self { store, internal, anchor: Arc::default() }
+    pub(crate) fn new(store: S, inspect: fn(&S) -> Option<&dyn Inspect>) -> Self {
+        Self { store, inspect, anchor: Arc::default() }
+    }
+
+    fn internal(&self) -> Option<&dyn InternalStore> {
+        (self.inspect)(&self.store)?.internal()
+    }
+
+    pub(super) async fn setting(&self, name: &str) -> Result<Option<i64>, StoreError> {
+        let Some(store) = (self.inspect)(&self.store) else { return Ok(None) };
+        Ok(store.settings(name).await?.into_iter().find(|(found, _)| found == name).map(|(_, value)| value))
+    }
+
+    /// Records an incident, if the store keeps them.
+    pub(super) async fn record(&self, kind: &str, service: &str, detail: String) -> Result<(), StoreError> {
+        let Some(store) = self.internal() else { return Ok(()) };
+        store.record_incident(&incident(kind, service, detail)).await
     }
 
     /// Anchors a new lease at its cursor, with the sequence at `last`. False if the cursor is out of date already.
     pub(super) async fn resume(&self, service: &str, cursor: &Cursor, last: i64) -> Result<bool, RelayError> {
         let high = cursor.high;
-        let Some(store) = (self.internal)(&self.store) else {
+        let Some(store) = self.internal() else {
             let fault = format!("the outbox's sequence is at {last}, behind the relay's cursor at {high}");
             return if last < high { Err(RelayError::PositionsWentBack(fault)) } else { Ok(true) };
         };
@@ -47,7 +63,7 @@ impl<S: Store> Position<S> {
     /// Another process leads. It cannot know what this one had read.
     pub(super) async fn stand_by(&self, service: &str) -> Result<(), StoreError> {
         let has_read = self.anchor().seq > 0;
-        match (self.internal)(&self.store).filter(|_| has_read) {
+        match self.internal().filter(|_| has_read) {
             Some(store) => self.report_lost_commits(store, service).await.map(drop),
             None => Ok(()),
         }
@@ -78,7 +94,7 @@ impl<S: Store> Position<S> {
     /// `None` if the database has gone back, or is another.
     pub(super) async fn read(&self, window: &Window) -> Result<Option<Read>, StoreError> {
         let anchor = *self.anchor();
-        match (self.internal)(&self.store) {
+        match self.internal() {
             Some(store) => store.read_anchored(window, anchor).await,
             None => self.store.read(window).await.map(Some),
         }
@@ -92,7 +108,7 @@ impl<S: Store> Position<S> {
         lasts: Duration,
     ) -> Result<SaveOutcome, StoreError> {
         let anchor = *self.anchor();
-        match (self.internal)(&self.store) {
+        match self.internal() {
             Some(store) => store.save_anchored(lease, cursor, lasts, anchor).await,
             None => self.store.save(lease, cursor, lasts).await,
         }

@@ -62,7 +62,13 @@ async fn send_until_failure(
     reporter: &mut Reporter,
 ) -> Option<String> {
     let timed_out = || format!("no response from the transport for {:?}", context.deadline);
-    let mut publisher = match tokio::time::timeout(context.deadline, context.transport.publisher()).await {
+    let opening = async {
+        match &context.producer {
+            Some(producer) => Ok(producer.publisher()),
+            None => context.transport.publisher().await,
+        }
+    };
+    let mut publisher = match tokio::time::timeout(context.deadline, opening).await {
         Ok(Ok(publisher)) => publisher,
         Ok(Err(error)) => return Some(Failure::from(error).to_string()),
         Err(_) => return Some(timed_out()),

@@ -5,7 +5,7 @@
 use super::counters::Counters;
 use super::sender::{SenderEvent, SenderMessage, send_all};
 use crate::supervise::Heartbeat;
-use malote_core::{Row, Transport, retry::Backoff};
+use malote_core::{Row, Transport, internal::Producer, retry::Backoff};
 use std::{
     collections::{BTreeMap, BTreeSet},
     panic::resume_unwind,
@@ -18,6 +18,8 @@ use tokio::{sync::mpsc, task::JoinSet, time::Instant};
 pub(super) struct SendContext {
     pub service: Arc<str>,
     pub transport: Arc<dyn Transport>,
+    /// The relay's session, on a transport that keeps checkpoints.
+    pub producer: Option<Arc<dyn Producer>>,
     pub deadline: Duration,
     pub counters: Counters,
     /// The topics to create on first use; `None` for all.

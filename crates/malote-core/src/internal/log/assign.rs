@@ -3,21 +3,14 @@
 //! Per topic, members' partition counts differ by at most one. Assignment is sticky, so few partitions move when a
 //! member joins or leaves.
 
+use super::Share;
 use std::collections::{BTreeMap, HashMap};
 
-/// A partition of a topic, and its current target member.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct PartitionOwner {
-    pub(super) partition: i64,
-    pub(super) topic: i64,
-    pub(super) target: Option<i64>,
-}
-
 /// Computes the target of each partition. `readers` are the live subscriptions, as (member, topic).
-pub(super) fn assign(readers: &[(i64, i64)], shares: &[PartitionOwner]) -> Vec<PartitionOwner> {
-    let mut topics: BTreeMap<i64, Vec<PartitionOwner>> = BTreeMap::new();
+pub(super) fn assign(readers: &[(i64, i64)], shares: &[Share]) -> Vec<Share> {
+    let mut topics: BTreeMap<i64, Vec<Share>> = BTreeMap::new();
     for share in shares {
-        topics.entry(share.topic).or_default().push(share.clone());
+        topics.entry(share.topic).or_default().push(*share);
     }
     // over all topics, so that the least loaded member takes the remainder
     let mut total: HashMap<i64, usize> = HashMap::new();
@@ -33,7 +26,7 @@ pub(super) fn assign(readers: &[(i64, i64)], shares: &[PartitionOwner]) -> Vec<P
     decided
 }
 
-fn assign_topic(members: &[i64], shares: &mut [PartitionOwner], total: &HashMap<i64, usize>) {
+fn assign_topic(members: &[i64], shares: &mut [Share], total: &HashMap<i64, usize>) {
     let Some(least) = shares.len().checked_div(members.len()) else {
         shares.iter_mut().for_each(|share| share.target = None);
         return;
@@ -72,9 +65,9 @@ mod tests {
             partitions in proptest::collection::vec(1usize..9, 1..4),
             changes in proptest::collection::vec((any::<bool>(), 0usize..8), 1..12),
         ) {
-            let mut shares: Vec<PartitionOwner> = partitions.iter().enumerate()
+            let mut shares: Vec<Share> = partitions.iter().enumerate()
                 .flat_map(|(topic, count)| (0..*count).map(move |_| topic as i64))
-                .enumerate().map(|(i, topic)| PartitionOwner { partition: i as i64, topic, target: None }).collect();
+                .enumerate().map(|(i, topic)| Share { partition: i as i64, topic, ..Share::default() }).collect();
             let mut members: Vec<i64> = Vec::new();
             for (n, (comes, which)) in changes.into_iter().enumerate() {
                 if comes || members.is_empty() { members.push(n as i64) } else { members.remove(which % members.len()); }

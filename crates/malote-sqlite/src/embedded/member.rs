@@ -1,24 +1,10 @@
 //! A group member in this process: the handle that its threads share.
-//!
-//! One lock covers its partitions (`partitions.rs`) and its read-ahead buffer (`buffer.rs`), because they change together.
 
-mod buffer;
-mod partitions;
-
-pub(super) use buffer::{READ_BATCH, ReadRange};
-pub(super) use partitions::Assigned;
-
-use super::{
-    append::Appended,
-    groups::{Assignment, Membership},
+use malote_core::{
+    RawRecord, TransportError,
+    internal::log::{Appended, Assignment, MemberState, ReadRange},
 };
-use buffer::BufferedRecord;
-use malote_core::{RawRecord, TransportError};
-use partitions::{Owned, Phase};
-use std::{
-    collections::{BTreeMap, HashSet, VecDeque},
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
 
 /// What a subscription, the writer and the reader share.
@@ -32,26 +18,10 @@ pub(super) struct Member {
     pub(super) changed: Notify,
 }
 
-#[derive(Default)]
-pub(super) struct MemberState {
-    /// None before it has joined and after it has left.
-    pub(super) who: Option<Membership>,
-    /// Whether the consumer stores its offsets, and decides where partitions start.
-    pub(super) tracked: bool,
-    owned: BTreeMap<i64, Owned>,
-    buffer: VecDeque<BufferedRecord>,
-    bytes: usize,
-    /// Paused partitions.
-    paused: HashSet<i64>,
-    pub(super) failure: Option<TransportError>,
-    /// The partition that was read last.
-    turn: i64,
-}
-
 impl Member {
     pub(super) fn new(group: &str, topics: &[String], tracked: bool) -> Self {
         let (group, topics) = (group.to_owned(), topics.to_vec());
-        let state = Mutex::new(MemberState { tracked, ..MemberState::default() });
+        let state = Mutex::new(MemberState::new(tracked));
         Self { group, topics, state, ready: Notify::new(), changed: Notify::new() }
     }
 
@@ -96,7 +66,7 @@ impl Member {
     }
 
     fn notify_of_holes(&self) {
-        if self.state().owned.values().any(|owned| matches!(owned.phase, Phase::Hole(_))) {
+        if self.state().has_hole() {
             self.changed.notify_one();
         }
     }

@@ -2,10 +2,10 @@
 //! the value; lengths are 32 bits, little-endian. A value need not be text.
 
 use bytes::{Buf, BufMut, Bytes};
-use malote_core::{RawRecord, wire};
-use rusqlite::{Row, types::ValueRef};
+use crate::{RawRecord, wire};
 
-pub(super) fn write(headers: &[(String, Bytes)]) -> Vec<u8> {
+/// Encodes headers.
+pub fn write(headers: &[(String, Bytes)]) -> Vec<u8> {
     let size = headers.iter().map(|(name, value)| 8 + name.len() + value.len()).sum();
     let mut out = Vec::with_capacity(size);
     for (name, value) in headers {
@@ -19,7 +19,7 @@ pub(super) fn write(headers: &[(String, Bytes)]) -> Vec<u8> {
 }
 
 /// None when these are not headers.
-pub(super) fn read(mut rest: Bytes) -> Option<Vec<(String, Bytes)>> {
+fn read(mut rest: Bytes) -> Option<Vec<(String, Bytes)>> {
     let mut part = move || -> Option<Option<Bytes>> {
         if rest.is_empty() {
             return Some(None);
@@ -34,26 +34,17 @@ pub(super) fn read(mut rest: Bytes) -> Option<Vec<(String, Bytes)>> {
     Some(headers)
 }
 
-/// Decodes a row `at, key, headers, payload`. A corrupt row is delivered with a mark, so that its consumer dead-letters
-/// it and continues.
-pub(super) fn record(row: &Row<'_>) -> rusqlite::Result<RawRecord> {
-    // outer none: something that we would not have written
-    let part = |column| -> rusqlite::Result<Option<Option<Bytes>>> {
-        Ok(match row.get_ref(column)? {
-            ValueRef::Null => Some(None),
-            ValueRef::Blob(bytes) => Some(Some(Bytes::copy_from_slice(bytes))),
-            ValueRef::Text(_) | ValueRef::Integer(_) | ValueRef::Real(_) => None,
-        })
-    };
-    let (key, written, payload) = (part(1)?, part(2)?.flatten(), part(3)?);
-    let headers = written.clone().and_then(read);
-    Ok(match (key, headers, payload) {
-        (Some(key), Some(headers), Some(payload)) => RawRecord { key, headers, payload },
-        (key, _, payload) => {
-            let headers = vec![(wire::DAMAGED.to_owned(), written.unwrap_or_default())];
-            RawRecord { key: key.flatten(), headers, payload: payload.flatten() }
-        }
-    })
+/// Decodes a stored record. One without readable headers is marked, so that its consumer dead-letters it and continues.
+pub fn record(key: Option<Bytes>, headers: Option<Bytes>, payload: Option<Bytes>) -> RawRecord {
+    match headers.clone().and_then(read) {
+        Some(headers) => RawRecord { key, headers, payload },
+        None => damaged(key, headers, payload),
+    }
+}
+
+/// Marks a stored record as corrupt.
+pub fn damaged(key: Option<Bytes>, headers: Option<Bytes>, payload: Option<Bytes>) -> RawRecord {
+    RawRecord { key, headers: vec![(wire::DAMAGED.to_owned(), headers.unwrap_or_default())], payload }
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! ```text
 //!   appended here ──────────┐ at the offset that comes next
 //!                           ├──▶ buffer ──▶ next()
-//!   file ──read for those ──┘
+//!   log ───read for those ──┘
 //!          that are behind
 //! ```
 
@@ -11,19 +11,19 @@ use super::{
     MemberState,
     partitions::{Owned, Phase},
 };
-use crate::embedded::append::Appended;
 use bytes::Bytes;
-use malote_core::{Delivery, RawRecord, RecordOffset};
+use crate::{Delivery, RawRecord, RecordOffset};
 use std::{
     collections::{HashMap, VecDeque},
     ops::Bound,
+    sync::Arc,
 };
 
 /// What is read ahead at most, over all partitions.
 const MAX_RECORDS: usize = 1024;
 const MAX_BYTES: usize = 8 << 20;
 /// What is read of one partition before the next one has its turn.
-pub(in crate::embedded) const READ_BATCH: usize = 256;
+pub const READ_BATCH: usize = 256;
 
 /// A record that was read ahead.
 pub(super) struct BufferedRecord {
@@ -34,10 +34,22 @@ pub(super) struct BufferedRecord {
 
 /// Records of a partition from one offset on.
 #[derive(Clone, Copy)]
-pub(in crate::embedded) struct ReadRange {
-    pub(in crate::embedded) partition: i64,
+pub struct ReadRange {
+    /// The partition's number in the log.
+    pub partition: i64,
     epoch: i64,
-    pub(in crate::embedded) from: i64,
+    /// The first offset.
+    pub from: i64,
+}
+
+/// A record that this process has appended.
+pub struct Appended {
+    /// The partition's number in the log.
+    pub partition: i64,
+    /// Its offset.
+    pub offset: i64,
+    /// The record.
+    pub record: Arc<RawRecord>,
 }
 
 fn size(record: &RawRecord) -> usize {
@@ -48,7 +60,7 @@ fn size(record: &RawRecord) -> usize {
 
 impl MemberState {
     /// Takes what is next for the handler.
-    pub(in crate::embedded) fn take(&mut self, most: usize) -> Vec<Delivery> {
+    pub fn take(&mut self, most: usize) -> Vec<Delivery> {
         let (mut taken, mut paused) = (Vec::new(), VecDeque::new());
         while taken.len() < most
             && let Some(buffered) = self.buffer.pop_front()
@@ -69,7 +81,7 @@ impl MemberState {
     }
 
     /// Pauses these partitions and resumes all others.
-    pub(in crate::embedded) fn hold(&mut self, partitions: &[(String, i32)]) {
+    pub fn hold(&mut self, partitions: &[(String, i32)]) {
         let is_paused = |owned: &Owned| partitions.iter().any(|(topic, n)| owned.number == *n && owned.topic == *topic);
         self.paused =
             self.owned.iter().filter(|(_, owned)| is_paused(owned)).map(|(partition, _)| *partition).collect();
@@ -90,7 +102,7 @@ impl MemberState {
     }
 
     /// The partition of which something is to be read next, if there is room: each that is behind in turn.
-    pub(in crate::embedded) fn wanted(&self) -> Option<i64> {
+    pub fn wanted(&self) -> Option<i64> {
         let (records, bytes) = self.waiting();
         if !Self::has_room(records, bytes) {
             return None;
@@ -102,7 +114,7 @@ impl MemberState {
     }
 
     /// What is to be read for it next.
-    pub(in crate::embedded) fn next_read(&mut self) -> Option<ReadRange> {
+    pub fn next_read(&mut self) -> Option<ReadRange> {
         let partition = self.wanted()?;
         self.turn = partition;
         let owned = self.owned.get_mut(&partition)?;
@@ -112,7 +124,7 @@ impl MemberState {
     }
 
     /// Marks a range as unread again, after a failed read.
-    pub(in crate::embedded) fn put_back(&mut self, range: ReadRange) {
+    pub fn put_back(&mut self, range: ReadRange) {
         self.owned.get_mut(&range.partition).into_iter().for_each(|owned| owned.behind = true);
     }
 
@@ -130,7 +142,8 @@ impl MemberState {
         self.buffer.push_back(BufferedRecord { partition, delivery: Delivery { place, record }, size });
     }
 
-    pub(super) fn offer(&mut self, records: &[Appended]) -> bool {
+    /// Buffers new records that directly follow what was read. Returns whether there were any.
+    pub fn offer(&mut self, records: &[Appended]) -> bool {
         let (mut waiting, mut bytes) = self.waiting();
         let mut any = false;
         for Appended { partition, offset, record } in records {
@@ -146,7 +159,8 @@ impl MemberState {
         any
     }
 
-    pub(super) fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
+    /// Buffers the result of a read, after which there may be `more`. Returns whether any record was new.
+    pub fn buffer_rows(&mut self, range: ReadRange, rows: Vec<(i64, RawRecord)>, more: bool) -> bool {
         let Some(owned) = self.owned.get_mut(&range.partition).filter(|owned| owned.epoch == range.epoch) else {
             return false;
         };
@@ -172,8 +186,21 @@ impl MemberState {
         any
     }
 
+    /// Describes the records that are missing before the rows of a read. A member that stores no offsets logs this, and
+    /// continues with the rows. Retention causes no such loss, but an operator may.
+    pub fn describe_loss(&self, range: ReadRange, rows: &[(i64, RawRecord)]) -> Option<String> {
+        let Owned { topic, number, .. } = self.owned.get(&range.partition)?;
+        let (oldest, _) = rows.first().filter(|(offset, _)| *offset > range.from)?;
+        Some(format!(
+            "records were removed before this group read them: offsets {} to {} of {topic}, partition {number}. Continuing \
+             at the oldest remaining one. `malote replay` republishes events that are still in the outbox",
+            range.from,
+            oldest - 1
+        ))
+    }
+
     /// Marks partitions as behind that end beyond what was read. Returns whether any was newly marked.
-    pub(in crate::embedded) fn update_end_offsets(&mut self, ends: &HashMap<i64, i64>) -> bool {
+    pub fn update_end_offsets(&mut self, ends: &HashMap<i64, i64>) -> bool {
         let mut news = false;
         for (partition, owned) in &mut self.owned {
             if ends.get(partition).is_some_and(|end| *end > owned.fetch) && !owned.behind {
@@ -184,7 +211,7 @@ impl MemberState {
     }
 
     /// Marks a hole at the start of `range`, unless the partition has moved on since that read began.
-    pub(super) fn removed(&mut self, range: ReadRange) {
+    pub fn removed(&mut self, range: ReadRange) {
         if let Some(owned) = self.owned.get_mut(&range.partition) {
             let is_current = (owned.epoch, owned.fetch, owned.phase) == (range.epoch, range.from, Phase::Reading);
             if is_current {
@@ -215,8 +242,7 @@ impl MemberState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::embedded::member::Assigned;
-    use std::sync::Arc;
+    use crate::internal::log::Assigned;
 
     const PARTITIONS: i64 = 3;
 

@@ -1,8 +1,8 @@
 //! The partitions that a member owns: their assignment, start, acknowledgement and transfer.
 
 use super::MemberState;
-use crate::embedded::groups::Assignment;
-use malote_core::{RecordOffset, internal::AssignedPartition};
+use crate::internal::log::Assignment;
+use crate::{RecordOffset, internal::AssignedPartition};
 use std::{
     collections::HashMap,
     time::{Duration, Instant},
@@ -15,7 +15,7 @@ pub(super) struct Owned {
     pub(super) epoch: i64,
     /// The offset that comes next into the buffer.
     pub(super) fetch: i64,
-    /// Whether there may be records in the file from there on.
+    /// Whether there may be records in the log from there on.
     pub(super) behind: bool,
     /// Records below are with the handler, or were.
     pub(super) delivered: i64,
@@ -37,13 +37,19 @@ pub(super) enum Phase {
 }
 
 /// A row of the member's assignments.
-pub(in crate::embedded) struct Assigned {
-    pub(in crate::embedded) partition: i64,
-    pub(in crate::embedded) topic: String,
-    pub(in crate::embedded) number: i32,
-    pub(in crate::embedded) next: i64,
-    pub(in crate::embedded) epoch: i64,
-    pub(in crate::embedded) leaving: bool,
+pub struct Assigned {
+    /// The partition's number in the log, over all topics.
+    pub partition: i64,
+    /// Its topic.
+    pub topic: String,
+    /// Its number within the topic.
+    pub number: i32,
+    /// The group's offset.
+    pub next: i64,
+    /// The epoch of the assignment.
+    pub epoch: i64,
+    /// Whether another member is its target.
+    pub leaving: bool,
 }
 
 impl Owned {
@@ -54,13 +60,8 @@ impl Owned {
 }
 
 impl MemberState {
-    /// The topic and the number of a partition.
-    pub(in crate::embedded) fn name(&self, partition: i64) -> Option<(&str, i32)> {
-        self.owned.get(&partition).map(|owned| (&*owned.topic, owned.number))
-    }
-
     /// Replaces the member's assignments.
-    pub(in crate::embedded) fn assign(&mut self, assigned: Vec<Assigned>) {
+    pub fn assign(&mut self, assigned: Vec<Assigned>) {
         let is_kept =
             |partition: i64, epoch: i64| assigned.iter().any(|a| (a.partition, a.epoch) == (partition, epoch));
         let lost: Vec<i64> =
@@ -93,7 +94,7 @@ impl MemberState {
     }
 
     /// The partitions that wait for their start.
-    pub(in crate::embedded) fn unstarted(&self) -> Vec<AssignedPartition> {
+    pub fn unstarted(&self) -> Vec<AssignedPartition> {
         let unstarted = self.owned.values().filter(|owned| match owned.phase {
             Phase::Assigned => true,
             Phase::Reading => false,
@@ -109,13 +110,13 @@ impl MemberState {
     }
 
     /// The offset at which a partition has met a hole.
-    pub(in crate::embedded) fn hole(&self, partition: i64) -> Option<i64> {
+    pub fn hole(&self, partition: i64) -> Option<i64> {
         let Phase::Hole(offset) = self.owned.get(&partition)?.phase else { return None };
         Some(offset)
     }
 
     /// Starts to read partitions at these offsets.
-    pub(in crate::embedded) fn start(&mut self, starts: &[(Assignment, i64)]) {
+    pub fn start(&mut self, starts: &[(Assignment, i64)]) {
         for (held, offset) in starts {
             if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
                 (owned.delivered, owned.acknowledged, owned.phase) = (*offset, *offset, Phase::Reading);
@@ -125,14 +126,19 @@ impl MemberState {
     }
 
     /// A partition, if the member has it under this assignment.
-    pub(in crate::embedded) fn find(&self, topic: &str, number: i32, assignment: u64) -> Option<Assignment> {
+    pub fn find(&self, topic: &str, number: i32, assignment: u64) -> Option<Assignment> {
         let is_it = |owned: &Owned| owned.number == number && owned.topic == topic && owned.epoch as u64 == assignment;
         let (partition, owned) = self.owned.iter().find(|(_, owned)| is_it(owned))?;
         Some(Assignment { partition: *partition, epoch: owned.epoch })
     }
 
+    /// Like [`find`](Self::find).
+    pub fn find_assigned(&self, at: &AssignedPartition) -> Option<Assignment> {
+        self.find(&at.topic, at.partition, at.assignment)
+    }
+
     /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
-    pub(in crate::embedded) fn ready_to_transfer(&self, longest: Duration) -> Vec<Assignment> {
+    pub fn ready_to_transfer(&self, longest: Duration) -> Vec<Assignment> {
         let is_free = |owned: &Owned| {
             let done = owned.acknowledged >= owned.delivered;
             owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
@@ -143,7 +149,7 @@ impl MemberState {
 
     /// The partitions of these places with the offsets behind them; places of partitions that are the
     /// member's no more, or not under that assignment, are passed over.
-    pub(in crate::embedded) fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
+    pub fn handled(&self, places: &[RecordOffset]) -> Vec<(Assignment, i64)> {
         let mut handled: HashMap<i64, (Assignment, i64)> = HashMap::new();
         for place in places {
             if let Some(held) = self.find(&place.topic, place.partition, place.assignment) {
@@ -154,7 +160,13 @@ impl MemberState {
         handled.into_values().collect()
     }
 
-    pub(super) fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
+    /// Whether a partition has met a hole.
+    pub fn has_hole(&self) -> bool {
+        self.owned.values().any(|owned| matches!(owned.phase, Phase::Hole(_)))
+    }
+
+    /// Takes note of acknowledged offsets.
+    pub fn acknowledged(&mut self, handled: &[(Assignment, i64)]) {
         for (held, next) in handled {
             if let Some(owned) = self.owned.get_mut(&held.partition).filter(|owned| owned.epoch == held.epoch) {
                 owned.acknowledged = owned.acknowledged.max(*next);

@@ -1,0 +1,2 @@
+-- See the function.
+SELECT malote.retain()

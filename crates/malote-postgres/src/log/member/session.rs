@@ -1,0 +1,188 @@
+//! One membership in a group, and its statements. All of them are bound to one incarnation of the log.
+
+use super::{Member, notification};
+use crate::log::database::Outdated;
+use bytes::Bytes;
+use malote_core::{
+    RawRecord, TransportError,
+    internal::{
+        Membership,
+        log::{Assigned, Assignment, READ_BATCH, ReadRange, frame},
+    },
+};
+use sqlx::{Row, postgres::PgRow};
+use std::{collections::HashMap, iter, sync::Arc};
+use tokio::task::JoinHandle;
+
+/// The limits of one read.
+const READ_PARTITIONS: usize = 16;
+const READ_BYTES: usize = 4 << 20;
+
+pub(super) struct Session {
+    member: Arc<Member>,
+    id: i64,
+    incarnation: String,
+    listener: Option<JoinHandle<()>>,
+}
+
+impl Session {
+    /// Joins the group as member `id`, in place of an `earlier` membership.
+    pub(super) async fn join(member: &Arc<Member>, id: i64, earlier: Option<i64>) -> Result<Self, TransportError> {
+        let log = &member.log;
+        log.ensure(&member.topics).await?;
+        let catalog = log.catalog(&member.topics).await?;
+        let who = log.join(&member.group, &catalog, id, earlier).await?;
+        let mut shared = member.shared();
+        (shared.state.who, shared.incarnation) = (Some(who), catalog.incarnation.clone());
+        let channels = catalog.topics.values().map(|topic| topic.channel.clone()).collect();
+        let listens = !log.database.server.behind_pooler && !member.topics.is_empty();
+        let listener = listens.then(|| tokio::spawn(notification::listen(member.clone(), id, channels)));
+        Ok(Self { member: member.clone(), id, incarnation: catalog.incarnation, listener })
+    }
+
+    /// Commits offsets, renews the lease if `renews`, and takes in assignments and end offsets. Returns whether there
+    /// are new records.
+    pub(super) async fn poll(&self, renews: bool) -> Result<bool, TransportError> {
+        let (member, log) = (&self.member, &self.member.log);
+        let (commits, tracked) = {
+            let mut shared = member.shared();
+            shared.needs_poll = false;
+            let pending = shared.offsets.iter().filter(|(_, offset)| !offset.is_committed);
+            (pending.map(|(held, offset)| (*held, offset.next)).collect::<Vec<_>>(), shared.state.tracked)
+        };
+        let array = |of: fn(&(Assignment, i64)) -> i64| {
+            format!("'{{{}}}'", commits.iter().map(|commit| of(commit).to_string()).collect::<Vec<_>>().join(","))
+        };
+        let lease = if renews { log.settings.lease_millis().to_string() } else { "NULL".into() };
+        let (partitions, epochs, offsets) = (array(|c| c.0.partition), array(|c| c.0.epoch), array(|c| c.1));
+        // the incarnation is a number and a relative path
+        let arguments = format!("'{}', {}, {lease}, {partitions}, {epochs}, {offsets}, {tracked}", self.incarnation, self.id);
+        let polling = async {
+            let rows = log.database.simple_query(log.database.sql.poll.with(&[("{arguments}", &arguments)])).await?;
+            let has_expired_member = rows.first().map(|row| row.try_get::<bool, _>("has_expired_member")).transpose()?;
+            Ok((has_expired_member, rows.iter().filter_map(|row| assigned(row).transpose()).collect::<Result<Vec<_>, _>>()?))
+        };
+        let doing = format!("polling the log for group {:?}", member.group);
+        let (Some(has_expired_member), owned) = log.database.run(&doing, polling).await? else {
+            return Err(TransportError::transient(doing, Outdated("this member's session has expired".into())));
+        };
+        let has_news = {
+            let mut shared = member.shared();
+            let held = |(a, _): &(Assigned, i64)| Assignment { partition: a.partition, epoch: a.epoch };
+            let (held, commits): (Vec<_>, HashMap<_, _>) = (owned.iter().map(held).collect(), commits.into_iter().collect());
+            shared.offsets.retain(|at, offset| {
+                offset.is_committed |= commits.get(at) == Some(&offset.next);
+                held.contains(at)
+            });
+            let ends: Vec<_> = owned.iter().map(|(a, end)| (a.partition, *end)).collect();
+            shared.state.assign(owned.into_iter().map(|(assigned, _)| assigned).collect());
+            let was_joined = std::mem::replace(&mut shared.membership, Membership::Joined) == Membership::Joined;
+            if !was_joined || !shared.state.unstarted().is_empty() {
+                member.changed.notify_one();
+            }
+            shared.learn_ends(ends)
+        };
+        if has_expired_member {
+            log.remove_members(self.id, false).await?;
+            member.shared().needs_poll = true;
+        }
+        Ok(has_news)
+    }
+
+    /// Gives up the partitions that are ready for it, after committing their offsets.
+    pub(super) async fn hand_over(&self) -> Result<(), TransportError> {
+        let log = &self.member.log;
+        let free = self.member.shared().state.ready_to_transfer(log.settings.handover);
+        if !free.is_empty() {
+            self.poll(false).await?;
+            log.hand_over(self.id, &free).await?;
+            self.poll(false).await?;
+        }
+        Ok(())
+    }
+
+    /// Reads ahead in partitions that have new records. Returns whether there was any such partition.
+    pub(super) async fn read(&self) -> Result<bool, TransportError> {
+        let (member, database) = (&self.member, &self.member.log.database);
+        // each with the end that was known before the read
+        let ranges: Vec<(ReadRange, i64)> = {
+            let mut shared = member.shared();
+            let ranges: Vec<_> = iter::from_fn(|| shared.state.next_read()).take(READ_PARTITIONS).collect();
+            let with_end = |range: ReadRange| Some((range, *shared.ends.get(&range.partition).filter(|end| **end > range.from)?));
+            if ranges.is_empty() {
+                return Ok(false);
+            }
+            ranges.into_iter().filter_map(with_end).collect()
+        };
+        if ranges.is_empty() {
+            return Ok(true);
+        }
+        let (partitions, offsets): (Vec<i64>, Vec<i64>) = ranges.iter().map(|(range, _)| (range.partition, range.from)).unzip();
+        let query = database.sql.read.query().bind(&self.incarnation).bind(partitions).bind(offsets);
+        let query = query.bind(READ_BATCH as i32).bind((READ_BYTES / ranges.len()) as i32);
+        let batches = database.query("reading the log", query, batch).await;
+        let mut shared = member.shared();
+        let batches = batches.inspect_err(|_| ranges.iter().for_each(|(range, _)| shared.state.put_back(*range)))?;
+        let mut by_partition: HashMap<i64, Vec<(i64, RawRecord)>> = HashMap::new();
+        batches.into_iter().for_each(|(partition, rows)| by_partition.entry(partition).or_default().extend(rows));
+        for (range, _) in ranges {
+            let rows = by_partition.remove(&range.partition).unwrap_or_default();
+            match shared.state.tracked {
+                true if rows.is_empty() => shared.state.removed(range),
+                // it is read again after the next poll
+                false if rows.is_empty() => drop(shared.ends.remove(&range.partition)),
+                tracked => {
+                    if !tracked && let Some(loss) = shared.state.describe_loss(range, &rows) {
+                        tracing::error!(group = member.group, "{loss}");
+                    }
+                    shared.state.buffer_rows(range, rows, false);
+                }
+            }
+        }
+        shared.learn_ends([]);
+        member.ready.notify_one();
+        if shared.state.has_hole() {
+            member.changed.notify_one();
+        }
+        Ok(true)
+    }
+
+    /// Commits the last offsets, and leaves the group.
+    pub(super) async fn leave(self) -> Result<(), TransportError> {
+        if self.member.shared().has_uncommitted() {
+            self.poll(false).await?;
+        }
+        self.member.log.remove_members(self.id, true).await
+    }
+}
+
+impl Drop for Session {
+    /// Forgets everything that the member knew under it.
+    fn drop(&mut self) {
+        self.listener.iter().for_each(JoinHandle::abort);
+        let mut shared = self.member.shared();
+        shared.state.assign(Vec::new());
+        (shared.state.who, shared.is_listening) = (None, false);
+        shared.offsets.clear();
+        shared.ends.clear();
+    }
+}
+
+/// Decodes a row of `poll`: a partition, and its end offset.
+fn assigned(row: &PgRow) -> Result<Option<(Assigned, i64)>, sqlx::Error> {
+    let Some(partition) = row.try_get("partition")? else { return Ok(None) };
+    let (topic, number, next) = (row.try_get("topic")?, row.try_get("number")?, row.try_get("next")?);
+    let (epoch, leaving) = (row.try_get("epoch")?, row.try_get("is_leaving")?);
+    Ok(Some((Assigned { partition, topic, number, next, epoch, leaving }, row.try_get("until")?)))
+}
+
+/// Decodes a row of `read`: a partition, and records with their offsets.
+fn batch(row: &PgRow) -> Result<(i64, Vec<(i64, RawRecord)>), sqlx::Error> {
+    let column = |name| {
+        let mut values = row.try_get::<Vec<Option<Vec<u8>>>, _>(name)?.into_iter();
+        Ok::<_, sqlx::Error>(move || values.next().flatten().map(Bytes::from))
+    };
+    let (mut key, mut headers, mut payload) = (column("keys")?, column("headers")?, column("payloads")?);
+    let offsets = (row.try_get::<i64, _>("first")?..row.try_get("next")?).take(READ_BATCH);
+    Ok((row.try_get("partition")?, offsets.map(|offset| (offset, frame::record(key(), headers(), payload()))).collect()))
+}

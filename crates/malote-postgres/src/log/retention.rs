@@ -1,0 +1,83 @@
+//! Runs retention and compaction in the background; `sql/log/0001_retention.sql` has the rules.
+
+use super::{Log, LogInner};
+use malote_core::{TransportError, chain};
+use sqlx::{Row, postgres::PgRow};
+use std::{sync::Weak, time::Duration};
+
+/// The bounds of the interval, which is otherwise a tenth of the retention.
+const SHORTEST_INTERVAL: Duration = Duration::from_secs(1);
+const LONGEST_INTERVAL: Duration = Duration::from_secs(60);
+/// Tables of offsets, heartbeats and checkpoints are compacted above this size.
+const COMPACT_ABOVE: i64 = 1 << 20;
+
+pub(super) struct RetentionState {
+    pub(super) retention: Duration,
+    pub(super) is_closed: bool,
+    /// The groups that have yet to read expired records.
+    pub(super) blocking: Vec<String>,
+}
+
+impl Log {
+    /// Truncates expired segments that no group needs, and returns their number. Every process that publishes or
+    /// consumes also does this periodically.
+    ///
+    /// # Errors
+    /// Fails if the server is unavailable, or the role lacks a privilege.
+    pub async fn retain(&self) -> Result<u32, TransportError> {
+        self.0.retain().await
+    }
+}
+
+impl LogInner {
+    async fn retain(&self) -> Result<u32, TransportError> {
+        let (database, mut truncated) = (&self.database, 0);
+        let again = |query| database.query_one("applying the log's retention", query, |row| row.try_get::<bool, _>(0));
+        // each call holds one exclusive lock at most; with a retention of zero there is always another segment
+        while truncated < 3 && again(database.sql.retain.query()).await? {
+            truncated += 1;
+        }
+        for _ in 0..3 {
+            if !again(database.sql.compact.query().bind(COMPACT_ABOVE)).await? {
+                break;
+            }
+        }
+        Ok(truncated)
+    }
+
+    pub(super) async fn retention_state(&self) -> Result<RetentionState, TransportError> {
+        let read = |row: &PgRow| {
+            let retention = Duration::try_from_secs_f64(row.try_get(0)?).unwrap_or_default();
+            Ok(RetentionState { retention, is_closed: row.try_get(1)?, blocking: row.try_get(2)? })
+        };
+        self.database.query_one("reading the log's retention", self.database.sql.load_settings.query(), read).await
+    }
+}
+
+/// Runs until the log is dropped. Logs a problem when it appears or changes.
+pub(super) async fn run(log: Weak<LogInner>) {
+    let (mut interval, mut reported) = (SHORTEST_INTERVAL, None);
+    loop {
+        tokio::time::sleep(interval).await;
+        let Some(log) = log.upgrade() else { return };
+        let problem = match async { log.retain().await.and(log.retention_state().await) }.await {
+            Ok(RetentionState { retention, blocking, .. }) => {
+                interval = (retention / 10).clamp(SHORTEST_INTERVAL, LONGEST_INTERVAL);
+                (!blocking.is_empty()).then(|| blocked_by(&blocking))
+            }
+            Err(error) => {
+                interval = (2 * interval).min(LONGEST_INTERVAL);
+                Some(chain(&error))
+            }
+        };
+        if let Some(problem) = problem.as_ref().filter(|_| problem != reported) {
+            tracing::warn!("the log cannot remove expired records: {problem}");
+        }
+        reported = problem;
+    }
+}
+
+pub(super) fn blocked_by(groups: &[String]) -> String {
+    let names = groups.iter().map(|name| format!("{name:?}")).collect::<Vec<_>>().join(", ");
+    format!("retention is blocked by the backlog of {names}. Start the consumer or, if it is retired, run `malote log forget GROUP`")
+}

@@ -1,0 +1,86 @@
+//! Publishes again what the log has lost; see [`malote_core::internal::rewind`].
+
+use super::{Relay, RelayError};
+use malote_core::{
+    Store,
+    inspect::Replay,
+    internal::{Incident, Producer, rewind},
+    relay::{Cursor, Ranges, Window},
+};
+use std::{sync::Arc, time::Duration};
+
+/// The setting with the outbox's id in the log. It exists while the transport is one that keeps checkpoints.
+pub(super) const OUTBOX_ID: &str = "log:outbox";
+/// The setting with the age in seconds up to which consumers recognise a duplicate.
+const REPLAYABLE: &str = "replayable";
+const PAGE: usize = 1_000;
+
+impl<S: Store> Relay<S> {
+    /// Begins a session with the log, and returns it with the cursor to continue from.
+    pub(super) async fn begin_session(&self, stored: Cursor) -> Result<(Option<Arc<dyn Producer>>, Cursor), RelayError> {
+        let (transport, store) = (&self.service.transport, &self.service.store);
+        if !transport.keeps_checkpoints() {
+            return Ok((None, stored));
+        }
+        let Some(id) = self.position.setting(OUTBOX_ID).await? else {
+            // the checkpoint first, or a crash in between would look like a loss
+            let id = fastrand::i64(1..);
+            let producer = transport.producer(id).await?;
+            if producer.save(&stored).await? {
+                store.keep_settings(OUTBOX_ID, &[(OUTBOX_ID.to_owned(), id)]).await?;
+            }
+            return Ok((Some(producer), stored));
+        };
+        let producer = transport.producer(id).await?;
+        let cursor = match rewind(&stored, producer.checkpoint().unwrap_or(&Cursor::default())) {
+            Some(rewound) => self.report_loss(&stored, rewound, producer.checkpoint().is_some()).await?,
+            None => stored,
+        };
+        Ok((Some(producer), cursor))
+    }
+
+    /// Records the incident, and returns the cursor without the rows that cannot be published again.
+    async fn report_loss(&self, stored: &Cursor, mut cursor: Cursor, knows_outbox: bool) -> Result<Cursor, RelayError> {
+        let (service, lost) = (&self.service.name, cursor.floor());
+        let skipped = self.last_unavailable(lost, stored.floor()).await?;
+        cursor.gaps.remove(0, skipped);
+        cursor.high = cursor.high.max(skipped);
+        let mut detail = String::from(match knows_outbox {
+            true => "The log has lost acknowledged records, as after a restore or a failover.",
+            false => "The log has no records of this outbox: it was replaced, or restored from an early backup.",
+        });
+        if cursor != *stored {
+            detail += &format!(" The relay publishes positions {} to {} again.", cursor.floor() + 1, stored.high);
+        }
+        if skipped > lost {
+            detail += &format!(
+                " Positions {} to {skipped} are NOT published again: they have left the outbox, or are too old for consumers \
+                 to recognise as duplicates.",
+                lost + 1
+            );
+        }
+        tracing::error!(%service, kind = Incident::LOG_REWOUND, "{detail}");
+        self.position.record(Incident::LOG_REWOUND, service, detail).await?;
+        Ok(cursor)
+    }
+
+    /// The last position in `after..=until` that was pruned or is too old to publish again; `after` if there is none.
+    async fn last_unavailable(&self, after: i64, until: i64) -> Result<i64, RelayError> {
+        let read = async |high, limit| self.service.store.read(&Window { high, gaps: Ranges::default(), limit }).await;
+        let oldest = read(0, 1).await?.rows.first().map_or(i64::MAX, |row| row.seq);
+        let age = self.position.setting(REPLAYABLE).await?.map_or(Replay::YOUNG, |s| Duration::from_secs(s.unsigned_abs()));
+        let now = self.outbox.sealer(Default::default()).clock.now();
+        let is_old = |row: &&malote_core::Row| {
+            row.envelope.as_ref().is_ok_and(|event| (now - event.time).to_std().is_ok_and(|since| since > age))
+        };
+        let mut last = after.max(oldest - 1);
+        while last < until {
+            self.heartbeat.advanced();
+            match read(last, PAGE).await?.rows.iter().take_while(is_old).last() {
+                Some(row) => last = row.seq,
+                None => break,
+            }
+        }
+        Ok(last.min(until))
+    }
+}
