@@ -33,8 +33,8 @@ release: ## Build the crates, the binary and the Debian package into target/dist
 mutants: ## Take out each protection in turn: its test must fail
 	@scripts/mutants
 
-up: ## Payments and orders on PostgreSQL, Kafka, Redis, with traces and metrics
-	@scripts/up
+up: ## Payments and orders on PostgreSQL, with traces and metrics; make up TRANSPORT=kafka for Kafka and Redis
+	@scripts/up $(TRANSPORT)
 
 down: ## Stop what `make up` started
 	@scripts/down
@@ -42,8 +42,8 @@ down: ## Stop what `make up` started
 soak: ## The soak tests; make soak MINUTES=60
 	@scripts/soak $(MINUTES)
 
-gate: ## Random faults on a replicated PostgreSQL and three brokers; make gate MINUTES=30 SEED=2
-	@scripts/gate $(MINUTES) $(SEED)
+gate: ## Random faults on a replicated PostgreSQL with its log; make gate MINUTES=30 SEED=2 TRANSPORT=kafka
+	@MALOTE_GATE_TRANSPORT=$(TRANSPORT) scripts/gate $(MINUTES) $(SEED)
 
 bench: ## Whole payments beside their peers, then the parts; make bench BENCH=payments for one
 	@scripts/bench $(BENCH)

@@ -21,6 +21,7 @@ services:
       retries: 60
 
   redis:
+    profiles: [kafka]
     image: redis:7.4.5
     command: ["redis-server", "--appendonly", "yes", "--save", ""]
     ports: ["127.0.0.1:${UP_REDIS:-16379}:6379"]
@@ -33,6 +34,7 @@ services:
   # The settings are those of crates/malote-testkit/src/servers/kafka.properties
   # that matter to a service.
   kafka:
+    profiles: [kafka]
     image: apache/kafka:4.1.0
     environment:
       KAFKA_NODE_ID: 1

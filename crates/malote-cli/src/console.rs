@@ -40,7 +40,7 @@ pub struct Args {
     /// Path prefix behind a reverse proxy, such as /malote; the proxy may strip it or pass it on
     #[arg(long, value_name = "PATH")]
     base_path: Option<BasePath>,
-    /// Transport to read events from: kafka://host:port[,host:port], or embedded:PATH
+    /// Transport to read events from: postgres://…, kafka://…, or embedded:PATH
     #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
     transport: Option<String>,
     /// Retention of the event index

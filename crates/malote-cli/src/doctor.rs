@@ -19,7 +19,7 @@ use malote::inspect::{Finding, Severity};
 /// Exits with 1 if there is a fault, and with 2 if a database is unreachable. A check that could not be made is a warning.
 #[derive(clap::Args)]
 pub struct Args {
-    /// The broker to check: kafka://host:port[,host:port], or embedded:PATH [default: relay.transport in malote.toml]
+    /// The broker to check: postgres://…, kafka://…, or embedded:PATH [default: relay.transport in malote.toml]
     ///
     /// Use the service's own URL: rights are checked for its principal. Topics are taken from the flow documents.
     #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]

@@ -29,6 +29,8 @@ mod erase;
 mod files;
 mod filters;
 mod listing;
+#[cfg(not(files_only))]
+mod log;
 mod map;
 mod migrate;
 mod out;
@@ -83,7 +85,7 @@ Times:
   time  2026-11-30 08:00 (UTC), 2026-11-30T08:00:00+01:00
 
 Any unique prefix of a key or ID works.
-Commands that change something require --reason, are recorded in the audit log, and ask for \
+Commands that change a service's data require --reason, are recorded in the audit log, and ask for \
 confirmation; scripts use --yes.";
 
 #[derive(Subcommand)]
@@ -112,6 +114,8 @@ enum Command {
     Erase(erase::Args),
     Prune(prune::Args),
     Migrate(migrate::Args),
+    #[cfg(not(files_only))]
+    Log(log::Args),
     Doctor(doctor::Args),
     Map(map::Args),
     Contracts(contracts::Args),
@@ -196,6 +200,8 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,
             Command::Migrate(args) => migrate::run(&args).await,
+            #[cfg(not(files_only))]
+            Command::Log(args) => args.run().await,
             Command::Doctor(args) => doctor::run(&args).await,
             Command::Demo(args) => demo::run(&args).await,
             Command::Map(args) => map::run(&args),

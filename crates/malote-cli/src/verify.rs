@@ -29,7 +29,7 @@ pub struct Args {
     /// Only events written before this time; a date includes the whole day
     #[arg(long, value_name = "TIME", value_parser = when::until)]
     until: Option<Moment>,
-    /// Broker to read consumer offsets from: kafka://host:port[,host:port], or embedded:PATH
+    /// Broker to read consumer offsets from: postgres://…, kafka://…, or embedded:PATH
     ///
     /// Without it, the backlogs recorded by running consumers are used, which takes 20 seconds if an event is absent.
     #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]

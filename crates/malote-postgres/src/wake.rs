@@ -176,7 +176,12 @@ async fn listen(options: Arc<Mutex<PgConnectOptions>>, channel: String, heard: A
     }
 }
 
-async fn receive_notifications(options: PgConnectOptions, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
+async fn receive_notifications(
+    options: PgConnectOptions,
+    channel: &str,
+    heard: &Notify,
+    state: &AtomicU8,
+) -> sqlx::Error {
     let mut listener = match Listener::connect(options, &[channel.to_owned()]).await {
         Ok(listener) => listener,
         Err(error) => return error,

@@ -91,7 +91,7 @@
 //!
 //! | feature | adds |
 //! |---|---|
-//! | `postgres` | the PostgreSQL store, `malote::postgres` |
+//! | `postgres` | the PostgreSQL store and the PostgreSQL log, `malote::postgres` |
 //! | `sqlite` | the SQLite store and the embedded log, `malote::sqlite` |
 //! | `kafka` | the Kafka transport, `malote::kafka` |
 //! | `kafka-tls`, `kafka-tls-vendored` | TLS and SCRAM for Kafka, with the system's OpenSSL or a bundled one |
@@ -212,6 +212,7 @@ pub mod telemetry;
 mod timeout;
 mod timer;
 mod timing;
+mod transport;
 
 pub use clock::SystemClock;
 pub use health::{Health, State};
@@ -235,6 +236,7 @@ pub use service::Service;
 pub use shutdown::shutdown_signal;
 #[doc(hidden)]
 pub use timing::Timing;
+pub use transport::connect_transport;
 
 #[cfg(feature = "kafka")]
 pub use malote_kafka as kafka;

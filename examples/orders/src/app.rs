@@ -73,7 +73,7 @@ pub async fn parts(names: &[Name], config: &Config, stop: &CancellationToken) ->
         mailbox: Mailbox::new(config.mailbox(), "orders.malote"),
     };
     let part = |name: &Name| {
-        #[cfg(feature = "servers")]
+        #[cfg(feature = "postgres")]
         if let Some(malote::store_url::StoreUrl::Postgres(_)) = config.common.store {
             return crate::postgres::part(*name, setup.clone());
         }

@@ -22,7 +22,7 @@ pub mod api;
 pub mod app;
 pub mod config;
 pub mod contracts;
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 pub mod postgres;
 pub mod provider;
 pub mod saga;

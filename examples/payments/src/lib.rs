@@ -7,13 +7,13 @@
 //! The services are written once and run on SQLite or PostgreSQL, whichever a URL names at start, in
 //! one process or in one process each.
 
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 pub mod batches;
 pub mod channel;
 pub mod config;
 pub mod contracts;
 pub mod money;
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 pub mod postgres;
 pub mod request;
 pub mod risk;
@@ -24,7 +24,7 @@ use support::{Result, app::Part};
 
 /// The services, on the store that the settings name.
 pub fn parts(config: &Config) -> Result<Vec<Part>> {
-    #[cfg(feature = "servers")]
+    #[cfg(feature = "postgres")]
     if let Some(malote::store_url::StoreUrl::Postgres(_)) = config.common.store {
         return if config.batches { batches::parts(config) } else { postgres::parts(config) };
     }

@@ -159,13 +159,45 @@ async fn transport(
         Some(url) => match url.strip_prefix("embedded:") {
             Some(path) if !path.is_empty() => ("MALOTE_TRANSPORT", Sqlite::path_of(path)),
             None if url.starts_with("kafka://") => return kafka(url, settings),
-            _ => return Err(Invalid::new("MALOTE_TRANSPORT", "embedded:PATH or kafka://host:port,… is expected")),
+            None if url.starts_with("postgres://") || url.starts_with("postgresql://") => {
+                return log(url, settings).await;
+            }
+            _ => {
+                return Err(Invalid::new(
+                    "MALOTE_TRANSPORT",
+                    "embedded:PATH, postgres://… or kafka://host:port,… is expected",
+                ));
+            }
         },
     };
     let log = settings.lease.into_iter().fold(Embedded::builder(), embedded::Builder::lease).open(&file).await;
     let log = log.map_err(|error| unusable(setting, &file, chain(&error)))?;
     closing.push(Box::pin(log.clone().close()));
     Ok(Arc::new(log))
+}
+
+/// Opens the PostgreSQL log, retrying for as long as the error is transient.
+#[cfg(feature = "postgres")]
+async fn log(url: &str, settings: &Common) -> Result<Arc<dyn Transport>, Invalid> {
+    use malote::postgres::{Log, LogBuilder};
+    let builder = settings.lease.into_iter().fold(Log::builder(url), LogBuilder::lease);
+    let open = async || {
+        let log = builder.clone().connect().await?;
+        log.migrate().await.map(|_| log)
+    };
+    loop {
+        match open().await {
+            Ok(log) => return Ok(Arc::new(log)),
+            Err(error) if !error.transient => return Err(Invalid::new("MALOTE_TRANSPORT", chain(&error))),
+            Err(error) => tracing::warn!("the log is unavailable, retrying in 1s: {}", chain(&error)),
+        }
+        time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+#[cfg(not(feature = "postgres"))]
+async fn log(_: &str, _: &Common) -> Result<Arc<dyn Transport>, Invalid> {
+    Err(Invalid::new("MALOTE_TRANSPORT", crate::settings::FILES_ONLY))
 }
 
 #[cfg(feature = "servers")]
@@ -183,7 +215,7 @@ fn kafka(url: &str, settings: &Common) -> Result<Arc<dyn Transport>, Invalid> {
 
 #[cfg(not(feature = "servers"))]
 fn kafka(_: &str, _: &Common) -> Result<Arc<dyn Transport>, Invalid> {
-    Err(Invalid::new("MALOTE_TRANSPORT", crate::settings::FILES_ONLY))
+    Err(Invalid::new("MALOTE_TRANSPORT", crate::settings::NO_BROKER))
 }
 
 /// Services that are ready to run.

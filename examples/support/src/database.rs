@@ -50,7 +50,7 @@ impl Database for Sqlite {
     }
 }
 
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 impl Database for malote::postgres::Postgres {
     type Reader = malote::postgres::Tx;
 

@@ -21,7 +21,7 @@ pub struct Common {
     /// unless set, $MALOTE_DATA/{service}.db
     #[arg(long = "MALOTE_STORE", value_parser = store)]
     pub store: Option<StoreUrl>,
-    /// What carries the events: embedded:PATH, or kafka://host:port,…?setting=value&…; unless set, $MALOTE_DATA/log.db
+    /// What carries the events: embedded:PATH, postgres://…, or kafka://host:port,…?setting=value&…; unless set, $MALOTE_DATA/log.db
     #[arg(long = "MALOTE_TRANSPORT")]
     pub transport: Option<String>,
     /// This member's lasting name at Kafka, so that a restart moves no partitions
@@ -136,18 +136,19 @@ fn path(text: &str) -> Result<PathBuf, Infallible> {
 
 fn store(text: &str) -> Result<StoreUrl> {
     let url: StoreUrl = text.parse()?;
-    if let StoreUrl::Postgres(url) = &url {
-        server(url)?;
+    if let StoreUrl::Postgres(_) = &url {
+        cfg!(feature = "postgres").then_some(()).ok_or(FILES_ONLY)?;
     }
     Ok(url)
 }
 
-/// Why a server is refused where the feature `servers` is missing: it must not be ignored silently.
+/// Why a server is refused where its feature is missing: it must not be ignored silently.
 pub(crate) const FILES_ONLY: &str =
-    "this program was built for files only, without the feature `servers`; `make up` runs the services with servers";
+    "this program was built for files only, without the feature `postgres`; `make up` runs the services with servers";
+pub(crate) const NO_BROKER: &str = "this program was built without the feature `servers`; `make up TRANSPORT=kafka` runs the services with Kafka and Redis";
 
 fn server(text: &str) -> Result<String, &'static str> {
-    if cfg!(feature = "servers") { Ok(text.into()) } else { Err(FILES_ONLY) }
+    if cfg!(feature = "servers") { Ok(text.into()) } else { Err(NO_BROKER) }
 }
 
 #[cfg(test)]
@@ -170,7 +171,7 @@ mod tests {
         assert_eq!(place(&[("MALOTE_STORE", "\"x-{service}.db\"\r")]), "x-ledger.db");
         let lease = from_pairs::<Common>(&[("MALOTE_LEASE_MS", " 5000\r")]).expect("fine").lease;
         assert_eq!(lease, Some(Duration::from_secs(5)));
-        #[cfg(feature = "servers")]
+        #[cfg(feature = "postgres")]
         for (text, url) in [
             ("POSTGRES://app:a/b@h/{service}/", "postgres://app:a%2Fb@h/ledger"),
             ("host=h user=app password='a b' dbname={service}", "postgres://h/ledger?user=app&password=a%20b"),

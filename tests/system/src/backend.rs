@@ -1,7 +1,7 @@
 //! Where the services keep their state, and what carries their events.
 
 use crate::Database;
-use checker::topics::{Topics, read_kafka, read_log};
+use checker::topics::{Topics, read_kafka, read_log, read_postgres};
 use malote_testkit::servers::{self, Kafka, Postgres, PostgresAt, Redis};
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
@@ -22,6 +22,8 @@ pub enum Store {
 pub enum Transport {
     /// The embedded log.
     Embedded,
+    /// The PostgreSQL log, on the server of the stores.
+    Postgres,
     /// A broker for this test alone, because the examples' topics have fixed names.
     Kafka,
 }
@@ -35,8 +37,10 @@ pub struct Backend {
     pub(crate) own_postgres: Option<Postgres>,
     pub(crate) kafka: Option<Kafka>,
     redis: Option<Redis>,
-    /// The addresses of PostgreSQL and Kafka, if they are the test's.
-    given: Option<(String, String)>,
+    /// The address of PostgreSQL, if the test runs it.
+    given: Option<String>,
+    /// The transport's URL, unless it is the embedded log.
+    pub transport: Option<String>,
 }
 
 impl Backend {
@@ -48,19 +52,15 @@ impl Backend {
             Store::OwnPostgres => Postgres::start_or_skip().map(|own| (Some(own.at().clone()), Some(own)))?,
         };
         let kafka = match transport {
-            Transport::Embedded => None,
+            Transport::Embedded | Transport::Postgres => None,
             Transport::Kafka => Some(Kafka::start_or_skip()?),
         };
+        let suffix = servers::unique("system");
+        let log = postgres.as_ref().filter(|_| transport == Transport::Postgres);
+        let log = log.map(|server| server.create_database(&format!("log_{suffix}")).expect("a database"));
+        let transport = log.or(kafka.as_ref().map(|kafka| format!("kafka://{}", kafka.bootstrap())));
         let folder = tempfile::tempdir().expect("a folder");
-        Some(Self {
-            folder,
-            postgres,
-            suffix: servers::unique("system"),
-            own_postgres,
-            kafka,
-            redis: None,
-            given: None,
-        })
+        Some(Self { folder, postgres, suffix, own_postgres, kafka, redis: None, given: None, transport })
     }
 
     /// SQLite and the embedded log.
@@ -74,10 +74,10 @@ impl Backend {
         Some(Self { redis, ..Self::new(Store::OwnPostgres, Transport::Kafka)? })
     }
 
-    /// Servers that the test runs itself. `postgres` is a URL without a database, `kafka` a list of brokers.
-    pub fn given(admin: &PostgresAt, postgres: &str, kafka: &str) -> Self {
-        let given = Some((postgres.to_owned(), kafka.to_owned()));
-        Self { postgres: Some(admin.clone()), given, ..Self::files() }
+    /// Servers that the test runs itself. `postgres` is a URL without a database.
+    pub fn given(admin: &PostgresAt, postgres: &str, transport: &str) -> Self {
+        let (given, transport) = (Some(postgres.to_owned()), Some(transport.to_owned()));
+        Self { postgres: Some(admin.clone()), given, transport, ..Self::files() }
     }
 
     /// A PostgreSQL that the test runs itself, and the embedded log.
@@ -107,7 +107,7 @@ impl Backend {
 
     /// The file of the embedded log, if that is the transport.
     pub fn log(&self) -> Option<PathBuf> {
-        self.brokers().is_none().then(|| self.path("log.db"))
+        self.transport.is_none().then(|| self.path("log.db"))
     }
 
     /// The path or URL of the databases, in which `{service}` stands for the service.
@@ -118,7 +118,7 @@ impl Backend {
     /// The path or URL of a service's database.
     pub fn location(&self, service: &str) -> String {
         match (&self.given, &self.postgres) {
-            (Some((server, _)), _) => format!("{server}/{}", self.database(service)),
+            (Some(server), _) => format!("{server}/{}", self.database(service)),
             (None, Some(server)) => server.url(&self.database(service)),
             (None, None) => self.path(&format!("{service}.db")).display().to_string(),
         }
@@ -129,10 +129,6 @@ impl Backend {
         format!("{service}_{}", self.suffix)
     }
 
-    fn brokers(&self) -> Option<&str> {
-        self.given.as_ref().map(|(_, brokers)| brokers.as_str()).or(self.kafka.as_ref().map(Kafka::bootstrap))
-    }
-
     /// Connects to a service's database.
     pub async fn db(&self, service: &str) -> Database {
         Database::open(&self.location(service)).await
@@ -140,8 +136,9 @@ impl Backend {
 
     /// Reads all records of all topics.
     pub async fn topics(&self) -> Topics {
-        match self.brokers() {
-            Some(brokers) => read_kafka(brokers).expect("Kafka is up"),
+        match self.transport.as_deref().map(|url| (url, url.strip_prefix("kafka://"))) {
+            Some((_, Some(brokers))) => read_kafka(brokers).expect("Kafka is up"),
+            Some((url, None)) => read_postgres(url).await.expect("the log is there"),
             None => read_log(&self.path("log.db")).await.expect("the log is there"),
         }
     }
@@ -159,7 +156,7 @@ impl Backend {
     pub(crate) fn settings(&self) -> Vec<(&'static str, String)> {
         let mut settings = vec![("MALOTE_DATA", self.folder().display().to_string())];
         settings.extend(self.is_postgres().then(|| ("MALOTE_STORE", self.databases())));
-        settings.extend(self.brokers().map(|brokers| ("MALOTE_TRANSPORT", format!("kafka://{brokers}"))));
+        settings.extend(self.transport.clone().map(|url| ("MALOTE_TRANSPORT", url)));
         settings.extend(self.redis.iter().map(|redis| ("MALOTE_REDIS", redis.url())));
         settings
     }

@@ -61,6 +61,12 @@ async fn check_service(
 ) -> Vec<Finding> {
     let mut findings = vec![finding(Severity::Fine, "broker", format!("{} is reachable", transport.system()))];
     if flow.is_none() && topics.is_empty() {
+        // the findings of the PostgreSQL log do not depend on topics
+        if transport.keeps_checkpoints() {
+            findings.extend(
+                transport.doctor(name, &[], &[]).await.unwrap_or_else(|error| vec![unknown("log", &chain(&error))]),
+            );
+        }
         findings.push(unknown("topics", "no flow document names them (see `malote map --help`), or use --topic"));
         return findings;
     }
@@ -90,9 +96,10 @@ fn check_retention(keeps: TopicRetention) -> Finding {
     let (needed, inbox) = (records.saturating_add(Policy::default().within + DAY), Retention::default().inbox);
     let (grade, verdict) = match needed < inbox {
         true => (Severity::Fine, "is enough"),
-        false => {
-            (Severity::Warning, "is not pruned. Raise `Retention::inbox` if the service has not, or lower retention.ms")
-        }
+        false => (
+            Severity::Warning,
+            "is not pruned. Raise `Retention::inbox` if the service has not, or lower the transport's retention",
+        ),
     };
     let (records, needed, inbox) = (days(records), days(needed), days(inbox));
     let says = format!(

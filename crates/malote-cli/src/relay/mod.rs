@@ -47,6 +47,12 @@ pub async fn transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>
     }
 }
 
+/// The URL of the named PostgreSQL log, or else of the one in `malote.toml`.
+pub fn log_url(named: Option<&str>) -> Result<String, CommandError> {
+    let url = crate::settings::relay()?.under(named, None)?.transport.filter(|url| open::is_log(url));
+    url.ok_or_else(|| CommandError::new("--transport (or MALOTE_TRANSPORT)", "expected postgres://user@host/database"))
+}
+
 /// Like [`transport`], but does not create a missing embedded log.
 pub async fn existing_transport(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
     let url = crate::settings::relay()?.under(named, None)?.transport;

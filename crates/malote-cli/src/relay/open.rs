@@ -3,7 +3,7 @@
 use super::settings::{Process, Settings};
 use crate::{CommandError, store::Url};
 use malote::{
-    Class, Health, Runtime, Service, ServiceStore, State, StoreError, Transport, chain,
+    Class, Health, Runtime, Service, ServiceStore, State, StoreError, Transport, TransportError, chain,
     retry::Backoff,
     sqlite::{Embedded, Sqlite},
 };
@@ -32,19 +32,41 @@ impl From<StoreError> for OpenError {
     }
 }
 
-/// Creates the configured transport, without contacting a broker.
+/// Creates the configured transport. It connects to a PostgreSQL log, but does not contact Kafka.
 pub async fn transport(process: &Process) -> Result<Arc<dyn Transport>, CommandError> {
     let wrong = |why: String| CommandError::new("--transport (or MALOTE_TRANSPORT)", why);
-    let expected = "expected kafka://host:port[,host:port…] or embedded:PATH";
+    let expected = "expected postgres://user@host/database, kafka://host:port[,host:port…] or embedded:PATH";
     let url = process.transport.as_deref().ok_or_else(|| wrong(format!("no broker is set; {expected}")))?;
     if let Some(path) = url.strip_prefix("embedded:") {
         let log = Embedded::open(path).await.map_err(|error| wrong(chain(&error)))?;
         return Ok(Arc::new(log));
     }
+    if is_log(url) {
+        return postgres_log(url, false).await.map_err(|error| wrong(chain(&error)));
+    }
     if !url.starts_with("kafka://") {
         return Err(wrong(expected.to_owned()));
     }
     kafka(url).map_err(wrong)
+}
+
+/// Whether a URL names a PostgreSQL log.
+pub fn is_log(url: &str) -> bool {
+    url.starts_with("postgres://") || url.starts_with("postgresql://")
+}
+
+#[cfg(not(files_only))]
+async fn postgres_log(url: &str, migrates: bool) -> Result<Arc<dyn Transport>, TransportError> {
+    let log = malote::postgres::Log::builder(url).at_once(true).connect().await?;
+    if migrates {
+        log.migrate().await?;
+    }
+    Ok(Arc::new(log))
+}
+
+#[cfg(files_only)]
+async fn postgres_log(_: &str, _: bool) -> Result<Arc<dyn Transport>, TransportError> {
+    Err(TransportError::permanent("opening the log", crate::store::without_postgres()))
 }
 
 #[cfg(feature = "kafka")]
@@ -57,12 +79,19 @@ fn kafka(_: &str) -> Result<Arc<dyn Transport>, String> {
     Err("this program was built without the feature `kafka`".to_owned())
 }
 
-/// Waits until the transport answers.
-pub async fn reach(transport: &Arc<dyn Transport>, health: &Health) -> Result<(), CommandError> {
-    open_with_retry(transport.system(), health, || async {
-        transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error)))
-    })
-    .await
+/// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
+pub async fn reach(process: &Process, health: &Health) -> Result<Arc<dyn Transport>, CommandError> {
+    if let Some(url) = process.transport.as_deref().filter(|url| is_log(url)) {
+        let failed = |error: TransportError| match error.transient {
+            true => OpenError::Transient(chain(&error)),
+            false => OpenError::Permanent(chain(&error)),
+        };
+        return open_with_retry("the log", health, || async { postgres_log(url, true).await.map_err(failed) }).await;
+    }
+    let transport = transport(process).await?;
+    let ensure = || async { transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error))) };
+    open_with_retry(transport.system(), health, ensure).await?;
+    Ok(transport)
 }
 
 /// Opens the database of a service, and its outbox or adopted table.

@@ -26,7 +26,7 @@ pub const HTTP: &str = "127.0.0.1:9464";
 /// by. Exits with 0 after a stop, and with 2 if a setting or the table is invalid.
 #[derive(clap::Args)]
 pub struct Args {
-    /// The broker: kafka://host:port[,host:port][?setting=value&…], or embedded:PATH
+    /// The transport: postgres://user@host/database, kafka://host:port[,host:port], or embedded:PATH
     #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
     transport: Option<String>,
     /// Address for /health, /ready and /metrics, or `none` [default: 127.0.0.1:9464]
@@ -55,10 +55,10 @@ impl Args {
         tokio::spawn(stop_on_signals(stop.clone()));
         let health = Health::default();
         let serving = serve(process.http.as_deref().unwrap_or(HTTP), health.clone(), &stop).await?;
-        let transport = open::transport(&process).await?;
-        stop.run_until_cancelled(open::reach(&transport, &health)).await.transpose()?;
+        let transport = stop.run_until_cancelled(open::reach(&process, &health)).await.transpose()?;
         let relays = services.iter().map(async |service| {
-            let ended = service.relay(&transport, &health, &stop).await;
+            let Some(transport) = &transport else { return Ok(()) };
+            let ended = service.relay(transport, &health, &stop).await;
             if ended.is_err() {
                 stop.cancel();
             }

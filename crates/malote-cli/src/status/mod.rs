@@ -43,7 +43,7 @@ pub struct Args {
     /// Print JSON
     #[arg(long)]
     json: bool,
-    /// Broker to check: kafka://host:port[,host:port], or embedded:PATH [default: relay.transport in malote.toml]
+    /// Broker to check: postgres://…, kafka://…, or embedded:PATH [default: relay.transport in malote.toml]
     ///
     /// Also used to read consumer lag and partition owners. Without it, the backlogs last reported by the services are shown.
     #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]

@@ -138,7 +138,11 @@ impl Jump {
             Self::Rewound(at) | Self::NotStored(at) if at <= start => {
                 format!("was at offset {at}, and the records up to there are gone")
             }
-            Self::Truncated(at) | Self::WentBack(at) | Self::Unverified(at) | Self::Rewound(at) | Self::NotStored(at) => {
+            Self::Truncated(at)
+            | Self::WentBack(at)
+            | Self::Unverified(at)
+            | Self::Rewound(at)
+            | Self::NotStored(at) => {
                 format!("was at offset {at}, starts at {start}")
             }
             Self::Lost(from) if start - from == 1 => format!("offset {from} (1 record)"),
@@ -160,7 +164,15 @@ mod tests {
     /// The log has the offsets 10 to 99, and the inbox remembers those from 30 on.
     fn state(group: Option<GroupOffset>) -> PartitionState {
         let assigned = AssignedPartition { topic: "t".into(), partition: 0, assignment: 1, rejected: false };
-        PartitionState { assigned, topic_id: Some("a".into()), group, group_follows_log: false, first: 10, recent: 30, end: 100 }
+        PartitionState {
+            assigned,
+            topic_id: Some("a".into()),
+            group,
+            group_follows_log: false,
+            first: 10,
+            recent: 30,
+            end: 100,
+        }
     }
 
     #[test]

@@ -85,7 +85,15 @@ impl Inspector {
             let group = group.and_then(|offset| topic_id::committed(offset, commit.metadata(), topic_id.as_deref()));
             let (first, end) = (absolute(&first, assigned)??, absolute(&end, assigned)??);
             let recent = absolute(&recent, assigned)?.unwrap_or(end);
-            Some(PartitionState { assigned: (*assigned).clone(), topic_id, group, group_follows_log: false, first, recent, end })
+            Some(PartitionState {
+                assigned: (*assigned).clone(),
+                topic_id,
+                group,
+                group_follows_log: false,
+                first,
+                recent,
+                end,
+            })
         };
         Ok(partitions.iter().filter_map(state).collect())
     }

@@ -81,7 +81,9 @@ impl Log {
     pub async fn status(&self) -> Result<LogStatus, TransportError> {
         let (database, doing) = (&self.0.database, "reading the log's status");
         let state = self.0.retention_state().await?;
-        let topic = |row: &PgRow| Ok(TopicStatus { name: row.try_get(0)?, partitions: row.try_get(1)?, records: row.try_get(2)? });
+        let topic = |row: &PgRow| {
+            Ok(TopicStatus { name: row.try_get(0)?, partitions: row.try_get(1)?, records: row.try_get(2)? })
+        };
         let group = |row: &PgRow| {
             let name = row.try_get(0)?;
             let blocks_retention = state.blocking.contains(&name);
@@ -97,21 +99,25 @@ impl Log {
         let mut findings = vec![match expired_for.filter(|seconds| *seconds > OVERDUE_SECONDS) {
             _ if !state.blocking.is_empty() => finding(Severity::Warning, "log retention", blocked_by(&state.blocking)),
             Some(seconds) => {
-                let causes = "no service is running, its role may not TRUNCATE, or a transaction such as pg_dump's holds a lock";
+                let causes =
+                    "no service is running, its role may not TRUNCATE, or a transaction such as pg_dump's holds a lock";
                 let says = format!("expired records have been kept for {:.0} minutes: {causes}", seconds / 60.0);
                 finding(Severity::Warning, "log retention", says)
             }
             None => finding(Severity::Fine, "log retention", "no group blocks it".into()),
         }];
         if state.is_closed {
-            let says = "it is closed, and events wait in the outboxes; `malote log open` reopens it";
+            let says = "the log is closed, and events wait in the outboxes; `malote log open` reopens it";
             findings.push(finding(Severity::Warning, "log", says.into()));
         }
         findings.push(match forbidden.is_empty() {
-            true => finding(Severity::Fine, "log privileges", "this role can publish, consume and apply retention".into()),
+            true => {
+                finding(Severity::Fine, "log privileges", "this role can publish, consume and apply retention".into())
+            }
             false => {
                 let grant = "GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON ALL TABLES IN SCHEMA";
-                let says = format!("a service cannot run with this role; it needs {grant} {}", database.schema().quoted());
+                let says =
+                    format!("a service cannot run with this role; it needs {grant} {}", database.schema().quoted());
                 finding(Severity::Warning, "log privileges", says)
             }
         });

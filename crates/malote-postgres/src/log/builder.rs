@@ -1,7 +1,7 @@
 //! [`LogBuilder`]: the settings of a log.
 
-use super::{Log, LogInner, Settings, database::Database};
-use crate::{Builder, url::invalid};
+use super::{Log, LogInner, Settings, database::Database, migrate::script};
+use crate::{Builder, identifier::Identifier, url::invalid};
 use malote_core::TransportError;
 use std::{
     error::Error,
@@ -20,27 +20,34 @@ const MAX_PARTITIONS: u32 = 1024;
 pub struct LogBuilder {
     connection: Builder,
     settings: Settings,
-    /// From the URL.
-    schema: Option<String>,
-    partitions: Option<String>,
+    schema: String,
+    url_schema: Option<String>,
+    url_partitions: Option<String>,
 }
 
 impl LogBuilder {
     pub(super) fn new(url: String) -> Self {
         let (place, query) = url.split_once('?').unwrap_or((&url, ""));
         let value = |name: &str| query.split('&').find_map(|pair| pair.strip_prefix(name)).map(str::to_owned);
-        let (schema, partitions) = (value("log_schema="), value("partitions="));
-        let others = query.split('&').filter(|pair| !pair.starts_with("log_schema=") && !pair.starts_with("partitions="));
+        let (url_schema, url_partitions) = (value("log_schema="), value("partitions="));
+        let others =
+            query.split('&').filter(|pair| !pair.starts_with("log_schema=") && !pair.starts_with("partitions="));
         let url = format!("{place}?{}", others.collect::<Vec<_>>().join("&"));
-        let connection = Builder::new(url).schema(SCHEMA).connections(CONNECTIONS).for_log();
+        let connection = Builder::new(url).connections(CONNECTIONS).for_log();
         let (lease, handover) = (Duration::from_secs(6), Duration::from_secs(60));
-        Self { connection, settings: Settings { partitions: 4, lease, handover, largest: 1 << 20 }, schema, partitions }
+        Self {
+            connection,
+            settings: Settings { partitions: 4, lease, handover, largest: 1 << 20 },
+            schema: SCHEMA.into(),
+            url_schema,
+            url_partitions,
+        }
     }
 
     /// Sets the schema of the log's tables. Defaults to `malote_log`.
     #[must_use]
     pub fn schema(mut self, name: impl Into<String>) -> Self {
-        self.connection = self.connection.schema(name);
+        self.schema = name.into();
         self
     }
 
@@ -90,6 +97,16 @@ impl LogBuilder {
         self
     }
 
+    /// Returns the log's migrations as a script for `psql` or a migration tool, without connecting. The script skips those
+    /// that were applied. `malote log migrate --sql` prints the same.
+    ///
+    /// # Errors
+    /// Fails if the schema's name is invalid.
+    pub fn migration_sql(&self) -> Result<String, TransportError> {
+        let schema = Identifier::new("the schema", self.url_schema.as_ref().unwrap_or(&self.schema));
+        Ok(script(&schema.map_err(|problem| TransportError::permanent("writing the migration script", problem))?))
+    }
+
     /// Connects. [`Log::migrate`] creates the tables.
     ///
     /// # Errors
@@ -97,13 +114,19 @@ impl LogBuilder {
     /// goes through a pooler in transaction mode and the URL lacks `pooler=transaction`.
     pub async fn connect(self) -> Result<Log, TransportError> {
         let mut settings = self.settings;
-        if let Some(count) = self.partitions {
+        if let Some(count) = self.url_partitions {
             let wrong = || invalid(format!("the URL parameter partitions must be a number from 1 to {MAX_PARTITIONS}"));
             let count = count.parse().ok().filter(|count| (1..=MAX_PARTITIONS).contains(count));
             settings.partitions = count.ok_or_else(|| TransportError::permanent("connecting to the log", wrong()))?;
         }
-        let connection = self.schema.into_iter().fold(self.connection, Builder::schema);
+        let connection = self.connection.schema(self.url_schema.unwrap_or(self.schema));
         let database = Database::connect(connection).await?;
-        Ok(Log(Arc::new(LogInner { database, settings, topics: Default::default(), retention_task: Once::new() })))
+        Ok(Log(Arc::new(LogInner {
+            database,
+            settings,
+            topics: Default::default(),
+            last_append: Default::default(),
+            retention_task: Once::new(),
+        })))
     }
 }

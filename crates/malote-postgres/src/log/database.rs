@@ -19,6 +19,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 statements!(LogStatements in "log/": append,
     begin_session,
+    check_append,
     compact,
     create_topics,
     find_group,
@@ -134,7 +135,9 @@ impl Database {
             // no such schema, table or function
             Some("3F000" | "42P01" | "42883") => {
                 let (schema, problem) = (self.schema().quoted(), Problem::from(error));
-                let why = format!("the schema {schema} has no log, or only a part of one; run `malote log migrate` ({problem})");
+                let why = format!(
+                    "the schema {schema} has no log, or only a part of one; run `malote log migrate` ({problem})"
+                );
                 TransportError::transient(doing, invalid(why))
             }
             _ => transport_error(self.server.failed(doing, error)),

@@ -78,7 +78,13 @@ impl LogInner {
         }
         for row in sql.list_shares.query().bind(id).fetch_all(&mut *tx).await? {
             let (target, owner, epoch) = (row.try_get("target")?, row.try_get("owner")?, row.try_get("epoch")?);
-            group.shares.push(Share { partition: row.try_get("partition")?, topic: row.try_get("topic")?, target, owner, epoch });
+            group.shares.push(Share {
+                partition: row.try_get("partition")?,
+                topic: row.try_get("topic")?,
+                target,
+                owner,
+                epoch,
+            });
             group.least_epoch = row.try_get("now")?;
         }
         let changed = decide(&group);
@@ -91,7 +97,11 @@ impl LogInner {
         save.execute(tx).await.map(drop)
     }
 
-    pub(super) async fn backlog(&self, group: &str, topics: &[String]) -> Result<Vec<PartitionBacklog>, TransportError> {
+    pub(super) async fn backlog(
+        &self,
+        group: &str,
+        topics: &[String],
+    ) -> Result<Vec<PartitionBacklog>, TransportError> {
         let read = |row: &PgRow| {
             let (offset, records) = (row.try_get(2)?, row.try_get::<i64, _>(3)?.cast_unsigned());
             let age = row.try_get::<Option<f64>, _>(4)?.map(|age| Duration::try_from_secs_f64(age).unwrap_or_default());

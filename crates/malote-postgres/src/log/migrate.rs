@@ -56,23 +56,15 @@ impl Log {
             }
         };
         database.run(doing, apply).await?.map_err(|error| {
-            let fix = "run `malote log migrate` as a role that may create the schema, or apply `malote log migrate --sql`";
+            let fix =
+                "run `malote log migrate` as a role that may create the schema, or apply `malote log migrate --sql`";
             TransportError::permanent(format!("{doing} without the privilege ({fix})"), crate::Problem::from(error))
         })?;
         Ok(missing as u32)
     }
-
-    /// Returns the log's migrations as a script, for `psql` or a migration tool. It skips those that were applied.
-    ///
-    /// # Errors
-    /// Fails if the schema's name is invalid.
-    pub fn migration_sql(schema: &str) -> Result<String, TransportError> {
-        let schema = Identifier::new("the schema", schema);
-        Ok(script(&schema.map_err(|problem| TransportError::permanent("writing the migration script", problem))?))
-    }
 }
 
-fn script(schema: &Identifier) -> String {
+pub(super) fn script(schema: &Identifier) -> String {
     let mut script = format!("-- Creates or upgrades malote's log in the schema {}.\n", schema.quoted());
     script += &format!("\n{}\n", create_migration_table(schema).text().0);
     for (version, (name, parts)) in (1..).zip(MIGRATIONS) {

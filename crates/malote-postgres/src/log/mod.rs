@@ -12,6 +12,7 @@ mod admin;
 mod builder;
 mod database;
 mod groups;
+mod last_append;
 mod member;
 mod migrate;
 mod producer;
@@ -51,6 +52,7 @@ struct LogInner {
     database: Database,
     settings: Settings,
     topics: topics::Topics,
+    last_append: last_append::LastAppend,
     retention_task: Once,
 }
 

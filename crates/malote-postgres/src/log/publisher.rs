@@ -3,6 +3,7 @@
 use super::{
     LogInner,
     database::{Outdated, is_outdated},
+    last_append::Mark,
     member::notification,
     topics::{Catalog, Topic},
 };
@@ -107,9 +108,8 @@ impl Appender {
                 Some(why) => Err(why),
                 None => self.append(&records).await.map_err(|error| chain(&error)),
             };
-            let (reports, ends) = appended.unwrap_or_else(|why| {
-                (vec![Report::Unknown(failure.insert(why).clone()); records.len()], Ends::new())
-            });
+            let (reports, ends) = appended
+                .unwrap_or_else(|why| (vec![Report::Unknown(failure.insert(why).clone()); records.len()], Ends::new()));
             let mut reports = reports.into_iter();
             for send in sends {
                 // the sender may be gone
@@ -149,6 +149,12 @@ impl Appender {
             .bind(Vec::from_iter(all().map(|record| &record.headers[..])))
             .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())));
         let reached: Vec<i64> = database.query_one("appending to the log", query, |row| row.try_get(0)).await?;
+        if self.incarnation.is_none()
+            && let (Some(batch), Some(&end), Some(record)) = (batches.last(), reached.last(), all().next_back())
+        {
+            let (incarnation, headers) = (self.catalog.incarnation.clone(), record.headers.clone());
+            *self.log.last_append.mark() = Some(Mark { incarnation, partition: batch.partition, end, headers });
+        }
         for (batch, end) in batches.iter().zip(reached) {
             ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
         }
@@ -167,6 +173,8 @@ impl Appender {
         }
         if found.incarnation == self.catalog.incarnation {
             found.topics.extend(self.catalog.topics.drain());
+        } else {
+            self.log.check_last_append().await?;
         }
         self.catalog = found;
         Ok(())
@@ -181,7 +189,10 @@ impl Appender {
                 return Report::Refused(format!("the record has {size} bytes; the log's limit is {limit}"));
             }
             let Some(topic) = self.catalog.topics.get(&record.topic) else {
-                return Report::Refused(format!("unknown topic {:?}; declare its events with `Service::emits`", record.topic));
+                return Report::Refused(format!(
+                    "unknown topic {:?}; declare its events with `Service::emits`",
+                    record.topic
+                ));
             };
             let number = partition::of_key(record.key.as_deref().unwrap_or_default(), topic.partitions.len() as u32);
             let partition = topic.partitions[number as usize];

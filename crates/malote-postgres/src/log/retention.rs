@@ -60,7 +60,7 @@ pub(super) async fn run(log: Weak<LogInner>) {
     loop {
         tokio::time::sleep(interval).await;
         let Some(log) = log.upgrade() else { return };
-        let problem = match async { log.retain().await.and(log.retention_state().await) }.await {
+        let problem = match round(&log).await {
             Ok(RetentionState { retention, blocking, .. }) => {
                 interval = (retention / 10).clamp(SHORTEST_INTERVAL, LONGEST_INTERVAL);
                 (!blocking.is_empty()).then(|| blocked_by(&blocking))
@@ -77,7 +77,15 @@ pub(super) async fn run(log: Weak<LogInner>) {
     }
 }
 
+async fn round(log: &LogInner) -> Result<RetentionState, TransportError> {
+    log.check_last_append().await?;
+    log.retain().await?;
+    log.retention_state().await
+}
+
 pub(super) fn blocked_by(groups: &[String]) -> String {
     let names = groups.iter().map(|name| format!("{name:?}")).collect::<Vec<_>>().join(", ");
-    format!("retention is blocked by the backlog of {names}. Start the consumer or, if it is retired, run `malote log forget GROUP`")
+    format!(
+        "retention is blocked by the backlog of {names}. Start the consumer or, if it is retired, run `malote log forget GROUP`"
+    )
 }

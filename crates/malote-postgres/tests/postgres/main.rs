@@ -13,6 +13,7 @@ mod errors;
 mod foreign;
 mod isolation;
 mod lanes;
+mod log;
 mod managed;
 mod neighbours;
 mod order;

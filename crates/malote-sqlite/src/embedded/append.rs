@@ -2,7 +2,11 @@
 
 use super::{log, queue::Job, writer::LogTx};
 use bytes::Bytes;
-use malote_core::{RawRecord, Report, internal::log::{Appended, frame}, partition};
+use malote_core::{
+    RawRecord, Report,
+    internal::log::{Appended, frame},
+    partition,
+};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::oneshot;
 

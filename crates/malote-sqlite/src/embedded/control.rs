@@ -1,14 +1,12 @@
 //! Lets a consumer decide where its partitions start.
 
-use super::{
-    LogInner,
-    log,
-    member::Member,
-    writer::LogTx,
-};
+use super::{LogInner, log, member::Member, writer::LogTx};
 use malote_core::{
     BoxFuture, TransportError,
-    internal::{self, AssignedPartition, GroupOffset, MemberStatus, PartitionControl, PartitionState, log::{Assignment, MemberId}},
+    internal::{
+        self, AssignedPartition, GroupOffset, MemberStatus, PartitionControl, PartitionState,
+        log::{Assignment, MemberId},
+    },
 };
 use rusqlite::OptionalExtension;
 use std::{sync::Arc, time::Duration};
@@ -106,7 +104,15 @@ fn inspect(
             _ => high = middle,
         }
     }
-    Ok(Some(PartitionState { assigned: assigned.clone(), topic_id, group, group_follows_log: false, first, recent: low, end }))
+    Ok(Some(PartitionState {
+        assigned: assigned.clone(),
+        topic_id,
+        group,
+        group_follows_log: false,
+        first,
+        recent: low,
+        end,
+    }))
 }
 
 /// The offset and the age of the first record in `from..until`.

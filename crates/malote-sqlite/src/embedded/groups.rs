@@ -3,7 +3,13 @@
 //! [`Group`] decides. Everything here runs in the writer's transaction, so it sees and leaves whole states only.
 
 use super::{append, writer::LogTx};
-use malote_core::{PartitionBacklog, PartitionLag, internal::{self, log::{Assignment, Group, MemberId, Share}}};
+use malote_core::{
+    PartitionBacklog, PartitionLag,
+    internal::{
+        self,
+        log::{Assignment, Group, MemberId, Share},
+    },
+};
 use rusqlite::{Connection, OptionalExtension};
 use serde_json::Value;
 use std::{collections::HashSet, time::Duration};
@@ -189,8 +195,7 @@ mod tests {
         let expire = "UPDATE member SET expires_at = 0";
         Connection::open(&path).unwrap().execute(expire, []).unwrap();
         let second = within(&queue, join).await;
-        let all_of =
-            move |who: MemberId, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
+        let all_of = move |who: MemberId, log: &LogTx<'_>| positions(log).iter().all(|p| p.1 == who.member && p.3 == 0);
         assert!(within(&queue, move |log| Ok(all_of(second, log))).await, "the second member took over");
         let late = own.clone();
         within(&queue, move |log| acknowledge(log, first, &late, false)).await;

@@ -5,8 +5,7 @@
 //! per second while this process is alone, and otherwise every few milliseconds under load.
 
 use super::{
-    Builder,
-    groups,
+    Builder, groups,
     member::Member,
     members::LocalMembers,
     writer::{LogTx, LogWriter},

@@ -1,12 +1,12 @@
 //! The thread that reads the file for lagging members: those that just joined, had a full buffer, or receive another
 //! process's records. It serves them round-robin.
 
-use super::{
-    log,
-    members::LocalMembers,
-};
+use super::{log, members::LocalMembers};
 use bytes::Bytes;
-use malote_core::{RawRecord, TransportError, internal::log::{READ_BATCH, ReadRange, frame}};
+use malote_core::{
+    RawRecord, TransportError,
+    internal::log::{READ_BATCH, ReadRange, frame},
+};
 use rusqlite::{Connection, Row, types::ValueRef};
 use std::{
     path::Path,

@@ -17,7 +17,10 @@ const PAGE: usize = 1_000;
 
 impl<S: Store> Relay<S> {
     /// Begins a session with the log, and returns it with the cursor to continue from.
-    pub(super) async fn begin_session(&self, stored: Cursor) -> Result<(Option<Arc<dyn Producer>>, Cursor), RelayError> {
+    pub(super) async fn begin_session(
+        &self,
+        stored: Cursor,
+    ) -> Result<(Option<Arc<dyn Producer>>, Cursor), RelayError> {
         let (transport, store) = (&self.service.transport, &self.service.store);
         if !transport.keeps_checkpoints() {
             return Ok((None, stored));
@@ -68,7 +71,8 @@ impl<S: Store> Relay<S> {
     async fn last_unavailable(&self, after: i64, until: i64) -> Result<i64, RelayError> {
         let read = async |high, limit| self.service.store.read(&Window { high, gaps: Ranges::default(), limit }).await;
         let oldest = read(0, 1).await?.rows.first().map_or(i64::MAX, |row| row.seq);
-        let age = self.position.setting(REPLAYABLE).await?.map_or(Replay::YOUNG, |s| Duration::from_secs(s.unsigned_abs()));
+        let age =
+            self.position.setting(REPLAYABLE).await?.map_or(Replay::YOUNG, |s| Duration::from_secs(s.unsigned_abs()));
         let now = self.outbox.sealer(Default::default()).clock.now();
         let is_old = |row: &&malote_core::Row| {
             row.envelope.as_ref().is_ok_and(|event| (now - event.time).to_std().is_ok_and(|since| since > age))

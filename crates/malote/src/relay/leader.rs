@@ -52,7 +52,13 @@ struct Leader<'r, S: Store> {
 
 impl<S: Store> Relay<S> {
     /// Publishes from `cursor` on until the lease ends. `asked` is when the lease was requested.
-    pub(super) async fn lead(&self, lease: &Lease, cursor: Cursor, producer: Option<Arc<dyn Producer>>, asked: Instant) -> Result<End, RelayError> {
+    pub(super) async fn lead(
+        &self,
+        lease: &Lease,
+        cursor: Cursor,
+        producer: Option<Arc<dyn Producer>>,
+        asked: Instant,
+    ) -> Result<End, RelayError> {
         let (service, settings) = (&self.service, &self.service.settings);
         let context = SendContext {
             service: service.name.clone(),

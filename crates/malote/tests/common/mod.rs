@@ -267,8 +267,21 @@ pub async fn log() -> Arc<dyn Transport> {
     log_with_partitions(4).await
 }
 
+/// The embedded log or, with `MALOTE_TEST_TRANSPORT=postgres`, the PostgreSQL log.
 pub async fn log_with_partitions(count: u32) -> Arc<dyn Transport> {
+    if std::env::var("MALOTE_TEST_TRANSPORT").is_ok_and(|name| name == "postgres") {
+        let url = servers::fresh_database("log").expect("MALOTE_TEST_TRANSPORT needs PostgreSQL");
+        return Arc::new(postgres_log(&url, count).await);
+    }
     Arc::new(Embedded::builder().partitions(count).lease(HOUR).handover(HOUR).open(temp_path("log.db")).await.unwrap())
+}
+
+pub async fn postgres_log(url: &str, partitions: u32) -> malote::postgres::Log {
+    let log = Box::pin(malote::postgres::Log::builder(url).partitions(partitions).lease(HOUR).handover(HOUR).connect())
+        .await
+        .unwrap();
+    Box::pin(log.migrate()).await.unwrap();
+    log
 }
 
 /// A log that several processes share. Its clock stands still, so a member expires only after [`advance_log_clock`].

@@ -25,6 +25,7 @@ mod identity;
 mod janitor;
 mod lanes;
 mod late_failures;
+mod log_losses;
 mod many;
 mod map;
 mod metrics;

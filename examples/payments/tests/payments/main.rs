@@ -1,7 +1,7 @@
 //! Tests of the handlers and of the map. `tests/system` runs the services as processes.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 mod batches;
 mod map;
 
@@ -20,7 +20,7 @@ mod sqlite {
     }
 }
 
-#[cfg(feature = "servers")]
+#[cfg(feature = "postgres")]
 #[path = "."]
 mod postgres {
     use malote::postgres::{Postgres as Db, Tx};

@@ -1,4 +1,4 @@
-//! Reads the topics of Kafka or of the embedded log, and compares them with the outboxes.
+//! Reads the topics of Kafka or of either log, and compares them with the outboxes.
 
 use crate::{
     Violations,
@@ -87,15 +87,27 @@ pub async fn read_log(path: &Path) -> Result<Topics, sqlx::Error> {
     let records = "SELECT topic.name, partition.number, record.key, record.headers FROM record
                      JOIN partition ON partition.id = record.at >> 40 JOIN topic ON topic.id = partition.topic
                     ORDER BY record.at";
-    type Row = (String, i64, Option<Vec<u8>>, Vec<u8>);
-    let rows: Vec<Row> = sqlx::query_as(records).fetch_all(&mut log).await?;
+    Ok(from_rows(sqlx::query_as(records).fetch_all(&mut log).await?))
+}
+
+/// Reads every topic of the PostgreSQL log, whose headers are encoded in the same way.
+pub async fn read_postgres(url: &str) -> Result<Topics, sqlx::Error> {
+    let mut log = <sqlx::PgConnection as sqlx::Connection>::connect(url).await?;
+    let records = "SELECT topic, partition::int8, key, headers FROM malote_log.record ORDER BY 1, 2, \"offset\"";
+    Ok(from_rows(sqlx::query_as(records).fetch_all(&mut log).await?))
+}
+
+/// Topic, partition, key and headers.
+type Row = (String, i64, Option<Vec<u8>>, Vec<u8>);
+
+fn from_rows(rows: Vec<Row>) -> Topics {
     let mut topics = Topics::default();
     for (topic, partition, key, headers) in rows {
         let headers = decode_headers(&headers);
         let header = |name: &str| headers.iter().find(|(found, _)| found == name).map(|(_, value)| value.clone());
         topics.add(&topic, partition, &key.unwrap_or_default(), header);
     }
-    Ok(topics)
+    topics
 }
 
 fn decode_headers(mut bytes: &[u8]) -> Vec<(String, String)> {

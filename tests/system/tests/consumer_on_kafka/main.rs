@@ -10,6 +10,7 @@ mod fixture;
 mod killed;
 #[path = "../../../../crates/malote/tests/runtime/offsets/kills.rs"]
 mod kills;
+mod move_to_kafka;
 mod offsets;
 mod prefixed;
 #[path = "../../../../crates/malote/tests/runtime/offsets/recovery.rs"]

@@ -2,7 +2,7 @@
 //!
 //! No fault takes back a commit that a customer has seen: no repair could restore it.
 
-use crate::gate::Gate;
+use crate::{gate::Gate, transport::Setup};
 use malote_testkit::wait::wait_until;
 use system_tests::Fault;
 
@@ -41,32 +41,41 @@ pub enum Kind {
     RecreateTopic,
     DeleteRecords,
     ExpireOffsets,
+    RestoreLog,
+    ForgetGroup,
+    LogFailover,
+    KillLog,
 }
 
 impl Kind {
-    const ALL: [Self; 15] = [
-        Self::KillProcess,
-        Self::FreezeProcess,
-        Self::CutConnections,
-        Self::KillPostgres,
-        Self::FullDisk,
-        Self::AsyncFailover,
-        Self::HungPrimary,
-        Self::LostSequence,
-        Self::Restore,
-        Self::KillBroker,
-        Self::FreezeBroker,
-        Self::BrokerOutage,
-        Self::RecreateTopic,
-        Self::DeleteRecords,
-        Self::ExpireOffsets,
-    ];
+    /// The kinds that can happen in a setup.
+    fn all(setup: Setup) -> Vec<Self> {
+        use Kind::*;
+        let everywhere = [
+            KillProcess,
+            FreezeProcess,
+            CutConnections,
+            KillPostgres,
+            FullDisk,
+            AsyncFailover,
+            HungPrimary,
+            LostSequence,
+            Restore,
+        ];
+        let of_transport: &[Self] = match setup {
+            Setup::Kafka => &[KillBroker, FreezeBroker, BrokerOutage, RecreateTopic, DeleteRecords, ExpireOffsets],
+            Setup::SharedLog => &[RestoreLog, ForgetGroup],
+            Setup::SeparateLog => &[RestoreLog, ForgetGroup, LogFailover, KillLog],
+        };
+        [&everywhere, of_transport].concat()
+    }
 
     /// The kinds in a list with commas; all if it is empty.
-    pub fn named(list: &str) -> Vec<Self> {
-        let kind = |name: &str| Self::ALL.into_iter().find(|kind| format!("{kind:?}").eq_ignore_ascii_case(name));
-        let named = |name| kind(name).unwrap_or_else(|| panic!("{name} is none of {:?}", Self::ALL));
-        if list.is_empty() { Self::ALL.into() } else { list.split(',').map(named).collect() }
+    pub fn named(list: &str, setup: Setup) -> Vec<Self> {
+        let all = Self::all(setup);
+        let kind = |name: &str| all.iter().copied().find(|kind| format!("{kind:?}").eq_ignore_ascii_case(name));
+        let named = |name| kind(name).unwrap_or_else(|| panic!("{name} is none of {all:?}"));
+        if list.is_empty() { all.clone() } else { list.split(',').map(named).collect() }
     }
 }
 
@@ -83,6 +92,10 @@ impl Gate {
             Kind::Restore => return self.restore(reader).await,
             Kind::ExpireOffsets => return self.expire_offsets(reader).await,
             Kind::RecreateTopic | Kind::DeleteRecords => return self.lose_records(kind, topic, reader).await,
+            Kind::RestoreLog => return self.restore_log(reader).await,
+            Kind::LogFailover => return self.fail_log_over(reader).await,
+            Kind::ForgetGroup => return self.forget_group(reader).await,
+            Kind::KillLog => self.kill_log().await,
             Kind::CutConnections | Kind::KillPostgres => self.interrupt_postgres(kind).await,
             Kind::AsyncFailover => self.fail_over_asynchronously().await,
             Kind::HungPrimary => self.hang_primary().await,
@@ -133,7 +146,7 @@ impl Gate {
     /// The replica has the customers' requests, and misses what the services have made of them.
     async fn fail_over_asynchronously(&mut self) {
         self.postgres.replicate();
-        FIRST_READERS.into_iter().for_each(|service| self.system.inject(Fault::Freeze(service)));
+        let frozen = FIRST_READERS.map(|service| self.stop_service(service, true)).concat();
         for _ in 0..3 {
             self.burst().await;
         }
@@ -142,9 +155,7 @@ impl Gate {
         self.postgres.promote();
         let fraud = self.system.backend.database("fraud");
         let published = self.postgres.number(&fraud, PUBLISHED);
-        for service in FIRST_READERS {
-            self.system.repair(Fault::Freeze(service)).await;
-        }
+        self.repair(frozen).await;
         self.postgres.until_above(&fraud, PUBLISHED, published + LOGGED_AHEAD).await;
         self.wait_up_to(3_000).await;
         self.postgres.primary.kill9().expect("it dies");
@@ -187,26 +198,27 @@ impl Gate {
         self.burst().await;
         self.postgres.until_above(&database, HANDLED, handled).await;
         self.wait_up_to(3_000).await;
-        self.system.inject(Fault::Kill(service));
+        let killed = self.stop_service(service, false);
         self.postgres.restore(&database, &file);
-        self.system.repair(Fault::Kill(service)).await;
+        self.repair(killed).await;
         self.burst().await;
         service
     }
 
     async fn interrupt_brokers(&mut self, kind: Kind) {
-        let one = self.dice.usize(1..self.brokers.nodes.len());
-        let victims = if kind == Kind::BrokerOutage { 0..self.brokers.nodes.len() } else { one..one + 1 };
+        let count = self.brokers().nodes.len();
+        let one = self.dice.usize(1..count);
+        let victims = if kind == Kind::BrokerOutage { 0..count } else { one..one + 1 };
         self.burst().await;
-        for node in &mut self.brokers.nodes[victims.clone()] {
+        for node in &mut self.brokers().nodes[victims.clone()] {
             if kind == Kind::FreezeBroker { node.sigstop() } else { node.kill9() }.expect("it stops");
         }
         self.burst().await;
         self.wait_up_to(8_000).await;
-        for node in &mut self.brokers.nodes[victims] {
+        for node in &mut self.brokers().nodes[victims] {
             node.sigcont().and_then(|()| node.start_again()).expect("it is back");
         }
-        self.brokers.until_in_sync().await;
+        self.brokers().until_in_sync().await;
     }
 
     /// Removes records that their reader, which is frozen or down, has not read.
@@ -215,15 +227,15 @@ impl Gate {
         self.system.inject(fault);
         // the first may still reach a frozen reader's socket
         for _ in 0..2 {
-            let before = self.brokers.written(topic).await;
+            let before = self.brokers().written(topic).await;
             self.burst().await;
-            wait_until("the topic has new records", async || self.brokers.written(topic).await, |now| *now > before)
+            wait_until("the topic has new records", async || self.brokers().written(topic).await, |now| *now > before)
                 .await;
         }
         self.wait_up_to(3_000).await;
         match kind {
-            Kind::RecreateTopic => self.brokers.recreate(topic).await,
-            _ => self.brokers.delete_records(topic).await,
+            Kind::RecreateTopic => self.brokers().recreate(topic).await,
+            _ => self.brokers().delete_records(topic).await,
         }
         self.burst().await;
         self.system.repair(fault).await;
@@ -233,7 +245,7 @@ impl Gate {
     async fn expire_offsets(&mut self, service: &'static str) -> &'static str {
         self.burst().await;
         self.system.inject(Fault::Kill(service));
-        self.brokers.delete_group(service).await;
+        self.brokers().delete_group(service).await;
         self.system.repair(Fault::Kill(service)).await;
         service
     }

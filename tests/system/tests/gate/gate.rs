@@ -1,10 +1,16 @@
 //! The system under test, a round of the gate, and the final check.
 
-use crate::{faults::Kind, kafka::Brokers, operator::Operator, postgres::Cluster, report::Report};
+use crate::{
+    faults::Kind,
+    operator::Operator,
+    postgres::Cluster,
+    report::Report,
+    transport::{Setup, Transport},
+};
 use checker::{orders::Lines, topics::Topics};
 use malote_testkit::servers::Postgres;
 use std::time::{Duration, Instant};
-use system_tests::{Backend, Load, System, orders, payments};
+use system_tests::{Backend, Fault, Load, System, orders, payments};
 use tokio::{task::block_in_place, time::sleep};
 
 /// Short enough that most faults outlast them. Deadlines stay at an hour: a lost message must not be hidden by a retry.
@@ -26,7 +32,7 @@ pub struct Gate {
     pub system: System,
     pub postgres: Cluster,
     pub hung_primary: Option<Postgres>,
-    pub brokers: Brokers,
+    pub transport: Transport,
     pub dice: fastrand::Rng,
     stock: Lines,
     /// The events that were in the outboxes before a fault emptied one.
@@ -40,12 +46,15 @@ fn services() -> Vec<&'static str> {
 }
 
 impl Gate {
-    /// Starts everything on brokers without topics. `None` if a server is not available.
-    pub async fn start(seed: u64) -> Option<Self> {
-        let (mut postgres, brokers) = (Cluster::start().await?, Brokers::start()?);
-        let backend = Backend::given(postgres.primary.at(), &postgres.url(), &brokers.bootstrap());
+    /// Starts everything on a transport without topics; on the log, with two replicas of each service. `None` if a server
+    /// is not available.
+    pub async fn start(setup: Setup, seed: u64) -> Option<Self> {
+        let mut postgres = Cluster::start().await?;
+        let (transport, url) = Transport::start(setup, &postgres).await?;
+        let backend = Backend::given(postgres.primary.at(), &postgres.url(), &url);
+        let processes = services().repeat(if setup == Setup::Kafka { 1 } else { 2 });
         let settings = [SETTINGS, &[("MALOTE_BATCHES", if seed % 2 == 1 { "true" } else { "false" })]].concat();
-        let system = System::start(backend, &[&["provider"], &services()[..]].concat(), &settings).await;
+        let system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
         postgres.replicate();
         Some(Self {
             payments: payments::load(&system),
@@ -54,7 +63,7 @@ impl Gate {
             system,
             postgres,
             hung_primary: None,
-            brokers,
+            transport,
             dice: fastrand::Rng::with_seed(seed),
             events: Topics::default(),
             operator: Operator::default(),
@@ -126,6 +135,21 @@ impl Gate {
         sleep(Duration::from_millis(self.dice.u64(..millis))).await;
     }
 
+    /// Kills or freezes every process of a service.
+    pub fn stop_service(&mut self, service: &str, freezes: bool) -> Vec<Fault<'static>> {
+        let processes = self.system.processes().into_iter().filter(|process| self.system.role(process) == service);
+        let fault = if freezes { Fault::Freeze } else { Fault::Kill };
+        let faults = Vec::from_iter(processes.map(|process| fault(process.leak())));
+        faults.iter().for_each(|fault| self.system.inject(*fault));
+        faults
+    }
+
+    pub async fn repair(&mut self, faults: Vec<Fault<'_>>) {
+        for fault in faults {
+            self.system.repair(fault).await;
+        }
+    }
+
     pub fn any_service(&mut self) -> &'static str {
         self.dice.choice(services()).expect("services")
     }
@@ -137,9 +161,9 @@ impl Gate {
     /// Checks what the services have left behind, prints the report, and fails on a violation.
     pub async fn finish(mut self) {
         self.remember_events().await;
-        let on_kafka = block_in_place(|| checker::topics::read_kafka(&self.brokers.bootstrap())).expect("Kafka is up");
-        self.events.duplicates = on_kafka.duplicates;
-        self.events.first.extend(on_kafka.first);
+        let published = self.system.backend.topics().await;
+        self.events.duplicates = published.duplicates;
+        self.events.first.extend(published.first);
         let (system, payments) = (&self.system, self.payments.served());
         let books = checker::payments::Snapshot::read(&system.backend.databases()).await.expect("databases");
         let violations = &mut self.report.violations;

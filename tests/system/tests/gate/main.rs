@@ -8,17 +8,18 @@ mod kafka;
 mod operator;
 mod postgres;
 mod report;
+mod transport;
 
 mod own_broker {
-    use crate::{faults::Kind, gate::Gate};
+    use crate::{faults::Kind, gate::Gate, transport::Setup};
     use std::{
         env,
         time::{Duration, Instant},
     };
 
     /// Runs a round for each fault, and fails on a violation.
-    async fn run(seed: u64, mut next: impl FnMut(&mut fastrand::Rng) -> Option<Kind>) {
-        let Some(mut gate) = Gate::start(seed).await else { return };
+    async fn run(setup: Setup, seed: u64, mut next: impl FnMut(&mut fastrand::Rng) -> Option<Kind>) {
+        let Some(mut gate) = Gate::start(setup, seed).await else { return };
         while let Some(kind) = next(&mut gate.dice) {
             if !Box::pin(gate.round(kind)).await {
                 break;
@@ -30,7 +31,13 @@ mod own_broker {
     #[tokio::test(flavor = "multi_thread")]
     async fn a_short_gate_finds_no_violation() {
         let mut kinds = [Kind::AsyncFailover, Kind::DeleteRecords, Kind::Restore].into_iter();
-        Box::pin(run(1, |_| kinds.next())).await;
+        Box::pin(run(Setup::Kafka, 1, |_| kinds.next())).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_short_gate_on_the_log_finds_no_violation() {
+        let mut kinds = [Kind::LogFailover, Kind::RestoreLog].into_iter();
+        Box::pin(run(Setup::SeparateLog, 2, |_| kinds.next())).await;
     }
 
     /// Draws without replacement, so that each kind occurs before any is repeated.
@@ -40,7 +47,13 @@ mod own_broker {
         let setting = |name| env::var(name).unwrap_or_default();
         let minutes: u64 = setting("MALOTE_GATE_MINUTES").parse().expect("MINUTES is a whole number");
         let seed = setting("MALOTE_GATE_SEED").parse().expect("SEED is a whole number");
-        let (kinds, mut deck) = (Kind::named(&setting("MALOTE_GATE_FAULTS")), Vec::new());
+        let setup = match &*setting("MALOTE_GATE_TRANSPORT") {
+            "" | "postgres" => Setup::SharedLog,
+            "separate" => Setup::SeparateLog,
+            "kafka" => Setup::Kafka,
+            other => panic!("TRANSPORT is postgres, separate or kafka, not {other}"),
+        };
+        let (kinds, mut deck) = (Kind::named(&setting("MALOTE_GATE_FAULTS"), setup), Vec::new());
         let mut end = None;
         let next = |dice: &mut fastrand::Rng| {
             if deck.is_empty() {
@@ -50,6 +63,6 @@ mod own_broker {
             let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
             deck.pop().filter(|_| Instant::now() < end)
         };
-        Box::pin(run(seed, next)).await;
+        Box::pin(run(setup, seed, next)).await;
     }
 }

@@ -95,7 +95,19 @@ impl Cluster {
     pub fn restore(&self, database: &str, file: &Path) {
         self.sql("postgres", &format!("DROP DATABASE {database} WITH (FORCE)"));
         let url = self.primary.create_database(database).expect("a database");
-        run("psql", &["-X", "-q", "-v", "ON_ERROR_STOP=1", "--file", file.to_str().expect("text"), &url]);
+        run(
+            "psql",
+            &[
+                "-X",
+                "-q",
+                "--single-transaction",
+                "-v",
+                "ON_ERROR_STOP=1",
+                "--file",
+                file.to_str().expect("text"),
+                &url,
+            ],
+        );
     }
 }
 

@@ -12,6 +12,7 @@ mod cli;
 mod command;
 mod failover;
 mod pooled;
+mod pooled_log;
 
 /// The program under test.
 fn malote_path() -> std::path::PathBuf {

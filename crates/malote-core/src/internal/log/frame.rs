@@ -1,8 +1,8 @@
 //! A record's headers as bytes: per header the length of its name, the name, the length of its value,
 //! the value; lengths are 32 bits, little-endian. A value need not be text.
 
-use bytes::{Buf, BufMut, Bytes};
 use crate::{RawRecord, wire};
+use bytes::{Buf, BufMut, Bytes};
 
 /// Encodes headers.
 pub fn write(headers: &[(String, Bytes)]) -> Vec<u8> {

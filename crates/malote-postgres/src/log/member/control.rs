@@ -30,7 +30,8 @@ impl PartitionControl for Member {
                 let Some(who) = shared.state.who else { return Ok(Vec::new()) };
                 let find = |at| Some((shared.state.find_assigned(at)?.partition, at));
                 let asked: HashMap<i64, &AssignedPartition> = partitions.iter().filter_map(find).collect();
-                let (ids, holes): (Vec<i64>, Vec<i64>) = asked.keys().map(|id| (*id, shared.state.hole(*id).unwrap_or(0))).unzip();
+                let (ids, holes): (Vec<i64>, Vec<i64>) =
+                    asked.keys().map(|id| (*id, shared.state.hole(*id).unwrap_or(0))).unzip();
                 let query = self.log.database.sql.inspect_partitions.query().bind(&shared.incarnation).bind(who.group);
                 (query.bind(ids).bind(holes).bind(micros(recent)), asked)
             };
@@ -53,7 +54,8 @@ impl PartitionControl for Member {
 
     fn start<'a>(&'a self, starts: &'a [(PartitionState, i64)]) -> BoxFuture<'a, Result<(), TransportError>> {
         let mut shared = self.shared();
-        let find = |(state, offset): &(PartitionState, i64)| Some((shared.state.find_assigned(&state.assigned)?, *offset));
+        let find =
+            |(state, offset): &(PartitionState, i64)| Some((shared.state.find_assigned(&state.assigned)?, *offset));
         let starts: Vec<_> = starts.iter().filter_map(find).collect();
         shared.offsets.extend(starts.iter().map(|(held, next)| (*held, Offset { next: *next, is_committed: false })));
         shared.state.start(&starts);

@@ -76,7 +76,8 @@ impl Driver {
             if now >= heartbeat.min(next_poll) {
                 let has_news = session.poll(now >= heartbeat).await?;
                 self.renewed = if now >= heartbeat { now } else { self.renewed };
-                self.poll_interval = if has_news { SHORTEST_POLL } else { self.poll_interval.mul_f64(1.3).min(LONGEST_POLL) };
+                self.poll_interval =
+                    if has_news { SHORTEST_POLL } else { self.poll_interval.mul_f64(1.3).min(LONGEST_POLL) };
                 self.polled = now;
                 session.hand_over().await?;
                 session.read().await?;
@@ -85,7 +86,9 @@ impl Driver {
             session.hand_over().await?;
             session.read().await
         };
-        let late = |_| TransportError::transient(format!("reading for group {:?}", self.member.group), "the log does not answer");
+        let late = |_| {
+            TransportError::transient(format!("reading for group {:?}", self.member.group), "the log does not answer")
+        };
         if !timeout_at(deadline, work).await.map_err(late)?? {
             tokio::select! {
                 () = self.member.work.notified() => {}

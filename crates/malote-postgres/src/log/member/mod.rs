@@ -97,7 +97,8 @@ pub(super) async fn subscribe(
 ) -> Result<Tracked, TransportError> {
     let shared = Mutex::new(Shared { state: MemberState::new(tracked), ..Shared::default() });
     let (ready, changed, work) = Default::default();
-    let member = Arc::new(Member { log, group: group.to_owned(), topics: topics.to_vec(), shared, ready, changed, work });
+    let member =
+        Arc::new(Member { log, group: group.to_owned(), topics: topics.to_vec(), shared, ready, changed, work });
     // the driver joins, so that the member leaves again if this future is dropped
     let (reply, joined) = oneshot::channel();
     let driver = tokio::spawn(driver::run(member.clone(), reply));

@@ -75,7 +75,8 @@ mod tests {
     fn a_payload_gives_the_end_offsets_or_asks_for_a_poll() {
         let mut random = fastrand::Rng::with_seed(3);
         for _ in 0..200 {
-            let ends: BTreeMap<i64, i64> = (0..random.usize(1..600)).map(|_| (random.i64(1..9999), random.i64(0..))).collect();
+            let ends: BTreeMap<i64, i64> =
+                (0..random.usize(1..600)).map(|_| (random.i64(1..9999), random.i64(0..))).collect();
             let payload = encode(&ends);
             assert!(payload.len() < 8_000);
             assert_eq!(decode(&payload), (!payload.is_empty()).then(|| ends.into_iter().collect()));

@@ -56,11 +56,16 @@ impl Session {
         let lease = if renews { log.settings.lease_millis().to_string() } else { "NULL".into() };
         let (partitions, epochs, offsets) = (array(|c| c.0.partition), array(|c| c.0.epoch), array(|c| c.1));
         // the incarnation is a number and a relative path
-        let arguments = format!("'{}', {}, {lease}, {partitions}, {epochs}, {offsets}, {tracked}", self.incarnation, self.id);
+        let arguments =
+            format!("'{}', {}, {lease}, {partitions}, {epochs}, {offsets}, {tracked}", self.incarnation, self.id);
         let polling = async {
             let rows = log.database.simple_query(log.database.sql.poll.with(&[("{arguments}", &arguments)])).await?;
-            let has_expired_member = rows.first().map(|row| row.try_get::<bool, _>("has_expired_member")).transpose()?;
-            Ok((has_expired_member, rows.iter().filter_map(|row| assigned(row).transpose()).collect::<Result<Vec<_>, _>>()?))
+            let has_expired_member =
+                rows.first().map(|row| row.try_get::<bool, _>("has_expired_member")).transpose()?;
+            Ok((
+                has_expired_member,
+                rows.iter().filter_map(|row| assigned(row).transpose()).collect::<Result<Vec<_>, _>>()?,
+            ))
         };
         let doing = format!("polling the log for group {:?}", member.group);
         let (Some(has_expired_member), owned) = log.database.run(&doing, polling).await? else {
@@ -69,7 +74,8 @@ impl Session {
         let has_news = {
             let mut shared = member.shared();
             let held = |(a, _): &(Assigned, i64)| Assignment { partition: a.partition, epoch: a.epoch };
-            let (held, commits): (Vec<_>, HashMap<_, _>) = (owned.iter().map(held).collect(), commits.into_iter().collect());
+            let (held, commits): (Vec<_>, HashMap<_, _>) =
+                (owned.iter().map(held).collect(), commits.into_iter().collect());
             shared.offsets.retain(|at, offset| {
                 offset.is_committed |= commits.get(at) == Some(&offset.next);
                 held.contains(at)
@@ -108,7 +114,8 @@ impl Session {
         let ranges: Vec<(ReadRange, i64)> = {
             let mut shared = member.shared();
             let ranges: Vec<_> = iter::from_fn(|| shared.state.next_read()).take(READ_PARTITIONS).collect();
-            let with_end = |range: ReadRange| Some((range, *shared.ends.get(&range.partition).filter(|end| **end > range.from)?));
+            let with_end =
+                |range: ReadRange| Some((range, *shared.ends.get(&range.partition).filter(|end| **end > range.from)?));
             if ranges.is_empty() {
                 return Ok(false);
             }
@@ -117,7 +124,8 @@ impl Session {
         if ranges.is_empty() {
             return Ok(true);
         }
-        let (partitions, offsets): (Vec<i64>, Vec<i64>) = ranges.iter().map(|(range, _)| (range.partition, range.from)).unzip();
+        let (partitions, offsets): (Vec<i64>, Vec<i64>) =
+            ranges.iter().map(|(range, _)| (range.partition, range.from)).unzip();
         let query = database.sql.read.query().bind(&self.incarnation).bind(partitions).bind(offsets);
         let query = query.bind(READ_BATCH as i32).bind((READ_BYTES / ranges.len()) as i32);
         let batches = database.query("reading the log", query, batch).await;
@@ -184,5 +192,8 @@ fn batch(row: &PgRow) -> Result<(i64, Vec<(i64, RawRecord)>), sqlx::Error> {
     };
     let (mut key, mut headers, mut payload) = (column("keys")?, column("headers")?, column("payloads")?);
     let offsets = (row.try_get::<i64, _>("first")?..row.try_get("next")?).take(READ_BATCH);
-    Ok((row.try_get("partition")?, offsets.map(|offset| (offset, frame::record(key(), headers(), payload()))).collect()))
+    Ok((
+        row.try_get("partition")?,
+        offsets.map(|offset| (offset, frame::record(key(), headers(), payload()))).collect(),
+    ))
 }

@@ -50,7 +50,8 @@ mod own_broker {
         let (Some(postgres), Some(kafka)) = (postgres.start_or_skip(), Kafka::start_or_skip()) else { return };
         postgres.psql("postgres", "CREATE EXTENSION pg_stat_statements").unwrap();
         let url = postgres.url("");
-        let backend = Backend::given(postgres.at(), url.trim_end_matches('/'), kafka.bootstrap());
+        let backend =
+            Backend::given(postgres.at(), url.trim_end_matches('/'), &format!("kafka://{}", kafka.bootstrap()));
         let system = System::start(backend, SERVICES, &[BATCHES, APPROVE_ALL]).await;
         let client = system.client("payment");
         let (payment, notification) = (system.db("payment").await, system.db("notification").await);

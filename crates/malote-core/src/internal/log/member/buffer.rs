@@ -11,8 +11,8 @@ use super::{
     MemberState,
     partitions::{Owned, Phase},
 };
-use bytes::Bytes;
 use crate::{Delivery, RawRecord, RecordOffset};
+use bytes::Bytes;
 use std::{
     collections::{HashMap, VecDeque},
     ops::Bound,

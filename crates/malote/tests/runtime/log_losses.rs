@@ -1,0 +1,194 @@
+//! The PostgreSQL log loses acknowledged records, and the relay publishes them again.
+
+use crate::common::*;
+use malote::{Service, Transport, postgres::Postgres, sqlite::Sqlite};
+use malote_testkit::servers::{self, PostgresAt};
+use std::{ops::Range, sync::Arc};
+
+/// A producer, and a consumer of its pings, on a log that can be backed up and restored.
+struct Scene<S> {
+    server: PostgresAt,
+    database: String,
+    log: Arc<dyn Transport>,
+    asker: S,
+    worker: S,
+    handled: Log<Ping>,
+}
+
+impl<S: TestStore> Scene<S> {
+    async fn new() -> Option<Self> {
+        let (server, database) = (servers::postgres()?, servers::unique("log"));
+        let log = Arc::new(postgres_log(&server.create_database(&database).unwrap(), 4).await);
+        let (asker, worker) = (S::fresh("asker").await?, S::fresh("worker").await?);
+        Some(Self { server, database, log, asker, worker, handled: Log::default() })
+    }
+
+    fn client(&self, program: &str, arguments: &[&str]) {
+        let mut command = std::process::Command::new(servers::postgres_program(program).unwrap());
+        let output = command.args(["--dbname", &self.server.url(&self.database)]).args(arguments).output().unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    }
+
+    fn back_up(&self) -> String {
+        let file = temp_path("log.dump");
+        self.client("pg_dump", &["--format", "custom", "--file", &file]);
+        file
+    }
+
+    /// As docs/operating/recovery.md says.
+    fn restore(&self, file: &str) {
+        self.server.psql("postgres", &format!("DROP DATABASE {} WITH (FORCE)", self.database)).unwrap();
+        self.server.create_database(&self.database).unwrap();
+        self.client("pg_restore", &["--single-transaction", file]);
+    }
+
+    async fn relay(&self) -> Running {
+        serve(asker(&self.asker, &self.log)).await
+    }
+
+    async fn consumer(&self) -> Running {
+        serve(
+            Service::new("worker", self.worker.clone(), self.log.clone()).on(malote::with(self.handled.clone(), note)),
+        )
+        .await
+    }
+
+    async fn ask(&self, numbers: Range<i64>) {
+        ask(&self.asker, numbers.map(|n| ping("k", n))).await;
+    }
+
+    /// Waits until the stored cursor covers them.
+    async fn publish(&self, numbers: Range<i64>) {
+        self.ask(numbers.clone()).await;
+        self.asker.until_count("select max(high) from malote.relay", numbers.end).await;
+    }
+
+    async fn expect(&self, numbers: impl IntoIterator<Item = i64>) {
+        let expected = Vec::from_iter(numbers);
+        let handled = self.handled.until(|all| all.last().map(|ping| &ping.n) == expected.last()).await;
+        assert_eq!(Vec::from_iter(handled.iter().map(|ping| ping.n)), expected);
+    }
+
+    async fn incidents(&self, text: &str) -> i64 {
+        self.asker
+            .count(&format!(
+                "select count(*) from malote.incident where kind = 'log-rewound' and detail like '%{text}%'"
+            ))
+            .await
+    }
+}
+
+/// The next event follows the lost ones, although the relay still held its lease.
+async fn a_running_relay_resends_before_it_continues<S: TestStore>(scene: Scene<S>) {
+    let relay = scene.relay().await;
+    scene.publish(0..5).await;
+    let backup = scene.back_up();
+    scene.publish(5..10).await;
+    scene.restore(&backup);
+    scene.ask(10..12).await;
+    let consumer = scene.consumer().await;
+    scene.expect(0..12).await;
+    assert_eq!(scene.incidents("positions 6 to 10 again").await, 1);
+    stop_all([relay, consumer]).await;
+}
+
+/// The consumer had read some of the lost records, and other records may take their offsets.
+async fn processes_that_were_down_lose_and_repeat_nothing<S: TestStore>(scene: Scene<S>) {
+    let (relay, consumer) = (scene.relay().await, scene.consumer().await);
+    scene.publish(0..5).await;
+    let backup = scene.back_up();
+    scene.publish(5..8).await;
+    scene.expect(0..8).await;
+    consumer.stop().await;
+    scene.publish(8..12).await;
+    relay.stop().await;
+    scene.restore(&backup);
+    scene.ask(12..14).await;
+    let running = [scene.consumer().await, scene.relay().await];
+    scene.expect(0..14).await;
+    assert_eq!(scene.incidents("positions 6 to 12 again").await, 1);
+    stop_all(running).await;
+}
+
+async fn an_empty_log_gets_the_outbox_and_what_is_gone_is_reported<S: TestStore>(scene: Scene<S>) {
+    let (backup, relay) = (scene.back_up(), scene.relay().await);
+    scene.publish(0..9).await;
+    relay.stop().await;
+    let age = "update malote.outbox set created_at = (select min(created_at) from malote.outbox) - ";
+    let a_month = if scene
+        .asker
+        .count("select count(*) from malote.outbox where cast(created_at as text) like '%-%'")
+        .await
+        > 0
+    {
+        "interval '30 days'"
+    } else {
+        "2592000000"
+    };
+    scene.asker.execute("delete from malote.outbox where seq <= 2").await;
+    scene.asker.execute(&format!("{age}{a_month} where seq <= 4")).await;
+    scene.restore(&backup);
+    let running = [scene.relay().await, scene.consumer().await];
+    scene.expect(4..9).await;
+    assert_eq!(scene.incidents("positions 5 to 9 again. Positions 1 to 4 are NOT").await, 1);
+    stop_all(running).await;
+}
+
+/// A restore that loses nothing, a change of leader, and a visit to another transport.
+async fn nothing_is_resent_or_reported_without_a_loss<S: TestStore>(scene: Scene<S>) {
+    let relay = scene.relay().await;
+    scene.publish(0..3).await;
+    scene.restore(&scene.back_up());
+    scene.publish(3..5).await;
+    relay.stop().await;
+    let elsewhere: Arc<dyn Transport> = Arc::new(malote::sqlite::Embedded::open(temp_path("log.db")).await.unwrap());
+    let relay = serve(asker(&scene.asker, &elsewhere)).await;
+    scene.publish(5..7).await;
+    scene.asker.until_count("select count(*) from malote.setting where name = 'log:outbox'", 0).await;
+    relay.stop().await;
+    let running = [scene.relay().await, scene.consumer().await];
+    scene.ask(7..9).await;
+    scene.expect((0..5).chain(7..9)).await;
+    assert_eq!(scene.incidents("").await, 0);
+    stop_all(running).await;
+}
+
+macro_rules! on_each_store {
+    ($($name:ident)+) => {
+        mod sqlite {
+            $(#[tokio::test(flavor = "multi_thread")]
+            async fn $name() {
+                let Some(scene) = super::Scene::<super::Sqlite>::new().await else { return };
+                Box::pin(super::$name(scene)).await;
+            })+
+        }
+        mod postgres {
+            $(#[tokio::test(flavor = "multi_thread")]
+            async fn $name() {
+                let Some(scene) = super::Scene::<super::Postgres>::new().await else { return };
+                Box::pin(super::$name(scene)).await;
+            })+
+        }
+    };
+}
+
+on_each_store! {
+    a_running_relay_resends_before_it_continues
+    processes_that_were_down_lose_and_repeat_nothing
+    an_empty_log_gets_the_outbox_and_what_is_gone_is_reported
+    nothing_is_resent_or_reported_without_a_loss
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_url_names_the_transport() {
+    let Some(url) = servers::fresh_database("log") else { return };
+    for (url, system) in [(url, "malote_postgres"), (format!("embedded:{}", temp_path("log.db")), "malote_embedded")] {
+        let transport = Box::pin(malote::connect_transport(&url)).await.unwrap();
+        deliver(&transport, [ping("k", 1)]).await;
+        assert_eq!(transport.system(), system);
+    }
+    for wrong in ["", "embedded:", "amqp://user:secret@127.0.0.1"] {
+        let error = Box::pin(malote::connect_transport(wrong)).await.err().unwrap().to_string();
+        assert!(error.contains("postgres://") && !error.contains("secret"), "{error}");
+    }
+}
