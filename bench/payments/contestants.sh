@@ -30,14 +30,16 @@ wait_for_services() {
 }
 
 start_malote() {
-  local n batches=true store_options kafka_options
+  local n batches=true store_options kafka_options transport
   [ "$(name_of "$1")" != malote-ordinary ] || batches=false
   store_options=$(variable_of "$1" STORE_OPTIONS)
   kafka_options=$(variable_of "$1" KAFKA_OPTIONS)
   [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
+  transport="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options"
+  [ "$(name_of "$1")" != malote-postgres ] || transport=${STORE/'{service}'/log}
   for n in 0 1 2 3; do
     launch "$1" "${SERVICES[n]}" MALOTE_HTTP="$(address $n)" MALOTE_STORE="$STORE${store_options:+&$store_options}" \
-      MALOTE_TRANSPORT="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options" MALOTE_DATA="$NOTICES" \
+      MALOTE_TRANSPORT="$transport" MALOTE_DATA="$NOTICES" \
       MALOTE_FRAUD_APPROVE_PERCENT=100 MALOTE_BATCHES=$batches -- "$(program_of "$1")" "${SERVICES[n]}"
   done
   wait_for_services
@@ -94,6 +96,7 @@ pids() {
 processes_of() {
   case $(name_of "$1") in
     restate) echo "postgres=$(pids postgres) services=$(pids workflow) broker=$(pids restate)" ;;
+    malote-postgres) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
     dbos | floor) echo "postgres=$(pids postgres) services=$(pids workflow)" ;;
     *) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}") broker=$(pids kafka) redis=$(pids redis)" ;;
   esac

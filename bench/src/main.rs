@@ -23,6 +23,7 @@ mod fixtures;
 mod idle;
 mod large;
 mod latency;
+mod log;
 mod page;
 mod peers;
 mod relaying;
@@ -39,13 +40,15 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 15] = [
+const GROUPS: [(&str, &str); 17] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
     ("idle", "from the commit of malote.publish() to the acknowledgement after idling, against Outbox::begin"),
     ("debezium", "an outbox to Kafka, against Debezium's engine: just started, warm"),
     ("watermill", "an outbox to Kafka, against Watermill's forwarder"),
+    ("log", "the PostgreSQL log: rate and latency against pgmq, and the statements of an idle consumer"),
+    ("log-snapshot", "the PostgreSQL log after MINUTES (30) under a held snapshot, against its start"),
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
@@ -63,6 +66,9 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         // it rests while malote works, and is not to be taken for dead
         server = server.setting("wal_level", "logical").setting("wal_sender_timeout", "0");
     }
+    if group == "log" {
+        server = server.setting("shared_preload_libraries", "pg_stat_statements");
+    }
     let server = tokio::task::spawn_blocking(|| server.start()).await??;
     let folder = tempfile::tempdir()?;
     let (files, postgres) = (folder.path(), server.at());
@@ -73,6 +79,8 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "idle" => idle::measure(&server).await?,
         "debezium" => peers::debezium::measure(&server).await?,
         "watermill" => peers::watermill::measure(&server).await?,
+        "log" => log::measure(&server).await?,
+        "log-snapshot" => log::under_snapshot(&server).await?,
         "consuming" => consuming::measure(&server, files).await?,
         "sagas" => sagas::measure(&server).await?,
         "end-to-end" => {
@@ -96,12 +104,12 @@ fn both(mut sqlite: Vec<Row>, postgres: Vec<Row>) -> Vec<Row> {
 }
 
 fn help() {
-    println!("{:10}  whole payments on PostgreSQL and Kafka, against a polling outbox, Restate and DBOS", "payments");
+    println!("{:12}  whole payments on PostgreSQL and Kafka, against a polling outbox, Restate and DBOS", "payments");
     for (name, what) in GROUPS {
-        println!("{name:10}  {what}");
+        println!("{name:12}  {what}");
     }
-    println!("{:10}  how rate, waits and memory grow with load and backlog", "charts");
-    println!("{:10}  what has been measured, into docs/performance.md", "page");
+    println!("{:12}  how rate, waits and memory grow with load and backlog", "charts");
+    println!("{:12}  what has been measured, into docs/performance.md", "page");
 }
 
 /// Does what one word of the command line asks for.

@@ -18,7 +18,7 @@ const accounts = 1000
 // resetDatabases creates the databases anew, with the example's schemas and accounts that never run out of money.
 func resetDatabases(schemas string) {
 	execute("postgres", "CREATE EXTENSION IF NOT EXISTS pg_stat_statements")
-	for _, name := range append([]string{"dbos"}, services...) {
+	for _, name := range append([]string{"dbos", "log"}, services...) {
 		execute("postgres", "DROP DATABASE IF EXISTS "+name+" WITH (FORCE)", "CREATE DATABASE "+name)
 	}
 	for _, name := range services {

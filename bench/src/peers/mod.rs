@@ -2,6 +2,7 @@
 
 pub mod dbos;
 pub mod debezium;
+pub mod pgmq;
 pub mod watermill;
 
 use crate::Fallible;

@@ -1,4 +1,4 @@
-//! The program of `docs/existing-service.md`, compiled and run on PostgreSQL and Kafka.
+//! The program of `docs/existing-service.md`, compiled and run on PostgreSQL.
 
 #[path = "../../../crates/malote/tests/common/pages.rs"]
 mod pages;
@@ -17,10 +17,10 @@ mod shown {
 use anyhow::Context;
 use axum::{Json, Router, extract::{Path, State}, http::StatusCode, response::Response, routing::post};
 use malote::edge::{Attempt, Idempotency, Problem, health_routes};
-use malote::{kafka::Kafka, postgres::{Postgres, Tx}, prelude::*};
+use malote::{postgres::{Postgres, Tx}, prelude::*};
 use serde::{Deserialize, Serialize};
 use sqlx::PgPool;
-use std::{env, sync::Arc};
+use std::env;
 
 pub async fn open_store(pool: &PgPool) -> anyhow::Result<Postgres> {
     // your own migrations, such as sqlx::migrate!().run(pool)
@@ -91,8 +91,8 @@ pub async fn main() -> anyhow::Result<()> {
 
     let pool = PgPool::connect(&setting("DATABASE_URL")?).await?;
     let store = open_store(&pool).await?;
-    let kafka = Arc::new(Kafka::connect(&setting("KAFKA_URL")?)?);
-    let service = Service::new("orders", store.clone(), kafka)
+    let transport = malote::connect_transport(&setting("TRANSPORT_URL")?).await?;
+    let service = Service::new("orders", store.clone(), transport)
         .emits::<OrderPlaced>().emits::<RefundRequested>() // published outside of handlers
         .on(with(Loyalty { cents_per_point: 100 }, award));
     let app = App { pool, outbox: service.outbox() };
@@ -169,12 +169,11 @@ async fn publish_in_continues_the_current_trace() {
 async fn the_program_does_what_the_page_says() {
     let Some(database) = servers::fresh_database("existing") else { return };
     // a broker of its own, because the page's topic and group names are not unique
-    let Some(broker) = servers::Kafka::start_or_skip() else { return };
+    let Some(log) = servers::fresh_database("events") else { return };
     let port = servers::Port::claim().unwrap();
     let address = format!("127.0.0.1:{}", port.number());
-    let kafka = format!("kafka://{}", broker.bootstrap());
     let mut program = tokio::process::Command::from(child::command(&["run"]));
-    program.envs([("DATABASE_URL", &database), ("KAFKA_URL", &kafka), ("LISTEN", &address)]);
+    program.envs([("DATABASE_URL", &database), ("TRANSPORT_URL", &log), ("LISTEN", &address)]);
     let mut program = program.stdout(Stdio::null()).kill_on_drop(true).spawn().unwrap();
     let (client, url) =
         (reqwest::Client::builder().no_proxy().build().unwrap(), |path| format!("http://{address}{path}"));

@@ -36,7 +36,7 @@ SELECT a.*, o.next, o.is_tracked
 
 CREATE VIEW malote.member_lease WITH (security_invoker) AS
 SELECT m.*, coalesce((SELECT h.expires_at FROM malote.heartbeat h WHERE h.member = m.id ORDER BY h.serial DESC LIMIT 1)
-                     > malote.clock(), false) AS is_alive
+                     > malote.clock(), false) AND m.incarnation = malote.incarnation() AS is_alive
   FROM malote.member m;
 
 -- Appends batches, whose records follow each other in the last three arrays. Returns the new end of each batch's partition.

@@ -78,7 +78,9 @@ CREATE TABLE malote.member (
     id             bigint PRIMARY KEY,
     consumer_group bigint NOT NULL REFERENCES malote.consumer_group ON DELETE CASCADE,
     topics         bigint[] NOT NULL,
-    joined_at      timestamptz NOT NULL
+    joined_at      timestamptz NOT NULL,
+    -- the membership ends with it; a restore may bring back members that have left
+    incarnation    text NOT NULL
 );
 
 CREATE TABLE malote.assignment (

@@ -5,7 +5,7 @@ use super::{log, members::LocalMembers};
 use bytes::Bytes;
 use malote_core::{
     RawRecord, TransportError,
-    internal::log::{READ_BATCH, ReadRange, frame},
+    internal::log::{Loss, READ_BATCH, ReadRange, frame},
 };
 use rusqlite::{Connection, Row, types::ValueRef};
 use std::{
@@ -78,8 +78,8 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
         match read {
             Ok((_, _, true)) => member.removed(range),
             Ok((rows, more, false)) => {
-                if !tracked && let Some(loss) = member.state().describe_loss(range, &rows) {
-                    tracing::error!(group = member.group, "{loss}");
+                if !tracked && let Some(Loss { topic, partition, first, last }) = member.state().loss(range, &rows) {
+                    tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
                 }
                 member.buffer_rows(range, rows, more);
             }

@@ -1,7 +1,7 @@
 //! The PostgreSQL log loses acknowledged records, and the relay publishes them again.
 
 use crate::common::*;
-use malote::{Service, Transport, postgres::Postgres, sqlite::Sqlite};
+use malote::{Envelope, Service, Transaction, Transport, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::servers::{self, PostgresAt};
 use std::{ops::Range, sync::Arc};
 
@@ -112,21 +112,13 @@ async fn processes_that_were_down_lose_and_repeat_nothing<S: TestStore>(scene: S
 
 async fn an_empty_log_gets_the_outbox_and_what_is_gone_is_reported<S: TestStore>(scene: Scene<S>) {
     let (backup, relay) = (scene.back_up(), scene.relay().await);
-    scene.publish(0..9).await;
+    let mut tx = malote::Outbox::new("asker", scene.asker.clone()).begin().await.unwrap();
+    let a_month_ago = |n| Envelope { time: chrono::Utc::now() - chrono::TimeDelta::days(30), ..sealed(&ping("k", n)) };
+    tx.append((0..4).map(a_month_ago).collect()).await.unwrap();
+    tx.commit().await.unwrap();
+    scene.publish(4..9).await;
     relay.stop().await;
-    let age = "update malote.outbox set created_at = (select min(created_at) from malote.outbox) - ";
-    let a_month = if scene
-        .asker
-        .count("select count(*) from malote.outbox where cast(created_at as text) like '%-%'")
-        .await
-        > 0
-    {
-        "interval '30 days'"
-    } else {
-        "2592000000"
-    };
     scene.asker.execute("delete from malote.outbox where seq <= 2").await;
-    scene.asker.execute(&format!("{age}{a_month} where seq <= 4")).await;
     scene.restore(&backup);
     let running = [scene.relay().await, scene.consumer().await];
     scene.expect(4..9).await;

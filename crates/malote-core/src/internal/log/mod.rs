@@ -7,4 +7,4 @@ mod group;
 mod member;
 
 pub use group::{Assignment, Group, MemberId, Share};
-pub use member::{Appended, Assigned, MemberState, READ_BATCH, ReadRange};
+pub use member::{Appended, Assigned, Loss, MemberState, READ_BATCH, ReadRange};

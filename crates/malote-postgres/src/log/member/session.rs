@@ -7,7 +7,7 @@ use malote_core::{
     RawRecord, TransportError,
     internal::{
         Membership,
-        log::{Assigned, Assignment, READ_BATCH, ReadRange, frame},
+        log::{Assigned, Assignment, Loss, READ_BATCH, ReadRange, frame},
     },
 };
 use sqlx::{Row, postgres::PgRow};
@@ -140,8 +140,8 @@ impl Session {
                 // it is read again after the next poll
                 false if rows.is_empty() => drop(shared.ends.remove(&range.partition)),
                 tracked => {
-                    if !tracked && let Some(loss) = shared.state.describe_loss(range, &rows) {
-                        tracing::error!(group = member.group, "{loss}");
+                    if !tracked && let Some(Loss { topic, partition, first, last }) = shared.state.loss(range, &rows) {
+                        tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
                     }
                     shared.state.buffer_rows(range, rows, false);
                 }

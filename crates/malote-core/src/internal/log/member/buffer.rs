@@ -42,6 +42,21 @@ pub struct ReadRange {
     pub from: i64,
 }
 
+/// Records that were removed unread. A member that stores no offsets logs this, and continues after them.
+#[allow(missing_docs)]
+pub struct Loss<'m> {
+    pub topic: &'m str,
+    pub partition: i32,
+    pub first: i64,
+    pub last: i64,
+}
+
+impl Loss<'_> {
+    /// The text to log.
+    pub const MESSAGE: &'static str = "records were removed before this group read them; continuing at the oldest remaining \
+                                       one. `malote replay` republishes events that are still in the outbox";
+}
+
 /// A record that this process has appended.
 pub struct Appended {
     /// The partition's number in the log.
@@ -186,17 +201,11 @@ impl MemberState {
         any
     }
 
-    /// Describes the records that are missing before the rows of a read. A member that stores no offsets logs this, and
-    /// continues with the rows. Retention causes no such loss, but an operator may.
-    pub fn describe_loss(&self, range: ReadRange, rows: &[(i64, RawRecord)]) -> Option<String> {
+    /// The records that are missing before the rows of a read. Retention causes no such loss, but an operator may.
+    pub fn loss(&self, range: ReadRange, rows: &[(i64, RawRecord)]) -> Option<Loss<'_>> {
         let Owned { topic, number, .. } = self.owned.get(&range.partition)?;
         let (oldest, _) = rows.first().filter(|(offset, _)| *offset > range.from)?;
-        Some(format!(
-            "records were removed before this group read them: offsets {} to {} of {topic}, partition {number}. Continuing \
-             at the oldest remaining one. `malote replay` republishes events that are still in the outbox",
-            range.from,
-            oldest - 1
-        ))
+        Some(Loss { topic, partition: *number, first: range.from, last: oldest - 1 })
     }
 
     /// Marks partitions as behind that end beyond what was read. Returns whether any was newly marked.

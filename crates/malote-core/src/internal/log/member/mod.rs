@@ -4,7 +4,7 @@
 mod buffer;
 mod partitions;
 
-pub use buffer::{Appended, READ_BATCH, ReadRange};
+pub use buffer::{Appended, Loss, READ_BATCH, ReadRange};
 pub use partitions::Assigned;
 
 use super::MemberId;
