@@ -61,12 +61,11 @@
 //! Use [`Service::on_batch`] to handle many events with one statement, and [`Service::effect`] to call an external
 //! service with a stable idempotency key.
 //!
-//! # Run on PostgreSQL and Kafka
+//! # Run on PostgreSQL
 //!
 //! ```no_run
-//! # #[cfg(all(feature = "postgres", feature = "kafka"))] mod example {
-//! use malote::{event, kafka::Kafka, postgres::Postgres, prelude::*};
-//! use std::sync::Arc;
+//! # #[cfg(feature = "postgres")] mod example {
+//! use malote::{event, postgres::Postgres, prelude::*};
 //! # #[derive(serde::Serialize, serde::Deserialize)] struct PaymentApproved(i64);
 //! # event!(PaymentApproved = "payment.approved.v1"; key = |event| event.0);
 //! # async fn settle(_: PaymentApproved, _: &mut malote::postgres::Tx) -> Outcome { Ok(()) }
@@ -75,9 +74,10 @@
 //! async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //!     let store = Postgres::connect("postgres://ledger@localhost/ledger").await?;
 //!     store.migrate().await?;
-//!     let kafka = Arc::new(Kafka::connect("kafka://localhost:9092")?);
+//!     // the log that all services share; or kafka://localhost:9092
+//!     let transport = malote::connect_transport("postgres://ledger@localhost/events").await?;
 //!
-//!     let ledger = Service::new("ledger", store, kafka).on(settle);
+//!     let ledger = Service::new("ledger", store, transport).on(settle);
 //!     Runtime::new().with(ledger).run_until(shutdown_signal()).await?;
 //!     Ok(())
 //! }
