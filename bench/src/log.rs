@@ -24,7 +24,7 @@ const PAUSE: Duration = Duration::from_millis(2);
 const IDLE: Duration = Duration::from_secs(20);
 
 fn events(count: usize) -> Fallible<Vec<Envelope>> {
-    let mut sealer = Sealer::new("asker", Arc::new(SystemClock));
+    let sealer = Sealer::new("asker", Arc::new(SystemClock));
     (0..count as i64).map(|n| Ok(sealer.seal(Message::of(&ping(n % 1_000, n))?)?)).collect()
 }
 
