@@ -58,6 +58,9 @@ enum Command {
     Forget {
         /// The group; a service's group has the service's name
         group: String,
+        /// Delete only its offsets in this topic, which it no longer reads; it may keep running
+        #[arg(long, value_name = "NAME")]
+        topic: Option<String>,
         /// Delete the group even if it has a backlog, which retention may then remove
         #[arg(long)]
         force: bool,
@@ -97,7 +100,8 @@ impl Args {
             schema.into_iter().fold(builder, |builder, name| builder.schema(name)).connect().await.map_err(failed)?;
         let done = match &self.command {
             None => return self.show(&log.status().await.map_err(failed)?),
-            Some(Command::Forget { group, force }) => return forget(&log, group, *force).await,
+            Some(Command::Forget { group, topic: Some(topic), .. }) => return forget_topic(&log, group, topic).await,
+            Some(Command::Forget { group, force, .. }) => return forget(&log, group, *force).await,
             Some(Command::Close { wait }) => return close(&log, *wait).await,
             Some(Command::Migrate { .. }) => match log.migrate().await.map_err(failed)? {
                 0 => "The log's tables are up to date.".to_owned(),
@@ -147,6 +151,17 @@ async fn forget(log: &Log, name: &str, force: bool) -> Result<Exit, CommandError
         }
     };
     say(&format!("malote: the group {name:?} was not deleted: {refusal}"));
+    Ok(Exit::Refused)
+}
+
+async fn forget_topic(log: &Log, group: &str, topic: &str) -> Result<Exit, CommandError> {
+    let refusal = match log.forget_topic(group, topic).await {
+        Ok(true) => return print(&format!("Deleted the offsets of {group:?} in {topic:?}.\n")).map(|()| Exit::Fine),
+        Ok(false) => format!("the group {group:?} has no offsets in {topic:?}"),
+        Err(error) if error.transient => return Err(failed(error)),
+        Err(error) => chain(&error),
+    };
+    say(&format!("malote: {refusal}"));
     Ok(Exit::Refused)
 }
 

@@ -29,6 +29,8 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.prints(1, "log --check", &["things", "retired", "warning: the log is closed"]);
 
     cli.complains(3, "log forget live --force", &["live members"]);
+    cli.complains(3, "log forget live --topic things", &["live members"]);
+    cli.complains(3, "log forget live --topic others", &["no offsets"]);
     cli.complains(3, "log forget nobody", &["no such group"]);
     cli.complains(3, "log forget retired", &["backlog of 5 records"]);
     cli.prints(0, "log forget retired --force", &["Deleted"]);

@@ -23,7 +23,7 @@ $$;
 
 -- `next` is the offset of the next record.
 CREATE VIEW malote.partition_end WITH (security_invoker) AS
-SELECT p.*, greatest(p.first, (SELECT b.next FROM malote.batch b WHERE b.partition = p.id ORDER BY b.next DESC LIMIT 1)) AS next
+SELECT p.*, greatest(p.first, p.sealed, (SELECT b.next FROM malote.batch b WHERE b.partition = p.id ORDER BY b.next DESC LIMIT 1)) AS next
   FROM malote.partition p;
 
 -- `next` is NULL if the group has committed no offset.

@@ -23,6 +23,8 @@ CREATE TABLE malote.partition (
     number integer NOT NULL,
     -- retention has removed the records below this offset
     first  bigint NOT NULL DEFAULT 0,
+    -- its end when the last segment was sealed; a dump that starts during a TRUNCATE has an empty segment and an old `first`
+    sealed bigint NOT NULL DEFAULT 0,
     UNIQUE (topic, number)
 );
 

@@ -1,2 +1,2 @@
 -- See the function.
-SELECT malote.compact($1)
+SELECT malote.compact($1, $2)

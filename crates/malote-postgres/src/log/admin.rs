@@ -61,10 +61,22 @@ impl Log {
     /// # Errors
     /// Fails if the group has live members, or the server is unavailable.
     pub async fn forget_group(&self, group: &str) -> Result<bool, TransportError> {
-        let (database, doing) = (&self.0.database, format!("deleting group {group:?}"));
-        let query = database.sql.forget_group.query().bind(group);
-        match database.query(&doing, query, |row| row.try_get::<i64, _>(0)).await?.pop() {
-            Some(1..) => Err(TransportError::permanent(doing, "it has live members; stop its consumers first")),
+        self.forget(group, None).await
+    }
+
+    /// Deletes a group's offsets in a topic that it no longer reads. Returns `false` if it has none.
+    ///
+    /// # Errors
+    /// Fails if live members of the group read the topic, or the server is unavailable.
+    pub async fn forget_topic(&self, group: &str, topic: &str) -> Result<bool, TransportError> {
+        self.forget(group, Some(topic)).await
+    }
+
+    async fn forget(&self, group: &str, topic: Option<&str>) -> Result<bool, TransportError> {
+        let (database, doing) = (&self.0.database, format!("deleting the offsets of group {group:?}"));
+        let query = database.sql.forget_group.query().bind(group).bind(topic);
+        match database.query_one(&doing, query, |row| row.try_get::<Option<i64>, _>(0)).await? {
+            Some(1..) => Err(TransportError::permanent(doing, "live members use them; stop those consumers first")),
             found => Ok(found.is_some()),
         }
     }
@@ -85,8 +97,8 @@ impl Log {
             Ok(TopicStatus { name: row.try_get(0)?, partitions: row.try_get(1)?, records: row.try_get(2)? })
         };
         let group = |row: &PgRow| {
-            let name = row.try_get(0)?;
-            let blocks_retention = state.blocking.contains(&name);
+            let name: String = row.try_get(0)?;
+            let blocks_retention = state.blocking.iter().any(|(group, _)| *group == name);
             Ok(GroupStatus { name, members: row.try_get(1)?, backlog: row.try_get(2)?, blocks_retention })
         };
         let tables = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?, row.try_get(2)?));

@@ -13,6 +13,7 @@ pub(super) struct Mark {
     pub(super) incarnation: String,
     pub(super) partition: i64,
     pub(super) end: i64,
+    pub(super) at: DateTime<Utc>,
     /// They contain the event's id.
     pub(super) headers: Vec<u8>,
 }
@@ -31,7 +32,7 @@ impl LogInner {
     pub(super) async fn check_last_append(&self) -> Result<(), TransportError> {
         let Some(mark) = self.last_append.mark().clone() else { return Ok(()) };
         let query = self.database.sql.check_append.query().bind(&mark.incarnation).bind(mark.partition);
-        let query = query.bind(mark.end).bind(&mark.headers);
+        let query = query.bind(mark.end).bind(&mark.headers).bind(mark.at);
         let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get(0)?, row.try_get(1)?));
         let found: Option<(bool, Option<DateTime<Utc>>)> =
             self.database.query("checking the log", query, read).await?.pop();

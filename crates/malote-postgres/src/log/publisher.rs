@@ -148,12 +148,13 @@ impl Appender {
             .bind(Vec::from_iter(all().map(|record| record.key.as_deref())))
             .bind(Vec::from_iter(all().map(|record| &record.headers[..])))
             .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())));
-        let reached: Vec<i64> = database.query_one("appending to the log", query, |row| row.try_get(0)).await?;
+        let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get::<Vec<i64>, _>(0)?, row.try_get(1)?));
+        let (reached, at) = database.query_one("appending to the log", query, read).await?;
         if self.incarnation.is_none()
             && let (Some(batch), Some(&end), Some(record)) = (batches.last(), reached.last(), all().next_back())
         {
             let (incarnation, headers) = (self.catalog.incarnation.clone(), record.headers.clone());
-            *self.log.last_append.mark() = Some(Mark { incarnation, partition: batch.partition, end, headers });
+            *self.log.last_append.mark() = Some(Mark { incarnation, partition: batch.partition, end, at, headers });
         }
         for (batch, end) in batches.iter().zip(reached) {
             ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);

@@ -14,8 +14,8 @@ const COMPACT_ABOVE: i64 = 1 << 20;
 pub(super) struct RetentionState {
     pub(super) retention: Duration,
     pub(super) is_closed: bool,
-    /// The groups that have yet to read expired records.
-    pub(super) blocking: Vec<String>,
+    /// The groups that have yet to read expired records, each with the topic.
+    pub(super) blocking: Vec<(String, String)>,
 }
 
 impl Log {
@@ -37,10 +37,8 @@ impl LogInner {
         while truncated < 3 && again(database.sql.retain.query()).await? {
             truncated += 1;
         }
-        for _ in 0..3 {
-            if !again(database.sql.compact.query().bind(COMPACT_ABOVE)).await? {
-                break;
-            }
+        for table in ["heartbeat", "group_offset", "checkpoint"] {
+            again(database.sql.compact.query().bind(table).bind(COMPACT_ABOVE)).await?;
         }
         Ok(truncated)
     }
@@ -48,7 +46,9 @@ impl LogInner {
     pub(super) async fn retention_state(&self) -> Result<RetentionState, TransportError> {
         let read = |row: &PgRow| {
             let retention = Duration::try_from_secs_f64(row.try_get(0)?).unwrap_or_default();
-            Ok(RetentionState { retention, is_closed: row.try_get(1)?, blocking: row.try_get(2)? })
+            let blocking =
+                row.try_get::<Vec<String>, _>(2)?.into_iter().zip(row.try_get::<Vec<String>, _>(3)?).collect();
+            Ok(RetentionState { retention, is_closed: row.try_get(1)?, blocking })
         };
         self.database.query_one("reading the log's retention", self.database.sql.load_settings.query(), read).await
     }
@@ -83,9 +83,10 @@ async fn round(log: &LogInner) -> Result<RetentionState, TransportError> {
     log.retention_state().await
 }
 
-pub(super) fn blocked_by(groups: &[String]) -> String {
-    let names = groups.iter().map(|name| format!("{name:?}")).collect::<Vec<_>>().join(", ");
+pub(super) fn blocked_by(groups: &[(String, String)]) -> String {
+    let names = groups.iter().map(|(group, topic)| format!("{group:?} in {topic}")).collect::<Vec<_>>().join(", ");
     format!(
-        "retention is blocked by the backlog of {names}. Start the consumer or, if it is retired, run `malote log forget GROUP`"
+        "retention is blocked by the backlog of {names}. Start the consumer; if it is retired, run `malote log forget GROUP`, and \
+         if it no longer reads the topic, add `--topic TOPIC`"
     )
 }

@@ -13,7 +13,8 @@ use std::{sync::Arc, time::Duration};
 pub(super) const OUTBOX_ID: &str = "log:outbox";
 /// The setting with the age in seconds up to which consumers recognise a duplicate.
 const REPLAYABLE: &str = "replayable";
-const PAGE: usize = 1_000;
+/// The rows among which one is readable.
+const PAGE: usize = 32;
 
 impl<S: Store> Relay<S> {
     /// Begins a session with the log, and returns it with the cursor to continue from.
@@ -74,17 +75,25 @@ impl<S: Store> Relay<S> {
         let age =
             self.position.setting(REPLAYABLE).await?.map_or(Replay::YOUNG, |s| Duration::from_secs(s.unsigned_abs()));
         let now = self.outbox.sealer(Default::default()).clock.now();
-        let is_old = |row: &&malote_core::Row| {
-            row.envelope.as_ref().is_ok_and(|event| (now - event.time).to_std().is_ok_and(|since| since > age))
+        // the next readable row, if that is too old
+        let old_after = async |seq| {
+            let first =
+                read(seq, PAGE).await?.rows.into_iter().find_map(|row| Some((row.seq, row.envelope.ok()?.time)));
+            let is_old = |(_, time): &(i64, chrono::DateTime<chrono::Utc>)| {
+                (now - *time).to_std().is_ok_and(|since| since > age)
+            };
+            Ok::<_, RelayError>(first.filter(is_old).map(|(seq, _)| seq))
         };
-        let mut last = after.max(oldest - 1);
-        while last < until {
-            self.heartbeat.advanced();
-            match read(last, PAGE).await?.rows.iter().take_while(is_old).last() {
-                Some(row) => last = row.seq,
-                None => break,
+        // a binary search, so that it ends within the lease; its first probe usually settles it
+        let (mut low, mut high) = (after.max(oldest - 1), until);
+        let mut probe = low;
+        while low < high {
+            match old_after(probe).await? {
+                Some(seq) => low = seq,
+                None => high = probe,
             }
+            probe = low + (high - low) / 2;
         }
-        Ok(last.min(until))
+        Ok(low.min(until))
     }
 }

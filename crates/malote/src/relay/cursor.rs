@@ -7,8 +7,9 @@ use super::{
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use malote_core::{
-    Lease, SaveOutcome, Store, StoreError,
+    Lease, SaveOutcome, Store, StoreError, chain,
     internal::Producer,
+    outage::Outage,
     relay::{Cursor, SendScheduler, Ticket},
 };
 use std::{sync::Arc, time::Duration};
@@ -24,6 +25,7 @@ pub(super) struct StoredCursor {
     /// Whether the relay has advanced since the last save.
     pub(super) dirty: bool,
     producer: Option<Arc<dyn Producer>>,
+    checkpoint_outage: Outage,
     lease: Lease,
     lease_ttl: Duration,
     /// The save interval while rows flow.
@@ -39,6 +41,7 @@ pub(super) struct Save {
     ticket: Ticket,
     cursor: Cursor,
     asked: Instant,
+    checkpoint_failure: Option<String>,
     /// `None` if the session with the log has ended.
     outcome: Result<Option<SaveOutcome>, StoreError>,
 }
@@ -58,6 +61,7 @@ impl StoredCursor {
             stored,
             dirty: false,
             producer,
+            checkpoint_outage: Outage::NONE,
             lease: lease.clone(),
             lease_ttl,
             save_every,
@@ -102,24 +106,39 @@ impl StoredCursor {
         let (position, lease, lease_ttl) = (position.clone(), self.lease.clone(), self.lease_ttl);
         let (producer, stored) = (self.producer.clone(), self.stored.clone());
         self.saving.begin(async move {
+            let mut checkpoint_failure = None;
             let cursor = match producer {
                 None => cursor,
                 Some(producer) => match tokio::time::timeout(lease_ttl / 4, producer.save(&cursor)).await {
                     Ok(Ok(true)) => cursor,
-                    Ok(Ok(false)) => return Save { ticket, cursor, asked, outcome: Ok(None) },
+                    Ok(Ok(false)) => return Save { ticket, cursor, asked, checkpoint_failure, outcome: Ok(None) },
                     // the stored cursor must not pass the checkpoint, so only the lease is renewed
-                    Ok(Err(_)) | Err(_) => stored,
+                    failed => {
+                        let why = failed.map_or("the log does not answer".into(), |saved| {
+                            saved.err().map(|e| chain(&e)).unwrap_or_default()
+                        });
+                        checkpoint_failure = Some(why);
+                        stored
+                    }
                 },
             };
             let outcome =
                 with_deadline("saving the cursor", STORE_TIMEOUT, position.save(&lease, &cursor, lease_ttl)).await;
-            Save { ticket, cursor, asked, outcome: outcome.map(Some) }
+            Save { ticket, cursor, asked, checkpoint_failure, outcome: outcome.map(Some) }
         });
     }
 
     /// Applies the outcome of a save. Returns why the relay must stop leading, if it must.
     pub(super) fn was_saved(&mut self, save: Save, scheduler: &mut SendScheduler) -> Result<Option<End>, StoreError> {
-        let Save { ticket, cursor, asked, outcome } = save;
+        let Save { ticket, cursor, asked, checkpoint_failure, outcome } = save;
+        let now = std::time::Instant::now();
+        match checkpoint_failure {
+            Some(why) if self.checkpoint_outage.failed(now).is_some() => {
+                tracing::warn!("the relay's cursor is not saved until its checkpoint can be written: {why}");
+            }
+            Some(_) => {}
+            None => _ = self.checkpoint_outage.recovered(now),
+        }
         if let Ok(Some(SaveOutcome::Kept { bound })) = outcome {
             scheduler.bound(ticket, bound);
             (self.stored, self.ours_until) = (cursor, asked + self.lease_ttl);

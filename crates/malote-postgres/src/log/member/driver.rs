@@ -13,7 +13,7 @@ use tokio::{
 const COMMIT_INTERVAL: Duration = Duration::from_millis(200);
 /// The bounds of the poll interval without notifications. It grows while nothing is new.
 const SHORTEST_POLL: Duration = Duration::from_millis(5);
-const LONGEST_POLL: Duration = Duration::from_millis(750);
+const LONGEST_POLL: Duration = Duration::from_secs(1);
 const RETRY: Backoff = Backoff { first: Duration::from_millis(20), most: Duration::from_secs(1) };
 
 /// Joins, reports that through `joined`, and serves the member until it is closed.

@@ -104,7 +104,7 @@ pub(super) async fn subscribe(
     let driver = tokio::spawn(driver::run(member.clone(), reply));
     let subscriber = Subscriber { member: member.clone(), driver };
     joined.await.map_err(|stopped| TransportError::transient(format!("joining group {group:?}"), stopped))??;
-    Ok((Box::new(subscriber), tracked.then(|| member as _)))
+    Ok((Box::new(subscriber), tracked.then_some(member as _)))
 }
 
 struct Subscriber {

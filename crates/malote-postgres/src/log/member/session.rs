@@ -135,17 +135,20 @@ impl Session {
         batches.into_iter().for_each(|(partition, rows)| by_partition.entry(partition).or_default().extend(rows));
         for (range, _) in ranges {
             let rows = by_partition.remove(&range.partition).unwrap_or_default();
-            match shared.state.tracked {
-                true if rows.is_empty() => shared.state.removed(range),
-                // it is read again after the next poll
-                false if rows.is_empty() => drop(shared.ends.remove(&range.partition)),
-                tracked => {
-                    if !tracked && let Some(Loss { topic, partition, first, last }) = shared.state.loss(range, &rows) {
-                        tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
-                    }
-                    shared.state.buffer_rows(range, rows, false);
+            if rows.is_empty() {
+                // the end may have been wrong; the next poll tells
+                shared.ends.remove(&range.partition);
+                if shared.state.tracked {
+                    shared.state.removed(range);
                 }
+                continue;
             }
+            if !shared.state.tracked
+                && let Some(Loss { topic, partition, first, last }) = shared.state.loss(range, &rows)
+            {
+                tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
+            }
+            shared.state.buffer_rows(range, rows, false);
         }
         shared.learn_ends([]);
         member.ready.notify_one();

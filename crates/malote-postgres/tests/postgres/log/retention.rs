@@ -132,3 +132,29 @@ async fn publishing_and_consuming_update_no_row() {
         assert!(producer.save(&Cursor { high: round as i64, ..Cursor::default() }).await.unwrap());
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_topic_that_a_running_group_no_longer_reads_can_be_forgotten() {
+    let Some(fixture) = Fixture::new().await else { return };
+    join(&fixture.log, "g", &[TOPIC, "kept"]).await.close().await;
+    let _member = join(&fixture.log, "g", &["kept"]).await;
+    fixture.publish(0..1).await;
+    for _ in 0..2 {
+        fixture.pass_days(8).await;
+    }
+    assert!(fixture.log.status().await.unwrap().findings[0].says.contains("\"g\" in things"));
+    assert!(fixture.log.forget_topic("g", "kept").await.is_err());
+    assert!(fixture.log.forget_topic("g", TOPIC).await.unwrap());
+    fixture.pass_days(0).await;
+    assert_eq!((fixture.records().await, fixture.count("SELECT count(*) FROM log.assignment").await), (0, 4));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn offsets_continue_after_a_dump_that_lacks_a_sealed_segment() {
+    let Some(fixture) = Fixture::new().await else { return };
+    fixture.publish(0..3).await;
+    fixture.pass_days(4).await;
+    fixture.execute("TRUNCATE log.batch_0").await;
+    fixture.publish(3..4).await;
+    assert_eq!(fixture.count("SELECT min(first) FROM log.batch").await, 3);
+}
