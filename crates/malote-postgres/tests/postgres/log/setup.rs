@@ -11,7 +11,7 @@ use std::time::Duration;
 async fn a_role_without_ddl_publishes_consumes_and_applies_retention() {
     let Some(url) = servers::fresh_database("log") else { return };
     let (admin, role) = (PgPool::connect(&url).await.unwrap(), servers::unique("service"));
-    let execute = async |sql: String| drop(sqlx::raw_sql(AssertSqlSafe(sql)).execute(&admin).await.unwrap());
+    let execute = async |sql: String| sqlx::raw_sql(AssertSqlSafe(sql)).execute(&admin).await.unwrap();
     execute(format!("CREATE ROLE {role} LOGIN; ALTER ROLE {role} SET default_transaction_isolation = serializable"))
         .await;
     let limited = format!("{url}?user={role}");
