@@ -7,8 +7,8 @@ use crate::{
 };
 use clap::Subcommand;
 use malote::{
-    TransportError, chain,
-    inspect::Severity,
+    Transport as _, TransportError, chain,
+    inspect::{Finding, Severity},
     postgres::{Log, LogStatus},
 };
 use std::time::{Duration, Instant};
@@ -61,7 +61,7 @@ enum Command {
         /// Delete only its offsets in this topic, which it no longer reads; it may keep running
         #[arg(long, value_name = "NAME")]
         topic: Option<String>,
-        /// Delete the group even if it has a backlog, which retention may then remove
+        /// Delete even if there is a backlog, which retention may then remove
         #[arg(long)]
         force: bool,
     },
@@ -100,7 +100,9 @@ impl Args {
             schema.into_iter().fold(builder, |builder, name| builder.schema(name)).connect().await.map_err(failed)?;
         let done = match &self.command {
             None => return self.show(&log.status().await.map_err(failed)?),
-            Some(Command::Forget { group, topic: Some(topic), .. }) => return forget_topic(&log, group, topic).await,
+            Some(Command::Forget { group, topic: Some(topic), force }) => {
+                return forget_topic(&log, group, topic, *force).await;
+            }
             Some(Command::Forget { group, force, .. }) => return forget(&log, group, *force).await,
             Some(Command::Close { wait }) => return close(&log, *wait).await,
             Some(Command::Migrate { .. }) => match log.migrate().await.map_err(failed)? {
@@ -119,17 +121,22 @@ impl Args {
     }
 
     fn show(&self, status: &LogStatus) -> Result<Exit, CommandError> {
-        let warnings: Vec<_> = status.findings.iter().filter(|finding| finding.grade > Severity::Fine).collect();
+        // privileges are for `malote doctor`, which runs with a service's role
+        let is_warning = |finding: &&Finding| finding.grade > Severity::Fine && finding.what != "log privileges";
+        let warnings: Vec<_> = status.findings.iter().filter(is_warning).collect();
         if self.json {
             out::json(status)?;
         } else {
             let number = |n: i64| counted(n.unsigned_abs());
-            let topics = status.topics.iter().map(|t| vec![text(&t.name), number(t.partitions), number(t.records)]);
+            let topics = status
+                .topics
+                .iter()
+                .map(|t| vec![text(&t.name), number(t.partitions), number(t.records), number(t.groups)]);
             let groups = status.groups.iter().map(|g| vec![text(&g.name), number(g.members), number(g.backlog)]);
             let retention = humantime::format_duration(Duration::from_secs(status.retention_seconds));
             let mut page =
                 format!("Retention {retention}, {:.1} MiB on disk.\n\n", status.bytes as f64 / f64::from(1 << 20));
-            page += &(table(&["TOPIC", "PARTITIONS", "RECORDS"], topics) + "\n");
+            page += &(table(&["TOPIC", "PARTITIONS", "RECORDS", "GROUPS"], topics) + "\n");
             page += &table(&["GROUP", "MEMBERS", "BACKLOG"], groups);
             page.extend(warnings.iter().map(|finding| format!("\nwarning: {}\n", plain(&finding.says))));
             out::tell(&page)?;
@@ -154,7 +161,16 @@ async fn forget(log: &Log, name: &str, force: bool) -> Result<Exit, CommandError
     Ok(Exit::Refused)
 }
 
-async fn forget_topic(log: &Log, group: &str, topic: &str) -> Result<Exit, CommandError> {
+async fn forget_topic(log: &Log, group: &str, topic: &str, force: bool) -> Result<Exit, CommandError> {
+    let lag = log.unread(group, &[topic.to_owned()]).await.map_err(failed)?;
+    let backlog: u64 = lag.iter().flatten().map(|partition| partition.records).sum();
+    if backlog > 0 && !force {
+        say(&format!(
+            "malote: {group:?} has a backlog of {} in {topic:?}; use --force to give it up",
+            count(backlog, "record")
+        ));
+        return Ok(Exit::Refused);
+    }
     let refusal = match log.forget_topic(group, topic).await {
         Ok(true) => return print(&format!("Deleted the offsets of {group:?} in {topic:?}.\n")).map(|()| Exit::Fine),
         Ok(false) => format!("the group {group:?} has no offsets in {topic:?}"),
@@ -169,9 +185,17 @@ async fn close(log: &Log, wait: Duration) -> Result<Exit, CommandError> {
     log.set_closed(true).await.map_err(failed)?;
     let began = Instant::now();
     loop {
-        let groups = log.status().await.map_err(failed)?.groups.into_iter().filter(|group| group.backlog > 0);
+        let status = log.status().await.map_err(failed)?;
+        let groups = status.groups.iter().filter(|group| group.backlog > 0);
         let behind: Vec<_> = groups.map(|group| format!("{:?} ({})", group.name, group.backlog)).collect();
         if behind.is_empty() {
+            for topic in status.topics.iter().filter(|topic| topic.groups == 0 && topic.records > 0) {
+                let records = count(topic.records.unsigned_abs(), "record");
+                say(&format!(
+                    "malote: warning: no group has read {:?} ({records}); start any consumer of it before you move",
+                    topic.name
+                ));
+            }
             return print("The log is closed, and every group has drained.\n").map(|()| Exit::Fine);
         }
         if began.elapsed() >= wait {

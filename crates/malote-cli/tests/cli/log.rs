@@ -19,7 +19,8 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.prints(0, "doctor", &["log retention", "no group blocks it"]);
 
     let log = Log::builder(&url).lease(std::time::Duration::from_secs(3600)).connect().await.unwrap();
-    ensure(&log, &["things"]).await;
+    ensure(&log, &["things", "unread"]).await;
+    publish(&log, numbers("unread", 0..2)).await;
     publish(&log, numbers("things", 0..5)).await;
     join(&log, "retired", &["things"]).await.close().await;
     let mut member = join(&log, "live", &["things"]).await;
@@ -29,14 +30,19 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.prints(1, "log --check", &["things", "retired", "warning: the log is closed"]);
 
     cli.complains(3, "log forget live --force", &["live members"]);
-    cli.complains(3, "log forget live --topic things", &["live members"]);
+    cli.complains(3, "log forget live --topic things --force", &["live members"]);
+    cli.complains(3, "log forget retired --topic things", &["backlog of 5 records"]);
     cli.complains(3, "log forget live --topic others", &["no offsets"]);
     cli.complains(3, "log forget nobody", &["no such group"]);
     cli.complains(3, "log forget retired", &["backlog of 5 records"]);
     cli.prints(0, "log forget retired --force", &["Deleted"]);
     let records = take(member.as_mut(), 5, &Features::default()).await;
     acknowledge(member.as_mut(), &records).await;
-    cli.prints(0, "log close", &["every group has drained"]);
+    let said = cli.both(0, "log close");
+    assert!(
+        said.contains("every group has drained") && said.contains("no group has read \"unread\" (2 records)"),
+        "{said}"
+    );
     cli.prints(0, "log open", &["open"]);
     cli.prints(0, "log --check", &["live"]);
 }

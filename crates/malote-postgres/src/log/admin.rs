@@ -33,6 +33,7 @@ pub struct TopicStatus {
     pub name: String,
     pub partitions: i64,
     pub records: i64,
+    pub groups: i64,
 }
 
 #[doc(hidden)]
@@ -94,7 +95,12 @@ impl Log {
         let (database, doing) = (&self.0.database, "reading the log's status");
         let state = self.0.retention_state().await?;
         let topic = |row: &PgRow| {
-            Ok(TopicStatus { name: row.try_get(0)?, partitions: row.try_get(1)?, records: row.try_get(2)? })
+            Ok(TopicStatus {
+                name: row.try_get(0)?,
+                partitions: row.try_get(1)?,
+                records: row.try_get(2)?,
+                groups: row.try_get(3)?,
+            })
         };
         let group = |row: &PgRow| {
             let name: String = row.try_get(0)?;

@@ -87,6 +87,6 @@ pub(super) fn blocked_by(groups: &[(String, String)]) -> String {
     let names = groups.iter().map(|(group, topic)| format!("{group:?} in {topic}")).collect::<Vec<_>>().join(", ");
     format!(
         "retention is blocked by the backlog of {names}. Start the consumer; if it is retired, run `malote log forget GROUP`, and \
-         if it no longer reads the topic, add `--topic TOPIC`"
+         if it no longer reads the topic, add `--topic TOPIC`. `--force` confirms the loss of that backlog"
     )
 }

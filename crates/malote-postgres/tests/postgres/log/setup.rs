@@ -59,3 +59,15 @@ async fn logs_and_a_store_share_a_database_by_schema() {
         assert!(open(wrong).await.is_err_and(|error| !error.transient), "{wrong}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_database_in_another_encoding_holds_a_log() {
+    let (Some(server), name) = (servers::postgres(), servers::unique("latin")) else { return };
+    server
+        .psql("postgres", &format!("CREATE DATABASE {name} TEMPLATE template0 ENCODING 'LATIN1' LOCALE 'C'"))
+        .unwrap();
+    let fixture = Fixture::at(server.url(&name)).await;
+    let mut member = join(&fixture.log, "g", &[TOPIC]).await;
+    publish(&fixture.log, vec![envelope(TOPIC, "\u{20ac}", "\u{2026}")]).await;
+    assert_eq!(texts(&take(member.as_mut(), 1, &Features::default()).await), ["\u{2026}"]);
+}
