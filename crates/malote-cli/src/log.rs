@@ -111,7 +111,11 @@ impl Args {
             },
             Some(Command::Retention { age }) => {
                 log.set_retention(*age).await.map_err(failed)?;
-                format!("Records are kept for at least {}.", humantime::format_duration(*age))
+                format!(
+                    "Records are kept for at least {}, and up to 1.5 times as long. Every consumer's inbox must be kept longer \
+                     than that.",
+                    humantime::format_duration(*age)
+                )
             }
             Some(Command::Open) => {
                 log.set_closed(false).await.map(|()| "The log is open.".to_owned()).map_err(failed)?

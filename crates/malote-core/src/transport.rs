@@ -87,6 +87,12 @@ pub trait Transport: Send + Sync + 'static {
         Box::pin(std::future::ready(Err(unsupported)))
     }
 
+    /// The transport's receipts, if it issues any.
+    #[doc(hidden)]
+    fn receipts(&self) -> Option<&dyn crate::internal::ReceiptIssuer> {
+        None
+    }
+
     /// Joins `group` and starts delivering `topics`. A group without a position starts at the
     /// oldest record.
     fn subscribe<'a>(

@@ -43,7 +43,7 @@ impl Incident {
     pub const CONSUMER_REWOUND: &str = "consumer-rewound";
     /// The database has lost commits, and the relay continues from an earlier position.
     pub const OUTBOX_REWOUND: &str = "outbox-rewound";
-    /// The log has lost acknowledged records, and the relay publishes them again.
+    /// The log has lost acknowledged records. The relay publishes them again, except from an adopted table.
     pub const LOG_REWOUND: &str = "log-rewound";
     /// The outbox's positions went back, and the relay publishes nothing until `malote relay reset`.
     pub const OUTBOX_STOPPED: &str = "outbox-stopped";

@@ -97,4 +97,9 @@ pub trait ClaimSource: Send + Sync + 'static {
     fn standing(&self) -> impl Future<Output = Result<Option<TableStatus>, StoreError>> + Send {
         async { Ok(None) }
     }
+    /// Where the log's receipts are stored, if they can be.
+    #[doc(hidden)]
+    fn receipt_store(&self) -> Option<&dyn crate::internal::ReceiptStore> {
+        None
+    }
 }

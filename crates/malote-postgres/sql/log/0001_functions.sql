@@ -42,7 +42,7 @@ SELECT m.*, coalesce((SELECT h.expires_at FROM malote.heartbeat h WHERE h.member
 -- Appends batches, whose records follow each other in the last three arrays. Returns the new end of each batch's partition.
 -- A topic's lock lasts until the commit, so offsets are dense and in commit order. `topics` must be sorted.
 CREATE FUNCTION malote.append(incarnation text, topics bigint[], partitions bigint[], counts integer[], sizes integer[],
-                              keys bytea[], headers bytea[], payloads bytea[]) RETURNS bigint[]
+                              keys bytea[], headers bytea[], payloads bytea[], OUT ends bigint[], OUT written_at timestamptz)
 LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     open_segment smallint;
@@ -51,7 +51,6 @@ DECLARE
     low integer;
     high integer := 0;
     reached bigint;
-    ends bigint[] := '{}';
 BEGIN
     PERFORM malote.require_incarnation(incarnation), malote.require_durability();
     FOREACH locked IN ARRAY topics LOOP
@@ -62,11 +61,12 @@ BEGIN
     IF closed THEN
         RAISE SQLSTATE 'ML002' USING MESSAGE = 'the log is closed; change the transport''s URL, or run `malote log open`';
     END IF;
+    written_at := malote.clock();
     FOR i IN 1..cardinality(partitions) LOOP
         low := high + 1;
         high := high + counts[i];
         INSERT INTO malote.batch
-        SELECT p.id, p.next, p.next + counts[i], malote.clock(), sizes[i], open_segment,
+        SELECT p.id, p.next, p.next + counts[i], append.written_at, sizes[i], open_segment,
                append.keys[low:high], append.headers[low:high], append.payloads[low:high]
           FROM (SELECT * FROM malote.partition_end WHERE id = partitions[i] OFFSET 0) p
         RETURNING next INTO reached;
@@ -75,7 +75,6 @@ BEGIN
         END IF;
         ends := ends || reached;
     END LOOP;
-    RETURN ends;
 END $$;
 
 -- Returns the batches of each partition from an offset on, until one of the limits is reached.

@@ -1,2 +1,2 @@
 -- See the function.
-SELECT malote.append($1, $2, $3, $4, $5, $6, $7, $8), malote.clock()
+SELECT ends, written_at FROM malote.append($1, $2, $3, $4, $5, $6, $7, $8)

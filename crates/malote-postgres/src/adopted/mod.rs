@@ -23,6 +23,7 @@ mod error;
 mod headers;
 mod layout;
 mod mark;
+mod receipts;
 mod roles;
 mod row;
 mod sentinel;
@@ -36,7 +37,10 @@ use catalog::{Column, Table};
 use error::{AdoptionError, refused, rejection};
 use malote_core::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, Class, DeadLetter, GivenUpBy, ReadRow, StoreError,
-    TableStatus, inspect::LeaderProcess, internal::UnmarkedRows, wire::verbatim::is_topic,
+    TableStatus,
+    inspect::LeaderProcess,
+    internal::{Receipt, ReceiptStore, UnmarkedRows},
+    wire::verbatim::is_topic,
 };
 use mark::Marking;
 use roles::Roles;
@@ -85,6 +89,8 @@ struct Seen {
     /// Invalid topic names, whose rows are skipped if they cannot become dead letters.
     invalid_topics: Mutex<BTreeSet<String>>,
     waiting: Mutex<status::Waiting>,
+    /// The receipts to store with the next marks.
+    receipts: Mutex<Vec<Receipt>>,
 }
 
 /// Rows that are locked until they are marked.
@@ -256,7 +262,11 @@ impl Adopted {
             let by = letter.by.to_string();
             self.inner.sql.skip_row.query().bind(by).bind(id).execute(&mut *tx).await?;
         }
-        tx.commit().await.map(|()| unmarked)
+        let receipts = self.unsaved_receipts().clone();
+        self.save_receipts(&mut tx, &receipts).await?;
+        tx.commit().await?;
+        self.unsaved_receipts().retain(|receipt| !receipts.contains(receipt));
+        Ok(unmarked)
     }
 
     /// Marks rows in one statement, and checks the effect.
@@ -368,6 +378,10 @@ impl ClaimSource for Adopted {
         }
         let recorded = self.inner.say_who_publishes(&self.name, process, leads).await;
         recorded.map_err(|error| self.inner.failed("recording the relay of an adopted table", error))
+    }
+
+    fn receipt_store(&self) -> Option<&dyn ReceiptStore> {
+        self.names_process.then_some(self)
     }
 
     async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {

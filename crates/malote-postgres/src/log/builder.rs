@@ -125,7 +125,7 @@ impl LogBuilder {
             database,
             settings,
             topics: Default::default(),
-            last_append: Default::default(),
+            receipts: Default::default(),
             retention_task: Once::new(),
         })))
     }

@@ -19,7 +19,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 statements!(LogStatements in "log/": append,
     begin_session,
-    check_append,
+    check_receipts,
     compact,
     create_topics,
     find_group,

@@ -12,11 +12,11 @@ mod admin;
 mod builder;
 mod database;
 mod groups;
-mod last_append;
 mod member;
 mod migrate;
 mod producer;
 mod publisher;
+mod receipts;
 mod retention;
 mod topics;
 
@@ -28,7 +28,7 @@ use database::Database;
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Producer, Tracked},
+    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked},
 };
 use std::{
     sync::{Arc, Once},
@@ -52,7 +52,7 @@ struct LogInner {
     database: Database,
     settings: Settings,
     topics: topics::Topics,
-    last_append: last_append::LastAppend,
+    receipts: receipts::LastReceipts,
     retention_task: Once,
 }
 
@@ -150,6 +150,10 @@ impl Transport for Log {
     fn producer(&self, outbox: i64) -> BoxFuture<'_, Result<Arc<dyn Producer>, TransportError>> {
         self.start_retention();
         Box::pin(producer::begin(self.0.clone(), outbox))
+    }
+
+    fn receipts(&self) -> Option<&dyn ReceiptIssuer> {
+        Some(&*self.0)
     }
 
     fn subscribe<'a>(

@@ -3,14 +3,16 @@
 use super::{
     LogInner,
     database::{Outdated, is_outdated},
-    last_append::Mark,
     member::notification,
     topics::{Catalog, Topic},
 };
 use bytes::Bytes;
 use malote_core::{
     BoxFuture, Envelope, Publisher, Report, Reports, TransportError, chain,
-    internal::log::{READ_BATCH, frame},
+    internal::{
+        Receipt,
+        log::{READ_BATCH, frame},
+    },
     partition, wire,
 };
 use sqlx::Row;
@@ -149,15 +151,14 @@ impl Appender {
             .bind(Vec::from_iter(all().map(|record| &record.headers[..])))
             .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())));
         let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get::<Vec<i64>, _>(0)?, row.try_get(1)?));
-        let (reached, at) = database.query_one("appending to the log", query, read).await?;
-        if self.incarnation.is_none()
-            && let (Some(batch), Some(&end), Some(record)) = (batches.last(), reached.last(), all().next_back())
-        {
-            let (incarnation, headers) = (self.catalog.incarnation.clone(), record.headers.clone());
-            *self.log.last_append.mark() = Some(Mark { incarnation, partition: batch.partition, end, at, headers });
-        }
+        let (reached, written_at) = database.query_one("appending to the log", query, read).await?;
         for (batch, end) in batches.iter().zip(reached) {
             ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
+            // a session has its checkpoints
+            if self.incarnation.is_none() {
+                let (topic, incarnation) = (batch.records[0].topic.clone(), self.catalog.incarnation.clone());
+                self.log.receipts.insert(Receipt { topic, incarnation, partition: batch.partition, end, written_at });
+            }
         }
         Ok((reports, ends))
     }
@@ -174,8 +175,6 @@ impl Appender {
         }
         if found.incarnation == self.catalog.incarnation {
             found.topics.extend(self.catalog.topics.drain());
-        } else {
-            self.log.check_last_append().await?;
         }
         self.catalog = found;
         Ok(())

@@ -78,7 +78,6 @@ pub(super) async fn run(log: Weak<LogInner>) {
 }
 
 async fn round(log: &LogInner) -> Result<RetentionState, TransportError> {
-    log.check_last_append().await?;
     log.retain().await?;
     log.retention_state().await
 }

@@ -233,6 +233,10 @@ async fn write(store: Postgres, writer: u64, share: usize, most_at_once: i64) ->
     committed
 }
 
+/// Keeps inserts apart from partition maintenance. These partitions hold milliseconds of writes, where
+/// `partition_rows` asks for seconds, so the positions could reach a partition while it is attached.
+static MAINTENANCE: tokio::sync::RwLock<()> = tokio::sync::RwLock::const_new(());
+
 /// Changes an aggregate a few times under its lock.
 async fn change_aggregate(tx: &mut Tx, aggregate: i32, rows: i64) -> Vec<(Uuid, i64)> {
     let change = "UPDATE aggregate SET version = version + $2 WHERE id = $1 RETURNING version";
@@ -244,6 +248,7 @@ async fn change_aggregate(tx: &mut Tx, aggregate: i32, rows: i64) -> Vec<(Uuid, 
         })
         .collect();
     let written = envelopes.iter().map(|e| (e.id, e.open::<Changed>().unwrap().version)).collect();
+    let _inserting = MAINTENANCE.read().await;
     malote_core::Transaction::append(tx, envelopes).await.unwrap();
     written
 }
@@ -286,7 +291,9 @@ impl DyingRelay {
     /// The next relay takes over when the lease has ended.
     async fn die(&mut self) {
         let store = self.current.store.clone();
+        let maintaining = MAINTENANCE.write().await;
         store.upkeep(&self.stored).await.unwrap();
+        drop(maintaining);
         pass(&store, LEASE).await;
         self.current = Relay::take_up(&store, LEASE, std::mem::take(&mut self.current.sent)).await;
         self.dies_at += self.lifetime;

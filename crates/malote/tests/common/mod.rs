@@ -1,6 +1,14 @@
 //! Shared by the runtime's tests: fixtures for each store, events, handlers, and ways to wait.
 #![allow(missing_docs, dead_code)]
 
+#[macro_use]
+mod fixtures;
+mod stores;
+
+#[allow(unused_imports)]
+pub use fixtures::*;
+pub use stores::*;
+
 use malote::{
     Envelope, Health, Message, Outcome, Runtime, Service, ServiceStore, SystemClock, Timing, Transaction, Transport,
     sqlite::{Embedded, Sqlite},
@@ -140,42 +148,6 @@ pub async fn hear<T: Transaction>(pong: Pong, _: &mut T, log: &Log<Pong>) -> Out
     Ok(())
 }
 
-/// A transaction of either store in which a handler can run SQL.
-pub trait RawSql: Transaction {
-    fn run(&mut self, sql: String) -> impl Future<Output = Result<(), sqlx::Error>> + Send;
-}
-
-impl RawSql for malote::sqlite::Tx {
-    async fn run(&mut self, sql: String) -> Result<(), sqlx::Error> {
-        sqlx::query(sqlx::AssertSqlSafe(sql)).execute(&mut **self).await.map(drop)
-    }
-}
-
-impl RawSql for malote::postgres::Tx {
-    async fn run(&mut self, sql: String) -> Result<(), sqlx::Error> {
-        sqlx::query(sqlx::AssertSqlSafe(sql)).execute(&mut **self).await.map(drop)
-    }
-}
-
-/// A store that a test can create and query.
-#[allow(async_fn_in_trait)]
-pub trait TestStore: ServiceStore<Tx: RawSql> {
-    /// With its URL, for other processes. None where its server cannot be had, which is then counted as skipped.
-    async fn shared(name: &str) -> Option<(Self, String)>;
-    async fn fresh(name: &str) -> Option<Self> {
-        Some(Self::shared(name).await?.0)
-    }
-    async fn count(&self, query: &str) -> i64;
-    async fn execute(&self, query: &str);
-    /// Moves the database's clock forward; it keeps running. On SQLite this waits for the write lock.
-    async fn advance_clock(&self, by: Duration);
-    /// Polls a count until it is as expected.
-    async fn until_count(&self, query: &str, expected: i64) {
-        let what = format!("`{query}` returns {expected}");
-        wait_until(&what, async || self.count(query).await, |count| *count == expected).await;
-    }
-}
-
 /// The service `asker`, whose relay sends what `ask` publishes.
 pub fn asker<S: TestStore>(store: &S, log: &Arc<dyn Transport>) -> Service<S> {
     Service::new("asker", store.clone(), log.clone()).emits::<Ping>()
@@ -193,64 +165,6 @@ pub async fn publish<S: TestStore>(store: &S, messages: impl IntoIterator<Item =
     let sealed = messages.into_iter().map(|message| tx.sealer().seal(message).unwrap()).collect();
     tx.append(sealed).await.unwrap();
     tx.commit().await.unwrap();
-}
-
-impl TestStore for Sqlite {
-    async fn shared(name: &str) -> Option<(Self, String)> {
-        let path = temp_path(&format!("{name}.db"));
-        let store = Sqlite::open(&path).await.unwrap();
-        store.migrate().await.unwrap();
-        Some((store, path))
-    }
-    async fn count(&self, query: &str) -> i64 {
-        sqlx::query_scalar(sqlx::AssertSqlSafe(query.replace("malote.", "malote_")))
-            .fetch_one(self.pool())
-            .await
-            .unwrap()
-    }
-    async fn execute(&self, query: &str) {
-        let outbox = malote::Outbox::new("test", self.clone());
-        let mut tx = outbox.begin().await.unwrap();
-        sqlx::query(sqlx::AssertSqlSafe(query.replace("malote.", "malote_"))).execute(&mut *tx).await.unwrap();
-        tx.commit().await.unwrap();
-    }
-    async fn advance_clock(&self, by: Duration) {
-        let real = "CAST(unixepoch('subsec') * 1000 AS INTEGER)";
-        let ahead = self.count(&format!("SELECT now - {real} FROM malote_clock")).await;
-        let now = format!("{real} + {ahead} + {}", by.as_millis());
-        self.execute(&format!("DROP VIEW malote_clock; CREATE VIEW malote_clock AS SELECT {now} AS now")).await;
-    }
-}
-
-impl TestStore for malote::postgres::Postgres {
-    async fn shared(name: &str) -> Option<(Self, String)> {
-        let migrate = async |url: String| {
-            let store = Box::pin(Self::connect(&url)).await.unwrap();
-            Box::pin(store.migrate()).await.unwrap();
-            store.pool().close().await;
-        };
-        // boxed, because these futures are large and some tests run on small stacks
-        let url = Box::pin(servers::migrated_database(name, migrate)).await?;
-        let store = Box::pin(Self::connect(&url)).await.unwrap();
-        Some((store, url))
-    }
-    async fn count(&self, query: &str) -> i64 {
-        sqlx::query_scalar(sqlx::AssertSqlSafe(query.to_owned())).fetch_one(self.pool()).await.unwrap()
-    }
-    async fn execute(&self, query: &str) {
-        sqlx::query(sqlx::AssertSqlSafe(query.to_owned())).execute(self.pool()).await.unwrap();
-    }
-    async fn advance_clock(&self, by: Duration) {
-        let ahead = self.count("SELECT (extract(epoch FROM malote.clock() - clock_timestamp()) * 1000)::int8").await;
-        // the lock waits for refills that still have the old clock in their plan, and would set the budget's time back
-        let replace = format!(
-            "LOCK TABLE malote.budget; \
-             CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE \
-             AS $$SELECT clock_timestamp() + ({ahead} + {}) * interval '1 millisecond'$$",
-            by.as_millis()
-        );
-        sqlx::raw_sql(sqlx::AssertSqlSafe(replace)).execute(self.pool()).await.unwrap();
-    }
 }
 
 /// A folder of this test's own; `scripts/test` removes it after the run.
@@ -445,69 +359,4 @@ pub async fn stop_all(all: impl IntoIterator<Item = Running>) {
     for running in all {
         running.stop().await;
     }
-}
-
-/// What a test can take as an argument, such as an empty store.
-#[allow(async_fn_in_trait)]
-pub trait Fixture: Sized {
-    /// `None` where a server is missing, which skips the test.
-    async fn create() -> Option<Self>;
-}
-
-impl<S: TestStore> Fixture for S {
-    async fn create() -> Option<Self> {
-        S::fresh("store").await
-    }
-}
-
-/// An async function of up to two fixtures.
-#[allow(async_fn_in_trait)]
-pub trait Test<Fixtures> {
-    async fn run(self);
-}
-
-impl<T: FnOnce() -> F, F: Future<Output = ()>> Test<()> for T {
-    async fn run(self) {
-        Box::pin(self()).await;
-    }
-}
-
-impl<T: FnOnce(A) -> F, F: Future<Output = ()>, A: Fixture> Test<(A,)> for T {
-    async fn run(self) {
-        let Some(a) = A::create().await else { return };
-        Box::pin(self(a)).await;
-    }
-}
-
-impl<T: FnOnce(A, B) -> F, F: Future<Output = ()>, A: Fixture, B: Fixture> Test<(A, B)> for T {
-    async fn run(self) {
-        let (Some(a), Some(b)) = (A::create().await, B::create().await) else { return };
-        Box::pin(self(a, b)).await;
-    }
-}
-
-/// Runs each [`Test`] on every store.
-#[macro_export]
-macro_rules! on_each_store {
-    ($($test:ident),+ $(,)?) => {
-        $crate::tests_in!(sqlite: $($test = super::$test::<malote::sqlite::Sqlite>),+);
-        $crate::tests_in!(postgres: $($test = super::$test::<malote::postgres::Postgres>),+);
-    };
-}
-
-/// Runs each [`Test`] of what only PostgreSQL can show.
-#[macro_export]
-macro_rules! on_postgres {
-    ($($test:ident),+ $(,)?) => { $crate::tests_in!(postgres: $($test = super::$test),+); };
-}
-
-#[macro_export]
-macro_rules! tests_in {
-    ($module:ident: $($name:ident = $test:expr),+) => {
-        mod $module {
-            $(#[tokio::test(flavor = "multi_thread")] async fn $name() {
-                $crate::common::Test::run($test).await
-            })+
-        }
-    };
 }

@@ -1,7 +1,11 @@
 //! The PostgreSQL log loses acknowledged records, and the relay publishes them again.
 
 use crate::common::*;
-use malote::{Envelope, Service, Transaction, Transport, postgres::Postgres, sqlite::Sqlite};
+use malote::{
+    AdoptedRelay, Envelope, Service, Transaction, Transport,
+    postgres::{Adopted, Layout, Postgres},
+    sqlite::Sqlite,
+};
 use malote_testkit::servers::{self, PostgresAt};
 use std::{ops::Range, sync::Arc};
 
@@ -169,6 +173,47 @@ on_each_store! {
     processes_that_were_down_lose_and_repeat_nothing
     an_empty_log_gets_the_outbox_and_what_is_gone_is_reported
     nothing_is_resent_or_reported_without_a_loss
+}
+
+/// Rows of an adopted table, published by a relay that checks the log when it starts.
+impl Scene<Postgres> {
+    async fn publish_rows(&self, ids: Range<i64>) {
+        let (first, last) = (ids.start, ids.end - 1);
+        let columns = "id bigint PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload jsonb,
+            created_at timestamptz DEFAULT clock_timestamp(), published_at timestamptz";
+        self.asker.execute(&format!("CREATE TABLE IF NOT EXISTS outbox ({columns})")).await;
+        let rows = format!("SELECT n, 'order', 'o', 'order.placed.v1', '{{}}' FROM generate_series({first}, {last}) n");
+        self.asker.execute(&format!("INSERT INTO outbox {rows}")).await;
+        // another process, which remembers nothing
+        let log = Arc::new(postgres_log(&self.server.url(&self.database), 4).await);
+        let relay = AdoptedRelay::new(Adopted::open(&self.asker, Layout::published_at("outbox")).await.unwrap(), log);
+        let relay = Running::task(|stopped| relay.run_until(stopped));
+        self.asker.until_count("SELECT count(*) FROM outbox WHERE published_at IS NULL", 0).await;
+        relay.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lost_rows_of_an_adopted_table_are_an_incident() {
+    let Some(scene) = Scene::<Postgres>::new().await else { return };
+    scene.publish_rows(0..3).await;
+    let backup = scene.back_up();
+    scene.restore(&backup);
+    scene.publish_rows(3..6).await;
+    scene.publish_rows(6..9).await;
+    assert_eq!(scene.incidents("").await, 0, "the restore has lost nothing");
+
+    scene.restore(&backup);
+    // other records take the offsets of the lost ones
+    for ids in [3, 6].map(|first| first..first + 3) {
+        let topic = "order.placed.v1".to_owned();
+        let others = ids.map(|n| Envelope { topic: topic.clone(), ..sealed(&ping("o", n)) });
+        deliver_envelopes(&scene.log, others).await;
+    }
+    scene.publish_rows(9..10).await;
+    scene.publish_rows(10..11).await;
+    assert_eq!(scene.incidents("mark the rows of public.outbox as pending that were published between 2").await, 1);
+    assert_eq!(scene.asker.count("SELECT count(*) FROM malote.setting WHERE name LIKE 'log-receipt:%'").await, 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -12,9 +12,10 @@
 //!
 //! An unreadable or rejected row blocks no other. It becomes a dead letter if the source stores them, and is otherwise
 //! skipped until the relay restarts. A failing topic blocks no other either (`producers`), and a published row that cannot be
-//! marked is not sent again (`unsettled`).
+//! marked is not sent again (`unsettled`). Rows that the log loses are reported (`losses`).
 
 mod leader_record;
+mod losses;
 mod producers;
 mod refused;
 mod unsettled;
@@ -26,6 +27,7 @@ use super::{
 };
 use crate::{SystemClock, supervise::Heartbeat};
 use leader_record::LeaderRecord;
+use losses::Losses;
 use malote_core::{
     ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, Report, StoreError, Transport,
     internal::UnmarkedRows, retry::Backoff,
@@ -126,12 +128,13 @@ impl<C: ClaimSource> AdoptedRelay<C> {
         let mut state = RelayState::new(self, service);
         let (mut attempt, mut poll) = (0, SHORTEST_POLL);
         while !stop.is_cancelled() {
+            state.losses.check_if_due().await;
             let polled = state.poll().await;
             if matches!(polled, Ok(PollOutcome::Moved | PollOutcome::Idle)) {
                 state.leader.on_turn(&self.source).await;
             }
             if let Some(heartbeat) = heartbeat {
-                match (&polled, state.unsettled.failure().or(state.producers.failure())) {
+                match (&polled, state.unsettled.failure().or(state.producers.failure()).or(state.losses.failure())) {
                     (Err(error), _) => heartbeat.failing(malote_core::chain(error)),
                     (Ok(PollOutcome::Standby), _) => heartbeat.standby(),
                     (Ok(_), Some(why)) => heartbeat.failing(why),
@@ -171,6 +174,7 @@ struct RelayState<'r, C: ClaimSource> {
     producers: Producers,
     refused: RefusedRows,
     unsettled: Unsettled,
+    losses: Losses<'r>,
     leader: LeaderRecord,
     /// Average size of a row, in bytes.
     row_bytes: usize,
@@ -189,6 +193,7 @@ impl<'r, C: ClaimSource> RelayState<'r, C> {
             counters,
             refused: RefusedRows::new(wait, attempts, relay.source.keeps_dead()),
             unsettled: Unsettled::default(),
+            losses: Losses::new(service, relay.source.name(), relay.transport.receipts(), relay.source.receipt_store()),
             leader: LeaderRecord::new(),
             row_bytes: 1024,
         }
@@ -259,6 +264,7 @@ impl<'r, C: ClaimSource> RelayState<'r, C> {
         let source = &self.relay.source;
         let stored: Vec<usize> = (0..rows.len()).filter(|at| reports[*at] == Some(Report::Stored)).collect();
         let dead = self.given_up(rows, reports);
+        self.losses.published(stored.iter().filter_map(|at| Some(&*rows[*at].1.as_ref().ok()?.topic)).collect());
         let settled = source.settle(claimed, &stored, &dead).await;
         let stored = stored.iter().map(|at| &rows[*at]);
         stored.clone().for_each(|(id, _)| self.refused.forget(id));
