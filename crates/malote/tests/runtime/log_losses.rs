@@ -204,11 +204,12 @@ async fn lost_rows_of_an_adopted_table_are_an_incident() {
     assert_eq!(scene.incidents("").await, 0, "the restore has lost nothing");
 
     scene.restore(&backup);
-    // other records take the offsets of the lost ones
+    // Other records take the offsets of the lost ones. The restore has ended the connections of the scene's log.
+    let log: Arc<dyn Transport> = Arc::new(postgres_log(&scene.server.url(&scene.database), 4).await);
     for ids in [3, 6].map(|first| first..first + 3) {
         let topic = "order.placed.v1".to_owned();
         let others = ids.map(|n| Envelope { topic: topic.clone(), ..sealed(&ping("o", n)) });
-        deliver_envelopes(&scene.log, others).await;
+        deliver_envelopes(&log, others).await;
     }
     scene.publish_rows(9..10).await;
     scene.publish_rows(10..11).await;
