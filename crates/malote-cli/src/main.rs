@@ -49,6 +49,7 @@ mod saga;
 mod scheduled;
 mod settings;
 mod show;
+mod sidecar;
 mod sources;
 mod status;
 mod store;
@@ -99,6 +100,8 @@ enum Command {
     Saga(saga::Args),
     Retry(retry::Args),
     Relay(relay::Args),
+    #[cfg(not(files_only))]
+    Sidecar(Box<sidecar::Args>),
     Scheduled(scheduled::Args),
     Audit(audit::Args),
     Verify(verify::Args),
@@ -172,6 +175,8 @@ fn run(command: Command) -> Result<Exit, CommandError> {
     let is_long_running = match &command {
         Command::Relay(args) => args.is_long_running(),
         Command::Console(_) => true,
+        #[cfg(not(files_only))]
+        Command::Sidecar(_) => true,
         _ => false,
     };
     let mut runtime = match is_long_running {
@@ -190,6 +195,8 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Saga(args) => saga::run(&args).await,
             Command::Retry(args) => args.run().await,
             Command::Relay(args) => args.run().await,
+            #[cfg(not(files_only))]
+            Command::Sidecar(args) => args.run().await,
             Command::Scheduled(args) => args.run().await,
             Command::Audit(args) => args.run().await,
             Command::Verify(args) => args.run().await,

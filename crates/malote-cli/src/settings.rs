@@ -10,7 +10,7 @@
 use crate::{
     CommandError, files,
     map::declared::{Answer, Consumed, Declared, Emitted},
-    relay,
+    relay, sidecar,
     store::Url,
 };
 use figment::{
@@ -73,6 +73,7 @@ struct Service {
     /// The schema of malote's tables on PostgreSQL.
     schema: Option<String>,
     relay: Option<relay::Settings>,
+    sidecar: Option<sidecar::Settings>,
     /// These three declare a service that has no flow document.
     #[serde(default)]
     consumes: Vec<Consumed>,
@@ -217,6 +218,21 @@ pub fn relay() -> Result<relay::Process, CommandError> {
 pub fn relays() -> Result<BTreeMap<String, relay::Settings>, CommandError> {
     let services = load_nearest()?.map(|(_, settings)| settings.services).unwrap_or_default();
     Ok(services.into_iter().filter_map(|(name, service)| Some((name, service.relay?))).collect())
+}
+
+/// Its section `[services.NAME.sidecar]`, with the variables filled in.
+pub fn sidecar(name: &str) -> Result<sidecar::Settings, CommandError> {
+    let service = load_nearest()?.and_then(|(_, mut settings)| settings.services.remove(name));
+    let mut sidecar = service.and_then(|service| service.sidecar).unwrap_or_default();
+    for (setting, value) in [("to", &mut sidecar.to), ("secrets", &mut sidecar.secrets)] {
+        if let Some(text) = value {
+            let filled = filled(text, &|name| env::var(name).ok());
+            *text = filled
+                .map_err(|why| CommandError::new(format!("{FILE}: services.{name}.sidecar.{setting}"), why))?
+                .text;
+        }
+    }
+    Ok(sidecar)
 }
 
 /// Fills in the variables of its transport.

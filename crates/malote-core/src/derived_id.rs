@@ -20,14 +20,17 @@ impl Sealer {
         let clock = self.clock.underlying().unwrap_or_else(|| self.clock.clone());
         self.clock = match cause {
             None => clock,
-            Some(cause) => Arc::new(DerivedIds {
-                clock,
-                namespace: hash(&cause.id, [&cause.source, &self.source]),
-                millis: millis_after(cause),
-                counts: Mutex::default(),
-            }),
+            Some(cause) => {
+                let (namespace, millis) = id_seed(cause, &self.source);
+                Arc::new(DerivedIds { clock, namespace, millis, counts: Mutex::default() })
+            }
         };
     }
+}
+
+/// The namespace and the timestamp of the ids that a service derives from `cause`.
+pub fn id_seed(cause: &Envelope, service: &str) -> (Uuid, u64) {
+    (hash(&cause.id, [&cause.source, service]), millis_after(cause))
 }
 
 /// A clock that derives ids from one cause.

@@ -62,6 +62,8 @@ mod sql;
 mod store;
 mod timer;
 mod tls;
+#[doc(hidden)]
+pub mod tokens;
 mod tx;
 mod url;
 mod wake;

@@ -31,6 +31,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (14, "pauses", include_str!("../sql/migrations/0014_pauses.sql")),
     (15, "partitions", include_str!("../sql/migrations/0015_partitions.sql")),
     (16, "publish", include_str!("../sql/migrations/0016_publish.sql")),
+    (17, "admit", include_str!("../sql/migrations/0017_admit.sql")),
 ];
 
 /// The version of the tables that this library knows.

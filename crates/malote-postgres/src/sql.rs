@@ -209,6 +209,8 @@ statements!(Statements in "":
     lock_lane,
     lock_lanes,
     lock_operations,
+    load_token_key,
+    lock_inbox_row,
     lock_outbox,
     lock_partition_upkeep,
     lock_scheduled,

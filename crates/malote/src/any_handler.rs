@@ -5,6 +5,7 @@ use crate::{
     batch_effect::{AnyResult, RecordBatch},
     decoder::Decoder,
     saga::{Prefetch, UnitOfWork},
+    sidecar::Application,
     telemetry,
 };
 use malote_core::{
@@ -18,6 +19,7 @@ pub(crate) enum AnyHandler<S: Store> {
     Handler(Arc<dyn Handle<S>>),
     Batch(Arc<dyn HandleBatch<S>>),
     Effect(Arc<dyn Call<S>>),
+    Push(Arc<dyn Application<S>>),
 }
 
 impl<S: Store> Clone for AnyHandler<S> {
@@ -26,6 +28,7 @@ impl<S: Store> Clone for AnyHandler<S> {
             Self::Handler(handler) => Self::Handler(handler.clone()),
             Self::Batch(handler) => Self::Batch(handler.clone()),
             Self::Effect(effect) => Self::Effect(effect.clone()),
+            Self::Push(application) => Self::Push(application.clone()),
         }
     }
 }
@@ -64,6 +67,12 @@ pub(crate) enum CallResult<S: Store> {
     Single(RecordResult<S>),
     /// The effect's [`RecordBatch`] borrows it, so it outlasts a rollback.
     Batched(AnyResult),
+    /// A sidecar's application has reported success.
+    #[cfg_attr(not(feature = "postgres"), allow(dead_code))]
+    Accepted {
+        /// Whether that counts only with its inbox row.
+        needs_row: bool,
+    },
 }
 
 /// Opens an envelope and calls an external service with it.

@@ -205,6 +205,8 @@ pub mod saga;
 mod service;
 mod shutdown;
 #[doc(hidden)]
+pub mod sidecar;
+#[doc(hidden)]
 pub mod snapshot;
 mod supervise;
 mod tasks;

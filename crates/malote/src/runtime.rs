@@ -203,9 +203,9 @@ impl Runtime {
     }
 }
 
-/// Logs the topics that a service consumes and publishes. A relay alone does not know them.
+/// Logs the topics that a service consumes and publishes. A relay alone and a sidecar do not know them all.
 fn log_start<S: ServiceStore>(service: &Service<S>) {
-    if service.settings.only_relay {
+    if !service.settings.declares_topics {
         return;
     }
     let (topology, transport) = (service.topology(), service.transport.system());

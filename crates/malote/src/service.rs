@@ -12,6 +12,7 @@ use crate::{
     batch_effect,
     decoder::Decoder,
     saga::{self, ReplyTo, Sagas},
+    sidecar::Application,
 };
 use convert::PendingConversion;
 use malote_core::{
@@ -36,6 +37,8 @@ pub struct Service<S: Store> {
     pub(crate) settings: Settings,
     pub(crate) faults: Vec<String>,
     pub(crate) sagas: Option<Sagas<S>>,
+    /// Set if the service is a sidecar.
+    pub(crate) application: Option<Arc<dyn Application<S>>>,
     /// Declared by [`Service::must_lead_to`].
     pub(crate) expectations: Vec<Expectation>,
     /// Declared by [`Service::convert`], until their later version has a handler.
@@ -78,6 +81,7 @@ impl<S: Store> Service<S> {
             settings: Settings::default(),
             faults: Vec::new(),
             sagas: None,
+            application: None,
             expectations: Vec::new(),
             conversions: Vec::new(),
             decoder: Decoder::default(),
@@ -208,6 +212,22 @@ impl<S: Store> Service<S> {
         let policy = effect.policy();
         let handler = batch_effect::new::<_, M, _, _, O>(effect, record, self.decoder.clone());
         self.route::<E::Consumes, O::One>(Reaction::Effect, handler, policy)
+    }
+
+    /// Routes these events and commands to a sidecar's application.
+    #[cfg_attr(not(feature = "postgres"), allow(dead_code))]
+    pub(crate) fn push_to(
+        mut self,
+        application: Arc<dyn Application<S>>,
+        events: Vec<EventType>,
+        commands: Vec<EventType>,
+    ) -> Self {
+        let commands = commands.into_iter().map(|command| (command, Some(Box::new(ReplyTo::Source))));
+        for (consumes, reply_to) in events.into_iter().map(|event| (event, None)).chain(commands) {
+            let entry = Registration { handler: AnyHandler::Push(application.clone()), policy: None, reply_to };
+            self = self.add_route(Route { consumes, by: Reaction::Handler, emits: Vec::new() }, entry);
+        }
+        Self { application: Some(application), ..self }
     }
 
     fn route<E: Event, O: Events>(mut self, by: Reaction, handler: AnyHandler<S>, policy: Option<Policy>) -> Self {
@@ -342,7 +362,7 @@ impl<S: Store> Service<S> {
 
     /// Whether the service has effects.
     pub(crate) fn has_effects(&self) -> bool {
-        self.routes.values().any(|entry| matches!(entry.handler, AnyHandler::Effect(_)))
+        self.routes.values().any(|entry| matches!(entry.handler, AnyHandler::Effect(_) | AnyHandler::Push(_)))
     }
 
     /// The longest deadline of any handler, capped at one day.

@@ -11,6 +11,7 @@ use crate::{
     relay::{Position, Relay},
     saga::ActionWorker,
     service::Service,
+    sidecar::Availability,
     supervise::{Ended, Heartbeat, Part, Supervisor},
     timer::TimerTask,
 };
@@ -55,13 +56,20 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
         return;
     }
     if !service.routes.is_empty() {
+        let application = service.application.as_ref().map(|application| application.availability().clone());
+        if let Some(application) = application.clone() {
+            let name = service.name.clone();
+            tasks.tasks.keep(part("application", stall), move |heartbeat| {
+                application.clone().monitor(name.clone(), heartbeat)
+            });
+        }
         let parked = Arc::new(Notify::new());
         let (service, on_parked) = (shared_service(), parked.clone());
-        tasks.keep_unless_paused(part("consumer", attempt), move |heartbeat| {
+        tasks.keep_delivering(part("consumer", attempt), application.clone(), move |heartbeat| {
             consume(service.clone(), process_id, heartbeat, on_parked.clone())
         });
         let service = shared_service();
-        tasks.keep_unless_paused(part("retries", attempt), move |heartbeat| {
+        tasks.keep_delivering(part("retries", attempt), application, move |heartbeat| {
             retry(service.clone(), process_id, heartbeat, parked.clone())
         });
         let service = shared_service();
@@ -105,6 +113,20 @@ impl<S: ServiceStore> StoreTasks<'_, S> {
     {
         let (pause, start): (_, StartTask) = (self.pause.clone(), Arc::new(move |beat| Box::pin(start(beat))));
         self.keep(part, move |heartbeat| pause.clone().run(heartbeat, start.clone()));
+    }
+
+    /// The same for a task that also rests while a sidecar's application is down.
+    fn keep_delivering<F>(
+        &mut self,
+        part: Part,
+        application: Option<Availability>,
+        start: impl Fn(Heartbeat) -> F + Send + Sync + 'static,
+    ) where
+        F: Future<Output = Ended> + Send + 'static,
+    {
+        let Some(application) = application else { return self.keep_unless_paused(part, start) };
+        let start: StartTask = Arc::new(move |beat| Box::pin(start(beat)));
+        self.keep_unless_paused(part, move |heartbeat| application.clone().while_up(heartbeat, start.clone()));
     }
 }
 

@@ -178,6 +178,21 @@ impl DatabaseArgs {
         Err(CommandError::new("--service", why))
     }
 
+    /// The one service that `--service` names. With `--store`, the name need not be that of the database.
+    pub async fn named_service(&self) -> Result<(String, Url), CommandError> {
+        let name = self.service.as_deref().map(bare).filter(|name| !name.is_empty());
+        let name = name.ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
+        let found = match self.store.as_deref().filter(|store| !bare(store).is_empty()) {
+            Some(store) => self.named(store)?.pop(),
+            None => settings::services(self.schema.as_deref())?.into_iter().find(|(known, _)| known == name),
+        };
+        let missing =
+            || format!("the database is missing; name it here, or in [services.{name}] of {}", settings::FILE);
+        found
+            .map(|(_, url)| (name.to_owned(), url))
+            .ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing()))
+    }
+
     async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
         if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
             return self.named(store);

@@ -3,12 +3,12 @@
 #[cfg(not(files_only))]
 mod init;
 mod list;
-mod open;
+pub mod open;
 #[cfg(not(files_only))]
 mod propose;
 mod ready;
 mod reset;
-mod run;
+pub mod run;
 mod settings;
 #[cfg(not(files_only))]
 pub mod table;
@@ -16,7 +16,7 @@ pub mod table;
 use crate::{CommandError, Exit};
 use clap::Subcommand;
 use malote::Transport;
-pub use settings::{Process, Settings};
+pub use settings::{Process, Settings, age};
 use std::{path::Path, sync::Arc};
 
 /// Show relay status, or set up, run or reset a relay

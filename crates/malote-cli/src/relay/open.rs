@@ -11,7 +11,7 @@ use malote_core::relay::{Ranges, Window};
 use std::{future::Future, sync::Arc, time::Duration};
 
 const RETRY_BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), most: Duration::from_secs(5) };
-const KEEP: Duration = Duration::from_secs(24 * 3600);
+pub const KEEP: Duration = Duration::from_secs(24 * 3600);
 /// The poll interval for an outbox that has never been used.
 const UNUSED: Duration = Duration::from_millis(500);
 
@@ -19,7 +19,7 @@ const UNUSED: Duration = Duration::from_millis(500);
 pub type Mount = Box<dyn FnOnce(Runtime) -> Runtime + Send>;
 
 /// Why a database or transport could not be opened.
-enum OpenError {
+pub enum OpenError {
     /// A later attempt may succeed.
     Transient(String),
     /// An operator has to fix it.
@@ -175,12 +175,12 @@ async fn owner<S: ServiceStore>(store: &S, name: &str) -> Result<Option<String>,
 }
 
 /// The name of a service's database in the readiness report.
-fn database(service: &str) -> String {
+pub fn database(service: &str) -> String {
     format!("{service} database")
 }
 
 /// Retries `open` while it fails transiently, and reports each failure in the log and as readiness.
-async fn open_with_retry<T, F>(what: &str, health: &Health, open: impl Fn() -> F) -> Result<T, CommandError>
+pub async fn open_with_retry<T, F>(what: &str, health: &Health, open: impl Fn() -> F) -> Result<T, CommandError>
 where
     F: Future<Output = Result<T, OpenError>>,
 {

@@ -105,7 +105,7 @@ impl ServiceRelay {
 
 impl Process {
     /// Applies options and environment variables, which override the settings file.
-    pub(super) fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, CommandError> {
+    pub fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, CommandError> {
         let non_empty = |value: Option<&str>| value.filter(|value| !value.is_empty()).map(str::to_owned);
         let transport = match non_empty(transport) {
             None => self.transport.as_deref().map(settings::transport).transpose()?,
@@ -115,7 +115,8 @@ impl Process {
     }
 }
 
-async fn serve(
+/// Serves `/health`, `/ready` and `/metrics` until `stop`.
+pub async fn serve(
     address: &str,
     health: Health,
     stop: &CancellationToken,
@@ -125,7 +126,7 @@ async fn serve(
     }
     let listener = TcpListener::bind(address).await.map_err(|error| {
         let hint = match error.kind() {
-            ErrorKind::AddrInUse => ". If another relay runs here, choose another address, or `none`",
+            ErrorKind::AddrInUse => ". If another relay or sidecar runs here, choose another address, or `none`",
             _ => ". Expected an address such as 127.0.0.1:9464, or `none`",
         };
         CommandError::new("--http", format!("cannot listen on {address}: {error}{hint}"))
@@ -137,7 +138,7 @@ async fn serve(
 }
 
 /// The first signal stops gracefully, a second one at once.
-async fn stop_on_signals(stop: CancellationToken) {
+pub async fn stop_on_signals(stop: CancellationToken) {
     shutdown_signal().await;
     tracing::info!("stopping after the current batch");
     stop.cancel();

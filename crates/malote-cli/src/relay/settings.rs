@@ -219,7 +219,8 @@ fn status<E: Error>(value: Value) -> Result<String, E> {
     }
 }
 
-fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {
+/// Reads an age such as `7d` from the settings file.
+pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {
     when::age(&String::deserialize(deserializer)?).map(Some).map_err(D::Error::custom)
 }
 

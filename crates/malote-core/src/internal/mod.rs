@@ -23,6 +23,7 @@ mod start;
 mod stored;
 pub mod text;
 
+pub use crate::derived_id::id_seed;
 pub use adopted::*;
 pub use calls::*;
 pub use checkpoint::*;

@@ -26,6 +26,8 @@ mod time;
 pub mod verbatim;
 mod write;
 
+#[doc(hidden)]
+pub use structured::is_json;
 pub use time::read as time;
 pub use write::{OWN, encode, headers, record_key};
 

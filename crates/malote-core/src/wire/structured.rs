@@ -69,7 +69,8 @@ fn data_bytes(data: &RawValue, content_type: Option<&str>) -> Bytes {
     }
 }
 
-fn is_json(content_type: &str) -> bool {
+/// Whether a media type is JSON.
+pub fn is_json(content_type: &str) -> bool {
     let media_type = media_type(content_type);
     media_type.ends_with("/json") || media_type.ends_with("+json")
 }

@@ -2,7 +2,8 @@
 -- from Rust: it gets a correlation id, and begins and ends flows.
 --
 --   publish        the overloads; each converts its arguments for publish_bytes
---   publish_bytes  validates, and adds the correlation id
+--   publish_bytes  validates, and adds the correlation id, or the attributes of the transaction's admission (migration 17)
+--   derived_id     makes the id of an event that an admitted one causes
 --   append_event   writes a valid event. The statements of OutboxSql call it, so its signature must not change
 --   track_flows    applies the rules of must_lead_to, which services store in `setting`
 --
@@ -73,13 +74,31 @@ BEGIN
 END
 $$;
 
--- The checks mirror Envelope::check and the reading of the headers in malote-core.
-CREATE FUNCTION malote.publish_bytes(type text, payload bytea, key text, topic text, headers json) RETURNS uuid
+-- As in malote_core's derived_id.rs, the id follows from the cause, the subject (topic, type and key), and the number of
+-- events with that subject so far. The counts are spread over 256 settings, so that each stays short.
+CREATE FUNCTION malote.derived_id(admission jsonb, subject text) RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    hash constant text := left(encode(sha256(convert_to((admission ->> 'id_seed') || subject, 'UTF8')), 'hex'), 32);
+    setting constant text := 'malote_admission.ids_' || left(hash, 2);
+    counts constant jsonb := coalesce(nullif(current_setting(setting, true), ''), '{}');
+    number constant integer := coalesce((counts ->> hash)::integer, 0) + 1;
+    random constant text := encode(sha256(convert_to(hash || number, 'UTF8')), 'hex');
+BEGIN
+    PERFORM set_config(setting, (counts || jsonb_build_object(hash, number))::text, true);
+    RETURN lpad(to_hex((admission ->> 'id_millis')::bigint), 12, '0') || '7' || left(random, 3) || '8' || right(random, 15);
+END
+$$;
+
+-- The checks mirror Envelope::check and the reading of the headers in malote-core.
+CREATE FUNCTION malote.publish_bytes(type text, payload bytea, key text, topic text, headers json, due_at timestamptz DEFAULT NULL)
+RETURNS uuid LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     -- Unicode's White_Space in UTF-8, as hexadecimal digits: independent of the database's locale and encoding
     blank constant text := '^(0[9a-d]|20|c285|c2a0|e19a80|e2808[0-9a]|e280a[89f]|e2819f|e38080)*$';
-    id constant uuid := gen_random_uuid();
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    id uuid := gen_random_uuid();
+    inherited text;
     header record;
     time_text text;
     content_type text := 'application/json';
@@ -105,6 +124,16 @@ BEGIN
     ELSIF json_typeof(headers) <> 'object' THEN
         RAISE invalid_parameter_value USING MESSAGE = format('the headers are a JSON %s, not an object', json_typeof(headers)),
             HINT = 'If they are a string, they may have been encoded twice.';
+    END IF;
+    IF admission IS NOT NULL THEN
+        id := malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text);
+        SELECT string_agg(format('%s:%s', to_json(a.key), a.value), ',') INTO inherited FROM jsonb_each(admission -> 'headers') a
+         WHERE NOT EXISTS (SELECT FROM json_each(headers) h WHERE json_typeof(h.value) <> 'null'
+                              AND lower(regexp_replace(h.key, '[^a-zA-Z0-9]', '', 'g') COLLATE "C") = a.key);
+        -- last, where they also replace a header that is null
+        IF inherited IS NOT NULL THEN
+            headers := concat(regexp_replace(headers::text, '[}]\s*$', ''), CASE WHEN headers::text ~ '"' THEN ',' END, inherited, '}');
+        END IF;
     END IF;
 
     size := 512 + octet_length(convert_to(type, 'UTF8')) + octet_length(payload)
@@ -165,12 +194,19 @@ BEGIN
                 HINT = 'For another format, set the header "datacontenttype", such as application/octet-stream.';
         END;
     END IF;
-    RETURN malote.append_event(id, type, topic, key, headers, payload);
+    IF due_at IS NULL THEN
+        RETURN malote.append_event(id, type, topic, key, headers, payload);
+    ELSIF NOT isfinite(due_at) THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'due_at is infinite';
+    END IF;
+    INSERT INTO malote.scheduled (id, due_at, type, topic, key, headers, payload)
+    VALUES (id, due_at, type, coalesce(topic, type), coalesce(key, id::text), headers, payload);
+    RETURN id;
 END
 $$;
 
 -- For databases whose default privileges revoke EXECUTE. A caller still needs INSERT on the outbox.
-GRANT EXECUTE ON FUNCTION malote.track_flows, malote.append_event, malote.publish_bytes TO PUBLIC;
+GRANT EXECUTE ON FUNCTION malote.track_flows, malote.append_event, malote.derived_id, malote.publish_bytes TO PUBLIC;
 
 -- One overload for each combination of payload, key and headers. No call is ambiguous, because:
 --
@@ -179,6 +215,7 @@ GRANT EXECUTE ON FUNCTION malote.track_flows, malote.append_event, malote.publis
 --   * the overloads for jsonb headers take the type as varchar, so untyped or omitted headers resolve to json.
 --
 -- There is no overload for text headers: untyped parameters would resolve to it, and break clients that bind a JSON value.
+-- Those that schedule have due_at third and the headers fifth, where an untyped argument never prefers them.
 -- The three earlier overloads are replaced in place, and keep their privileges.
 DO $do$
 DECLARE
@@ -201,6 +238,14 @@ BEGIN
         IF is_new THEN
             EXECUTE format('GRANT EXECUTE ON FUNCTION %s TO PUBLIC', signature);
         END IF;
+        EXECUTE format(
+            $f$CREATE FUNCTION malote.publish(
+                type %s, payload %s, due_at timestamptz, key %s %s, headers %s DEFAULT '{}', topic text DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS 'SELECT malote.publish_bytes($1, %s, $4::text, $6, $5::json, $3)'$f$,
+            o.type, o.payload, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers,
+            CASE o.payload WHEN 'bytea' THEN '$2' ELSE $f$convert_to($2::text, ''UTF8'')$f$ END);
+        EXECUTE format('GRANT EXECUTE ON FUNCTION malote.publish(%s, %s, timestamptz, %s, %s, text) TO PUBLIC',
+            o.type, o.payload, o.key, o.headers);
     END LOOP;
 END
 $do$;

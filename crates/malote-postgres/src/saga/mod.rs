@@ -4,6 +4,8 @@ mod act;
 mod instance;
 mod operation;
 
+pub(crate) use operation::id as operation_id;
+
 use crate::{Postgres, Tx, record::column};
 use malote_core::{
     Message, StoreError, Transaction,

@@ -13,7 +13,7 @@ use sqlx::Row as _;
 use std::collections::HashMap;
 
 /// The operation's id, shortened to fit an index.
-fn id(operation: &OperationId) -> String {
+pub(crate) fn id(operation: &OperationId) -> String {
     record::key(&operation.to_string()).into_owned()
 }
 

@@ -20,7 +20,7 @@ use malote_core::{
     inbox::is_sealed,
     internal::{InternalStore, PendingCall},
 };
-use std::time::Duration;
+use std::{sync::atomic::Ordering, time::Duration};
 use uuid::Uuid;
 
 /// The calls that wait to learn whether they are due.
@@ -30,13 +30,27 @@ impl<S: ServiceStore> Consumer<S> {
     /// Makes the call of an effect, unless the message is a duplicate or its lane is blocked. The result stays with the
     /// message until a transaction takes it, so an unavailable store costs no second call.
     pub(super) async fn call_effect(&self, message: &RoutedMessage<'_, S>) -> Result<(), ExecutionError> {
-        let Target::Effect(envelope, effect) = &message.target else { return Ok(()) };
+        let Some(envelope) = message.envelope().filter(|_| message.is_effect()) else { return Ok(()) };
         let was_made = message.call_result().is_some();
         if was_made || self.precondition_failure(message).is_some() || !self.is_call_due(message, envelope).await? {
             return Ok(());
         }
-        let key = self.idempotency_key(envelope).await?;
-        let called = self.instrumented(envelope, &[], effect.call(envelope, key)).await;
+        let called = match &message.target {
+            Target::Effect(_, effect) => {
+                let key = self.idempotency_key(envelope).await?;
+                self.instrumented(envelope, &[], effect.call(envelope, key)).await
+            }
+            Target::Push(_, application) => {
+                message.was_pushed.store(true, Ordering::Relaxed);
+                match self.instrumented(envelope, &[], application.push(envelope, message.admission)).await {
+                    // like an unavailable store, an application that is down is not the message's fault
+                    Ok(Err(why)) => return Err(ExecutionError::Store(Class::Transient, why)),
+                    Ok(Ok(result)) => Ok(result),
+                    Err(error) => Err(error),
+                }
+            }
+            _ => return Ok(()),
+        };
         *message.call_result() = Some(called.map_err(|error| ExecutionError::Handler(error.without_conflict()))?);
         Ok(())
     }

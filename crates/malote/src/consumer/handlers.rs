@@ -50,6 +50,8 @@ impl<'m, S: Store> TransactionPlan<'m, S> {
 pub(super) struct TransactionMember<'m, S: Store> {
     pub(super) message: &'m RoutedMessage<'m, S>,
     pub(super) admitted: Option<Admitted>,
+    /// Whether a sidecar's application has committed it, with its inbox row.
+    pub(super) is_committed: bool,
 }
 
 /// The outcome of a message in a transaction.
@@ -140,10 +142,20 @@ impl<S: ServiceStore> Consumer<S> {
     /// The outcome of a message that is not run, because its lane is blocked or its failure is known.
     fn skipped(
         &self,
-        TransactionMember { message, admitted }: &TransactionMember<'_, S>,
+        TransactionMember { message, admitted, is_committed }: &TransactionMember<'_, S>,
         known: Option<HandlerError>,
         waits: bool,
     ) -> Option<MessageOutcome> {
+        if *is_committed {
+            if let Some(HandlerError { why, .. }) = known {
+                tracing::warn!(
+                    service = %self.service.name, event = message.message_ref(),
+                    "handled, because the application has committed its inbox row, although the request failed: {why}. If \
+                     malote.admit ran outside the application's transaction, the event's effect is missing"
+                );
+            }
+            return Some(MessageOutcome::Handled(Vec::new()));
+        }
         // even in a blocked lane, a finished call is recorded, and a message past the crash limit becomes a dead letter
         let cannot_wait =
             message.call_result().is_some() || HandlerError::after_crashes(message.attempt.begun).is_some();

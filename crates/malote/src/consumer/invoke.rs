@@ -20,6 +20,9 @@ use std::{
 };
 use tracing::Instrument;
 
+const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it must call \
+    malote.admit(token) in its transaction, and commit. For a receiver without a database, use --at-least-once";
+
 impl<S: ServiceStore> Consumer<S> {
     /// Runs the handler of a message in this transaction, or a batch handler for several, or records the result of an
     /// effect's call. Returns the events that each message causes. Without a `shared` unit of work, it has its own.
@@ -60,6 +63,18 @@ impl<S: ServiceStore> Consumer<S> {
                 Some(batch) => self.record_batch(tx, members, batch).await,
                 None => self.record_single(tx, message).await.map(|events| vec![events]),
             },
+            Target::Push(..) => {
+                let needs_row = match *message.call_result() {
+                    Some(CallResult::Accepted { needs_row }) => Some(needs_row),
+                    _ => None,
+                };
+                match needs_row {
+                    // with its row, it would have been skipped as committed
+                    Some(true) => Err(HandlerError::new(Class::Transient, NOT_ADMITTED)),
+                    Some(false) => Ok(vec![Vec::new()]),
+                    None => self.record_single(tx, message).await.map(|events| vec![events]),
+                }
+            }
             Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
             Target::Unreadable(why) => Err(HandlerError::new(Class::Final, why)),
         };
@@ -99,7 +114,7 @@ impl<S: ServiceStore> Consumer<S> {
         let envelopes: Vec<&Envelope> = messages().filter_map(RoutedMessage::envelope).collect();
         let results = messages().filter_map(|message| match message.call_result().take()? {
             CallResult::Batched(result) => Some(result),
-            CallResult::Single(_) => None,
+            CallResult::Single(_) | CallResult::Accepted { .. } => None,
         });
         let mut results: Vec<_> = results.collect();
         clear_cause(tx);

@@ -5,6 +5,7 @@ use crate::{
     any_handler::{AnyHandler, Call, CallResult, Handle, HandleBatch},
     saga::GIVEN_UP,
     service::{Registration, Service},
+    sidecar::Application,
 };
 use malote_core::{
     Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
@@ -13,7 +14,7 @@ use malote_core::{
 };
 use std::{
     ops::ControlFlow,
-    sync::{Mutex, MutexGuard, PoisonError},
+    sync::{Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
     time::Duration,
 };
 
@@ -42,7 +43,10 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) attempt: AttemptInfo,
     /// The result of an effect's call, until a transaction takes it.
     call_result: Mutex<Option<CallResult<S>>>,
-    admission: Option<Admission>,
+    /// Whether the application may have got it.
+    pub(super) was_pushed: AtomicBool,
+    /// The inbox row of a parked message.
+    pub(super) admission: Option<Admission>,
     record: RawRecord,
 }
 
@@ -52,6 +56,8 @@ pub(super) enum Target<'s, S: Store> {
     /// Together with its neighbours of the same type.
     Batch(Envelope, &'s dyn HandleBatch<S>),
     Effect(Envelope, &'s dyn Call<S>),
+    /// A sidecar's application. A push runs as an effect does.
+    Push(Envelope, &'s dyn Application<S>),
     /// There is no handler for it here; another release of the service may have one.
     Unhandled(Envelope),
     /// It cannot be read, for this reason.
@@ -131,8 +137,21 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         admission: Option<Admission>,
         record: RawRecord,
     ) -> Self {
-        let (suspect, isolated, locked, call_result) = Default::default();
-        Self { target, place, parked_as, lane, suspect, isolated, locked, attempt, call_result, admission, record }
+        let (suspect, isolated, locked, call_result, was_pushed) = Default::default();
+        Self {
+            target,
+            place,
+            parked_as,
+            lane,
+            suspect,
+            isolated,
+            locked,
+            attempt,
+            call_result,
+            was_pushed,
+            admission,
+            record,
+        }
     }
 
     /// Its type, if there is no handler for it here.
@@ -149,7 +168,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
     }
 
     pub(super) fn is_effect(&self) -> bool {
-        matches!(self.target, Target::Effect(..))
+        matches!(self.target, Target::Effect(..) | Target::Push(..))
     }
 
     /// Whether its handler takes many messages at once, or many results of its effect.
@@ -267,6 +286,7 @@ impl<'s, S: Store> Target<'s, S> {
             Some(AnyHandler::Handler(handler)) => Self::Handler(envelope, &**handler),
             Some(AnyHandler::Batch(handler)) => Self::Batch(envelope, &**handler),
             Some(AnyHandler::Effect(effect)) => Self::Effect(envelope, &**effect),
+            Some(AnyHandler::Push(application)) => Self::Push(envelope, &**application),
             None => Self::Unhandled(envelope),
         }
     }
@@ -276,6 +296,7 @@ impl<'s, S: Store> Target<'s, S> {
             Self::Handler(envelope, _)
             | Self::Batch(envelope, _)
             | Self::Effect(envelope, _)
+            | Self::Push(envelope, _)
             | Self::Unhandled(envelope) => Some(envelope),
             Self::Unreadable(_) => None,
         }

@@ -22,6 +22,7 @@ use malote_core::{
 };
 use std::{
     collections::{BTreeSet, HashMap},
+    sync::atomic::Ordering,
     time::{Duration, Instant},
 };
 
@@ -134,9 +135,12 @@ impl<S: ServiceStore> Consumer<S> {
         .into_iter();
         let members = messages.iter().map(|message| {
             let admitted = message.envelope().and_then(|_| admitted.next());
-            TransactionMember { message, admitted }
+            let is_committed = admitted.is_some_and(|row| !row.new) && message.was_pushed.load(Ordering::Relaxed);
+            TransactionMember { message, admitted, is_committed }
         });
-        let is_new = |member: &TransactionMember<'_, S>| member.admitted.is_none_or(|admitted| admitted.new);
+        let is_new = |member: &TransactionMember<'_, S>| {
+            member.is_committed || member.admitted.is_none_or(|admitted| admitted.new)
+        };
         Ok(members.filter(is_new).collect())
     }
 
@@ -160,7 +164,7 @@ impl<S: ServiceStore> Consumer<S> {
     fn writes_of(&self, tx: &mut S::Tx, plan: TransactionPlan<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
         let TransactionPlan { members, mut lanes, .. } = plan;
         let mut writes = Writes::default();
-        for (TransactionMember { message, admitted }, outcome) in members.into_iter().zip(outcomes) {
+        for (TransactionMember { message, admitted, .. }, outcome) in members.into_iter().zip(outcomes) {
             match outcome {
                 MessageOutcome::Handled(events) => {
                     writes.events.extend(events);

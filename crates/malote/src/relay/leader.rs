@@ -66,7 +66,7 @@ impl<S: Store> Relay<S> {
             producer: producer.clone(),
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
-            declared: (!settings.only_relay).then(|| service.topology().emitted_topics().into_iter().collect()),
+            declared: settings.declares_topics.then(|| service.topology().emitted_topics().into_iter().collect()),
         };
         let (senders, events) = TopicSenders::new(context, &self.heartbeat, settings.backoff);
         let mut scheduler = SendScheduler::resume(cursor.clone(), settings.sending.senders, READS * READ_ROWS);

@@ -15,6 +15,7 @@ use super::{
     incoming::{Recipient, read, saga_of},
     local::LocalMode,
     notice, seal,
+    strays::StrayReplies,
     unit_of_work::save_sagas,
     versions::UnknownVersions,
 };
@@ -43,6 +44,7 @@ pub(crate) struct Coordinator<S: Store> {
     /// The type of its timers, which is also their topic.
     pub(super) timers: EventType,
     pub(super) unknown_versions: UnknownVersions,
+    strays: StrayReplies,
 }
 
 /// The result of a turn. So far only the writes of local steps are in the store.
@@ -56,7 +58,16 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) fn new(service: &str, store: S) -> Self {
         let (outbox, timers) = (Outbox::new(service, store), notice::timer_type(service));
         let (machines, locals, unknown_versions) = (BTreeMap::new(), HashMap::new(), UnknownVersions::default());
-        Self { service: service.into(), outbox, machines, locals, faults: Vec::new(), timers, unknown_versions }
+        Self {
+            service: service.into(),
+            outbox,
+            machines,
+            locals,
+            faults: Vec::new(),
+            timers,
+            unknown_versions,
+            strays: StrayReplies::default(),
+        }
     }
 
     pub(super) fn define(&mut self, machine: Box<dyn ErasedSaga>) {
@@ -192,13 +203,27 @@ impl<S: ServiceStore> Coordinator<S> {
         &self,
         tx: &mut S::Tx,
         unit: &mut UnitOfWork<'_, S>,
-        to: Recipient,
-        input: Input,
+        envelope: &Envelope,
     ) -> Outcome<Vec<Envelope>> {
+        let Some((to, input)) = read(&self.timers, envelope)? else {
+            self.strays.report(
+                &self.service,
+                envelope,
+                "it lacks the attribute malotesaga. Copy the command's malotesaga* attributes to its reply",
+            );
+            return Ok(Vec::new());
+        };
         let versions = self.versions(&to.definition);
         let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
         let instance = match (to.disposition(&versions, &loaded), loaded) {
-            (Disposition::NotMine, _) => return Ok(Vec::new()),
+            (Disposition::NotMine, _) => {
+                self.strays.report(
+                    &self.service,
+                    envelope,
+                    "its attribute malotesaga names no definition of this service",
+                );
+                return Ok(Vec::new());
+            }
             (Disposition::Ended, _) => {
                 tracing::debug!(service = %self.service, saga = %to.saga, "too late: the saga has ended and was removed");
                 return Ok(Vec::new());
@@ -322,13 +347,7 @@ impl<S: ServiceStore> Handle<S> for CoordinatorHandler<S> {
         tx: &'t mut S::Tx,
         unit: &'t mut UnitOfWork<'_, S>,
     ) -> BoxFuture<'t, Outcome<Vec<Envelope>>> {
-        let read = read(&self.0.timers, envelope);
-        Box::pin(async move {
-            match read? {
-                Some((to, input)) => self.0.receive(tx, unit, to, input).await,
-                // an event of this type that no saga asked for
-                None => Ok(Vec::new()),
-            }
-        })
+        let envelope = envelope.clone();
+        Box::pin(async move { self.0.receive(tx, unit, &envelope).await })
     }
 }

@@ -22,12 +22,15 @@ mod local;
 mod notice;
 mod parked;
 mod participant;
+mod strays;
 mod unit_of_work;
 mod versions;
 
 pub(crate) use acts::ActionWorker;
 pub(crate) use coordinator::CoordinatorHandler;
 pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
+#[cfg(feature = "postgres")]
+pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 

@@ -25,6 +25,8 @@ type Notice = (Message, Attributes);
 pub(crate) enum ReplyTo {
     /// The saga that sent the command, on the topic of its answers.
     Requester(String),
+    /// The same where that topic is unknown: on the topic of the sender's timers.
+    Source,
     /// The coordinator itself, on the topic of its timers. The message is delivered once more, and nothing runs then
     /// that could fail again.
     Coordinator(String),
@@ -68,6 +70,7 @@ pub(crate) fn start(timers: &EventType, instance: &malote_core::saga::Stored) ->
 pub(crate) fn given_up(envelope: &Envelope, reply_to: Option<&ReplyTo>, class: Class, why: &str) -> Option<Notice> {
     match reply_to? {
         ReplyTo::Requester(topic) => command_given_up(envelope, topic, class, why),
+        ReplyTo::Source => command_given_up(envelope, &timer_type(&envelope.source).topic, class, why),
         ReplyTo::Coordinator(topic) => last_delivery(envelope, topic, why),
     }
 }

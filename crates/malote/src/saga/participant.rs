@@ -117,6 +117,21 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
     }
 }
 
+/// Runs `begin_operation` in its own transaction, which commits before the command is executed elsewhere.
+pub(crate) async fn begin_external<S: ServiceStore>(
+    outbox: &Outbox<S>,
+    service: &Arc<str>,
+    envelope: &Envelope,
+    address: &Address,
+) -> Outcome<Result<(), RecordResult<S>>> {
+    // the call as a whole has a deadline
+    let store = outbox.store();
+    let mut tx = store.begin_bounded(outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
+    let begun = UnitOfWork::new(store, service).begin_operation(&mut tx, envelope, address).await?;
+    tx.commit().await?;
+    Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
+}
+
 /// A command that is executed by calling an external service.
 pub(crate) struct ExternalCommand<S: Store, M, E, R> {
     service: Arc<str>,
@@ -131,16 +146,6 @@ impl<S: ServiceStore, M, E, R> ExternalCommand<S, M, E, R> {
     pub(crate) fn new(service: &Arc<str>, store: &S, effect: E, record: R, decoder: Decoder) -> Self {
         let outbox = Outbox::new(service, store.clone());
         Self { service: service.clone(), outbox, effect, record: Arc::new(record), decoder, types: PhantomData }
-    }
-
-    /// Runs `begin_operation` in its own transaction, which commits before the call.
-    async fn begin(&self, envelope: &Envelope, address: &Address) -> Outcome<Result<(), RecordResult<S>>> {
-        // the call as a whole has a deadline
-        let store = self.outbox.store();
-        let mut tx = store.begin_bounded(self.outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
-        let begun = UnitOfWork::new(store, &self.service).begin_operation(&mut tx, envelope, address).await?;
-        tx.commit().await?;
-        Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
     }
 }
 
@@ -158,7 +163,7 @@ where
             let command = self.decoder.decode::<E::Consumes>(&envelope)?;
             let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
-                if let Err(instead) = self.begin(&envelope, address).await? {
+                if let Err(instead) = begin_external(&self.outbox, &self.service, &envelope, address).await? {
                     return Ok(CallResult::Single(instead));
                 }
                 key = address.operation.idempotency_key();

@@ -31,6 +31,8 @@ pub(crate) struct Settings {
     pub relay: bool,
     /// Whether this process runs only the relay.
     pub only_relay: bool,
+    /// Whether the topology has all that the service publishes. If not, a topic is created on first use.
+    pub declares_topics: bool,
     /// The relay's settings.
     pub sending: crate::relay::RelaySettings,
     /// Polling intervals and internal time limits.
@@ -64,6 +66,7 @@ impl Default for Settings {
             effects: 16,
             relay: true,
             only_relay: false,
+            declares_topics: true,
             sending: crate::relay::RelaySettings::default(),
             timing,
         }
@@ -148,6 +151,7 @@ impl<S: Store> Service<S> {
     /// first use.
     pub fn only_relay(mut self) -> Self {
         (self.settings.relay, self.settings.only_relay) = (true, true);
+        self.settings.declares_topics = false;
         self
     }
 }

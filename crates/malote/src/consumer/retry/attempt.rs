@@ -156,7 +156,9 @@ impl<S: ServiceStore> Retrier<S> {
             Scope::Failed(error) => (1, Some(error.clone())),
         };
         let messages = lanes.iter().flat_map(|lane| lane.messages.iter().take(each));
-        let members = messages.map(|message| TransactionMember { message, admitted: None }).collect();
+        let mut members: Vec<_> =
+            messages.map(|message| TransactionMember { message, admitted: None, is_committed: false }).collect();
+        self.find_committed(tx, &mut members).await?;
         let until = Some(state.begun + TX_TIME_LIMIT);
         let plan = TransactionPlan { members, lanes: HashMap::new(), isolate: true, failed, until };
         let mut outcomes = self.consumer.run_handlers(tx, &plan).await?.into_iter();
@@ -196,6 +198,25 @@ impl<S: ServiceStore> Retrier<S> {
         let handled = endings.iter().flatten().filter(|ending| matches!(ending, AttemptOutcome::Done)).count() as u64;
         let next = settled.map_err(ExecutionError::after_handler)?;
         Ok(next.map(|next| RetryOutcome { next, handled, took: Duration::ZERO }))
+    }
+
+    /// Marks the members that a sidecar's application has committed. It cannot commit the others while `tx` lasts.
+    async fn find_committed(
+        &self,
+        tx: &mut S::Tx,
+        members: &mut [TransactionMember<'_, S>],
+    ) -> Result<(), ExecutionError> {
+        let service = &self.consumer.service;
+        let Some(application) = &service.application else { return Ok(()) };
+        for member in members {
+            member.is_committed = match (member.message.admission, member.message.envelope()) {
+                (Some(row), _) => application.lock_row(tx, row).await?,
+                // it was unreadable when it became a dead letter
+                (None, Some(event)) => service.store.knows(tx, &service.name, event).await?,
+                (None, None) => false,
+            };
+        }
+        Ok(())
     }
 
     /// Releases lanes without counting an attempt. They are due at once.

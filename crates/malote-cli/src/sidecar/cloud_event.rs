@@ -1,0 +1,75 @@
+//! Writes an event in the JSON format of CloudEvents. In the binary mode, the signature would not cover its attributes.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use malote::Envelope;
+use malote_core::wire;
+use serde::Serialize;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+pub const MEDIA_TYPE: &str = "application/cloudevents+json; charset=utf-8";
+
+#[derive(Serialize)]
+struct CloudEvent<'a> {
+    #[serde(flatten)]
+    attributes: BTreeMap<String, String>,
+    #[serde(flatten)]
+    data: Option<Data<'a>>,
+}
+
+#[derive(Serialize)]
+enum Data<'a> {
+    /// Byte for byte, so that no number is rounded.
+    #[serde(rename = "data")]
+    Json(&'a RawValue),
+    #[serde(rename = "data")]
+    Text(&'a str),
+    #[serde(rename = "data_base64")]
+    Binary(String),
+}
+
+pub fn write(event: &Envelope) -> serde_json::Result<Vec<u8>> {
+    let mut attributes = BTreeMap::new();
+    wire::headers(event, |header, value| {
+        let name = if header == "content-type" { Some("datacontenttype") } else { header.strip_prefix("ce_") };
+        // an SDK refuses the whole event over an invalid name or an empty value
+        let is_valid = |name: &&str| name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit());
+        if let Some(name) = name.filter(is_valid).filter(|name| *name != "data" && !value.is_empty()) {
+            attributes.entry(name.to_owned()).or_insert_with(|| value.to_owned());
+        }
+    });
+    serde_json::to_vec(&CloudEvent { attributes, data: data(event) })
+}
+
+fn data(Envelope { content_type, payload, .. }: &Envelope) -> Option<Data<'_>> {
+    let text = str::from_utf8(payload).ok();
+    let readable = match wire::is_json(content_type) {
+        true => text.and_then(|text| serde_json::from_str(text.trim_start_matches('\u{feff}')).ok()).map(Data::Json),
+        false => text.filter(|_| content_type.to_ascii_lowercase().starts_with("text/")).map(Data::Text),
+    };
+    (!payload.is_empty()).then(|| readable.unwrap_or_else(|| Data::Binary(BASE64_STANDARD.encode(payload))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use malote::{Message, SystemClock};
+    use malote_core::{RawRecord, Sealer};
+    use std::sync::Arc;
+
+    #[test]
+    fn every_payload_reads_back_unchanged() {
+        let payloads: [&[u8]; 5] =
+            [b"", b"{\"n\": 1.00000000000000000001}", b"{broken", b"\xff\x00", "ação".as_bytes()];
+        for content_type in ["application/json", "application/x+json", "text/plain", "application/octet-stream"] {
+            for payload in payloads {
+                let (kind, topic, key) = ("a.v1".to_owned(), "a".to_owned(), "k\"é".to_owned());
+                let message = Message { kind, topic, key, content_type: content_type.into(), payload: payload.into() };
+                let mut event = Sealer::new("shop", Arc::new(SystemClock)).seal(message).unwrap();
+                event.headers.push(("tenant".into(), "x".into()));
+                let record = RawRecord { key: None, headers: Vec::new(), payload: Some(write(&event).unwrap().into()) };
+                assert_eq!(wire::decode("a", &record).unwrap(), event, "{content_type} {payload:?}");
+            }
+        }
+    }
+}

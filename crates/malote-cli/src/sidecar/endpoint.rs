@@ -1,0 +1,184 @@
+//! The HTTP client of a sidecar.
+
+use super::{cloud_event, signature::Signer};
+use malote::{
+    Failure, chain,
+    sidecar::{Endpoint, Request, Response},
+};
+use malote_core::BoxFuture;
+use reqwest::{
+    Certificate, Client, RequestBuilder, StatusCode, Url,
+    header::{CONTENT_TYPE, HeaderMap, HeaderValue, RETRY_AFTER},
+    redirect,
+};
+use std::time::{Duration, SystemTime};
+
+/// A body is read only so that its connection can be reused.
+const MAX_BODY_BYTES: usize = 64 << 10;
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Below that of common servers, such as Gunicorn's 2 s, or a request could meet a connection that is being closed.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
+const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
+const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
+
+pub struct HttpEndpoint {
+    client: Client,
+    url: Url,
+    signer: Option<Signer>,
+    timeout: Duration,
+}
+
+impl HttpEndpoint {
+    /// No error quotes the URL, which may hold a password.
+    pub fn new(url: &str, signer: Option<Signer>, timeout: Duration) -> Result<Self, String> {
+        let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+        let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
+        let mut client = Client::builder()
+            .user_agent(concat!("malote/", env!("CARGO_PKG_VERSION")))
+            .redirect(redirect::Policy::none())
+            .no_proxy()
+            .http1_title_case_headers()
+            .pool_idle_timeout(IDLE_TIMEOUT)
+            // before the request's timeout, so that it counts as not sent
+            .connect_timeout((timeout / 2).min(PROBE_TIMEOUT))
+            .timeout(timeout);
+        if url.scheme() == "https" {
+            let roots = rustls_native_certs::load_native_certs().certs;
+            let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
+            client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
+        }
+        Ok(Self { client: client.build().map_err(|error| chain(&error))?, url, signer, timeout })
+    }
+
+    /// The scheme, host and port.
+    pub fn origin(&self) -> String {
+        self.url.origin().ascii_serialization()
+    }
+
+    fn build(&self, request: Request<'_>) -> serde_json::Result<RequestBuilder> {
+        let Request { event, idempotency_key: id, token, trace } = request;
+        let body = cloud_event::write(event)?;
+        let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+        let headers = [
+            ("malote-attempt", token),
+            ("webhook-signature", self.signer.as_ref().map(|signer| signer.sign(&id, now, &body))),
+            ("webhook-timestamp", Some(now.to_string())),
+            ("webhook-id", Some(id.clone())),
+            ("idempotency-key", Some(id)),
+            ("tracestate", trace.as_ref().and_then(|trace| trace.state.clone())),
+            ("traceparent", trace.map(|trace| trace.parent)),
+        ];
+        // a producer's trace may hold any characters
+        let headers = headers.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)));
+        let post = self.client.post(self.url.clone()).header(CONTENT_TYPE, cloud_event::MEDIA_TYPE).body(body);
+        Ok(headers.fold(post, |post, (name, value)| post.header(name, value)))
+    }
+
+    async fn post(&self, request: Request<'_>) -> Response {
+        let sent = match self.build(request) {
+            Ok(post) => post.send().await,
+            Err(error) => return Response::Failure(Failure::reject(format!("it cannot be written as JSON: {error}"))),
+        };
+        match sent {
+            Ok(mut response) => {
+                let mut bytes = 0;
+                while bytes < MAX_BODY_BYTES
+                    && let Ok(Some(chunk)) = response.chunk().await
+                {
+                    bytes += chunk.len();
+                }
+                interpret(response.status(), response.headers(), SystemTime::now())
+            }
+            Err(error) if error.is_connect() => Response::Unreachable(self.describe(error, self.timeout)),
+            Err(error) => Response::Lost(self.describe(error, self.timeout)),
+        }
+    }
+
+    fn describe(&self, error: reqwest::Error, timeout: Duration) -> String {
+        match error.is_timeout() && !error.is_connect() {
+            true => format!("no response from {} within {timeout:?}", self.origin()),
+            false => format!("{}: {}", self.origin(), chain(&error.without_url())),
+        }
+    }
+}
+
+impl Endpoint for HttpEndpoint {
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
+        Box::pin(self.post(request))
+    }
+
+    /// Any response will do, such as 405, unless it is that of a proxy whose application is down.
+    fn probe(&self) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(async {
+            match self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await {
+                Ok(response) if is_gateway_error(response.status()) => {
+                    Err(format!("{} answers {}", self.origin(), response.status()))
+                }
+                Ok(_) => Ok(()),
+                Err(error) => Err(self.describe(error, PROBE_TIMEOUT)),
+            }
+        })
+    }
+}
+
+fn is_gateway_error(status: StatusCode) -> bool {
+    matches!(status.as_u16(), 502..=504)
+}
+
+/// The body is never quoted: it may repeat the payload.
+fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Response {
+    let why = format!("the application answered {status}");
+    let delay = headers.get(RETRY_AFTER).and_then(|value| retry_after(value.to_str().ok()?, now));
+    match (headers.get("malote-reject"), delay) {
+        (Some(reason), _) => {
+            let reason = String::from_utf8_lossy(reason.as_bytes());
+            Response::Failure(Failure::reject(format!("the application rejected it: {reason}")))
+        }
+        _ if status.is_success() => Response::Success,
+        (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
+        _ if is_gateway_error(status) => Response::Lost(why),
+        _ if status.is_redirection() => {
+            Response::Failure(Failure::retry(format!("{why}; redirects are not followed, so correct --to")))
+        }
+        _ => Response::Failure(Failure::retry(why)),
+    }
+}
+
+/// Reads seconds, or an HTTP date.
+fn retry_after(text: &str, now: SystemTime) -> Option<Duration> {
+    let delay = match text.trim().parse::<f64>() {
+        Ok(seconds) => Duration::try_from_secs_f64(seconds.clamp(0.0, LONGEST_DEFERRAL.as_secs_f64())).ok()?,
+        Err(_) => httpdate::parse_http_date(text.trim()).ok()?.duration_since(now).unwrap_or_default(),
+    };
+    Some(delay.clamp(SHORTEST_DEFERRAL, LONGEST_DEFERRAL))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retry_after_is_read_in_both_forms_and_bounded() {
+        let (mut random, now) = (fastrand::Rng::with_seed(37), SystemTime::UNIX_EPOCH + Duration::from_secs(1 << 30));
+        for seconds in (0..500).map(|_| random.u64(..5000)).chain([0]) {
+            let delay = Duration::from_secs(seconds);
+            for text in [format!(" {seconds}"), format!("{seconds}.0"), httpdate::fmt_http_date(now + delay)] {
+                assert_eq!(retry_after(&text, now), Some(Duration::from_secs(seconds.clamp(1, 3600))), "{text}");
+            }
+        }
+        assert_eq!(retry_after(&"9".repeat(400), now), Some(LONGEST_DEFERRAL));
+        assert_eq!(retry_after(&httpdate::fmt_http_date(now - LONGEST_DEFERRAL), now), Some(SHORTEST_DEFERRAL));
+        assert_eq!(["", "soon", "NaN"].map(|text| retry_after(text, now)), [None; 3]);
+    }
+
+    #[test]
+    fn no_status_alone_gives_an_event_up() {
+        for status in (100..1000).filter_map(|status| StatusCode::from_u16(status).ok()) {
+            match interpret(status, &HeaderMap::new(), SystemTime::UNIX_EPOCH) {
+                Response::Success => assert!(status.is_success()),
+                Response::Failure(failure) => assert!(!matches!(failure, Failure::Reject(_)), "{status}"),
+                Response::Lost(_) | Response::Unreachable(_) => assert!(status.is_server_error()),
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! Starts a sidecar: checks the settings, waits for transport and database, and runs the service until SIGTERM.
+
+use super::{
+    endpoint::HttpEndpoint,
+    settings::{Settings, event_type},
+    signature::Signer,
+};
+use crate::{
+    CommandError, Exit,
+    database::DatabaseArgs,
+    relay::{open, run as process},
+    settings,
+    store::{Server, Url},
+};
+use malote::{
+    Health, Runtime, Service,
+    postgres::Postgres,
+    retry::Policy,
+    sidecar::{self, Subscriptions},
+    telemetry,
+};
+use std::{sync::Arc, time::Duration};
+use tokio_util::sync::CancellationToken;
+
+const TIMEOUT: Duration = Duration::from_secs(30);
+const LONGEST_TIMEOUT: Duration = Duration::from_secs(3600);
+/// The time that an attempt has for the database, beyond its request.
+const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
+
+/// Run a service that is written in another language
+///
+/// Publishes the outbox of the service's PostgreSQL database, and POSTs the listed types to the application: in order for each
+/// key, with retries and dead letters. The application passes the header Malote-Attempt to the SQL function malote.admit() in
+/// its own transaction, so that each event takes effect once. Creates or updates malote's tables. Runs until SIGTERM or Ctrl-C.
+#[derive(clap::Args)]
+#[command(
+    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group and the source of its events")),
+    mut_arg("store", |arg| arg.long_help(None).help("The application's database: postgres://user:password@host:port/database"))
+)]
+pub struct Args {
+    #[command(flatten)]
+    database: DatabaseArgs,
+    /// The transport: postgres://user@host/database, kafka://host:port[,host:port], or embedded:PATH
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    #[command(flatten)]
+    settings: Settings,
+    /// Address for /health, /ready and /metrics, or `none` [default: 127.0.0.1:9464]
+    #[arg(long, value_name = "ADDRESS", env = "MALOTE_HTTP")]
+    http: Option<String>,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let (name, Url::Postgres(server)) = self.database.named_service().await? else {
+            return Err(CommandError::new("--store", "a sidecar needs the application's PostgreSQL database"));
+        };
+        let settings = self.settings.clone().over(settings::sidecar(&name)?);
+        let http = self.http.as_deref().or(settings.http.as_deref());
+        let config = settings::relay()?.under(self.transport.as_deref(), http)?;
+        let subscriptions = subscriptions(&settings)?;
+        let endpoint = endpoint(&settings, &subscriptions)?;
+
+        let _telemetry = telemetry::init(&name);
+        let (stop, health) = (CancellationToken::new(), Health::default());
+        tokio::spawn(process::stop_on_signals(stop.clone()));
+        let serving = process::serve(config.http.as_deref().unwrap_or(process::HTTP), health.clone(), &stop).await?;
+        let opening = async {
+            let transport = open::reach(&config, &health).await?;
+            Ok(Service::new(&name, open_store(&name, &server, &settings, &health).await?, transport))
+        };
+        if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {
+            let service = service.retry(policy(&settings, subscriptions.timeout));
+            let service =
+                settings.concurrency.into_iter().fold(service, |service, max| service.effects_at_once(max.into()));
+            let service = match endpoint {
+                Some(endpoint) => {
+                    let (types, commands) = (&settings.types, &settings.commands);
+                    tracing::info!(service = name, ?types, ?commands, "delivers to {}", endpoint.origin());
+                    sidecar::mount(service, Arc::new(endpoint), subscriptions)
+                }
+                None => sidecar::mount_publisher(service),
+            };
+            let ended = Runtime::new().with_health(health).with(service).run_until(stop.cancelled()).await;
+            ended.map_err(|error| CommandError::new("sidecar", error))?;
+        }
+        if let Some(serving) = serving {
+            // a server error does not matter at shutdown
+            let _ = serving.await;
+        }
+        tracing::info!("stopped");
+        Ok(Exit::Fine)
+    }
+}
+
+fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
+    let read = |option: &str, types: &[String]| {
+        types
+            .iter()
+            .map(|text| event_type(text).map_err(|why| CommandError::new(option, why)))
+            .collect::<Result<Vec<_>, _>>()
+    };
+    let (events, commands) = (read("--type", &settings.types)?, read("--command", &settings.commands)?);
+    let mut names: Vec<_> = events.iter().chain(&commands).map(|kind| &kind.name).collect();
+    names.sort_unstable();
+    if let Some(pair) = names.windows(2).find(|pair| pair[0] == pair[1]) {
+        return Err(CommandError::new("--type", format!("{} is listed twice", pair[0])));
+    }
+    if settings.at_least_once && !commands.is_empty() {
+        return Err(CommandError::new(
+            "--command",
+            "a reply needs the database, so it cannot be used with --at-least-once",
+        ));
+    }
+    let timeout = settings.timeout.unwrap_or(TIMEOUT);
+    if timeout.is_zero() || timeout > LONGEST_TIMEOUT {
+        return Err(CommandError::new("--timeout", "expected more than 0, and at most 1h"));
+    }
+    if settings.concurrency == Some(0) || settings.attempts == Some(0) {
+        return Err(CommandError::new("--concurrency and --attempts", "expected at least 1"));
+    }
+    Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout })
+}
+
+/// `None` for a service that only publishes.
+fn endpoint(settings: &Settings, subscriptions: &Subscriptions) -> Result<Option<HttpEndpoint>, CommandError> {
+    let consumes = !(subscriptions.events.is_empty() && subscriptions.commands.is_empty());
+    let url = match &settings.to {
+        None if consumes => return Err(CommandError::new("--to", "the application's endpoint is missing")),
+        None => return Ok(None),
+        Some(_) if !consumes => return Err(CommandError::new("--to", "nothing to deliver; add --type or --command")),
+        Some(url) => url,
+    };
+    let signer = settings.secrets.as_deref().map(Signer::new).transpose();
+    let signer = signer.map_err(|why| CommandError::new("--secrets (or MALOTE_WEBHOOK_SECRETS)", why))?;
+    HttpEndpoint::new(url, signer, subscriptions.timeout).map(Some).map_err(|why| CommandError::new("--to", why))
+}
+
+fn policy(settings: &Settings, timeout: Duration) -> Policy {
+    let policy =
+        settings.attempts.into_iter().fold(Policy::default(), Policy::attempts).deadline(timeout + DEADLINE_MARGIN);
+    if settings.hold { policy.hold() } else { policy }
+}
+
+async fn open_store(
+    name: &str,
+    server: &Server,
+    settings: &Settings,
+    health: &Health,
+) -> Result<Postgres, CommandError> {
+    open::open_with_retry(&open::database(name), health, || async {
+        let store = server.connect(|builder| builder.keep_outbox(settings.keep.unwrap_or(open::KEEP))).await?;
+        store.migrate().await?;
+        Ok(store)
+    })
+    .await
+}

@@ -1,0 +1,76 @@
+//! Whether the application is up. While it is down the consumer leaves its group, so another replica takes its partitions.
+
+use super::Endpoint;
+use crate::{
+    pause::StartTask,
+    supervise::{Ended, Heartbeat},
+};
+use std::{sync::Arc, time::Duration};
+use tokio::sync::{Notify, watch};
+
+const PROBE_INTERVAL: Duration = Duration::from_millis(250);
+
+#[derive(Clone)]
+pub(crate) struct Availability {
+    endpoint: Arc<dyn Endpoint>,
+    is_up: watch::Sender<bool>,
+    doubt: Arc<Notify>,
+}
+
+impl Availability {
+    pub(super) fn new(endpoint: Arc<dyn Endpoint>) -> Self {
+        Self { endpoint, is_up: watch::Sender::new(false), doubt: Arc::default() }
+    }
+
+    /// Asks for a probe. There is none while requests get their responses.
+    pub(super) fn doubt(&self) {
+        self.doubt.notify_one();
+    }
+
+    /// Probes the application at the start, after a doubt, and while it is down.
+    pub(crate) async fn monitor(self, service: Arc<str>, heartbeat: Heartbeat) -> Ended {
+        let probes = async {
+            let mut was_down = false;
+            loop {
+                let failure = heartbeat.idle(self.endpoint.probe()).await.err();
+                self.is_up.send_replace(failure.is_none());
+                match (std::mem::replace(&mut was_down, failure.is_some()), &failure) {
+                    (false, Some(why)) => {
+                        tracing::warn!(%service, "delivery is paused until the application is up: {why}")
+                    }
+                    (true, None) => tracing::info!(%service, "the application is up, and delivery resumes"),
+                    _ => {}
+                }
+                match failure {
+                    Some(why) => heartbeat.failing(why),
+                    None => {
+                        heartbeat.working();
+                        heartbeat.idle(self.doubt.notified()).await;
+                        continue;
+                    }
+                }
+                heartbeat.idle(tokio::time::sleep(PROBE_INTERVAL)).await;
+            }
+        };
+        heartbeat.stop().run_until_cancelled(probes).await;
+        Ok(())
+    }
+
+    /// Runs the task that `start` creates whenever the application is up.
+    pub(crate) async fn while_up(self, heartbeat: Heartbeat, start: StartTask) -> Ended {
+        let mut state = self.is_up.subscribe();
+        let mut until = async |is_up: bool| drop(state.wait_for(|state| *state == is_up).await);
+        loop {
+            if heartbeat.stop().run_until_cancelled(heartbeat.idle(until(true))).await.is_none() {
+                return Ok(());
+            }
+            let stop = heartbeat.stop().child_token();
+            let mut task = start(heartbeat.stopped_by(stop.clone()));
+            tokio::select! {
+                ended = &mut task => return ended,
+                () = until(false) => stop.cancel(),
+            }
+            task.await?;
+        }
+    }
+}

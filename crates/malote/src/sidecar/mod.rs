@@ -1,0 +1,71 @@
+//! A service whose handlers are in another process: the consumer *pushes* each event to the application, which admits it
+//! to the inbox in its own transaction. No part of the public API; `malote sidecar` supplies the HTTP client.
+//!
+//! ```text
+//!   known, or behind? ──neither──▶ request ──▶ BEGIN · is the inbox row there? ─ yes ─▶ handled, whatever the response
+//!                                     │                                        └ no ──▶ parked, or a dead letter
+//!                  application: BEGIN · admit · its work · publish, reply · COMMIT
+//! ```
+//!
+//! A push takes the path of an effect (`consumer/effects.rs`). `postgres.rs` makes the request, and `availability.rs` stops
+//! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons.
+
+#![cfg_attr(not(feature = "postgres"), allow(dead_code))]
+
+mod availability;
+#[cfg(feature = "postgres")]
+mod postgres;
+
+pub(crate) use availability::Availability;
+#[cfg(feature = "postgres")]
+pub use postgres::{Subscriptions, mount, mount_publisher};
+
+use crate::any_handler::CallResult;
+use malote_core::{Admission, BoxFuture, Envelope, Failure, Outcome, Store, StoreError, TraceContext};
+
+/// The connection to an application.
+pub trait Endpoint: Send + Sync + 'static {
+    /// Sends one request, within the timeout.
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response>;
+    /// Returns why the application is down, if it is.
+    fn probe(&self) -> BoxFuture<'_, Result<(), String>>;
+}
+
+/// One attempt at an event.
+pub struct Request<'a> {
+    /// The event.
+    pub event: &'a Envelope,
+    /// The same for every attempt.
+    pub idempotency_key: String,
+    /// The argument of `admit`; `None` in the at-least-once mode.
+    pub token: Option<String>,
+    /// The trace that the application continues.
+    pub trace: Option<TraceContext>,
+}
+
+/// How a request has ended.
+pub enum Response {
+    /// The application reports success.
+    Success,
+    /// The application has failed, rejected or deferred the event.
+    Failure(Failure),
+    /// It may have got the request, and may be down now.
+    Lost(String),
+    /// It has not got the request.
+    Unreachable(String),
+}
+
+/// An application, as the consumer sees it.
+pub(crate) trait Application<S: Store>: Send + Sync {
+    /// Pushes an event. `parked` is its inbox row on a retry. The inner error says why the application is down.
+    fn push<'a>(
+        &'a self,
+        event: &'a Envelope,
+        parked: Option<Admission>,
+    ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
+
+    /// Keeps a parked event from being admitted while `tx` lasts, and returns whether the application has committed it.
+    fn lock_row<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
+
+    fn availability(&self) -> &Availability;
+}

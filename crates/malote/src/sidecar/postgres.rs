@@ -1,0 +1,150 @@
+//! Pushes events to an application that shares the service's PostgreSQL database.
+
+use super::{Application, Availability, Endpoint, Request, Response};
+use crate::{
+    Outbox, Service,
+    any_handler::{CallResult, cause_of, rejected},
+    saga::begin_external,
+};
+use malote_core::{Admission, BoxFuture, Envelope, EventType, Failure, Outcome, StoreError, saga::Address};
+use malote_postgres::{
+    Postgres, Tx,
+    tokens::{self, Attempt, TokenKey},
+};
+use std::{collections::HashSet, sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+use uuid::Uuid;
+
+/// Many servers refuse a request whose headers exceed 8 KiB.
+const MAX_TOKEN_BYTES: usize = 6000;
+
+/// What a sidecar delivers, and how.
+pub struct Subscriptions {
+    /// The events.
+    pub events: Vec<EventType>,
+    /// The commands, to which the application replies.
+    pub commands: Vec<EventType>,
+    /// Whether a successful response suffices, without an inbox row.
+    pub at_least_once: bool,
+    /// The endpoint's timeout.
+    pub timeout: Duration,
+}
+
+/// Makes `service` the sidecar of the application at `endpoint`.
+pub fn mount(
+    service: Service<Postgres>,
+    endpoint: Arc<dyn Endpoint>,
+    subscriptions: Subscriptions,
+) -> Service<Postgres> {
+    let Subscriptions { events, commands, at_least_once, timeout } = subscriptions;
+    let application = PostgresApplication {
+        service: service.name.clone(),
+        outbox: service.outbox(),
+        availability: Availability::new(endpoint.clone()),
+        endpoint,
+        commands: commands.iter().map(|command| command.name.clone()).collect(),
+        at_least_once,
+        timeout,
+        key: Mutex::default(),
+    };
+    mount_publisher(service).push_to(Arc::new(application), events, commands)
+}
+
+/// Makes `service` the sidecar of an application that only publishes.
+pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
+    service.settings.declares_topics = false;
+    service
+}
+
+struct PostgresApplication {
+    service: Arc<str>,
+    outbox: Outbox<Postgres>,
+    endpoint: Arc<dyn Endpoint>,
+    availability: Availability,
+    commands: HashSet<String>,
+    at_least_once: bool,
+    timeout: Duration,
+    key: Mutex<Option<TokenKey>>,
+}
+
+impl PostgresApplication {
+    async fn token(&self, attempt: &Attempt<'_>) -> Outcome<String> {
+        let token = match &mut *self.key.lock().await {
+            Some(key) => key.token(attempt),
+            none => none.insert(tokens::key(self.outbox.store()).await?).token(attempt),
+        };
+        if token.len() > MAX_TOKEN_BYTES {
+            return Err(Failure::reject(
+                "its correlation ID, trace state or command key is too long for a request header",
+            ));
+        }
+        Ok(token)
+    }
+
+    /// The stored reply, or none, if the command's operation is answered or compensated already.
+    async fn settled(&self, event: &Envelope, address: Option<&Address>) -> Outcome<Option<CallResult<Postgres>>> {
+        let Some(address) = address else { return Ok(None) };
+        Ok(begin_external(&self.outbox, &self.service, event, address).await?.err().map(CallResult::Single))
+    }
+
+    async fn request(
+        &self,
+        event: &Envelope,
+        parked: Option<Admission>,
+    ) -> Outcome<Result<CallResult<Postgres>, String>> {
+        let is_command = self.commands.contains(&event.kind);
+        let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
+        let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
+        if let Some(result) = self.settled(event, address).await? {
+            return Ok(Ok(result));
+        }
+        let attempt = Attempt { consumer, event, parked, cause, is_command, address, timeout: self.timeout };
+        let token = if self.at_least_once { None } else { Some(self.token(&attempt).await?) };
+        let idempotency_key = match address {
+            Some(address) => address.operation.idempotency_key().0,
+            None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
+        };
+        let response = self.endpoint.send(Request { event, idempotency_key, token, trace: attempt.cause.trace }).await;
+        if !self.at_least_once {
+            tokens::wake_relay(self.outbox.store());
+        }
+        match response {
+            // `admit` refuses a command that another delivery has answered meanwhile
+            Response::Success => {
+                let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
+                Ok(Ok(self.settled(event, address).await?.unwrap_or(accepted)))
+            }
+            Response::Failure(failure) => {
+                // a restore may have replaced it
+                *self.key.lock().await = None;
+                Err(failure)
+            }
+            Response::Lost(why) => {
+                self.availability.doubt();
+                Err(Failure::retry(why))
+            }
+            Response::Unreachable(why) => {
+                self.availability.doubt();
+                Ok(Err(why))
+            }
+        }
+    }
+}
+
+impl Application<Postgres> for PostgresApplication {
+    fn push<'a>(
+        &'a self,
+        event: &'a Envelope,
+        parked: Option<Admission>,
+    ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
+        Box::pin(self.request(event, parked))
+    }
+
+    fn lock_row<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(tokens::lock_row(self.outbox.store(), tx, &self.service, row))
+    }
+
+    fn availability(&self) -> &Availability {
+        &self.availability
+    }
+}
