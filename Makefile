@@ -4,7 +4,7 @@ MINUTES ?= 10
 SEED ?= 1
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint test-system check mutants up down soak gate bench browser release
+.PHONY: help demo test lint test-system check mutants up down polyglot soak gate bench browser release
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -39,11 +39,14 @@ up: ## Payments and orders on PostgreSQL, with traces and metrics; make up TRANS
 down: ## Stop what `make up` started
 	@scripts/down
 
+polyglot: ## Payments in Go, Python, Node and Java, each beside a sidecar, on PostgreSQL
+	@scripts/polyglot
+
 soak: ## The soak tests; make soak MINUTES=60
 	@scripts/soak $(MINUTES)
 
 gate: ## Random faults on a replicated PostgreSQL with its log; make gate MINUTES=30 SEED=2 TRANSPORT=kafka
-	@MALOTE_GATE_TRANSPORT=$(TRANSPORT) scripts/gate $(MINUTES) $(SEED)
+	@MALOTE_GATE_TRANSPORT=$(TRANSPORT) MALOTE_GATE_EXAMPLE=$(EXAMPLE) scripts/gate $(MINUTES) $(SEED)
 
 bench: ## Whole payments beside their peers, then the parts; make bench BENCH=payments for one
 	@scripts/bench $(BENCH)

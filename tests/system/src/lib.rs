@@ -9,6 +9,7 @@ mod fault;
 mod load;
 pub mod orders;
 pub mod payments;
+pub mod polyglot;
 pub mod redelivery;
 mod system;
 

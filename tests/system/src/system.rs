@@ -1,6 +1,6 @@
 //! The example programs as processes.
 
-use crate::{Backend, Client, Database, Edge, orders, payments, program};
+use crate::{Backend, Client, Database, Edge, orders, payments, polyglot, program};
 use malote_testkit::{fleet::Fleet, wait::wait_until};
 use std::{collections::BTreeSet, process::Command};
 use tempfile::TempDir;
@@ -52,6 +52,9 @@ struct Role {
 
 impl Role {
     fn named(role: &str) -> Self {
+        if let Some(service) = role.strip_suffix(polyglot::SIDECAR) {
+            return Self { program: "malote", argument: Some("sidecar"), services: Self::named(service).services };
+        }
         for (program, services) in [("payments", payments::SERVICES), ("orders", orders::SERVICES)] {
             if role == program {
                 return Self { program, argument: Some("all"), services: services.to_vec() };
@@ -96,16 +99,8 @@ impl System {
 
     /// Starts a process without waiting for it, and returns its name. Start `provider` before the order services.
     pub fn spawn(&mut self, role: &str) -> String {
-        let Role { program, argument, services } = Role::named(role);
-        for service in services {
-            if self.services.insert(service) {
-                self.backend.create_database(service);
-            }
-        }
-        let name = match self.roles.iter().filter(|other| *other == role).count() {
-            0 => role.to_owned(),
-            others => format!("{role}-{}", others + 1),
-        };
+        let Role { program, argument, .. } = Role::named(role);
+        let name = self.register(role);
         let mut settings = self.environment();
         // with a static identity a restart moves no partitions
         settings.push(("MALOTE_KAFKA_INSTANCE".into(), name.clone()));
@@ -115,8 +110,43 @@ impl System {
             command.args(argument).env(http, address);
             command
         });
-        self.roles.push(role.to_owned());
         name
+    }
+
+    /// Starts the application of each service from `examples/polyglot`, with a sidecar, and waits until they are ready. The
+    /// application has the service as its role.
+    pub async fn add_polyglot(&mut self, services: &[&'static str], options: &'static [&'static str]) {
+        let first = self.fleet.size();
+        for &service in services {
+            let (name, database) = (self.register(service), self.backend.location(service));
+            self.fleet.add(name, "/health", move |address| polyglot::application(service, &database, address));
+            let to = format!("{}/events", self.fleet.base(self.fleet.size() - 1));
+            let (name, mut settings) = (self.register(&format!("{service}{}", polyglot::SIDECAR)), self.environment());
+            settings.push(("MALOTE_STORE".into(), self.backend.location(service)));
+            self.fleet.add(name, "/ready", move |address| {
+                let mut command = command("malote", &settings);
+                command.args(["sidecar", "--service", service, "--to", &to, "--http", address]).args(options);
+                command.current_dir(polyglot::folder());
+                command
+            });
+        }
+        for at in first..self.fleet.size() {
+            self.fleet.ready(at).await;
+        }
+    }
+
+    /// Creates the databases of the next process, and returns its name.
+    fn register(&mut self, role: &str) -> String {
+        for service in Role::named(role).services {
+            if self.services.insert(service) {
+                self.backend.create_database(service);
+            }
+        }
+        self.roles.push(role.to_owned());
+        match self.roles.iter().filter(|other| *other == role).count() {
+            1 => role.to_owned(),
+            replicas => format!("{role}-{replicas}"),
+        }
     }
 
     /// A program of the workspace with this system's settings, for a test that runs it to its end.
@@ -129,7 +159,7 @@ impl System {
         let mut all: Vec<_> = DEFAULTS.iter().map(|&(name, value)| (name, value.to_owned())).collect();
         all.extend(self.backend.settings());
         all.push(("PROVIDER_BOOK", self.backend.path("provider.db").display().to_string()));
-        let provider = self.roles.iter().position(|role| role == "provider");
+        let provider = self.roles.iter().position(|role| role == "provider").filter(|at| *at < self.fleet.size());
         all.extend(provider.map(|at| ("MALOTE_PROVIDER", self.fleet.base(at))));
         all.into_iter().map(|(name, value)| (name.to_owned(), value)).chain(self.settings.clone()).collect()
     }
@@ -157,7 +187,7 @@ impl System {
     /// All processes that run a service, or have it as their role.
     pub fn edge(&self, service: &str) -> Edge {
         let serves = |role: &str| role == service || Role::named(role).services.contains(&service);
-        let processes = self.processes().into_iter().filter(|process| serves(self.role(process)));
+        let processes = self.processes().into_iter().filter(|process| serves(self.role(process)) && !self.role(process).ends_with(polyglot::SIDECAR));
         Edge::new(processes.map(|process| self.client(&process)).collect())
     }
 

@@ -45,6 +45,11 @@ pub enum Kind {
     ForgetGroup,
     LogFailover,
     KillLog,
+    KillSidecar,
+    FreezeSidecar,
+    KillAdmitted,
+    FreezeAdmitted,
+    LateCommit,
 }
 
 impl Kind {
@@ -66,6 +71,7 @@ impl Kind {
             Setup::Kafka => &[KillBroker, FreezeBroker, BrokerOutage, RecreateTopic, DeleteRecords, ExpireOffsets],
             Setup::SharedLog => &[RestoreLog, ForgetGroup],
             Setup::SeparateLog => &[RestoreLog, ForgetGroup, LogFailover, KillLog],
+            Setup::Polyglot => &[RestoreLog, ForgetGroup, KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit],
         };
         [&everywhere, of_transport].concat()
     }
@@ -95,6 +101,9 @@ impl Gate {
             Kind::RestoreLog => return self.restore_log(reader).await,
             Kind::LogFailover => return self.fail_log_over(reader).await,
             Kind::ForgetGroup => return self.forget_group(reader).await,
+            Kind::KillSidecar | Kind::FreezeSidecar | Kind::KillAdmitted | Kind::FreezeAdmitted | Kind::LateCommit => {
+                return self.inflict_on_application(kind).await;
+            }
             Kind::KillLog => self.kill_log().await,
             Kind::CutConnections | Kind::KillPostgres => self.interrupt_postgres(kind).await,
             Kind::AsyncFailover => self.fail_over_asynchronously().await,
@@ -104,7 +113,7 @@ impl Gate {
         ""
     }
 
-    async fn stop_process(&mut self, fault: Fault<'static>) -> &'static str {
+    pub async fn stop_process(&mut self, fault: Fault<'static>) -> &'static str {
         self.burst().await;
         self.system.inject(fault);
         self.wait_up_to(8_000).await;

@@ -5,12 +5,13 @@ use crate::{
     operator::Operator,
     postgres::Cluster,
     report::Report,
+    sidecars,
     transport::{Setup, Transport},
 };
 use checker::{orders::Lines, topics::Topics};
 use malote_testkit::servers::Postgres;
 use std::time::{Duration, Instant};
-use system_tests::{Backend, Fault, Load, System, orders, payments};
+use system_tests::{Backend, Fault, Load, System, orders, payments, polyglot};
 use tokio::{task::block_in_place, time::sleep};
 
 /// Short enough that most faults outlast them. Deadlines stay at an hour: a lost message must not be hidden by a retry.
@@ -35,6 +36,7 @@ pub struct Gate {
     pub transport: Transport,
     pub dice: fastrand::Rng,
     stock: Lines,
+    sends_mails: bool,
     /// The events that were in the outboxes before a fault emptied one.
     events: Topics,
     operator: Operator,
@@ -52,14 +54,18 @@ impl Gate {
         let mut postgres = Cluster::start().await?;
         let (transport, url) = Transport::start(setup, &postgres).await?;
         let backend = Backend::given(postgres.primary.at(), &postgres.url(), &url);
-        let processes = services().repeat(if setup == Setup::Kafka { 1 } else { 2 });
+        let foreign = if setup == Setup::Polyglot { polyglot::SERVICES } else { &[] };
+        let replicas = if matches!(setup, Setup::Kafka | Setup::Polyglot) { 1 } else { 2 };
+        let processes = Vec::from_iter(services().into_iter().filter(|service| !foreign.contains(service))).repeat(replicas);
         let settings = [SETTINGS, &[("MALOTE_BATCHES", if seed % 2 == 1 { "true" } else { "false" })]].concat();
-        let system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
+        let mut system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
+        system.add_polyglot(foreign, sidecars::OPTIONS).await;
         postgres.replicate();
         Some(Self {
             payments: payments::load(&system),
             orders: orders::plain_load(&system),
             stock: orders::fill_stock(&system, 1_000_000).await,
+            sends_mails: foreign.is_empty(),
             system,
             postgres,
             hung_primary: None,
@@ -137,7 +143,11 @@ impl Gate {
 
     /// Kills or freezes every process of a service.
     pub fn stop_service(&mut self, service: &str, freezes: bool) -> Vec<Fault<'static>> {
-        let processes = self.system.processes().into_iter().filter(|process| self.system.role(process) == service);
+        self.stop_processes(|role| role.trim_end_matches(polyglot::SIDECAR) == service, freezes)
+    }
+
+    pub fn stop_processes(&mut self, has_role: impl Fn(&str) -> bool, freezes: bool) -> Vec<Fault<'static>> {
+        let processes = self.system.processes().into_iter().filter(|process| has_role(self.system.role(process)));
         let fault = if freezes { Fault::Freeze } else { Fault::Kill };
         let faults = Vec::from_iter(processes.map(|process| fault(process.leak())));
         faults.iter().for_each(|fault| self.system.inject(*fault));
@@ -173,7 +183,7 @@ impl Gate {
         let mails = std::fs::read_dir(system.backend.path("mailbox")).into_iter().flatten().flatten();
         let mails = mails.filter_map(|mail| std::fs::read_to_string(mail.path()).ok());
         let mails = mails.filter(|mail| mail.contains("payments.malote")).count();
-        if mails != payments.len() {
+        if self.sends_mails && mails != payments.len() {
             violations.push(format!("{} payments led to {mails} mails", payments.len()));
         }
         self.report.print(payments.len(), self.orders.sent(), self.events.first.len(), &self.operator.reports);

@@ -8,6 +8,7 @@ mod kafka;
 mod operator;
 mod postgres;
 mod report;
+mod sidecars;
 mod transport;
 
 mod own_broker {
@@ -40,6 +41,12 @@ mod own_broker {
         Box::pin(run(Setup::SeparateLog, 2, |_| kinds.next())).await;
     }
 
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_short_gate_in_other_languages_finds_no_violation() {
+        let mut kinds = [Kind::FreezeAdmitted, Kind::LateCommit, Kind::KillSidecar].into_iter();
+        Box::pin(run(Setup::Polyglot, 3, |_| kinds.next())).await;
+    }
+
     /// Draws without replacement, so that each kind occurs before any is repeated.
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "make gate"]
@@ -48,6 +55,8 @@ mod own_broker {
         let minutes: u64 = setting("MALOTE_GATE_MINUTES").parse().expect("MINUTES is a whole number");
         let seed = setting("MALOTE_GATE_SEED").parse().expect("SEED is a whole number");
         let setup = match &*setting("MALOTE_GATE_TRANSPORT") {
+            "" | "postgres" if setting("MALOTE_GATE_EXAMPLE") == "polyglot" => Setup::Polyglot,
+            _ if !setting("MALOTE_GATE_EXAMPLE").is_empty() => panic!("EXAMPLE is polyglot, with TRANSPORT=postgres"),
             "" | "postgres" => Setup::SharedLog,
             "separate" => Setup::SeparateLog,
             "kafka" => Setup::Kafka,

@@ -15,6 +15,8 @@ pub enum Setup {
     SharedLog,
     /// The log has a server of its own.
     SeparateLog,
+    /// As `SharedLog`, with the applications of `examples/polyglot` and their sidecars.
+    Polyglot,
 }
 
 pub enum Transport {
@@ -36,7 +38,7 @@ impl Transport {
                 let url = format!("kafka://{}", brokers.bootstrap());
                 (Self::Kafka(brokers), url)
             }
-            Setup::SharedLog => (Self::SharedLog, create(services)),
+            Setup::SharedLog | Setup::Polyglot => (Self::SharedLog, create(services)),
             Setup::SeparateLog => {
                 let cluster = Cluster::start().await?;
                 let url = create(&cluster);

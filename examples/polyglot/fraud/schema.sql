@@ -1,0 +1,1 @@
+CREATE TABLE IF NOT EXISTS decisions (payment_id text PRIMARY KEY, approved boolean NOT NULL);

@@ -1,0 +1,8 @@
+CREATE TABLE IF NOT EXISTS payments (
+    id              text PRIMARY KEY DEFAULT gen_random_uuid(),
+    idempotency_key text NOT NULL UNIQUE,
+    status          text NOT NULL DEFAULT 'CREATED'
+);
+
+-- Outcomes for payments that had ended already. It stays empty.
+CREATE TABLE IF NOT EXISTS refused_changes (payment_id text NOT NULL, wanted text NOT NULL);
