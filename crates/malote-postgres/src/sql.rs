@@ -210,7 +210,7 @@ statements!(Statements in "":
     lock_lanes,
     lock_operations,
     load_token_key,
-    lock_inbox_row,
+    revoke_tokens,
     lock_outbox,
     lock_partition_upkeep,
     lock_scheduled,

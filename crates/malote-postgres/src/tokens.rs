@@ -2,6 +2,7 @@
 
 use crate::{Postgres, Tx, record::text};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use chrono::{DateTime, Utc};
 use malote_core::{
     Admission, Causation, Envelope, Identity, StoreError, inbox::Arrival, internal::id_seed, saga::Address,
 };
@@ -16,8 +17,8 @@ pub struct Attempt<'a> {
     pub consumer: &'a str,
     /// The event.
     pub event: &'a Envelope,
-    /// Its inbox row, if it is parked.
-    pub parked: Option<Admission>,
+    /// Its inbox row with the time from [`renew`], if it is parked.
+    pub parked: Option<(Admission, DateTime<Utc>)>,
     /// The cause of what the application publishes.
     pub cause: Causation,
     /// Whether the application has to reply.
@@ -45,7 +46,7 @@ impl Attempt<'_> {
     fn fields(&self) -> Value {
         let Self { consumer, event, cause, .. } = self;
         let rows = Arrival::of(event).places();
-        let (row, (seed, millis)) = (self.parked.unwrap_or(rows[0]), id_seed(event, consumer));
+        let (row, (seed, millis)) = (self.parked.map_or(rows[0], |(row, _)| row), id_seed(event, consumer));
         let inherited = [
             ("source", Some((*consumer).to_owned())),
             ("correlationid", cause.correlation_id.clone()),
@@ -63,8 +64,9 @@ impl Attempt<'_> {
             "id_millis": millis,
             "timeout_ms": self.timeout.as_millis().clamp(1, i32::MAX as u128) as i32,
         });
-        if self.parked.is_none() {
-            fields["own_id"] = json!(rows.last().map(|own| own.event_id));
+        match self.parked {
+            Some((_, at)) => fields["at"] = json!(at),
+            None => fields["own_id"] = json!(rows.last().map(|own| own.event_id)),
         }
         if self.is_command {
             fields["key"] = text(&event.key).into();
@@ -87,9 +89,16 @@ pub async fn key(store: &Postgres) -> Result<TokenKey, StoreError> {
     secret.await.map(TokenKey).map_err(|error| store.inner.failed("reading the key for tokens", error))
 }
 
-/// Locks the inbox row of a parked event against `admit`, and returns whether an application has committed the event.
-pub async fn lock_row(store: &Postgres, tx: &mut Tx, consumer: &str, row: Admission) -> Result<bool, StoreError> {
-    let query = store.inner.sql.lock_inbox_row.query().bind(consumer).bind(row.event_id).bind(row.day);
+/// Revokes the tokens of a parked event, and returns the time for a new one. `None` if the event has no inbox row.
+pub async fn renew(store: &Postgres, consumer: &str, row: Admission) -> Result<Option<DateTime<Utc>>, StoreError> {
+    let query = store.inner.sql.revoke_tokens.query().bind(consumer).bind(row.event_id).bind(row.day);
+    let at = async { store.inner.fetch_all(query).await?.first().map(|row| row.try_get(1)).transpose() };
+    at.await.map_err(|error| store.inner.failed("beginning an attempt", error))
+}
+
+/// Revokes the tokens of a parked event, and returns whether an application has committed it.
+pub async fn revoke(store: &Postgres, tx: &mut Tx, consumer: &str, row: Admission) -> Result<bool, StoreError> {
+    let query = store.inner.sql.revoke_tokens.query().bind(consumer).bind(row.event_id).bind(row.day);
     let is_done = async { query.fetch_optional(&mut **tx).await?.map_or(Ok(false), |row| row.try_get(0)) };
     is_done.await.map_err(|error| store.inner.failed("checking the inbox for the application's commit", error))
 }

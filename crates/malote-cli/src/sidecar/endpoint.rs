@@ -87,6 +87,12 @@ impl HttpEndpoint {
                 {
                     bytes += chunk.len();
                 }
+                // a proxy without a backend, or a maintenance page
+                if response.status() == StatusCode::SERVICE_UNAVAILABLE
+                    && let Err(why) = self.probe().await
+                {
+                    return Response::Unreachable(why);
+                }
                 interpret(response.status(), response.headers(), SystemTime::now())
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.describe(error, self.timeout)),

@@ -3,7 +3,7 @@
 --   admit   writes the inbox row, and leaves the admission in the setting malote_admission.current, for publish and reply
 --   reply   publishes the reply to a command, and stores it for the command's repeats
 --
--- The inbox row is the only lock. The sidecar writes or locks it before it parks an event, gives it up or goes on to the next,
+-- The inbox row is the only lock. The sidecar writes or updates it before it parks an event, gives it up or goes on to the next,
 -- so a late transaction either commits before that, or is not admitted.
 
 -- One row, which the first sidecar writes. It signs tokens, so that only a sidecar can have an event admitted.
@@ -79,14 +79,16 @@ BEGIN
         ON CONFLICT (consumer, event_id, day) DO NOTHING;
         is_admitted := FOUND;
     ELSIF NOT is_admitted THEN
-        -- a retry
+        -- a retry; the sidecar revokes its token by changing `at`
         UPDATE malote.inbox i SET state = 'done', at = malote.clock()
          WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
-           AND i.state = 'parked';
+           AND i.state = 'parked' AND i.at = (admission ->> 'at')::timestamptz;
         is_admitted := FOUND;
     END IF;
     IF NOT is_admitted THEN
-        DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+        IF operation_id IS NOT NULL THEN
+            DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+        END IF;
         RETURN false;
     END IF;
 

@@ -14,7 +14,7 @@ use malote_core::{
 };
 use std::{
     ops::ControlFlow,
-    sync::{Mutex, MutexGuard, PoisonError, atomic::AtomicBool},
+    sync::{Mutex, MutexGuard, PoisonError, atomic::{AtomicBool, Ordering}},
     time::Duration,
 };
 
@@ -169,6 +169,11 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
 
     pub(super) fn is_effect(&self) -> bool {
         matches!(self.target, Target::Effect(..) | Target::Push(..))
+    }
+
+    /// Whether this process, or one that has crashed, may have pushed it to the application.
+    pub(super) fn may_be_pushed(&self) -> bool {
+        self.was_pushed.load(Ordering::Relaxed) || self.suspect && matches!(self.target, Target::Push(..))
     }
 
     /// Whether its handler takes many messages at once, or many results of its effect.

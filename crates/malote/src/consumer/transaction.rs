@@ -22,7 +22,6 @@ use malote_core::{
 };
 use std::{
     collections::{BTreeSet, HashMap},
-    sync::atomic::Ordering,
     time::{Duration, Instant},
 };
 
@@ -135,7 +134,7 @@ impl<S: ServiceStore> Consumer<S> {
         .into_iter();
         let members = messages.iter().map(|message| {
             let admitted = message.envelope().and_then(|_| admitted.next());
-            let is_committed = admitted.is_some_and(|row| !row.new) && message.was_pushed.load(Ordering::Relaxed);
+            let is_committed = admitted.is_some_and(|row| !row.new) && message.may_be_pushed();
             TransactionMember { message, admitted, is_committed }
         });
         let is_new = |member: &TransactionMember<'_, S>| {

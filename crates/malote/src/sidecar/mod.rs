@@ -57,15 +57,15 @@ pub enum Response {
 
 /// An application, as the consumer sees it.
 pub(crate) trait Application<S: Store>: Send + Sync {
-    /// Pushes an event. `parked` is its inbox row on a retry. The inner error says why the application is down.
+    /// Pushes an event. `parked` is its inbox row on a retry. The inner error says why no attempt could be made.
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
         parked: Option<Admission>,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
 
-    /// Keeps a parked event from being admitted while `tx` lasts, and returns whether the application has committed it.
-    fn lock_row<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
+    /// Revokes the tokens of a parked event, and returns whether the application has committed it.
+    fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
 
     fn availability(&self) -> &Availability;
 }

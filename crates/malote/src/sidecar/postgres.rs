@@ -17,6 +17,7 @@ use uuid::Uuid;
 
 /// Many servers refuse a request whose headers exceed 8 KiB.
 const MAX_TOKEN_BYTES: usize = 6000;
+const TOO_LONG: &str = "its correlation ID, trace state or command key is too long for a request header";
 
 /// What a sidecar delivers, and how.
 pub struct Subscriptions {
@@ -68,17 +69,15 @@ struct PostgresApplication {
 }
 
 impl PostgresApplication {
-    async fn token(&self, attempt: &Attempt<'_>) -> Outcome<String> {
-        let token = match &mut *self.key.lock().await {
-            Some(key) => key.token(attempt),
-            none => none.insert(tokens::key(self.outbox.store()).await?).token(attempt),
-        };
-        if token.len() > MAX_TOKEN_BYTES {
-            return Err(Failure::reject(
-                "its correlation ID, trace state or command key is too long for a request header",
-            ));
+    async fn token(&self, mut attempt: Attempt<'_>, parked: Option<Admission>) -> Result<String, StoreError> {
+        let store = self.outbox.store();
+        if let Some(row) = parked {
+            attempt.parked = tokens::renew(store, &self.service, row).await?.map(|at| (row, at));
         }
-        Ok(token)
+        Ok(match &mut *self.key.lock().await {
+            Some(key) => key.token(&attempt),
+            none => none.insert(tokens::key(store).await?).token(&attempt),
+        })
     }
 
     /// The stored reply, or none, if the command's operation is answered or compensated already.
@@ -98,13 +97,21 @@ impl PostgresApplication {
         if let Some(result) = self.settled(event, address).await? {
             return Ok(Ok(result));
         }
-        let attempt = Attempt { consumer, event, parked, cause, is_command, address, timeout: self.timeout };
-        let token = if self.at_least_once { None } else { Some(self.token(&attempt).await?) };
+        let trace = cause.trace.clone();
+        let attempt = Attempt { consumer, event, parked: None, cause, is_command, address, timeout: self.timeout };
+        let token = match self.at_least_once {
+            true => None,
+            false => match self.token(attempt, parked).await {
+                Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
+                Ok(token) => Some(token),
+                Err(error) => return Ok(Err(malote_core::chain(&error))),
+            },
+        };
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
             None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
         };
-        let response = self.endpoint.send(Request { event, idempotency_key, token, trace: attempt.cause.trace }).await;
+        let response = self.endpoint.send(Request { event, idempotency_key, token, trace }).await;
         if !self.at_least_once {
             tokens::wake_relay(self.outbox.store());
         }
@@ -140,8 +147,8 @@ impl Application<Postgres> for PostgresApplication {
         Box::pin(self.request(event, parked))
     }
 
-    fn lock_row<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
-        Box::pin(tokens::lock_row(self.outbox.store(), tx, &self.service, row))
+    fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
     }
 
     fn availability(&self) -> &Availability {

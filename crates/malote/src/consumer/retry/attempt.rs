@@ -200,7 +200,7 @@ impl<S: ServiceStore> Retrier<S> {
         Ok(next.map(|next| RetryOutcome { next, handled, took: Duration::ZERO }))
     }
 
-    /// Marks the members that a sidecar's application has committed. It cannot commit the others while `tx` lasts.
+    /// Marks the members that a sidecar's application has committed. The tokens of the others are revoked.
     async fn find_committed(
         &self,
         tx: &mut S::Tx,
@@ -210,7 +210,7 @@ impl<S: ServiceStore> Retrier<S> {
         let Some(application) = &service.application else { return Ok(()) };
         for member in members {
             member.is_committed = match (member.message.admission, member.message.envelope()) {
-                (Some(row), _) => application.lock_row(tx, row).await?,
+                (Some(row), _) => application.revoke(tx, row).await?,
                 // it was unreadable when it became a dead letter
                 (None, Some(event)) => service.store.knows(tx, &service.name, event).await?,
                 (None, None) => false,

@@ -1,0 +1,85 @@
+//! Commands follow the rules of participants in Rust.
+
+use crate::scene::{Call, Scene, run};
+use serde_json::json;
+use uuid::Uuid;
+
+const REPLIES: &str = "SELECT concat_ws(' ', type, topic, key, convert_from(payload, 'UTF8'), headers ->> 'malotesagaoperation')
+    FROM malote.outbox WHERE type LIKE '%done' ORDER BY seq";
+
+fn operation(name: &str) -> String {
+    format!("{}/{name}", Uuid::nil())
+}
+
+impl Scene {
+    /// Sends `do`, or `undo` which compensates it, as a coordinator would.
+    async fn command(&self, kind: &str) {
+        let headers = json!({
+            "source": "shop", "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(),
+            "malotesagaoperation": operation(kind), "malotesagaundoes": (kind == "undo").then(|| operation("do")),
+        });
+        self.execute(&format!("SELECT malote.publish('{kind}', '{{}}', 'k', headers => '{headers}')")).await;
+    }
+
+    async fn reply(&self, call: Call, kind: &str) {
+        let mut tx = self.admit(&call).await.unwrap();
+        run(&mut tx, &format!("SELECT malote.reply('{kind}', '[1]', topic => 'replies')")).await.unwrap();
+        tx.commit().await.unwrap();
+        call.answer(200, &[]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_commits_with_one_reply_which_its_repeat_gets_too() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.command("do").await;
+    let call = scene.next().await;
+    let unanswered = scene.admit(&call).await.unwrap().commit().await;
+    assert!(unanswered.unwrap_err().to_string().contains("reply() was not called"));
+    let mut tx = scene.admit(&call).await.unwrap();
+    let twice = run(&mut tx, "SELECT malote.reply('done', '{}'); SELECT malote.reply('done', '{}')").await;
+    assert!(twice.unwrap_err().contains("twice"));
+    tx.rollback().await.unwrap();
+    scene.reply(call, "done").await;
+    scene.command("do").await;
+    assert_eq!(scene.until_rows(REPLIES, 2).await, vec![format!("done replies k [1] {}", operation("do")); 2]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_is_not_admitted_after_its_compensation() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.command("do").await;
+    let late = scene.next().await;
+    scene.command("undo").await;
+    let compensation = scene.next().await;
+    scene.reply(compensation, "undone").await;
+    assert!(scene.admit(&late).await.is_none());
+    late.answer(200, &[]);
+    // its repeat is not even delivered
+    scene.command("do").await;
+    scene.until_rows("SELECT DISTINCT event_id::text FROM malote.inbox WHERE state = 'done'", 3).await;
+    scene.until_rows("SELECT reason FROM malote.dead", 0).await;
+    assert_eq!(scene.until_rows(REPLIES, 1).await, [format!("undone replies k [1] {}", operation("undo"))]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_compensation_waits_for_its_open_command() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.command("do").await;
+    let call = scene.next().await;
+    let mut tx = scene.admit(&call).await.unwrap();
+    scene.command("undo").await;
+    scene.until_blocked().await;
+    run(&mut tx, "SELECT malote.reply('done', '{}')").await.unwrap();
+    tx.commit().await.unwrap();
+    assert_eq!(scene.next().await.event()["type"], "undo");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_saga_is_told_of_a_dead_letter() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.command("do").await;
+    scene.next().await.answer(400, &[("malote-reject", "never")]);
+    let notices = "SELECT topic FROM malote.outbox WHERE type = 'malote.saga.given-up.v1'";
+    assert_eq!(scene.until_rows(notices, 1).await, ["shop.saga-timer.v1"]);
+}

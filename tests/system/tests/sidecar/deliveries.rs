@@ -1,0 +1,211 @@
+//! The inbox row decides what became of an event.
+
+use crate::scene::{Scene, run};
+use malote_testkit::wait::wait_until;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+const DEAD: &str = "SELECT reason FROM malote.dead ORDER BY reason";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_commit_is_a_success_whatever_the_response() {
+    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    scene.ping(0..5).await;
+    for (n, status) in [(0, 200), (1, 500), (2, 404)] {
+        assert_eq!(scene.handle(status).await, n);
+    }
+    // also on the last attempt
+    scene.next().await.answer(500, &[]);
+    assert_eq!([scene.handle(500).await, scene.handle(200).await], [3, 4]);
+    scene.until_rows("SELECT what FROM malote.parked UNION ALL SELECT what FROM malote.dead", 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_response_discards_an_event() {
+    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    scene.ping(0..5).await;
+    let responses: [(i64, u16, &[(&str, &str)]); 7] = [
+        (0, 200, &[]),
+        (0, 200, &[]),
+        (1, 307, &[("location", "/events")]),
+        (1, 307, &[("location", "/events")]),
+        (2, 422, &[("malote-reject", "no such account")]),
+        (3, 429, &[("retry-after", "0")]),
+        (3, 404, &[]),
+    ];
+    for (n, status, headers) in responses {
+        let call = scene.next().await;
+        assert_eq!(call.n(), n);
+        call.answer(status, headers);
+    }
+    assert_eq!([scene.handle(200).await, scene.handle(200).await], [3, 4]);
+    let reasons = scene.until_rows(DEAD, 3).await.join("\n");
+    for reason in ["malote.admit(token)", "redirects are not followed", "rejected it: no such account"] {
+        assert!(reasons.contains(reason), "{reasons}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_that_timed_out_is_not_admitted() {
+    let Some(mut scene) = Scene::start(&["--attempts", "3", "--timeout", "500ms"]).await else { return };
+    scene.ping(0..2).await;
+    let mut earlier = Vec::new();
+    while earlier.last().is_none_or(|call: &crate::scene::Call| call.n() == 0) {
+        let call = scene.next().await;
+        for late in &earlier {
+            assert!(scene.admit(late).await.is_none(), "one of {} earlier requests is admitted", earlier.len());
+        }
+        earlier.push(call);
+    }
+}
+
+/// On a first attempt, and on a retry.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_key_waits_for_an_open_transaction() {
+    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    scene.ping(0..3).await;
+    for n in 0..2 {
+        if n == 1 {
+            scene.next().await.answer(500, &[]);
+        }
+        let call = scene.next().await;
+        assert_eq!(call.n(), n);
+        let tx = scene.admit(&call).await.unwrap();
+        call.answer(500, &[("malote-reject", "too early")]);
+        scene.until_blocked().await;
+        tx.commit().await.unwrap();
+    }
+    assert_eq!(scene.handle(200).await, 2);
+    scene.until_rows(DEAD, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_server_ends_a_frozen_transaction() {
+    let Some(mut scene) = Scene::start(&["--timeout", "500ms"]).await else { return };
+    scene.ping([0]).await;
+    let (_call, frozen) = loop {
+        let call = scene.next().await;
+        // on a slow machine, a request may have timed out already
+        if let Some(tx) = scene.admit(&call).await {
+            break (call, tx);
+        }
+    };
+    assert_eq!(scene.next().await.n(), 0);
+    assert!(frozen.commit().await.is_err());
+}
+
+/// With a first attempt and a retry due.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_outage_uses_no_attempts() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.ping([0]).await;
+    scene.next().await.answer(429, &[("retry-after", "3600")]);
+    scene.until_rows("SELECT what FROM malote.parked", 1).await;
+    scene.stop_listening().await;
+    scene.execute(r#"UPDATE malote.lane SET due_at = now(); SELECT malote.publish('ping', '{"n": 1}', 'other')"#).await;
+    let ready = async || reqwest::get(format!("{}/ready", scene.fleet.base(0))).await.unwrap().status();
+    wait_until("it is not ready", ready, |status| *status == 503).await;
+    scene.until_rows("SELECT id::text FROM malote_log.member", 0).await;
+    scene.listen().await;
+    assert_eq!(scene.handle(200).await + scene.handle(200).await, 1);
+    scene.until_rows(DEAD, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_redrive_knows_of_later_commits() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping(0..2).await;
+    let call = scene.next().await;
+    let id = call.event()["id"].as_str().unwrap().to_owned();
+    call.answer(400, &[("malote-reject", "not yet")]);
+    scene.handle(200).await;
+    scene.until_rows("SELECT key FROM malote.lane WHERE passed = 1", 1).await;
+    let redrive = ["dead", "redrive", &id, "--reason", "test", "--yes"];
+    assert_eq!(scene.malote(&redrive).status.code(), Some(3));
+    assert!(scene.malote(&[&redrive[..], &["--force-stale"]].concat()).status.success());
+    assert_eq!(scene.handle(200).await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn published_events_follow_from_the_admitted_one() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    let headers = json!({"correlationid": "c'\"é", "traceparent": trace});
+    scene.execute(&format!("SELECT malote.publish('ping', '{{}}', 'k', headers => $${headers}$$)")).await;
+    let (cause, mut ids) = (scene.next().await, Vec::new());
+    for commits in [false, true] {
+        let mut tx = scene.admit(&cause).await.unwrap();
+        let publish = r#"SELECT ARRAY[malote.publish('ping', '{"n": 1}', 'k', headers => '{"tenant": "t", "source": null}'),
+            malote.publish('ping', '{"n": 2}', key => 'k', due_at => now()),
+            malote.publish('ping', '{"n": 3}', key => 'k', due_at => now() + interval '1 day')]::text[]"#;
+        ids.push(sqlx::query_scalar::<_, Vec<String>>(publish).fetch_one(&mut *tx).await.unwrap());
+        if commits { tx.commit().await } else { tx.rollback().await }.unwrap();
+    }
+    assert_eq!(ids[0], ids[1], "a repeated handling publishes the same ids");
+    let cause_id = cause.event()["id"].clone();
+    cause.answer(200, &[]);
+    for (id, tenant) in ids[0].iter().zip([json!("t"), Value::Null]) {
+        let call = scene.next().await;
+        let attributes = ["id", "source", "correlationid", "causationid", "tenant"].map(|name| call.event()[name].clone());
+        assert_eq!(attributes, [json!(id), json!("app"), json!("c'\"é"), cause_id.clone(), tenant]);
+        assert_eq!(call.header("traceparent")[..35], trace[..35]);
+        scene.admit(&call).await.unwrap().commit().await.unwrap();
+        call.answer(200, &[]);
+    }
+    assert_eq!(scene.until_rows("SELECT id::text FROM malote.scheduled", 1).await, ids[0][2..]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sources_that_share_an_id_are_admitted_once_each() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let rows = r#"SELECT md5('')::uuid, 'ping', 'k', json_build_object('source', n / 2), convert_to('{"n":' || n || '}', 'UTF8')"#;
+    scene.execute(&format!("INSERT INTO malote.outbox (id, type, key, headers, payload) {rows} FROM generate_series(0, 4) n")).await;
+    assert_eq!([scene.handle(200).await, scene.handle(200).await], [0, 2]);
+    scene.next().await.answer(500, &[]);
+    assert_eq!(scene.handle(200).await, 4);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_misuse_of_admit_is_named() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping([0]).await;
+    let call = scene.next().await;
+    let token = call.header("malote-attempt");
+    let altered = token.replace('.', ".eyAi");
+    for (sql, message) in [
+        ("SELECT malote.admit(NULL)".to_owned(), "needs a token"),
+        (format!("SELECT malote.admit('{altered}')"), "not from a sidecar of this database"),
+        ("SELECT malote.reply('pong', '{}')".to_owned(), "needs an admitted command"),
+        (format!("SELECT malote.admit('{token}'); SELECT malote.reply('pong', '{{}}')"), "not a command"),
+    ] {
+        let mut tx = scene.db.begin().await.unwrap();
+        let error = run(&mut tx, &sql).await.unwrap_err();
+        assert!(error.contains(message), "{error}");
+        tx.rollback().await.unwrap();
+    }
+    let autocommit = sqlx::raw_sql(sqlx::AssertSqlSafe(format!("SELECT malote.admit('{token}')"))).execute(&scene.db).await;
+    assert!(autocommit.unwrap_err().to_string().contains("outside a transaction"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_standards_libraries_accept_an_at_least_once_request() {
+    let [old, new, unknown] = ["A", "B", "C"].map(|letter| format!("whsec_{}", letter.repeat(32)));
+    let Some(mut scene) = Scene::start(&["--at-least-once", "--secrets", &format!("{old} {new}")]).await else { return };
+    scene.ping(0..2).await;
+    let first = scene.next().await;
+    let key = first.header("idempotency-key").to_owned();
+    first.answer(500, &[]);
+    let call = scene.next().await;
+    assert_eq!([call.header("idempotency-key"), call.header("webhook-id")], [&key; 2]);
+    let headers = BTreeMap::from_iter(call.headers.keys().map(|name| (name.as_str(), call.header(name.as_str()))));
+    for (secret, is_known) in [(old, true), (new, true), (unknown, false)] {
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/sidecar/receive.py");
+        let output = system_tests::polyglot::python().args([script, &secret, &json!(headers).to_string(), &call.body]).output().unwrap();
+        let read = serde_json::from_slice::<Value>(&output.stdout).ok();
+        assert_eq!(read, is_known.then(|| json!(["ping", "k", {"n": 0}])), "{}", String::from_utf8_lossy(&output.stderr));
+    }
+    call.answer(204, &[]);
+    let next = scene.next().await;
+    assert_eq!(next.n(), 1);
+    assert_ne!(next.header("idempotency-key"), key);
+}

@@ -1,0 +1,7 @@
+//! `malote sidecar` as a process. The tests play its application, one request at a time.
+#![allow(missing_docs)]
+
+mod commands;
+mod deliveries;
+mod saga;
+mod scene;

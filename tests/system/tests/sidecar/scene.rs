@@ -1,0 +1,164 @@
+//! A sidecar, whose requests are handed to the test. It consumes the events that its own outbox publishes.
+
+use axum::{
+    Router,
+    http::{HeaderMap, StatusCode},
+    response::{IntoResponse, Response},
+    routing::post,
+};
+use malote_testkit::{
+    fleet::Fleet,
+    servers::{self, Port},
+    wait::{STALL_LIMIT, wait_until},
+};
+use serde_json::Value;
+use sqlx::{AssertSqlSafe, PgPool, Postgres, Transaction};
+use std::process::Command;
+use tokio::{
+    net::TcpListener,
+    sync::{mpsc, oneshot},
+    task::JoinHandle,
+};
+use tokio_util::sync::CancellationToken;
+
+pub type Tx = Transaction<'static, Postgres>;
+
+pub struct Scene {
+    pub fleet: Fleet,
+    pub db: PgPool,
+    url: String,
+    port: Port,
+    calls: (mpsc::UnboundedSender<Call>, mpsc::UnboundedReceiver<Call>),
+    server: Option<(CancellationToken, JoinHandle<()>)>,
+    _logs: tempfile::TempDir,
+}
+
+/// A request that has no response yet.
+pub struct Call {
+    pub headers: HeaderMap,
+    pub body: String,
+    respond: oneshot::Sender<Response>,
+}
+
+impl Call {
+    pub fn header(&self, name: &str) -> &str {
+        self.headers[name].to_str().unwrap()
+    }
+
+    pub fn event(&self) -> Value {
+        serde_json::from_str(&self.body).unwrap()
+    }
+
+    pub fn n(&self) -> i64 {
+        self.event()["data"]["n"].as_i64().unwrap()
+    }
+
+    pub fn answer(self, status: u16, headers: &[(&'static str, &str)]) {
+        let headers = HeaderMap::from_iter(headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap())));
+        // the sidecar may have given up
+        let _ = self.respond.send((StatusCode::from_u16(status).unwrap(), headers).into_response());
+    }
+}
+
+impl Scene {
+    /// Delivers `ping`, and the commands `do` and `undo`. Unless `options` say otherwise, no request times out.
+    pub async fn start(options: &[&str]) -> Option<Self> {
+        let (url, logs, port) = (servers::fresh_database("sidecar")?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
+        let (to, store) = (format!("http://127.0.0.1:{}/events", port.number()), url.clone());
+        let mut options = Vec::from_iter(options.iter().map(|option| (*option).to_owned()));
+        for (unless, more) in [("--at-least-once", "--command do --command undo"), ("--timeout", "--timeout 1h")] {
+            if !options.iter().any(|option| option == unless) {
+                options.extend(more.split(' ').map(str::to_owned));
+            }
+        }
+        let (db, fleet) = (PgPool::connect(&url).await.unwrap(), Fleet::new(logs.path()));
+        let mut scene = Self { fleet, db, url, port, calls: mpsc::unbounded_channel(), server: None, _logs: logs };
+        scene.listen().await;
+        scene.fleet.add("sidecar", "/ready", move |http| {
+            let mut command = Command::new(system_tests::program("malote"));
+            command.args(["sidecar", "--service", "app", "--type", "ping", "--to", &to, "--http", http]);
+            command.args(["--store", &store, "--transport", &store]).args(&options);
+            command
+        });
+        scene.fleet.ready(0).await;
+        Some(scene)
+    }
+
+    pub async fn listen(&mut self) {
+        let calls = self.calls.0.clone();
+        let handle = async move |headers: HeaderMap, body: String| {
+            let (respond, response) = oneshot::channel();
+            let _ = calls.send(Call { headers, body, respond });
+            response.await.unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
+        };
+        let (listener, stop) = (TcpListener::bind(("127.0.0.1", self.port.number())).await.unwrap(), CancellationToken::new());
+        let serve = axum::serve(listener, Router::new().route("/events", post(handle)));
+        let serve = serve.with_graceful_shutdown(stop.clone().cancelled_owned());
+        self.server = Some((stop, tokio::spawn(async { serve.await.unwrap() })));
+    }
+
+    pub async fn stop_listening(&mut self) {
+        let (stop, server) = self.server.take().unwrap();
+        stop.cancel();
+        server.await.unwrap();
+    }
+
+    pub async fn next(&mut self) -> Call {
+        tokio::time::timeout(STALL_LIMIT, self.calls.1.recv()).await.expect("a request").unwrap()
+    }
+
+    pub async fn execute(&self, sql: &str) {
+        sqlx::raw_sql(AssertSqlSafe(sql)).execute(&self.db).await.unwrap();
+    }
+
+    /// Publishes pings with one key.
+    pub async fn ping(&self, numbers: impl IntoIterator<Item = i64>) {
+        for n in numbers {
+            self.execute(&format!(r#"SELECT malote.publish('ping', '{{"n": {n}}}', 'k')"#)).await;
+        }
+    }
+
+    /// Begins a transaction, and returns it if `admit` lets it go on.
+    pub async fn admit(&self, call: &Call) -> Option<Tx> {
+        let mut tx = self.db.begin().await.unwrap();
+        let admit = sqlx::query_scalar("SELECT malote.admit($1)").bind(call.header("malote-attempt"));
+        let is_admitted: bool = admit.fetch_one(&mut *tx).await.unwrap();
+        is_admitted.then_some(tx)
+    }
+
+    /// Commits the next request, answers it with `status`, and returns its number.
+    pub async fn handle(&mut self, status: u16) -> i64 {
+        let call = self.next().await;
+        self.admit(&call).await.expect("it is admitted").commit().await.unwrap();
+        let n = call.n();
+        call.answer(status, &[]);
+        n
+    }
+
+    /// Waits until a query returns `count` texts.
+    pub async fn until_rows(&self, sql: &str, count: usize) -> Vec<String> {
+        let rows = async || sqlx::query_scalar(AssertSqlSafe(sql)).fetch_all(&self.db).await.unwrap();
+        wait_until(sql, rows, |rows: &Vec<String>| rows.len() == count).await
+    }
+
+    pub async fn until_blocked(&self) {
+        let blocked = "SELECT query FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
+        self.until_rows(blocked, 1).await;
+    }
+
+    pub fn malote(&self, arguments: &[&str]) -> std::process::Output {
+        Command::new(system_tests::program("malote")).args(arguments).args(["--store", &self.url]).output().unwrap()
+    }
+}
+
+impl Drop for Scene {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}", self.fleet.logs());
+        }
+    }
+}
+
+pub async fn run(tx: &mut Tx, sql: &str) -> Result<(), String> {
+    sqlx::raw_sql(AssertSqlSafe(sql)).execute(&mut **tx).await.map(drop).map_err(|error| error.to_string())
+}
