@@ -29,6 +29,7 @@ mod peers;
 mod relaying;
 mod rounds;
 mod sagas;
+mod sidecar;
 mod snapshot;
 mod writing;
 
@@ -40,7 +41,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 17] = [
+const GROUPS: [(&str, &str); 18] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -50,6 +51,7 @@ const GROUPS: [(&str, &str); 17] = [
     ("log", "the PostgreSQL log: rate and latency against pgmq, and the statements of an idle consumer"),
     ("log-snapshot", "the PostgreSQL log after MINUTES (30) under a held snapshot, against its start"),
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
+    ("sidecar", "a Go handler behind the sidecar, against a hand-written Go consumer: rate, latency; its memory"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
     ("bad-keys", "good keys beside failing ones, against none that fail"),
@@ -69,6 +71,9 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
     if group == "log" {
         server = server.setting("shared_preload_libraries", "pg_stat_statements");
     }
+    if group == "sidecar" {
+        server = server.setting("track_commit_timestamp", "on");
+    }
     let server = tokio::task::spawn_blocking(|| server.start()).await??;
     let folder = tempfile::tempdir()?;
     let (files, postgres) = (folder.path(), server.at());
@@ -82,6 +87,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "log" => log::measure(&server).await?,
         "log-snapshot" => log::under_snapshot(&server).await?,
         "consuming" => consuming::measure(&server, files).await?,
+        "sidecar" => sidecar::measure(&server).await?,
         "sagas" => sagas::measure(&server).await?,
         "end-to-end" => {
             both(end_to_end::measure::<Sqlite>(files).await?, end_to_end::measure::<Postgres>(postgres).await?)

@@ -15,7 +15,7 @@ use std::{
 use tokio::process::Child;
 
 /// Where a peer is; installs it first where it is not there.
-async fn installed(name: &str) -> Fallible<PathBuf> {
+pub async fn installed(name: &str) -> Fallible<PathBuf> {
     let home = Path::new(env!("CARGO_MANIFEST_DIR"));
     let done = tokio::process::Command::new(home.join("peers/install")).arg(name).status().await?;
     if !done.success() {
@@ -25,7 +25,7 @@ async fn installed(name: &str) -> Fallible<PathBuf> {
 }
 
 /// A peer that works until this is dropped. What it says goes into a file of that folder.
-fn start(command: &Command, folder: &Path) -> Fallible<Child> {
+pub fn start(command: &Command, folder: &Path) -> Fallible<Child> {
     let log = File::create(folder.join("run.log"))?;
     let mut bound = servers::bound(command);
     bound.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);

@@ -187,7 +187,10 @@ impl System {
     /// All processes that run a service, or have it as their role.
     pub fn edge(&self, service: &str) -> Edge {
         let serves = |role: &str| role == service || Role::named(role).services.contains(&service);
-        let processes = self.processes().into_iter().filter(|process| serves(self.role(process)) && !self.role(process).ends_with(polyglot::SIDECAR));
+        let processes = self
+            .processes()
+            .into_iter()
+            .filter(|process| serves(self.role(process)) && !self.role(process).ends_with(polyglot::SIDECAR));
         Edge::new(processes.map(|process| self.client(&process)).collect())
     }
 

@@ -12,7 +12,7 @@
 use super::{
     HandleCommand, Prefetch, UnitOfWork,
     divergence::Recheck,
-    incoming::{Recipient, read, saga_of},
+    incoming::{read, saga_of},
     local::LocalMode,
     notice, seal,
     strays::StrayReplies,

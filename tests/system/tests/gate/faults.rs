@@ -71,7 +71,9 @@ impl Kind {
             Setup::Kafka => &[KillBroker, FreezeBroker, BrokerOutage, RecreateTopic, DeleteRecords, ExpireOffsets],
             Setup::SharedLog => &[RestoreLog, ForgetGroup],
             Setup::SeparateLog => &[RestoreLog, ForgetGroup, LogFailover, KillLog],
-            Setup::Polyglot => &[RestoreLog, ForgetGroup, KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit],
+            Setup::Polyglot => {
+                &[RestoreLog, ForgetGroup, KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit]
+            }
         };
         [&everywhere, of_transport].concat()
     }

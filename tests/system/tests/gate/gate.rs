@@ -56,7 +56,8 @@ impl Gate {
         let backend = Backend::given(postgres.primary.at(), &postgres.url(), &url);
         let foreign = if setup == Setup::Polyglot { polyglot::SERVICES } else { &[] };
         let replicas = if matches!(setup, Setup::Kafka | Setup::Polyglot) { 1 } else { 2 };
-        let processes = Vec::from_iter(services().into_iter().filter(|service| !foreign.contains(service))).repeat(replicas);
+        let processes =
+            Vec::from_iter(services().into_iter().filter(|service| !foreign.contains(service))).repeat(replicas);
         let settings = [SETTINGS, &[("MALOTE_BATCHES", if seed % 2 == 1 { "true" } else { "false" })]].concat();
         let mut system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
         system.add_polyglot(foreign, sidecars::OPTIONS).await;

@@ -14,7 +14,8 @@ const HOLD: &str = r"CREATE TABLE IF NOT EXISTS public.held ();
     END$$;
     CREATE OR REPLACE TRIGGER hold AFTER INSERT ON malote.inbox EXECUTE FUNCTION public.hold();
     INSERT INTO public.held DEFAULT VALUES";
-const HELD: &str = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+const HELD: &str =
+    "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
 
 impl Gate {
     pub async fn inflict_on_application(&mut self, kind: Kind) -> &'static str {

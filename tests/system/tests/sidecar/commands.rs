@@ -4,11 +4,12 @@ use crate::scene::{Call, Scene, run};
 use serde_json::json;
 use uuid::Uuid;
 
-const REPLIES: &str = "SELECT concat_ws(' ', type, topic, key, convert_from(payload, 'UTF8'), headers ->> 'malotesagaoperation')
+const REPLIES: &str =
+    "SELECT concat_ws(' ', type, topic, key, convert_from(payload, 'UTF8'), headers ->> 'malotesagaoperation')
     FROM malote.outbox WHERE type LIKE '%done' ORDER BY seq";
 
 fn operation(name: &str) -> String {
-    format!("{}/{name}", Uuid::nil())
+    format!("{}:{name}:1:step", Uuid::nil())
 }
 
 impl Scene {

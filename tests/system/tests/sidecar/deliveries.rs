@@ -146,7 +146,8 @@ async fn published_events_follow_from_the_admitted_one() {
     cause.answer(200, &[]);
     for (id, tenant) in ids[0].iter().zip([json!("t"), Value::Null]) {
         let call = scene.next().await;
-        let attributes = ["id", "source", "correlationid", "causationid", "tenant"].map(|name| call.event()[name].clone());
+        let attributes =
+            ["id", "source", "correlationid", "causationid", "tenant"].map(|name| call.event()[name].clone());
         assert_eq!(attributes, [json!(id), json!("app"), json!("c'\"é"), cause_id.clone(), tenant]);
         assert_eq!(call.header("traceparent")[..35], trace[..35]);
         scene.admit(&call).await.unwrap().commit().await.unwrap();
@@ -159,7 +160,11 @@ async fn published_events_follow_from_the_admitted_one() {
 async fn sources_that_share_an_id_are_admitted_once_each() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
     let rows = r#"SELECT md5('')::uuid, 'ping', 'k', json_build_object('source', n / 2), convert_to('{"n":' || n || '}', 'UTF8')"#;
-    scene.execute(&format!("INSERT INTO malote.outbox (id, type, key, headers, payload) {rows} FROM generate_series(0, 4) n")).await;
+    scene
+        .execute(&format!(
+            "INSERT INTO malote.outbox (id, type, key, headers, payload) {rows} FROM generate_series(0, 4) n"
+        ))
+        .await;
     assert_eq!([scene.handle(200).await, scene.handle(200).await], [0, 2]);
     scene.next().await.answer(500, &[]);
     assert_eq!(scene.handle(200).await, 4);
@@ -183,14 +188,17 @@ async fn a_misuse_of_admit_is_named() {
         assert!(error.contains(message), "{error}");
         tx.rollback().await.unwrap();
     }
-    let autocommit = sqlx::raw_sql(sqlx::AssertSqlSafe(format!("SELECT malote.admit('{token}')"))).execute(&scene.db).await;
+    let autocommit =
+        sqlx::raw_sql(sqlx::AssertSqlSafe(format!("SELECT malote.admit('{token}')"))).execute(&scene.db).await;
     assert!(autocommit.unwrap_err().to_string().contains("outside a transaction"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_standards_libraries_accept_an_at_least_once_request() {
     let [old, new, unknown] = ["A", "B", "C"].map(|letter| format!("whsec_{}", letter.repeat(32)));
-    let Some(mut scene) = Scene::start(&["--at-least-once", "--secrets", &format!("{old} {new}")]).await else { return };
+    let Some(mut scene) = Scene::start(&["--at-least-once", "--secrets", &format!("{old} {new}")]).await else {
+        return;
+    };
     scene.ping(0..2).await;
     let first = scene.next().await;
     let key = first.header("idempotency-key").to_owned();
@@ -200,9 +208,17 @@ async fn the_standards_libraries_accept_an_at_least_once_request() {
     let headers = BTreeMap::from_iter(call.headers.keys().map(|name| (name.as_str(), call.header(name.as_str()))));
     for (secret, is_known) in [(old, true), (new, true), (unknown, false)] {
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/sidecar/receive.py");
-        let output = system_tests::polyglot::python().args([script, &secret, &json!(headers).to_string(), &call.body]).output().unwrap();
+        let output = system_tests::polyglot::python()
+            .args([script, &secret, &json!(headers).to_string(), &call.body])
+            .output()
+            .unwrap();
         let read = serde_json::from_slice::<Value>(&output.stdout).ok();
-        assert_eq!(read, is_known.then(|| json!(["ping", "k", {"n": 0}])), "{}", String::from_utf8_lossy(&output.stderr));
+        assert_eq!(
+            read,
+            is_known.then(|| json!(["ping", "k", {"n": 0}])),
+            "{}",
+            String::from_utf8_lossy(&output.stderr)
+        );
     }
     call.answer(204, &[]);
     let next = scene.next().await;

@@ -23,7 +23,9 @@ async fn the_order_saga_completes_and_compensates_with_python() {
     // The command times out while the application is frozen, and its request is delivered late.
     system.inject(Fault::Freeze("shipping"));
     let (id, order) = (client.place(one("book", "tok_ok")).await, system.db("order").await);
-    let sent = async |kind: &str| order.number(&format!("SELECT count(*) FROM malote.outbox WHERE key = '{id}' AND type = '{kind}'")).await;
+    let sent = async |kind: &str| {
+        order.number(&format!("SELECT count(*) FROM malote.outbox WHERE key = '{id}' AND type = '{kind}'")).await
+    };
     wait_until("shipping is asked", async || sent("shipment.request.v1").await, |count| *count > 0).await;
     let expire = async || {
         order.execute("UPDATE malote.scheduled SET due_at = now()").await.unwrap();
@@ -37,7 +39,8 @@ async fn the_order_saga_completes_and_compensates_with_python() {
 
     let stray = format!(r#"SELECT malote.publish('shipment.requested.v1', '{{}}', '{id}', 'order.replies.v1')"#);
     shipping.execute(&stray).await.unwrap();
-    let is_counted = async || client.get("/metrics").await.text.contains(r#"malote_saga_stray_replies_total{service="order"} 1"#);
+    let is_counted =
+        async || client.get("/metrics").await.text.contains(r#"malote_saga_stray_replies_total{service="order"} 1"#);
     wait_until("a reply without an address is counted", is_counted, |is| *is).await;
     assert!(system.stderr("order").contains("a reply belongs to no saga"));
 }

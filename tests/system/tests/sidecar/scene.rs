@@ -54,7 +54,8 @@ impl Call {
     }
 
     pub fn answer(self, status: u16, headers: &[(&'static str, &str)]) {
-        let headers = HeaderMap::from_iter(headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap())));
+        let headers =
+            HeaderMap::from_iter(headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap())));
         // the sidecar may have given up
         let _ = self.respond.send((StatusCode::from_u16(status).unwrap(), headers).into_response());
     }
@@ -63,7 +64,8 @@ impl Call {
 impl Scene {
     /// Delivers `ping`, and the commands `do` and `undo`. Unless `options` say otherwise, no request times out.
     pub async fn start(options: &[&str]) -> Option<Self> {
-        let (url, logs, port) = (servers::fresh_database("sidecar")?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
+        let (url, logs, port) =
+            (servers::fresh_database("sidecar")?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
         let (to, store) = (format!("http://127.0.0.1:{}/events", port.number()), url.clone());
         let mut options = Vec::from_iter(options.iter().map(|option| (*option).to_owned()));
         for (unless, more) in [("--at-least-once", "--command do --command undo"), ("--timeout", "--timeout 1h")] {
@@ -91,7 +93,8 @@ impl Scene {
             let _ = calls.send(Call { headers, body, respond });
             response.await.unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
         };
-        let (listener, stop) = (TcpListener::bind(("127.0.0.1", self.port.number())).await.unwrap(), CancellationToken::new());
+        let (listener, stop) =
+            (TcpListener::bind(("127.0.0.1", self.port.number())).await.unwrap(), CancellationToken::new());
         let serve = axum::serve(listener, Router::new().route("/events", post(handle)));
         let serve = serve.with_graceful_shutdown(stop.clone().cancelled_owned());
         self.server = Some((stop, tokio::spawn(async { serve.await.unwrap() })));
@@ -142,7 +145,8 @@ impl Scene {
     }
 
     pub async fn until_blocked(&self) {
-        let blocked = "SELECT query FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
+        let blocked =
+            "SELECT query FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
         self.until_rows(blocked, 1).await;
     }
 

@@ -1,0 +1,152 @@
+//! A Go handler behind `malote sidecar`, against the same handler in a hand-written Go consumer. Both read from Kafka.
+
+use crate::{
+    Fallible,
+    fixtures::{BenchStore, PARTITIONS, Ping, ping},
+    peers,
+    rounds::{self, Row, Unit},
+};
+use malote::{Envelope, Event, Message, SystemClock, Transport, kafka::Kafka, postgres::Postgres};
+use malote_core::Sealer;
+use malote_testkit::servers;
+use std::{
+    net::TcpListener,
+    path::PathBuf,
+    process::Command,
+    sync::Arc,
+    time::{Duration, SystemTime},
+};
+use tokio::process::Child;
+
+const BACKLOG: i64 = 20_000;
+/// Both exceed what the Kafka client prefetches.
+const MEMORY_BACKLOGS: [i64; 2] = [1_000_000, 200_000];
+const PACED_EVENTS: i64 = 500;
+const PACE: Duration = Duration::from_millis(10);
+/// In microseconds since 1970.
+const COMMITTED: &str = "(extract(epoch FROM pg_xact_commit_timestamp(xmin)) * 1e6)::bigint";
+
+struct Scene<'a> {
+    server: &'a servers::Postgres,
+    node: servers::Kafka,
+    kafka: Kafka,
+    folder: PathBuf,
+}
+
+/// A consumer with a database of its own. The first process reads from Kafka.
+struct Consumer {
+    store: Postgres,
+    processes: Vec<Child>,
+}
+
+impl Scene<'_> {
+    async fn topic(&self, backlog: i64) -> Fallible<String> {
+        let topic = servers::unique("ping");
+        self.kafka.ensure(std::slice::from_ref(&topic)).await?;
+        let mut publisher = self.kafka.publisher().await?;
+        for first in (0..backlog).step_by(1_000) {
+            let batch = (first..first + 1_000).map(|n| sealed(&topic, n)).collect::<Fallible<_>>()?;
+            publisher.send(batch).await?.await;
+        }
+        Ok(topic)
+    }
+
+    async fn consumer(&self, topic: &str, behind_sidecar: bool) -> Fallible<Consumer> {
+        let name = servers::unique("worker");
+        let url = self.server.create_database(&name)?;
+        let store = crate::fixtures::migrated(&url).await?;
+        store.create_table("effects").await?;
+        store.execute("CREATE TABLE inbox (event_id uuid PRIMARY KEY)").await?;
+        let mut handler = Command::new(self.folder.join("handler"));
+        if !behind_sidecar {
+            let consumer = peers::start(handler.args(["consume", &url, self.node.bootstrap(), topic]), &self.folder)?;
+            return Ok(Consumer { store, processes: vec![consumer] });
+        }
+        let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+        let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
+        let mut sidecar = Command::new(std::env::current_exe()?.with_file_name("malote"));
+        sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]);
+        sidecar.args(["--transport", &format!("kafka://{}", self.node.bootstrap())]);
+        sidecar.args(["--type", &format!("{}={topic}", Ping::TYPE), "--to", &format!("http://{address}/events")]);
+        Ok(Consumer { store, processes: vec![peers::start(&sidecar, &self.folder)?, handler] })
+    }
+
+    /// From the first commit to the last.
+    async fn time_for_backlog(&self, behind_sidecar: bool) -> Fallible<Duration> {
+        let consumer = self.consumer(&self.topic(BACKLOG).await?, behind_sidecar).await?;
+        consumer.until(BACKLOG).await?;
+        consumer.duration(&format!("SELECT max({COMMITTED}) - min({COMMITTED}) FROM effects")).await
+    }
+
+    /// From the send to the commit. An event's number is the time of its send.
+    async fn median_latency(&self, behind_sidecar: bool) -> Fallible<Duration> {
+        const WARM_UP: i64 = 1_000;
+        let topic = self.topic(WARM_UP).await?;
+        let consumer = self.consumer(&topic, behind_sidecar).await?;
+        consumer.until(WARM_UP).await?;
+        let (mut publisher, mut pace) = (self.kafka.publisher().await?, tokio::time::interval(PACE));
+        for _ in 0..PACED_EVENTS {
+            pace.tick().await;
+            let now = i64::try_from(SystemTime::UNIX_EPOCH.elapsed()?.as_micros())?;
+            publisher.send(vec![sealed(&topic, now)?]).await?.await;
+        }
+        consumer.until(WARM_UP + PACED_EVENTS).await?;
+        let median = format!("percentile_disc(0.5) WITHIN GROUP (ORDER BY {COMMITTED} - id)");
+        consumer.duration(&format!("SELECT {median} FROM effects WHERE id >= {WARM_UP}")).await
+    }
+
+    /// The sidecar's peak memory in MiB, when it has delivered the first events of `topic`.
+    async fn peak_memory(&self, topic: &str) -> Fallible<f64> {
+        let consumer = self.consumer(topic, true).await?;
+        consumer.until(BACKLOG).await?;
+        let pid = consumer.processes[0].id().ok_or("the sidecar has ended")?;
+        let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"));
+        Ok(peak.ok_or("the system reports no peak memory")?.parse::<f64>()? / 1024.0)
+    }
+}
+
+impl Consumer {
+    /// Counts rarely, since counting competes with the handler.
+    async fn until(&self, events: i64) -> Fallible<()> {
+        for _ in 0..240 {
+            if self.store.count("SELECT count(*) FROM effects").await? >= events {
+                return Ok(());
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+        Err(format!("fewer than {events} events were handled in two minutes").into())
+    }
+
+    async fn duration(&self, microseconds: &str) -> Fallible<Duration> {
+        Ok(Duration::from_micros(self.store.count(microseconds).await?.try_into()?))
+    }
+}
+
+fn sealed(topic: &str, n: i64) -> Fallible<Envelope> {
+    let message = Message { topic: topic.into(), ..Message::of(&ping(n % 1_000, n))? };
+    Ok(Sealer::new("asker", Arc::new(SystemClock)).seal(message)?)
+}
+
+pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
+    let folder = peers::installed("franz-go").await?;
+    let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
+    let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
+    let scene = Scene { server, node, kafka, folder };
+
+    let times = rounds::alternate(async |sidecar| scene.time_for_backlog(sidecar).await).await?;
+    let latencies = rounds::alternate(async |sidecar| scene.median_latency(sidecar).await).await?;
+    let [large, small] = MEMORY_BACKLOGS;
+    let topics = (scene.topic(large).await?, scene.topic(small).await?);
+    let memory = (scene.peak_memory(&topics.0).await?, scene.peak_memory(&topics.1).await?);
+
+    let what = |case| format!("A Go handler behind the sidecar, {case}, against a hand-written Go consumer");
+    Ok(vec![
+        Row::of_times(what("a backlog"), &times).headline(Unit::PerSecond(BACKLOG)),
+        Row::of_times(what("100 events a second: median from send to commit"), &latencies).headline(Unit::Milliseconds),
+        Row::of_amounts(
+            format!("The sidecar's peak MiB with a backlog of {large} events, against {small}"),
+            vec![memory],
+        ),
+    ])
+}
