@@ -87,7 +87,9 @@ mod tests {
     fn a_type_is_read_back_or_refused() {
         let mut random = fastrand::Rng::with_seed(37);
         for _ in 0..2000 {
-            let mut word = || String::from_iter((0..random.usize(..4)).filter_map(|_| random.choice("a.=, é".chars())));
+            let mut word = || {
+                String::from_iter((0..random.usize(..4)).filter_map(|_| random.choice(['a', '.', '=', ',', ' ', 'é'])))
+            };
             let (name, topic) = (word(), word().replace('=', ""));
             let is_valid = !name.trim().is_empty() && is_topic(topic.trim());
             let expected = is_valid.then(|| EventType { name: name.trim().into(), topic: topic.trim().into() });

@@ -115,12 +115,10 @@ async fn an_outage_uses_no_attempts() {
 async fn a_redrive_knows_of_later_commits() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
     scene.ping(0..2).await;
-    let call = scene.next().await;
-    let id = call.event()["id"].as_str().unwrap().to_owned();
-    call.answer(400, &[("malote-reject", "not yet")]);
+    scene.next().await.answer(400, &[("malote-reject", "not yet")]);
     scene.handle(200).await;
     scene.until_rows("SELECT key FROM malote.lane WHERE passed = 1", 1).await;
-    let redrive = ["dead", "redrive", &id, "--reason", "test", "--yes"];
+    let redrive = ["dead", "redrive", "1", "--reason", "test", "--yes"];
     assert_eq!(scene.malote(&redrive).status.code(), Some(3));
     assert!(scene.malote(&[&redrive[..], &["--force-stale"]].concat()).status.success());
     assert_eq!(scene.handle(200).await, 0);

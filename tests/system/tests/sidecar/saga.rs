@@ -2,7 +2,17 @@
 
 use malote_testkit::wait::wait_until;
 use serde_json::json;
-use system_tests::{Backend, Fault, Store, System, Transport, orders::one};
+use system_tests::{Backend, Store, System, Transport, orders::one};
+
+/// Shipping follows the pivot, so only an operator has it compensated.
+async fn compensate(system: &System, order: &str) {
+    let mut malote = std::process::Command::new(system_tests::program("malote"));
+    malote.args(["saga", "compensate", order, "--reason", "test", "--yes"]);
+    let output = malote.args(["--store", &system.backend.location("order")]).output().unwrap();
+    // 4: recorded, and not yet executed
+    assert!(matches!(output.status.code(), Some(0 | 4)), "{output:?}");
+    system.client("order").order_that(order, |order| order["outcome"] == "REFUNDED").await;
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_order_saga_completes_and_compensates_with_python() {
@@ -15,27 +25,26 @@ async fn the_order_saga_completes_and_compensates_with_python() {
     assert_eq!(client.settled_order(&id).await["outcome"], "CONFIRMED");
     assert_eq!(shipping.texts("SELECT status FROM shipments").await, ["REQUESTED"]);
 
+    compensate(&system, &id).await;
+    assert_eq!(shipping.texts("SELECT status FROM shipments").await, ["CANCELLED"]);
+
     let mut undeliverable = one("book", "tok_ok");
     undeliverable["address"] = json!("Nowhere 1");
     let id = client.place(undeliverable).await;
-    assert_eq!(client.settled_order(&id).await["outcome"], "CANCELLED");
+    assert_eq!(client.settled_order(&id).await["outcome"], "NEEDS_ATTENTION");
+    compensate(&system, &id).await;
 
-    // The command times out while the application is frozen, and its request is delivered late.
-    system.inject(Fault::Freeze("shipping"));
-    let (id, order) = (client.place(one("book", "tok_ok")).await, system.db("order").await);
-    let sent = async |kind: &str| {
-        order.number(&format!("SELECT count(*) FROM malote.outbox WHERE key = '{id}' AND type = '{kind}'")).await
-    };
-    wait_until("shipping is asked", async || sent("shipment.request.v1").await, |count| *count > 0).await;
-    let expire = async || {
-        order.execute("UPDATE malote.scheduled SET due_at = now()").await.unwrap();
-        sent("shipment.cancel.v1").await
-    };
-    wait_until("the step is compensated", expire, |count| *count > 0).await;
-    system.repair(Fault::Freeze("shipping")).await;
-    let open = format!("SELECT count(*) FROM malote.outbox WHERE key = '{id}' AND type = 'shipment.cancelled.v1'");
-    wait_until("shipping has compensated", async || shipping.number(&open).await, |count| *count > 0).await;
-    assert_eq!(shipping.number("SELECT count(*) FROM shipments WHERE status = 'REQUESTED'").await, 1);
+    // The command fails until its compensation has overtaken it.
+    shipping.execute("ALTER TABLE shipment_lines RENAME TO broken").await.unwrap();
+    let id = client.place(one("book", "tok_ok")).await;
+    let parked = async || shipping.number("SELECT count(*) FROM malote.parked").await;
+    wait_until("the command is parked", parked, |count| *count > 0).await;
+    compensate(&system, &id).await;
+    shipping.execute("ALTER TABLE broken RENAME TO shipment_lines").await.unwrap();
+    shipping.execute("UPDATE malote.lane SET due_at = now()").await.unwrap();
+    wait_until("the command is settled", parked, |count| *count == 0).await;
+    assert_eq!(shipping.texts("SELECT status FROM shipments").await, ["CANCELLED"]);
+    assert_eq!(shipping.number("SELECT count(*) FROM malote.dead").await, 0);
 
     let stray = format!(r#"SELECT malote.publish('shipment.requested.v1', '{{}}', '{id}', 'order.replies.v1')"#);
     shipping.execute(&stray).await.unwrap();
