@@ -25,6 +25,21 @@ BEGIN
     END LOOP;
 END $$;
 
+-- With autocommit, an event would count as handled before the application's work has begun. In the extended query protocol, only
+-- the commit shows it: an implicit one has no current query, whereas COMMIT is one.
+CREATE FUNCTION malote.require_transaction() RETURNS trigger
+LANGUAGE plpgsql AS $$
+BEGIN
+    IF current_query() IS NULL THEN
+        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    END IF;
+    RETURN NULL;
+END
+$$;
+CREATE CONSTRAINT TRIGGER require_transaction AFTER INSERT OR UPDATE ON malote.inbox DEFERRABLE INITIALLY DEFERRED
+    FOR EACH ROW WHEN (current_setting('malote_admission.needs_commit', true) = 'true') EXECUTE FUNCTION malote.require_transaction();
+
 -- A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
 CREATE FUNCTION malote.admit(token text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -45,12 +60,14 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';
     END IF;
-    -- only the simple query protocol shows this
-    IF statement_timestamp() = transaction_timestamp()
-       AND current_query() ~* '^\s*select\s+(\*\s+from\s+)?\S*admit\s*\([^)]*\)(\s+(as\s+)?\w+)?\s*;?\s*$'
-    THEN
-        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
-            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    -- A statement that also does the work needs no BEGIN.
+    IF current_query() ~* '^\s*(/\*.*\*/\s*)?select\s+(\*\s+from\s+)?[\w".]*admit"?\s*\(([^()]|\([^()]*\))*\)(\s+(as\s+)?"?\w+"?)?[\s;]*(/\*.*\*/[\s;]*)?$' THEN
+        -- in the simple query protocol, the first statement has the transaction's time
+        IF statement_timestamp() = transaction_timestamp() THEN
+            RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+                HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+        END IF;
+        PERFORM set_config('malote_admission.needs_commit', 'true', true);
     END IF;
     admission := convert_from(decode(body, 'base64'), 'UTF8');
     service := admission ->> 'consumer';

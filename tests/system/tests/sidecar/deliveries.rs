@@ -3,6 +3,7 @@
 use crate::scene::{Scene, run};
 use malote_testkit::wait::wait_until;
 use serde_json::{Value, json};
+use sqlx::AssertSqlSafe;
 use std::collections::BTreeMap;
 
 const DEAD: &str = "SELECT reason FROM malote.dead ORDER BY reason";
@@ -186,9 +187,42 @@ async fn a_misuse_of_admit_is_named() {
         assert!(error.contains(message), "{error}");
         tx.rollback().await.unwrap();
     }
-    let autocommit =
-        sqlx::raw_sql(sqlx::AssertSqlSafe(format!("SELECT malote.admit('{token}')"))).execute(&scene.db).await;
-    assert!(autocommit.unwrap_err().to_string().contains("outside a transaction"));
+}
+
+/// In both query protocols, on a first attempt and on a retry.
+#[tokio::test(flavor = "multi_thread")]
+async fn autocommit_is_refused_unless_the_statement_does_the_work() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.execute("CREATE TABLE work (n int)").await;
+    scene.ping(0..2).await;
+    for _attempt in 0..2 {
+        let call = scene.next().await;
+        let token = call.header("malote-attempt");
+        for sql in [
+            "SELECT malote.admit($1)",
+            "select * from malote.admit(CAST($1 AS text)) ok;",
+            r#"/* a */ SELECT "malote"."admit"($1) AS "isNew" /* route='events' */"#,
+        ] {
+            let literal = AssertSqlSafe(sql.replace("$1", &format!("'{token}'")));
+            let simple = sqlx::raw_sql(literal).execute(&scene.db).await;
+            for result in [simple, sqlx::query(sql).bind(token).execute(&scene.db).await] {
+                assert!(result.expect_err(sql).to_string().contains("outside a transaction"), "{sql}");
+            }
+        }
+        call.answer(500, &[]);
+    }
+    let call = scene.next().await;
+    let work = sqlx::query("INSERT INTO work SELECT 0 WHERE malote.admit($1)").bind(call.header("malote-attempt"));
+    assert_eq!(work.execute(&scene.db).await.unwrap().rows_affected(), 1);
+    call.answer(200, &[]);
+
+    // some drivers send COMMIT in the extended protocol
+    let (call, mut db) = (scene.next().await, scene.db.acquire().await.unwrap());
+    let admit = sqlx::query("SELECT malote.admit($1)").bind(call.header("malote-attempt"));
+    for statement in [sqlx::query("BEGIN"), admit, sqlx::query("COMMIT")] {
+        statement.execute(&mut *db).await.unwrap();
+    }
+    scene.until_rows("SELECT state FROM malote.inbox WHERE state = 'done'", 2).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
