@@ -260,6 +260,7 @@ statements!(Statements in "":
     remove_parked,
     remove_pause,
     remove_published,
+    list_receipts,
     remove_receipts,
     renew_inbox,
     request_action,

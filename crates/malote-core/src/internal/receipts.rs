@@ -31,8 +31,8 @@ impl Receipt {
 /// An append that the log no longer has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LostAppend {
-    /// The time of an earlier append that it has, if there is one.
-    pub intact_until: Option<DateTime<Utc>>,
+    /// The end and the time of the last earlier batch of that partition, if it has one.
+    pub intact: Option<(i64, DateTime<Utc>)>,
 }
 
 /// A log that issues receipts.
@@ -49,10 +49,11 @@ pub trait ReceiptStore: Send + Sync {
     fn store_with_marks(&self, receipts: Vec<Receipt>);
     /// The stored receipts, of all the table's relays.
     fn receipts(&self) -> BoxFuture<'_, Result<Vec<Receipt>, StoreError>>;
-    /// Records the incidents, and removes the receipts.
-    fn remove<'a>(
+    /// Records the incidents, and replaces `receipts`.
+    fn replace<'a>(
         &'a self,
         receipts: &'a [Receipt],
+        by: &'a [Receipt],
         incidents: &'a [super::Incident],
     ) -> BoxFuture<'a, Result<(), StoreError>>;
 }

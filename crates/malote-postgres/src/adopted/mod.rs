@@ -75,6 +75,7 @@ pub struct Adopted {
     time_mark: Option<Column>,
     /// Whether malote's tables can record the publishing process.
     names_process: bool,
+    records_incidents: bool,
     /// The table's insert and delete counts when it was adopted.
     before: (i64, i64),
     seen: Arc<Seen>,
@@ -161,6 +162,7 @@ impl Adopted {
             force_row_security: adoption.force_row_security,
             time_mark: if let Marking::Time(column) = roles.marking { Some(column.clone()) } else { None },
             names_process: about.try_get("names_process")?,
+            records_incidents: about.try_get("records_incidents")?,
             before: (0, 0),
             seen: Arc::default(),
         })
@@ -381,7 +383,7 @@ impl ClaimSource for Adopted {
     }
 
     fn receipt_store(&self) -> Option<&dyn ReceiptStore> {
-        self.names_process.then_some(self)
+        (self.names_process && self.records_incidents).then_some(self)
     }
 
     async fn standing(&self) -> Result<Option<TableStatus>, StoreError> {

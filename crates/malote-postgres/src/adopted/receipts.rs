@@ -1,13 +1,13 @@
 //! Stores the log's receipts as settings: `log-receipt:TABLE:INCARNATION:TOPIC:PARTITION:END`, with the time as value.
 
 use super::Adopted;
-use crate::record::text;
+use crate::{record::text, sql::Query};
 use chrono::DateTime;
 use malote_core::{
     BoxFuture, StoreError,
     internal::{Incident, Receipt, ReceiptStore},
 };
-use sqlx::PgConnection;
+use sqlx::{FromRow, PgConnection};
 use std::sync::{MutexGuard, PoisonError};
 
 impl Adopted {
@@ -32,11 +32,14 @@ impl Adopted {
         if receipts.is_empty() {
             return Ok(());
         }
-        let query = (self.inner.sql.save_receipts.query())
+        self.save_query(receipts).execute(tx).await.map(drop)
+    }
+
+    fn save_query(&self, receipts: &[Receipt]) -> Query {
+        (self.inner.sql.save_receipts.query())
             .bind(Vec::from_iter(receipts.iter().map(|receipt| self.receipt_series(receipt))))
             .bind(Vec::from_iter(receipts.iter().map(|receipt| self.receipt_name(receipt))))
-            .bind(Vec::from_iter(receipts.iter().map(|receipt| receipt.written_at.timestamp_micros())));
-        query.execute(tx).await.map(drop)
+            .bind(Vec::from_iter(receipts.iter().map(|receipt| receipt.written_at.timestamp_micros())))
     }
 }
 
@@ -50,7 +53,8 @@ impl ReceiptStore for Adopted {
     fn receipts(&self) -> BoxFuture<'_, Result<Vec<Receipt>, StoreError>> {
         Box::pin(async move {
             let prefix = self.receipt_prefix();
-            let settings = self.inner.list_settings(&prefix).await;
+            let rows = self.inner.fetch_all(self.inner.sql.list_receipts.query().bind(text(&prefix))).await;
+            let settings = rows.and_then(|rows| rows.iter().map(FromRow::from_row).collect::<Result<Vec<_>, _>>());
             let settings = settings.map_err(|error| self.inner.failed("reading the log's receipts", error))?;
             let read = |(name, micros): (String, i64)| {
                 let [incarnation, topic, partition, end] = *name.strip_prefix(&prefix)?.split(':').collect::<Vec<_>>()
@@ -69,9 +73,10 @@ impl ReceiptStore for Adopted {
         })
     }
 
-    fn remove<'a>(
+    fn replace<'a>(
         &'a self,
         receipts: &'a [Receipt],
+        by: &'a [Receipt],
         incidents: &'a [Incident],
     ) -> BoxFuture<'a, Result<(), StoreError>> {
         let removed = async move {
@@ -79,6 +84,7 @@ impl ReceiptStore for Adopted {
                 let insert = self.inner.sql.insert_incident.query().bind(kind).bind(service).bind(topic);
                 self.inner.execute(insert.bind(text(detail))).await?;
             }
+            self.inner.execute(self.save_query(by)).await?;
             let names = Vec::from_iter(receipts.iter().map(|receipt| self.receipt_name(receipt)));
             self.inner.execute(self.inner.sql.remove_receipts.query().bind(names)).await.map(drop)
         };

@@ -40,8 +40,9 @@ impl ReceiptIssuer for LogInner {
             .bind(Vec::from_iter(receipts.iter().map(|receipt| receipt.end)))
             .bind(Vec::from_iter(receipts.iter().map(|receipt| receipt.written_at)));
         let read = |row: &PgRow| {
-            let (is_kept, intact_until): (bool, _) = (row.try_get(0)?, row.try_get(1)?);
-            Ok((!is_kept).then_some(LostAppend { intact_until }))
+            let (is_kept, end, written_at): (bool, Option<_>, Option<_>) =
+                (row.try_get(0)?, row.try_get(1)?, row.try_get(2)?);
+            Ok((!is_kept).then_some(LostAppend { intact: end.zip(written_at) }))
         };
         Box::pin(self.database.query("checking the log for lost records", query, read))
     }

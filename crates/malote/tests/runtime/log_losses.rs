@@ -10,6 +10,7 @@ use malote_testkit::servers::{self, PostgresAt};
 use std::{ops::Range, sync::Arc};
 
 /// A producer, and a consumer of its pings, on a log that can be backed up and restored.
+#[derive(Clone)]
 struct Scene<S> {
     server: PostgresAt,
     database: String,
@@ -184,12 +185,16 @@ impl Scene<Postgres> {
         self.asker.execute(&format!("CREATE TABLE IF NOT EXISTS outbox ({columns})")).await;
         let rows = format!("SELECT n, 'order', 'o', 'order.placed.v1', '{{}}' FROM generate_series({first}, {last}) n");
         self.asker.execute(&format!("INSERT INTO outbox {rows}")).await;
-        // another process, which remembers nothing
-        let log = Arc::new(postgres_log(&self.server.url(&self.database), 4).await);
-        let relay = AdoptedRelay::new(Adopted::open(&self.asker, Layout::published_at("outbox")).await.unwrap(), log);
-        let relay = Running::task(|stopped| relay.run_until(stopped));
+        let relay = self.table_relay().await;
         self.asker.until_count("SELECT count(*) FROM outbox WHERE published_at IS NULL", 0).await;
         relay.stop().await;
+    }
+
+    /// As another process, which remembers nothing.
+    async fn table_relay(&self) -> Running {
+        let log = Arc::new(postgres_log(&self.server.url(&self.database), 4).await);
+        let relay = AdoptedRelay::new(Adopted::open(&self.asker, Layout::published_at("outbox")).await.unwrap(), log);
+        Running::task(|stopped| relay.run_until(stopped))
     }
 }
 
@@ -213,8 +218,50 @@ async fn lost_rows_of_an_adopted_table_are_an_incident() {
     }
     scene.publish_rows(9..10).await;
     scene.publish_rows(10..11).await;
-    assert_eq!(scene.incidents("mark the rows of public.outbox as pending that were published between 2").await, 1);
+    assert_eq!(scene.incidents("mark the rows of public.outbox as pending that were published since 2").await, 1);
     assert_eq!(scene.asker.count("SELECT count(*) FROM malote.setting WHERE name LIKE 'log-receipt:%'").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_older_backup_is_another_incident() {
+    let Some(scene) = Scene::<Postgres>::new().await else { return };
+    let mut backups = Vec::new();
+    for n in 0..3 {
+        scene.publish_rows(n..n + 1).await;
+        backups.push(scene.back_up());
+    }
+    for backup in [&backups[1], &backups[0]] {
+        scene.restore(backup);
+        let relay = scene.table_relay().await;
+        scene.asker.until_count("SELECT count(*) FROM malote.incident", 1).await;
+        relay.stop().await;
+        scene.asker.execute("DELETE FROM malote.incident").await;
+    }
+}
+
+/// The privileges are those of docs/relay.md.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_relay_with_few_privileges_records_a_loss() {
+    let Some(scene) = Scene::<Postgres>::new().await else { return };
+    scene.publish_rows(0..1).await;
+    let backup = scene.back_up();
+    scene.publish_rows(1..2).await;
+    scene.restore(&backup);
+    let role = servers::unique("relay");
+    for sql in [
+        format!("CREATE ROLE {role} LOGIN"),
+        format!("GRANT SELECT, UPDATE ON outbox TO {role}"),
+        format!("GRANT USAGE ON SCHEMA malote TO {role}"),
+        format!("GRANT ALL ON malote.setting TO {role}"),
+        format!("GRANT SELECT, INSERT ON malote.incident TO {role}"),
+    ] {
+        scene.asker.execute(&sql).await;
+    }
+    let options = (*scene.asker.pool().connect_options()).clone().options([("role", &role)]);
+    let store = Postgres::from_pool(sqlx::PgPool::connect_with(options).await.unwrap()).await.unwrap();
+    let relay = Scene { asker: store, ..scene.clone() }.table_relay().await;
+    scene.asker.until_count("SELECT count(*) FROM malote.incident", 1).await;
+    relay.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

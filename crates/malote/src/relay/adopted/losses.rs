@@ -10,6 +10,8 @@ use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{Instant, timeout};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// A mark's time is from another server's clock, and may be that of its transaction's start.
+const CLOCK_MARGIN: chrono::TimeDelta = chrono::TimeDelta::minutes(5);
 
 pub(super) struct Losses<'r> {
     service: String,
@@ -20,6 +22,8 @@ pub(super) struct Losses<'r> {
     remembered: Vec<Receipt>,
     next_check: Instant,
     failure: Option<String>,
+    /// A loss that no store has recorded. It fails readiness until the relay is restarted.
+    unrecorded: Option<String>,
 }
 
 impl<'r> Losses<'r> {
@@ -29,8 +33,15 @@ impl<'r> Losses<'r> {
         log: Option<&'r dyn ReceiptIssuer>,
         store: Option<&'r dyn ReceiptStore>,
     ) -> Self {
-        let next_check = Instant::now();
-        Self { service: service.into(), table, log, store, remembered: Vec::new(), next_check, failure: None }
+        if log.is_some() && store.is_none() {
+            tracing::warn!(
+                table,
+                "if the log loses records, this relay cannot record an incident, and notices only while it keeps running. \
+                 Run `malote migrate`, grant it the tables `setting` and `incident`, and restart it"
+            );
+        }
+        let (service, next_check) = (service.into(), Instant::now());
+        Self { service, table, log, store, remembered: Vec::new(), next_check, failure: None, unrecorded: None }
     }
 
     /// Takes the receipts of topics whose rows are about to be marked.
@@ -44,9 +55,9 @@ impl<'r> Losses<'r> {
         self.remembered.extend(receipts);
     }
 
-    /// Why the last check failed, if it did.
+    /// Why the last check failed, or a loss that is not recorded.
     pub(super) fn failure(&self) -> Option<&str> {
-        self.failure.as_deref()
+        self.failure.as_deref().or(self.unrecorded.as_deref())
     }
 
     pub(super) async fn check_if_due(&mut self) {
@@ -68,30 +79,42 @@ impl<'r> Losses<'r> {
         receipts.sort_by_key(|receipt| std::cmp::Reverse(receipt.written_at));
         let checked = log.check(&receipts).await.map_err(|error| chain(&error))?;
         let (mut obsolete, mut incidents, mut intact) = (Vec::new(), Vec::new(), BTreeSet::new());
+        let mut earlier = Vec::new();
         for (receipt, lost) in receipts.into_iter().zip(checked) {
             match lost {
-                Some(lost) => incidents.push(self.report(&receipt, &lost)),
+                Some(lost) => {
+                    incidents.push(self.report(&receipt, &lost));
+                    // for a later restore of an older backup
+                    earlier.extend(lost.intact.map(|(end, written_at)| Receipt { end, written_at, ..receipt.clone() }));
+                }
                 // the newest stays, for a later restore
                 None if intact.insert(receipt.topic.clone()) => continue,
                 None => {}
             }
             obsolete.push(receipt);
         }
-        self.remembered.retain(|receipt| !obsolete.contains(receipt));
-        match self.store.filter(|_| !obsolete.is_empty()) {
-            Some(store) => store.remove(&obsolete, &incidents).await.map_err(|error| chain(&error)),
-            None => Ok(()),
+        obsolete.retain(|receipt| !earlier.contains(receipt));
+        match self.store {
+            _ if obsolete.is_empty() => Ok(()),
+            Some(store) => store.replace(&obsolete, &earlier, &incidents).await.map_err(|error| chain(&error)),
+            None => {
+                self.remembered.retain(|receipt| !obsolete.contains(receipt));
+                self.remembered.extend(earlier);
+                let losses = incidents.into_iter().map(|incident| incident.detail + " Then restart the relay.");
+                self.unrecorded =
+                    self.unrecorded.take().into_iter().chain(losses).reduce(|all, next| all + " " + &next);
+                Ok(())
+            }
         }
     }
 
     fn report(&self, receipt: &Receipt, lost: &LostAppend) -> Incident {
-        let time = |time: chrono::DateTime<chrono::Utc>| time.format("%Y-%m-%dT%H:%M:%SZ").to_string();
-        let since = lost.intact_until.map_or("the log's last backup".into(), time);
+        let since = lost.intact.map(|(_, at)| (at - CLOCK_MARGIN).format("%Y-%m-%dT%H:%M:%SZ").to_string());
         let detail = format!(
-            "The log has lost acknowledged records, as after a restore or a failover. They are NOT sent again: mark the rows of \
-             {} as pending that were published between {since} and {}.",
+            "The log has lost acknowledged records, as after a restore or a failover. They are NOT sent again, and `malote verify` \
+             does not check them: mark the rows of {} as pending that were published since {}.",
             self.table,
-            time(receipt.written_at + chrono::TimeDelta::seconds(1)),
+            since.as_deref().unwrap_or("the log's last backup"),
         );
         tracing::error!(service = self.service, topic = receipt.topic, kind = Incident::LOG_REWOUND, "{detail}");
         let (kind, service) = (Incident::LOG_REWOUND.into(), self.service.clone());
