@@ -66,6 +66,8 @@ impl Scene<'_> {
         let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
         let mut sidecar = Command::new(std::env::current_exe()?.with_file_name("malote"));
         sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]);
+        // as many transactions at once as the hand-written consumer
+        sidecar.args(["--concurrency", &PARTITIONS.to_string()]);
         sidecar.args(["--transport", &format!("kafka://{}", self.node.bootstrap())]);
         sidecar.args(["--type", &format!("{}={topic}", Ping::TYPE), "--to", &format!("http://{address}/events")]);
         Ok(Consumer { store, processes: vec![peers::start(&sidecar, &self.folder)?, handler] })

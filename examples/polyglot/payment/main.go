@@ -66,6 +66,7 @@ func finish(tx pgx.Tx, r *http.Request) (int, any, error) {
 }
 
 func main() {
+	os.Setenv("PGCONNECT_TIMEOUT", "5") // or attempts on a server that hangs fill the pool for two minutes
 	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
 	if err != nil {
 		log.Fatal(err)

@@ -137,12 +137,15 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
     let delay = headers.get(RETRY_AFTER).and_then(|value| retry_after(value.to_str().ok()?, now));
     match (headers.get("malote-reject"), delay) {
         (Some(reason), _) => {
-            let reason = String::from_utf8_lossy(reason.as_bytes());
+            // Python and Node write headers in Latin-1
+            let latin1 = |_| reason.as_bytes().iter().map(|byte| char::from(*byte)).collect();
+            let reason = str::from_utf8(reason.as_bytes()).map_or_else(latin1, str::to_owned);
             Response::Failure(Failure::reject(format!("the application rejected it: {reason}")))
         }
         _ if status.is_success() => Response::Success,
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
-        _ if is_gateway_error(status) => Response::Lost(why),
+        // a 503 is the application's own, since it has passed the probe
+        _ if matches!(status.as_u16(), 502 | 504) => Response::Lost(why),
         _ if status.is_redirection() => {
             Response::Failure(Failure::retry(format!("{why}; redirects are not followed, so correct --to")))
         }

@@ -34,7 +34,7 @@ const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
 /// its own transaction, so that each event takes effect once. Creates or updates malote's tables. Runs until SIGTERM or Ctrl-C.
 #[derive(clap::Args)]
 #[command(
-    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group and the source of its events")),
+    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group")),
     mut_arg("store", |arg| arg.long_help(None).help("The application's database: postgres://user:password@host:port/database"))
 )]
 pub struct Args {

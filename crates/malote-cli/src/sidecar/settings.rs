@@ -72,7 +72,7 @@ pub fn event_type(text: &str) -> Result<EventType, String> {
     let (name, topic) = text.rsplit_once('=').unwrap_or((text, text));
     if name.trim().is_empty() || !is_topic(topic.trim()) {
         return Err(format!(
-            "{text:?} is not TYPE or TYPE=TOPIC; a topic has only the characters a-z A-Z 0-9 . _ - Repeat the option for \
+            "{text:?} is not TYPE or TYPE=TOPIC, where a topic has letters, digits, '.', '_' and '-'. Repeat the option for \
              several types"
         ));
     }

@@ -49,6 +49,8 @@ impl Incident {
     pub const OUTBOX_STOPPED: &str = "outbox-stopped";
     /// New events of an adopted table had the ids of earlier ones, and were skipped as duplicates.
     pub const IDS_REUSED: &str = "ids-reused";
+    /// A sidecar's application committed an admission, and answered with a failure. The event's effect may be missing.
+    pub const FAILURE_COMMITTED: &str = "failure-committed";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

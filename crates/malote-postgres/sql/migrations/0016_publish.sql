@@ -215,7 +215,7 @@ GRANT EXECUTE ON FUNCTION malote.track_flows, malote.append_event, malote.derive
 --   * the overloads for jsonb headers take the type as varchar, so untyped or omitted headers resolve to json.
 --
 -- There is no overload for text headers: untyped parameters would resolve to it, and break clients that bind a JSON value.
--- Those that schedule have due_at third and the headers fifth, where an untyped argument never prefers them.
+-- Those that schedule have due_at fourth and the headers fifth, where an untyped argument never prefers them.
 -- The three earlier overloads are replaced in place, and keep their privileges.
 DO $do$
 DECLARE
@@ -240,11 +240,11 @@ BEGIN
         END IF;
         EXECUTE format(
             $f$CREATE FUNCTION malote.publish(
-                type %s, payload %s, due_at timestamptz, key %s %s, headers %s DEFAULT '{}', topic text DEFAULT NULL
-            ) RETURNS uuid LANGUAGE sql VOLATILE AS 'SELECT malote.publish_bytes($1, %s, $4::text, $6, $5::json, $3)'$f$,
-            o.type, o.payload, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers,
+                type %s, payload %s, key %s, due_at timestamptz, headers %s DEFAULT '{}', topic text DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS 'SELECT malote.publish_bytes($1, %s, $3::text, $6, $5::json, $4)'$f$,
+            o.type, o.payload, o.key, o.headers,
             CASE o.payload WHEN 'bytea' THEN '$2' ELSE $f$convert_to($2::text, ''UTF8'')$f$ END);
-        EXECUTE format('GRANT EXECUTE ON FUNCTION malote.publish(%s, %s, timestamptz, %s, %s, text) TO PUBLIC',
+        EXECUTE format('GRANT EXECUTE ON FUNCTION malote.publish(%s, %s, %s, timestamptz, %s, text) TO PUBLIC',
             o.type, o.payload, o.key, o.headers);
     END LOOP;
 END

@@ -46,6 +46,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 #variable_conflict use_column
 DECLARE
     body constant text := split_part(token, '.', 2);
+    query constant text := regexp_replace(current_query(), '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
     admission jsonb;
     service text;
     operation_id text;
@@ -60,8 +61,8 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';
     END IF;
-    -- A statement that also does the work needs no BEGIN.
-    IF current_query() ~* '^\s*(/\*.*\*/\s*)?select\s+(\*\s+from\s+)?[\w".]*admit"?\s*\(([^()]|\([^()]*\))*\)(\s+(as\s+)?"?\w+"?)?[\s;]*(/\*.*\*/[\s;]*)?$' THEN
+    -- A statement that also does the work needs no BEGIN. This is for a single SELECT that calls no other function.
+    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
         -- in the simple query protocol, the first statement has the transaction's time
         IF statement_timestamp() = transaction_timestamp() THEN
             RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
@@ -174,4 +175,5 @@ CREATE CONSTRAINT TRIGGER require_reply AFTER INSERT ON malote.operation DEFERRA
     FOR EACH ROW WHEN (NEW.topic = '') EXECUTE FUNCTION malote.require_reply();
 
 -- For databases whose default privileges revoke EXECUTE. A caller still needs its privileges on the tables.
-GRANT EXECUTE ON FUNCTION malote.admit, malote.reply_bytes TO PUBLIC;
+-- Whoever attaches a partition of the inbox needs the trigger's function.
+GRANT EXECUTE ON FUNCTION malote.admit, malote.reply_bytes, malote.require_transaction TO PUBLIC;

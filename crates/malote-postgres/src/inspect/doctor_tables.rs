@@ -43,6 +43,7 @@ const TABLES: &[&str] = &[
     "incident",
     "consumer_offset",
     "pause",
+    "token_key",
 ];
 
 /// Where the relay of an existing table keeps its dead letters.
@@ -59,7 +60,8 @@ impl Inner {
         };
         let (present, usable) = (tables_that_are("there")?, tables_that_are("usable")?);
         let has_dead_letters = |tables: &[&str]| DEAD_LETTER_TABLES.iter().all(|table| tables.contains(table));
-        let has_no_more = usable.iter().all(|table| *table == "setting" || DEAD_LETTER_TABLES.contains(table));
+        let has_no_more =
+            usable.iter().all(|table| ["setting", "incident"].contains(table) || DEAD_LETTER_TABLES.contains(table));
         if !(has_no_more && (is_known || has_dead_letters(&usable))) {
             return Ok(None);
         }

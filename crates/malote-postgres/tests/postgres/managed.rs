@@ -82,7 +82,13 @@ async fn functions_and_partitions_of_another_role_go_to_the_tables_owner() {
     let app = Postgres::connect(&server.url("postgres").replace("postgres@", "app@")).await.unwrap();
     let script = Postgres::migration_sql("malote", 0).unwrap();
     execute(&app, script.split_once("\n-- 15: ").unwrap().0).await;
+    execute(&admin, "ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC").await;
     admin.migrate().await.unwrap();
+    execute(
+        &app,
+        "SELECT malote.create_inbox_partition('2020-02-02'), malote.create_outbox_partition(1e15::int8, 2e15::int8, 0)",
+    )
+    .await;
     let as_superuser = "SELECT count(*) FROM pg_proc WHERE prosecdef AND pronamespace = 'malote'::regnamespace \
                         AND proowner <> 'app'::regrole";
     assert_eq!(scalar::<i64>(&admin, as_superuser).await, 0);

@@ -20,7 +20,7 @@ use malote_core::{
     inbox::is_sealed,
     internal::{InternalStore, PendingCall},
 };
-use std::{sync::atomic::Ordering, time::Duration};
+use std::time::Duration;
 use uuid::Uuid;
 
 /// The calls that wait to learn whether they are due.
@@ -41,8 +41,11 @@ impl<S: ServiceStore> Consumer<S> {
                 self.instrumented(envelope, &[], effect.call(envelope, key)).await
             }
             Target::Push(_, application) => {
-                message.was_pushed.store(true, Ordering::Relaxed);
-                match self.instrumented(envelope, &[], application.push(envelope, message.admission)).await {
+                message.push.begin();
+                match self
+                    .instrumented(envelope, &[], application.push(envelope, message.admission, &message.push))
+                    .await
+                {
                     // like an unavailable store, an application that is down is not the message's fault
                     Ok(Err(why)) => return Err(ExecutionError::Store(Class::Transient, why)),
                     Ok(Ok(result)) => Ok(result),

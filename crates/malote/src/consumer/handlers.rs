@@ -83,6 +83,7 @@ impl<S: ServiceStore> Consumer<S> {
         plan: &TransactionPlan<'_, S>,
     ) -> Result<Vec<MessageOutcome>, ExecutionError> {
         let TransactionPlan { members, until, .. } = plan;
+        self.report_committed_failures(members).await?;
         let mut sequencer = Sequencer::new(plan.messages(), plan.isolate, plan.failed.clone());
         let skip = |n: usize, known, waits| {
             let outcome = self.skipped(&members[n], known, waits)?;
@@ -114,6 +115,19 @@ impl<S: ServiceStore> Consumer<S> {
             unit.flush(tx).await.map_err(|error| ExecutionError::Handler(error.into()))?;
         }
         Ok(sequencer.into_outcomes())
+    }
+
+    async fn report_committed_failures(&self, members: &[TransactionMember<'_, S>]) -> Result<(), ExecutionError> {
+        let service = &*self.service.name;
+        for TransactionMember { message, .. } in members.iter().filter(|member| member.is_committed) {
+            if let Some((event, store)) = message.envelope().zip(self.service.store.internal())
+                && let Some(incident) = message.push.incident_if_committed(service, event)
+            {
+                tracing::error!(service, event = %event.id, kind = incident.kind, "{}", incident.detail);
+                store.record_incident(&incident).await?;
+            }
+        }
+        Ok(())
     }
 
     /// One unit of work for all messages, unless one of them may be rolled back by itself.
@@ -150,8 +164,7 @@ impl<S: ServiceStore> Consumer<S> {
             if let Some(HandlerError { why, .. }) = known {
                 tracing::warn!(
                     service = %self.service.name, event = message.message_ref(),
-                    "handled, because the application has committed its inbox row, although the request failed: {why}. If \
-                     malote.admit ran outside the application's transaction, the event's effect is missing"
+                    "handled, because the application has committed, although the request failed: {why}"
                 );
             }
             return Some(MessageOutcome::Handled(Vec::new()));

@@ -5,7 +5,7 @@ use crate::{
     any_handler::{AnyHandler, Call, CallResult, Handle, HandleBatch},
     saga::GIVEN_UP,
     service::{Registration, Service},
-    sidecar::Application,
+    sidecar::{Application, PushState},
 };
 use malote_core::{
     Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
@@ -14,10 +14,7 @@ use malote_core::{
 };
 use std::{
     ops::ControlFlow,
-    sync::{
-        Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
 
@@ -46,8 +43,7 @@ pub(super) struct RoutedMessage<'s, S: Store> {
     pub(super) attempt: AttemptInfo,
     /// The result of an effect's call, until a transaction takes it.
     call_result: Mutex<Option<CallResult<S>>>,
-    /// Whether the application may have got it.
-    pub(super) was_pushed: AtomicBool,
+    pub(super) push: PushState,
     /// The inbox row of a parked message.
     pub(super) admission: Option<Admission>,
     record: RawRecord,
@@ -140,7 +136,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         admission: Option<Admission>,
         record: RawRecord,
     ) -> Self {
-        let (suspect, isolated, locked, call_result, was_pushed) = Default::default();
+        let (suspect, isolated, locked, call_result, push) = Default::default();
         Self {
             target,
             place,
@@ -151,7 +147,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
             locked,
             attempt,
             call_result,
-            was_pushed,
+            push,
             admission,
             record,
         }
@@ -176,7 +172,7 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
 
     /// Whether this process, or one that has crashed, may have pushed it to the application.
     pub(super) fn may_be_pushed(&self) -> bool {
-        self.was_pushed.load(Ordering::Relaxed) || self.suspect && matches!(self.target, Target::Push(..))
+        self.push.has_begun() || self.suspect && matches!(self.target, Target::Push(..))
     }
 
     /// Whether its handler takes many messages at once, or many results of its effect.

@@ -15,10 +15,12 @@
 mod availability;
 #[cfg(feature = "postgres")]
 mod postgres;
+mod push_state;
 
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
 pub use postgres::{Subscriptions, mount, mount_publisher};
+pub(crate) use push_state::PushState;
 
 use crate::any_handler::CallResult;
 use malote_core::{Admission, BoxFuture, Envelope, Failure, Outcome, Store, StoreError, TraceContext};
@@ -62,6 +64,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
         &'a self,
         event: &'a Envelope,
         parked: Option<Admission>,
+        push: &'a PushState,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
 
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.

@@ -1,12 +1,12 @@
 //! Pushes events to an application that shares the service's PostgreSQL database.
 
-use super::{Application, Availability, Endpoint, Request, Response};
+use super::{Application, Availability, Endpoint, PushState, Request, Response};
 use crate::{
     Outbox, Service,
     any_handler::{CallResult, cause_of, rejected},
     saga::begin_external,
 };
-use malote_core::{Admission, BoxFuture, Envelope, EventType, Failure, Outcome, StoreError, saga::Address};
+use malote_core::{Admission, BoxFuture, Envelope, EventType, Failure, Outcome, StoreError, chain, saga::Address};
 use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
@@ -90,6 +90,7 @@ impl PostgresApplication {
         &self,
         event: &Envelope,
         parked: Option<Admission>,
+        push: &PushState,
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
         let is_command = self.commands.contains(&event.kind);
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
@@ -104,7 +105,7 @@ impl PostgresApplication {
             false => match self.token(attempt, parked).await {
                 Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
                 Ok(token) => Some(token),
-                Err(error) => return Ok(Err(malote_core::chain(&error))),
+                Err(error) => return Ok(Err(chain(&error))),
             },
         };
         let idempotency_key = match address {
@@ -124,6 +125,7 @@ impl PostgresApplication {
             Response::Failure(failure) => {
                 // a restore may have replaced it
                 *self.key.lock().await = None;
+                push.mark_failed();
                 Err(failure)
             }
             Response::Lost(why) => {
@@ -143,8 +145,9 @@ impl Application<Postgres> for PostgresApplication {
         &'a self,
         event: &'a Envelope,
         parked: Option<Admission>,
+        push: &'a PushState,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, parked))
+        Box::pin(self.request(event, parked, push))
     }
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {

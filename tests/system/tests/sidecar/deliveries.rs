@@ -6,6 +6,8 @@ use serde_json::{Value, json};
 use sqlx::AssertSqlSafe;
 use std::collections::BTreeMap;
 
+type Headers = &'static [(&'static str, &'static str)];
+
 const DEAD: &str = "SELECT reason FROM malote.dead ORDER BY reason";
 
 #[tokio::test(flavor = "multi_thread")]
@@ -21,11 +23,37 @@ async fn a_commit_is_a_success_whatever_the_response() {
     scene.until_rows("SELECT what FROM malote.parked UNION ALL SELECT what FROM malote.dead", 0).await;
 }
 
+/// On a first attempt, and on a retry. A gateway's error is a lost response.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failure_that_has_committed_is_an_incident() {
+    const INCIDENTS: &str = "SELECT kind FROM malote.incident";
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let responses: [(u16, Headers); 4] =
+        [(504, &[]), (503, &[]), (200, &[("malote-reject", "no")]), (429, &[("retry-after", "1")])];
+    for ((status, headers), is_retry) in
+        responses.into_iter().flat_map(|response| [(response, false), (response, true)])
+    {
+        scene.ping(0..2).await;
+        if is_retry {
+            scene.next().await.answer(500, &[]);
+        }
+        let call = scene.next().await;
+        scene.admit(&call).await.unwrap().commit().await.unwrap();
+        call.answer(status, headers);
+        assert_eq!(scene.handle(200).await, 1);
+        let is_incident = status != 504;
+        scene.until_rows(INCIDENTS, is_incident.into()).await;
+        let printed = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
+        assert_eq!(printed.contains("failure-committed"), is_incident, "{printed}");
+        scene.execute("DELETE FROM malote.incident").await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn no_response_discards_an_event() {
     let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
     scene.ping(0..5).await;
-    let responses: [(i64, u16, &[(&str, &str)]); 7] = [
+    let responses: [(i64, u16, Headers); 7] = [
         (0, 200, &[]),
         (0, 200, &[]),
         (1, 307, &[("location", "/events")]),
@@ -44,6 +72,9 @@ async fn no_response_discards_an_event() {
     for reason in ["malote.admit(token)", "redirects are not followed", "rejected it: no such account"] {
         assert!(reasons.contains(reason), "{reasons}");
     }
+    scene.until_rows("SELECT kind FROM malote.incident", 0).await;
+    let story = String::from_utf8(scene.malote(&["show", "k"]).stdout).unwrap();
+    assert_eq!(story.lines().filter(|line| line.contains("  handled  ")).count(), 2, "{story}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -77,6 +108,7 @@ async fn a_key_waits_for_an_open_transaction() {
         tx.commit().await.unwrap();
     }
     assert_eq!(scene.handle(200).await, 2);
+    scene.until_rows("SELECT kind FROM malote.incident", 1).await;
     scene.until_rows(DEAD, 0).await;
 }
 
@@ -135,7 +167,7 @@ async fn published_events_follow_from_the_admitted_one() {
     for commits in [false, true] {
         let mut tx = scene.admit(&cause).await.unwrap();
         let publish = r#"SELECT ARRAY[malote.publish('ping', '{"n": 1}', 'k', headers => '{"tenant": "t", "source": null}'),
-            malote.publish('ping', '{"n": 2}', key => 'k', due_at => now()),
+            malote.publish('ping', '{"n": 2}', 'k', due_at => now()),
             malote.publish('ping', '{"n": 3}', key => 'k', due_at => now() + interval '1 day')]::text[]"#;
         ids.push(sqlx::query_scalar::<_, Vec<String>>(publish).fetch_one(&mut *tx).await.unwrap());
         if commits { tx.commit().await } else { tx.rollback().await }.unwrap();
@@ -178,6 +210,7 @@ async fn a_misuse_of_admit_is_named() {
     let altered = token.replace('.', ".eyAi");
     for (sql, message) in [
         ("SELECT malote.admit(NULL)".to_owned(), "needs a token"),
+        ("SELECT malote.publish('a date is no due_at', '{}', current_date)".to_owned(), "does not exist"),
         (format!("SELECT malote.admit('{altered}')"), "not from a sidecar of this database"),
         ("SELECT malote.reply('pong', '{}')".to_owned(), "needs an admitted command"),
         (format!("SELECT malote.admit('{token}'); SELECT malote.reply('pong', '{{}}')"), "not a command"),
@@ -201,6 +234,8 @@ async fn autocommit_is_refused_unless_the_statement_does_the_work() {
         for sql in [
             "SELECT malote.admit($1)",
             "select * from malote.admit(CAST($1 AS text)) ok;",
+            "-- name: Admit :one\nSELECT malote.admit($1)::boolean LIMIT 1 -- and(so on)",
+            r#"SELECT s."Value" FROM (SELECT malote.admit($1) AS "Value") AS s LIMIT 2"#,
             r#"/* a */ SELECT "malote"."admit"($1) AS "isNew" /* route='events' */"#,
         ] {
             let literal = AssertSqlSafe(sql.replace("$1", &format!("'{token}'")));
@@ -222,7 +257,7 @@ async fn autocommit_is_refused_unless_the_statement_does_the_work() {
     for statement in [sqlx::query("BEGIN"), admit, sqlx::query("COMMIT")] {
         statement.execute(&mut *db).await.unwrap();
     }
-    scene.until_rows("SELECT state FROM malote.inbox WHERE state = 'done'", 2).await;
+    scene.until_rows("SELECT state FROM malote.inbox WHERE state = 'done' AND day = '1970-01-01'", 2).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -34,15 +34,24 @@ async fn the_order_saga_completes_and_compensates_with_python() {
     assert_eq!(client.settled_order(&id).await["outcome"], "NEEDS_ATTENTION");
     compensate(&system, &id).await;
 
-    // The command fails until its compensation has overtaken it.
-    shipping.execute("ALTER TABLE shipment_lines RENAME TO broken").await.unwrap();
+    // The command takes a detour, so that its compensation arrives first.
+    let order = system.db("order").await;
+    for sql in [
+        "CREATE FUNCTION divert() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN new.topic = 'detour'; RETURN new; END$$",
+        "CREATE TRIGGER divert BEFORE INSERT ON malote.outbox FOR EACH ROW WHEN (new.type = 'shipment.request.v1') EXECUTE FUNCTION divert()",
+    ] {
+        order.execute(sql).await.unwrap();
+    }
     let id = client.place(one("book", "tok_ok")).await;
-    let parked = async || shipping.number("SELECT count(*) FROM malote.parked").await;
-    wait_until("the command is parked", parked, |count| *count > 0).await;
+    let diverted = async || order.texts("SELECT id::text FROM malote.outbox WHERE topic = 'detour'").await;
+    let command = wait_until("the command is sent", diverted, |ids| !ids.is_empty()).await.remove(0);
     compensate(&system, &id).await;
-    shipping.execute("ALTER TABLE broken RENAME TO shipment_lines").await.unwrap();
-    shipping.execute("UPDATE malote.lane SET due_at = now()").await.unwrap();
-    wait_until("the command is settled", parked, |count| *count == 0).await;
+    order.execute("DROP TRIGGER divert ON malote.outbox").await.unwrap();
+    let resend = "INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+        SELECT id, type, 'shipping.commands.v1', key, headers, payload FROM malote.outbox WHERE topic = 'detour'";
+    order.execute(resend).await.unwrap();
+    let handled = format!("SELECT count(*) FROM malote.inbox WHERE event_id = '{command}' AND state = 'done'");
+    wait_until("the command has arrived", async || shipping.number(&handled).await, |count| *count > 0).await;
     assert_eq!(shipping.texts("SELECT status FROM shipments").await, ["CANCELLED"]);
     assert_eq!(shipping.number("SELECT count(*) FROM malote.dead").await, 0);
 

@@ -85,11 +85,16 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
     let summary = format!("incident {id} ({kind}{}) at {}: {detail}", topic.unwrap_or_default(), time(*at));
-    // without a period: a loss precedes its incident by an unknown time
-    let finding = Finding::new(Kind::Incident, summary)
-        .advice("Events may be missing. Verify, replay what is missing, then resolve the incident.")
-        .global_command(&["verify"])
-        .command(&["resolve", &id.to_string(), "--reason", "TEXT"]);
+    let finding = Finding::new(Kind::Incident, summary);
+    let finding = match kind.as_str() {
+        Incident::FAILURE_COMMITTED => finding
+            .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
+        // without a period: a loss precedes its incident by an unknown time
+        _ => finding
+            .advice("Events may be missing. Verify, replay what is missing, then resolve the incident.")
+            .global_command(&["verify"]),
+    };
+    let finding = finding.command(&["resolve", &id.to_string(), "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Incident(*id)), ..finding }
 }
 
@@ -226,8 +231,9 @@ fn backlogs(service: &ServiceSnapshot, broker: &Broker) -> Vec<Finding> {
     let advice = match service.is_down() {
         true => "The service is not running.",
         false => {
-            "The consumer is slow or cannot commit, for example because its database is full, locked or read-only. The \
-             service's /ready and its log name the error. If there is none, look for slow handlers or add processes."
+            "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, or a \
+             sidecar's application is down. The service's /ready and its log name the error. If there is none, \
+             look for slow handlers or add processes."
         }
     };
     let behind = service.backlogs.iter().filter(|of| of.oldest_seconds > BACKLOG_SECONDS);
