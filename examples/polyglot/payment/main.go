@@ -8,6 +8,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -66,7 +67,8 @@ func finish(tx pgx.Tx, r *http.Request) (int, any, error) {
 }
 
 func main() {
-	os.Setenv("PGCONNECT_TIMEOUT", "5") // or attempts on a server that hangs fill the pool for two minutes
+	// without this timeout and that of requests, a server that hangs would fill the pool
+	os.Setenv("PGCONNECT_TIMEOUT", "5")
 	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
 	if err != nil {
 		log.Fatal(err)
@@ -90,5 +92,5 @@ func main() {
 	route("GET /payment/{id}", show)
 	route("POST /events", finish)
 	http.HandleFunc("GET /health", func(http.ResponseWriter, *http.Request) {})
-	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))
+	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), http.TimeoutHandler(http.DefaultServeMux, 10*time.Second, "")))
 }
