@@ -33,6 +33,21 @@ struct Scene<'a> {
     folder: PathBuf,
 }
 
+/// How events reach the handler.
+#[derive(Clone, Copy, PartialEq)]
+enum Way {
+    Sidecar,
+    HandWritten,
+    /// The hand-written consumer with an HTTP request before each transaction: the upper bound of any sidecar.
+    Forwarder,
+}
+
+impl Way {
+    fn or_hand_written(self, is_this: bool) -> Self {
+        if is_this { self } else { Self::HandWritten }
+    }
+}
+
 /// A consumer with a database of its own. The first process reads from Kafka.
 struct Consumer {
     store: Postgres,
@@ -51,19 +66,24 @@ impl Scene<'_> {
         Ok(topic)
     }
 
-    async fn consumer(&self, topic: &str, behind_sidecar: bool) -> Fallible<Consumer> {
+    async fn consumer(&self, topic: &str, way: Way) -> Fallible<Consumer> {
         let name = servers::unique("worker");
         let url = self.server.create_database(&name)?;
         let store = crate::fixtures::migrated(&url).await?;
         store.create_table("effects").await?;
         store.execute("CREATE TABLE inbox (event_id uuid PRIMARY KEY)").await?;
         let mut handler = Command::new(self.folder.join("handler"));
-        if !behind_sidecar {
+        if way == Way::HandWritten {
             let consumer = peers::start(handler.args(["consume", &url, self.node.bootstrap(), topic]), &self.folder)?;
             return Ok(Consumer { store, processes: vec![consumer] });
         }
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
         let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
+        if way == Way::Forwarder {
+            let mut forwarder = Command::new(self.folder.join("handler"));
+            forwarder.args(["forward", &address, self.node.bootstrap(), topic]);
+            return Ok(Consumer { store, processes: vec![peers::start(&forwarder, &self.folder)?, handler] });
+        }
         let mut sidecar = Command::new(std::env::current_exe()?.with_file_name("malote"));
         sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]);
         // as many transactions at once as the hand-written consumer
@@ -74,17 +94,17 @@ impl Scene<'_> {
     }
 
     /// From the first commit to the last.
-    async fn time_for_backlog(&self, behind_sidecar: bool) -> Fallible<Duration> {
-        let consumer = self.consumer(&self.topic(BACKLOG).await?, behind_sidecar).await?;
+    async fn time_for_backlog(&self, way: Way) -> Fallible<Duration> {
+        let consumer = self.consumer(&self.topic(BACKLOG).await?, way).await?;
         consumer.until(BACKLOG).await?;
         consumer.duration(&format!("SELECT max({COMMITTED}) - min({COMMITTED}) FROM effects")).await
     }
 
     /// From the send to the commit. An event's number is the time of its send.
-    async fn median_latency(&self, behind_sidecar: bool) -> Fallible<Duration> {
+    async fn median_latency(&self, way: Way) -> Fallible<Duration> {
         const WARM_UP: i64 = 1_000;
         let topic = self.topic(WARM_UP).await?;
-        let consumer = self.consumer(&topic, behind_sidecar).await?;
+        let consumer = self.consumer(&topic, way).await?;
         consumer.until(WARM_UP).await?;
         let (mut publisher, mut pace) = (self.kafka.publisher().await?, tokio::time::interval(PACE));
         for _ in 0..PACED_EVENTS {
@@ -99,7 +119,7 @@ impl Scene<'_> {
 
     /// The sidecar's peak memory in MiB, when it has delivered the first events of `topic`.
     async fn peak_memory(&self, topic: &str) -> Fallible<f64> {
-        let consumer = self.consumer(topic, true).await?;
+        let consumer = self.consumer(topic, Way::Sidecar).await?;
         consumer.until(BACKLOG).await?;
         let pid = consumer.processes[0].id().ok_or("the sidecar has ended")?;
         let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
@@ -136,8 +156,11 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
     let scene = Scene { server, node, kafka, folder };
 
-    let times = rounds::alternate(async |sidecar| scene.time_for_backlog(sidecar).await).await?;
-    let latencies = rounds::alternate(async |sidecar| scene.median_latency(sidecar).await).await?;
+    let backlog =
+        async |way: Way| rounds::alternate(async |this| scene.time_for_backlog(way.or_hand_written(this)).await).await;
+    let (times, bound) = (backlog(Way::Sidecar).await?, backlog(Way::Forwarder).await?);
+    let latencies =
+        rounds::alternate(async |this| scene.median_latency(Way::Sidecar.or_hand_written(this)).await).await?;
     let [large, small] = MEMORY_BACKLOGS;
     let topics = (scene.topic(large).await?, scene.topic(small).await?);
     let memory = (scene.peak_memory(&topics.0).await?, scene.peak_memory(&topics.1).await?);
@@ -145,6 +168,8 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let what = |case| format!("A Go handler behind the sidecar, {case}, against a hand-written Go consumer");
     Ok(vec![
         Row::of_times(what("a backlog"), &times).headline(Unit::PerSecond(BACKLOG)),
+        Row::of_times("The same handler behind a bare HTTP forwarder, a backlog, against that consumer", &bound)
+            .headline(Unit::PerSecond(BACKLOG)),
         Row::of_times(what("100 events a second: median from send to commit"), &latencies).headline(Unit::Milliseconds),
         Row::of_amounts(
             format!("The sidecar's peak MiB with a backlog of {large} events, against {small}"),

@@ -1,10 +1,13 @@
-// One handler, run in two ways: behind malote's sidecar, and in a hand-written Kafka consumer with an inbox.
+// One handler, run in three ways: behind malote's sidecar, in a hand-written Kafka consumer with an inbox, and behind a
+// forwarder, which adds only the HTTP request to that consumer.
 //
 //	handler serve   DATABASE_URL ADDRESS
 //	handler consume DATABASE_URL BOOTSTRAP TOPIC
+//	handler forward ADDRESS      BOOTSTRAP TOPIC
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"log"
@@ -35,6 +38,16 @@ func handle(tx pgx.Tx, event ping) error {
 	return err
 }
 
+func handleOnce(db *pgxpool.Pool, id string, event ping) {
+	check(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
+		added, err := tx.Exec(ctx, "INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING", id)
+		if added.RowsAffected() == 0 {
+			return err
+		}
+		return handle(tx, event)
+	}))
+}
+
 func serve(db *pgxpool.Pool, address string) {
 	http.HandleFunc("POST /events", func(_ http.ResponseWriter, r *http.Request) {
 		var event struct{ Data ping }
@@ -46,6 +59,11 @@ func serve(db *pgxpool.Pool, address string) {
 			}
 			return handle(tx, event.Data)
 		}))
+	})
+	http.HandleFunc("POST /forwarded/{id}", func(_ http.ResponseWriter, r *http.Request) {
+		var event ping
+		check(json.NewDecoder(r.Body).Decode(&event))
+		handleOnce(db, r.PathValue("id"), event)
 	})
 	check(http.ListenAndServe(address, nil))
 }
@@ -60,39 +78,45 @@ func eventID(record *kgo.Record) string {
 }
 
 // consume handles the partitions of a fetch concurrently. The client commits offsets in the background.
-func consume(db *pgxpool.Pool, bootstrap, topic string) {
+func consume(bootstrap, topic string, process func(*kgo.Record)) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic))
 	check(err)
 	for {
 		var partitions sync.WaitGroup
 		client.PollFetches(ctx).EachPartition(func(partition kgo.FetchTopicPartition) {
-			partitions.Go(func() {
-				for _, record := range partition.Records {
-					var event ping
-					check(json.Unmarshal(record.Value, &event))
-					check(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
-						added, err := tx.Exec(ctx, "INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING", eventID(record))
-						if added.RowsAffected() == 0 {
-							return err
-						}
-						return handle(tx, event)
-					}))
-				}
-			})
+			partitions.Go(func() { partition.EachRecord(process) })
 		})
 		partitions.Wait()
 	}
 }
 
-func main() {
-	config, err := pgxpool.ParseConfig(os.Args[2])
+func connect(url string) *pgxpool.Pool {
+	config, err := pgxpool.ParseConfig(url)
 	check(err)
 	config.MaxConns = 16
 	db, err := pgxpool.NewWithConfig(ctx, config)
 	check(err)
-	if os.Args[1] == "serve" {
-		serve(db, os.Args[3])
-	} else {
-		consume(db, os.Args[3], os.Args[4])
+	return db
+}
+
+func main() {
+	switch os.Args[1] {
+	case "serve":
+		serve(connect(os.Args[2]), os.Args[3])
+	case "consume":
+		db := connect(os.Args[2])
+		consume(os.Args[3], os.Args[4], func(record *kgo.Record) {
+			var event ping
+			check(json.Unmarshal(record.Value, &event))
+			handleOnce(db, eventID(record), event)
+		})
+	case "forward":
+		client := http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
+		consume(os.Args[3], os.Args[4], func(record *kgo.Record) {
+			url := "http://" + os.Args[2] + "/forwarded/" + eventID(record)
+			response, err := client.Post(url, "application/json", bytes.NewReader(record.Value))
+			check(err)
+			check(response.Body.Close())
+		})
 	}
 }

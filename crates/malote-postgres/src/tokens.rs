@@ -2,14 +2,15 @@
 
 use crate::{Postgres, Tx, record::text};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
     Admission, Causation, Envelope, Identity, StoreError, inbox::Arrival, internal::id_seed, saga::Address,
 };
-use serde_json::{Map, Value, json};
+use serde::Serialize;
 use sha2::{Digest, Sha256};
 use sqlx::Row;
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
+use uuid::Uuid;
 
 /// One attempt at an event.
 pub struct Attempt<'a> {
@@ -34,53 +35,85 @@ pub struct TokenKey(Vec<u8>);
 
 impl TokenKey {
     /// The argument of `admit` for this attempt.
-    pub fn token(&self, attempt: &Attempt<'_>) -> String {
-        let body = BASE64_STANDARD.encode(attempt.fields().to_string());
+    pub fn token(&self, attempt: &Attempt<'_>) -> serde_json::Result<String> {
+        let body = BASE64_STANDARD.encode(serde_json::to_vec(&attempt.fields())?);
         // nested, because PostgreSQL has no HMAC without an extension
         let hash = |message: &[u8]| Sha256::new().chain_update(&self.0).chain_update(message).finalize();
-        format!("{:x}.{body}", hash(&hash(body.as_bytes())))
+        Ok(format!("{:x}.{body}", hash(&hash(body.as_bytes()))))
     }
+}
+
+/// The content of a token.
+#[derive(Serialize)]
+struct Fields<'a> {
+    consumer: &'a str,
+    id: Uuid,
+    day: NaiveDate,
+    source: String,
+    /// What published events inherit.
+    headers: BTreeMap<&'static str, String>,
+    id_seed: Uuid,
+    id_millis: u64,
+    timeout_ms: i32,
+    #[serde(flatten)]
+    row: RowState,
+    #[serde(flatten)]
+    command: Option<Command>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum RowState {
+    /// With the event's id in the inbox if another source has used its plain one.
+    New {
+        own_id: Option<Uuid>,
+    },
+    Parked {
+        at: DateTime<Utc>,
+    },
+}
+
+#[derive(Serialize)]
+struct Command {
+    key: String,
+    address: BTreeMap<String, String>,
+    operation: Option<String>,
 }
 
 impl Attempt<'_> {
-    fn fields(&self) -> Value {
-        let Self { consumer, event, cause, .. } = self;
+    fn fields(&self) -> Fields<'_> {
+        let Self { consumer, event, cause, address, .. } = self;
         let rows = Arrival::of(event).places();
-        let (row, (seed, millis)) = (self.parked.map_or(rows[0], |(row, _)| row), id_seed(event, consumer));
+        let (row, state) = match self.parked {
+            Some((row, at)) => (row, RowState::Parked { at }),
+            None => (rows[0], RowState::New { own_id: rows.last().map(|own| own.event_id) }),
+        };
         let inherited = [
-            ("source", Some((*consumer).to_owned())),
-            ("correlationid", cause.correlation_id.clone()),
+            ("source", Some(text(consumer))),
+            ("correlationid", cause.correlation_id.as_deref().map(text)),
             ("causationid", cause.causation_id.map(|id| id.to_string())),
-            ("traceparent", cause.trace.as_ref().map(|trace| trace.parent.clone())),
-            ("tracestate", cause.trace.as_ref().and_then(|trace| trace.state.clone())),
+            ("traceparent", cause.trace.as_ref().map(|trace| text(&trace.parent))),
+            ("tracestate", cause.trace.as_ref().and_then(|trace| trace.state.as_deref().map(text))),
         ];
-        let mut fields = json!({
-            "consumer": consumer,
-            "id": row.event_id,
-            "day": row.day,
-            "source": Identity::of(event).source,
-            "headers": object(inherited.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)))),
-            "id_seed": seed,
-            "id_millis": millis,
-            "timeout_ms": self.timeout.as_millis().clamp(1, i32::MAX as u128) as i32,
-        });
-        match self.parked {
-            Some((_, at)) => fields["at"] = json!(at),
-            None => fields["own_id"] = json!(rows.last().map(|own| own.event_id)),
+        let command = || Command {
+            key: text(&event.key),
+            address: address.iter().flat_map(|to| to.headers()).map(|(name, value)| (name, text(&value))).collect(),
+            operation: address.map(|address| crate::saga::operation_id(&address.operation)),
+        };
+        let (id_seed, id_millis) = id_seed(event, consumer);
+        Fields {
+            consumer,
+            id: row.event_id,
+            day: row.day,
+            source: Identity::of(event).source,
+            headers: inherited.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
+            id_seed,
+            id_millis,
+            timeout_ms: self.timeout.as_millis().try_into().unwrap_or(i32::MAX).max(1),
+            row: state,
+            command: self.is_command.then(command),
         }
-        if self.is_command {
-            fields["key"] = text(&event.key).into();
-            fields["address"] = object(self.address.map(Address::headers).unwrap_or_default());
-        }
-        if let Some(address) = self.address {
-            fields["operation"] = crate::saga::operation_id(&address.operation).into();
-        }
-        fields
     }
-}
-
-fn object(pairs: impl IntoIterator<Item = (String, String)>) -> Value {
-    Map::from_iter(pairs.into_iter().map(|(name, value)| (name, text(&value).into()))).into()
 }
 
 /// Returns the database's key, which the first call creates.

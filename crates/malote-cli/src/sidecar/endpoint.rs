@@ -12,6 +12,7 @@ use reqwest::{
     redirect,
 };
 use std::time::{Duration, SystemTime};
+use tokio::net::TcpStream;
 
 /// A body is read only so that its connection can be reused.
 const MAX_BODY_BYTES: usize = 64 << 10;
@@ -124,6 +125,13 @@ impl Endpoint for HttpEndpoint {
                 Err(error) => Err(self.describe(error, PROBE_TIMEOUT)),
             }
         })
+    }
+
+    /// A connection that only times out may be one to a busy application.
+    fn refuses_connections(&self) -> BoxFuture<'_, bool> {
+        let (host, port) = (self.url.host_str().unwrap_or_default(), self.url.port_or_known_default());
+        let connect = TcpStream::connect(format!("{host}:{}", port.unwrap_or_default()));
+        Box::pin(async { matches!(tokio::time::timeout(PROBE_TIMEOUT, connect).await, Ok(Err(_))) })
     }
 }
 

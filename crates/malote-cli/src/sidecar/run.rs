@@ -79,7 +79,10 @@ impl Args {
                     tracing::info!(service = name, ?types, ?commands, "delivers to {}", endpoint.origin());
                     sidecar::mount(service, Arc::new(endpoint), subscriptions)
                 }
-                None => sidecar::mount_publisher(service),
+                None => {
+                    tracing::info!(service = name, "only publishes the outbox, because --to is not set");
+                    sidecar::mount_publisher(service)
+                }
             };
             let ended = Runtime::new().with_health(health).with(service).run_until(stop.cancelled()).await;
             ended.map_err(|error| CommandError::new("sidecar", error))?;

@@ -25,20 +25,32 @@ BEGIN
     END LOOP;
 END $$;
 
--- With autocommit, an event would count as handled before the application's work has begun. In the extended query protocol, only
--- the commit shows it: an implicit one has no current query, whereas COMMIT is one.
+-- With autocommit, an event would count as handled before the application's work has begun. A statement that also does the work
+-- needs no BEGIN, so this refuses only a single SELECT that calls no other function.
+CREATE FUNCTION malote.refuse_autocommit(statement text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    query constant text := regexp_replace(statement, '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
+BEGIN
+    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
+        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    END IF;
+END
+$$;
+
+-- In the extended query protocol, only the commit shows autocommit: an implicit one has no current query, whereas COMMIT is one.
 CREATE FUNCTION malote.require_transaction() RETURNS trigger
 LANGUAGE plpgsql AS $$
 BEGIN
     IF current_query() IS NULL THEN
-        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
-            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+        PERFORM malote.refuse_autocommit(current_setting('malote_admission.statement'));
     END IF;
     RETURN NULL;
 END
 $$;
 CREATE CONSTRAINT TRIGGER require_transaction AFTER INSERT OR UPDATE ON malote.inbox DEFERRABLE INITIALLY DEFERRED
-    FOR EACH ROW WHEN (current_setting('malote_admission.needs_commit', true) = 'true') EXECUTE FUNCTION malote.require_transaction();
+    FOR EACH ROW WHEN (current_setting('malote_admission.statement', true) <> '') EXECUTE FUNCTION malote.require_transaction();
 
 -- A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
 CREATE FUNCTION malote.admit(token text) RETURNS boolean
@@ -46,11 +58,12 @@ LANGUAGE plpgsql VOLATILE AS $$
 #variable_conflict use_column
 DECLARE
     body constant text := split_part(token, '.', 2);
-    query constant text := regexp_replace(current_query(), '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
+    fields text;
     admission jsonb;
     service text;
     operation_id text;
     is_admitted boolean;
+    ignored text;
 BEGIN
     IF coalesce(token, '') = '' THEN
         RAISE null_value_not_allowed USING MESSAGE = 'admit() needs a token', HINT = 'Pass the request''s Malote-Attempt header.';
@@ -61,16 +74,14 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';
     END IF;
-    -- A statement that also does the work needs no BEGIN. This is for a single SELECT that calls no other function.
-    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
-        -- in the simple query protocol, the first statement has the transaction's time
-        IF statement_timestamp() = transaction_timestamp() THEN
-            RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
-                HINT = 'Call it after BEGIN, in the transaction that handles the event.';
-        END IF;
-        PERFORM set_config('malote_admission.needs_commit', 'true', true);
+    -- in the simple query protocol, the first statement has the transaction's time
+    IF statement_timestamp() = transaction_timestamp() THEN
+        PERFORM malote.refuse_autocommit(current_query());
     END IF;
-    admission := convert_from(decode(body, 'base64'), 'UTF8');
+    -- unlike PERFORM, an assignment does not start the executor
+    ignored := set_config('malote_admission.statement', current_query(), true);
+    fields := convert_from(decode(body, 'base64'), 'UTF8');
+    admission := fields;
     service := admission ->> 'consumer';
     operation_id := admission ->> 'operation';
 
@@ -114,9 +125,9 @@ BEGIN
     IF current_setting('idle_in_transaction_session_timeout')::interval
        NOT BETWEEN interval '1 millisecond' AND (admission ->> 'timeout_ms')::bigint * interval '1 millisecond'
     THEN
-        PERFORM set_config('idle_in_transaction_session_timeout', admission ->> 'timeout_ms', true);
+        ignored := set_config('idle_in_transaction_session_timeout', admission ->> 'timeout_ms', true);
     END IF;
-    RETURN set_config('malote_admission.current', admission::text, true) IS NOT NULL;
+    RETURN set_config('malote_admission.current', fields, true) IS NOT NULL;
 END
 $$;
 
@@ -176,4 +187,4 @@ CREATE CONSTRAINT TRIGGER require_reply AFTER INSERT ON malote.operation DEFERRA
 
 -- For databases whose default privileges revoke EXECUTE. A caller still needs its privileges on the tables.
 -- Whoever attaches a partition of the inbox needs the trigger's function.
-GRANT EXECUTE ON FUNCTION malote.admit, malote.reply_bytes, malote.require_transaction TO PUBLIC;
+GRANT EXECUTE ON FUNCTION malote.admit, malote.reply_bytes, malote.refuse_autocommit, malote.require_transaction TO PUBLIC;

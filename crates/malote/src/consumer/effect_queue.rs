@@ -1,6 +1,7 @@
 //! Runs the messages of one key that have left their shard, step by step.
 
-use super::{Consumer, effect_results::EffectResults, route::RoutedMessage};
+use super::{Consumer, effect_results::EffectResults, pushes::CheckedPush, route::RoutedMessage};
+use crate::any_handler::CallResult;
 use malote_core::{ServiceStore, isolation::Isolation};
 use std::ops::ControlFlow;
 
@@ -21,7 +22,8 @@ impl<S: ServiceStore> Consumer<S> {
         }
         // or a crash would not tell which one caused it
         let _alone = if first.isolated { Some(self.suspect_permit.acquire().await) } else { None };
-        let _permit = self.effect_permits.acquire().await;
+        let push = self.check_push(first).await;
+        let mut permit = self.effect_permits.acquire().await.ok();
         if self.stop.is_cancelled() {
             return ControlFlow::Break(());
         }
@@ -33,7 +35,18 @@ impl<S: ServiceStore> Consumer<S> {
         self.record_run_starts(&mut queue[..count]).await?;
         let mut failure = None;
         if may_share {
-            match Box::pin(results.call_and_record(queue)).await? {
+            self.heartbeat.advanced();
+            let called =
+                Box::pin(self.call_checked_effect(&queue[0], push.as_ref().and_then(CheckedPush::is_due))).await;
+            // no failure of its record repeats an accepted request
+            if matches!(*queue[0].call_result(), Some(CallResult::Accepted { .. })) {
+                drop(permit.take());
+            }
+            let recorded = match called {
+                Ok(()) => Box::pin(results.record_first(queue)).await?,
+                Err(error) => Err(Some(error)),
+            };
+            match recorded {
                 Ok(()) => return ControlFlow::Continue(1),
                 Err(own) => failure = own,
             }

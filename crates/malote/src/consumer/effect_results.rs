@@ -12,7 +12,7 @@
 //! Results that are recorded in batches outlast a rollback, and a message without a call has none to lose. Those form
 //! transactions of their own, which need neither precaution.
 
-use super::{Consumer, effect_queue::EffectQueue, failure::ExecutionError, route::RoutedMessage};
+use super::{Consumer, effect_queue::EffectQueue, failure::ExecutionError, pushes::PUSHES_AHEAD, route::RoutedMessage};
 use crate::{
     any_handler::CallResult,
     combiner::{Combiner, GroupLimits},
@@ -41,12 +41,8 @@ impl<'c, S: ServiceStore> EffectResults<'c, S> {
         Self { consumer, single: Combiner::default(), others: Combiner::default() }
     }
 
-    /// Makes the call of the queue's first message, and records its result together with those of other queues.
-    pub(super) async fn call_and_record(&self, queue: &mut EffectQueue<'c, S>) -> ControlFlow<(), Recorded> {
-        self.consumer.heartbeat.advanced();
-        if let Err(error) = self.consumer.call_effect(&queue[0]).await {
-            return ControlFlow::Continue(Err(Some(error)));
-        }
+    /// Records the result of the queue's first message, together with those of other queues.
+    pub(super) async fn record_first(&self, queue: &mut EffectQueue<'c, S>) -> ControlFlow<(), Recorded> {
         // if its lane is busy, a transaction of its own parks the whole queue at once
         if queue.len() > 1 && queue[0].call_result().is_none() {
             return ControlFlow::Continue(Err(None));
@@ -77,7 +73,8 @@ impl<'c, S: ServiceStore> EffectResults<'c, S> {
             }
         };
         // its members keep their permits, and one that waits for a lock must not stop all calls
-        GroupLimits { size: size.min(settings.effects / 2), wait, gather: timing.max_gathering }
+        let ahead = if self.consumer.service.application.is_some() && !is_single { PUSHES_AHEAD } else { 0 };
+        GroupLimits { size: size.min(settings.effects.saturating_add(ahead) / 2), wait, gather: timing.max_gathering }
     }
 
     /// Returns the messages in their order.
@@ -86,6 +83,9 @@ impl<'c, S: ServiceStore> EffectResults<'c, S> {
         messages: Vec<RoutedMessage<'c, S>>,
         are_single: bool,
     ) -> Vec<(RoutedMessage<'c, S>, Recorded)> {
+        if let Some(application) = &self.consumer.service.application {
+            application.wake_relay();
+        }
         let is_shared = messages.len() > 1;
         let isolate = is_shared && are_single;
         // each has a key of its own, so they may be sorted: a batch is a run of one type

@@ -30,9 +30,21 @@ impl<S: ServiceStore> Consumer<S> {
     /// Makes the call of an effect, unless the message is a duplicate or its lane is blocked. The result stays with the
     /// message until a transaction takes it, so an unavailable store costs no second call.
     pub(super) async fn call_effect(&self, message: &RoutedMessage<'_, S>) -> Result<(), ExecutionError> {
+        self.call_checked_effect(message, None).await
+    }
+
+    /// The same, with the result of an earlier check if there is one.
+    pub(super) async fn call_checked_effect(
+        &self,
+        message: &RoutedMessage<'_, S>,
+        is_due: Option<bool>,
+    ) -> Result<(), ExecutionError> {
         let Some(envelope) = message.envelope().filter(|_| message.is_effect()) else { return Ok(()) };
         let was_made = message.call_result().is_some();
-        if was_made || self.precondition_failure(message).is_some() || !self.is_call_due(message, envelope).await? {
+        if was_made || self.precondition_failure(message).is_some() || is_due == Some(false) {
+            return Ok(());
+        }
+        if is_due.is_none() && !self.is_call_due(message, envelope).await? {
             return Ok(());
         }
         let called = match &message.target {
@@ -59,7 +71,11 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Whether the event is new and its lane free. A parked message's lane is claimed already.
-    async fn is_call_due(&self, message: &RoutedMessage<'_, S>, envelope: &Envelope) -> Result<bool, ExecutionError> {
+    pub(super) async fn is_call_due(
+        &self,
+        message: &RoutedMessage<'_, S>,
+        envelope: &Envelope,
+    ) -> Result<bool, ExecutionError> {
         if message.is_parked() {
             return Ok(true);
         }

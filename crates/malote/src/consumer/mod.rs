@@ -24,8 +24,8 @@
 //! its shard for `effect_queue.rs`; `effects.rs` makes its call, and `effect_results.rs` joins the path at `transaction`.
 //!
 //! Off that path: `failure.rs` (what becomes of a failed message), `retry/` (further attempts at parked ones), `batches.rs`
-//! (batch handlers), `crash_tracking.rs` (records that kill the process) and `releases.rs` (types that only another release
-//! of the service handles).
+//! (batch handlers), `pushes.rs` (the effects of a sidecar), `crash_tracking.rs` (records that kill the process) and
+//! `releases.rs` (types that only another release of the service handles).
 
 mod batches;
 mod commit;
@@ -39,6 +39,7 @@ mod in_flight;
 mod invoke;
 mod offsets;
 mod progress;
+mod pushes;
 mod receive;
 mod releases;
 mod retired;
@@ -82,6 +83,8 @@ pub(crate) struct Consumer<S: Store> {
     parked: Arc<Notify>,
     /// Limits how many effect queues run at once.
     effect_permits: Semaphore,
+    /// Limits how many pushes are between their check and their record.
+    push_permits: Semaphore,
     call_checks: effects::CallChecks,
     /// A moving average of how long recording an effect's result takes.
     record_time: Mutex<Duration>,
@@ -107,8 +110,9 @@ impl<S: ServiceStore> Consumer<S> {
         parked: Arc<Notify>,
     ) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
-        let (effect_permits, suspect_permit) =
-            (Semaphore::new(service.settings.effects.min(Semaphore::MAX_PERMITS)), Semaphore::new(1));
+        let effects = service.settings.effects;
+        let [effect_permits, push_permits, suspect_permit] = [effects, effects.saturating_add(pushes::PUSHES_AHEAD), 1]
+            .map(|permits| Semaphore::new(permits.min(Semaphore::MAX_PERMITS)));
         let (call_checks, record_time, transaction_size, had_conflict, releases, tracker) = Default::default();
         Self {
             service,
@@ -118,6 +122,7 @@ impl<S: ServiceStore> Consumer<S> {
             stop,
             parked,
             effect_permits,
+            push_permits,
             call_checks,
             record_time,
             records_alone: AtomicBool::new(false),

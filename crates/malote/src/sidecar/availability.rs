@@ -9,6 +9,7 @@ use std::{sync::Arc, time::Duration};
 use tokio::sync::{Notify, watch};
 
 const PROBE_INTERVAL: Duration = Duration::from_millis(250);
+const CONNECT_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Clone)]
 pub(crate) struct Availability {
@@ -25,6 +26,22 @@ impl Availability {
     /// Asks for a probe. There is none while requests get their responses.
     pub(super) fn doubt(&self) {
         self.doubt.notify_one();
+    }
+
+    /// Also finds an application that has ended while there is nothing to deliver.
+    async fn until_doubt(&self) {
+        let refused = async {
+            loop {
+                tokio::time::sleep(CONNECT_INTERVAL).await;
+                if self.endpoint.refuses_connections().await {
+                    break;
+                }
+            }
+        };
+        tokio::select! {
+            () = self.doubt.notified() => {}
+            () = refused => {}
+        }
     }
 
     /// Probes the application at the start, after a doubt, and while it is down.
@@ -45,7 +62,7 @@ impl Availability {
                     Some(why) => heartbeat.failing(why),
                     None => {
                         heartbeat.working();
-                        heartbeat.idle(self.doubt.notified()).await;
+                        heartbeat.idle(self.until_doubt()).await;
                         continue;
                     }
                 }

@@ -31,6 +31,8 @@ pub trait Endpoint: Send + Sync + 'static {
     fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response>;
     /// Returns why the application is down, if it is.
     fn probe(&self) -> BoxFuture<'_, Result<(), String>>;
+    /// Whether a connection fails. Unlike a probe, this leaves no line in the application's access log.
+    fn refuses_connections(&self) -> BoxFuture<'_, bool>;
 }
 
 /// One attempt at an event.
@@ -69,6 +71,9 @@ pub(crate) trait Application<S: Store>: Send + Sync {
 
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
     fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
+
+    /// The application may have published. It sends no notification, which would serialise its commits.
+    fn wake_relay(&self);
 
     fn availability(&self) -> &Availability;
 }

@@ -11,7 +11,7 @@ use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
 };
-use std::{collections::HashSet, sync::Arc, time::Duration};
+use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 use uuid::Uuid;
 
@@ -69,14 +69,18 @@ struct PostgresApplication {
 }
 
 impl PostgresApplication {
-    async fn token(&self, mut attempt: Attempt<'_>, parked: Option<Admission>) -> Result<String, StoreError> {
+    async fn token(
+        &self,
+        mut attempt: Attempt<'_>,
+        parked: Option<Admission>,
+    ) -> Result<String, Box<dyn Error + Send + Sync>> {
         let store = self.outbox.store();
         if let Some(row) = parked {
             attempt.parked = tokens::renew(store, &self.service, row).await?.map(|at| (row, at));
         }
         Ok(match &mut *self.key.lock().await {
-            Some(key) => key.token(&attempt),
-            none => none.insert(tokens::key(store).await?).token(&attempt),
+            Some(key) => key.token(&attempt)?,
+            none => none.insert(tokens::key(store).await?).token(&attempt)?,
         })
     }
 
@@ -105,18 +109,14 @@ impl PostgresApplication {
             false => match self.token(attempt, parked).await {
                 Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
                 Ok(token) => Some(token),
-                Err(error) => return Ok(Err(chain(&error))),
+                Err(error) => return Ok(Err(chain(&*error))),
             },
         };
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
             None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
         };
-        let response = self.endpoint.send(Request { event, idempotency_key, token, trace }).await;
-        if !self.at_least_once {
-            tokens::wake_relay(self.outbox.store());
-        }
-        match response {
+        match self.endpoint.send(Request { event, idempotency_key, token, trace }).await {
             // `admit` refuses a command that another delivery has answered meanwhile
             Response::Success => {
                 let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
@@ -152,6 +152,12 @@ impl Application<Postgres> for PostgresApplication {
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
         Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
+    }
+
+    fn wake_relay(&self) {
+        if !self.at_least_once {
+            tokens::wake_relay(self.outbox.store());
+        }
     }
 
     fn availability(&self) -> &Availability {

@@ -1,7 +1,6 @@
 //! The inbox row decides what became of an event.
 
 use crate::scene::{Scene, run};
-use malote_testkit::wait::wait_until;
 use serde_json::{Value, json};
 use sqlx::AssertSqlSafe;
 use std::collections::BTreeMap;
@@ -136,12 +135,20 @@ async fn an_outage_uses_no_attempts() {
     scene.until_rows("SELECT what FROM malote.parked", 1).await;
     scene.stop_listening().await;
     scene.execute(r#"UPDATE malote.lane SET due_at = now(); SELECT malote.publish('ping', '{"n": 1}', 'other')"#).await;
-    let ready = async || reqwest::get(format!("{}/ready", scene.fleet.base(0))).await.unwrap().status();
-    wait_until("it is not ready", ready, |status| *status == 503).await;
+    scene.until_ready_is(503).await;
     scene.until_rows("SELECT id::text FROM malote_log.member", 0).await;
     scene.listen().await;
     assert_eq!(scene.handle(200).await + scene.handle(200).await, 1);
     scene.until_rows(DEAD, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_outage_is_noticed_without_events() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.stop_listening().await;
+    scene.until_ready_is(503).await;
+    scene.listen().await;
+    scene.until_ready_is(200).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -2,6 +2,7 @@
 #![allow(missing_docs)]
 
 mod commands;
+mod concurrency;
 mod deliveries;
 mod saga;
 mod scene;

@@ -13,7 +13,7 @@ use malote_testkit::{
 };
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, PgPool, Postgres, Transaction};
-use std::process::Command;
+use std::{ops::Range, process::Command};
 use tokio::{
     net::TcpListener,
     sync::{mpsc, oneshot},
@@ -110,6 +110,10 @@ impl Scene {
         tokio::time::timeout(STALL_LIMIT, self.calls.1.recv()).await.expect("a request").unwrap()
     }
 
+    pub fn has_request(&self) -> bool {
+        !self.calls.1.is_empty()
+    }
+
     pub async fn execute(&self, sql: &str) {
         sqlx::raw_sql(AssertSqlSafe(sql)).execute(&self.db).await.unwrap();
     }
@@ -119,6 +123,12 @@ impl Scene {
         for n in numbers {
             self.execute(&format!(r#"SELECT malote.publish('ping', '{{"n": {n}}}', 'k')"#)).await;
         }
+    }
+
+    /// Publishes pings together, each with its number as its key.
+    pub async fn ping_keys(&self, Range { start, end }: Range<i64>) {
+        let publish = "malote.publish('ping', json_build_object('n', n), n::text)";
+        self.execute(&format!("SELECT {publish} FROM generate_series({start}, {end} - 1) n")).await;
     }
 
     /// Begins a transaction, and returns it if `admit` lets it go on.
@@ -148,6 +158,11 @@ impl Scene {
         let blocked =
             "SELECT query FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
         self.until_rows(blocked, 1).await;
+    }
+
+    pub async fn until_ready_is(&self, status: u16) {
+        let ready = async || reqwest::get(format!("{}/ready", self.fleet.base(0))).await.unwrap().status();
+        wait_until("/ready has changed", ready, |found| *found == status).await;
     }
 
     pub fn malote(&self, arguments: &[&str]) -> std::process::Output {
