@@ -1,7 +1,6 @@
 //! Runs the messages of one key that have left their shard, step by step.
 
 use super::{Consumer, effect_results::EffectResults, pushes::CheckedPush, route::RoutedMessage};
-use crate::any_handler::CallResult;
 use malote_core::{ServiceStore, isolation::Isolation};
 use std::ops::ControlFlow;
 
@@ -36,21 +35,21 @@ impl<S: ServiceStore> Consumer<S> {
         let mut failure = None;
         if may_share {
             self.heartbeat.advanced();
-            let called =
-                Box::pin(self.call_checked_effect(&queue[0], push.as_ref().and_then(CheckedPush::is_due))).await;
-            // no failure of its record repeats an accepted request
-            if matches!(*queue[0].call_result(), Some(CallResult::Accepted { .. })) {
-                drop(permit.take());
-            }
-            let recorded = match called {
-                Ok(()) => Box::pin(results.record_first(queue)).await?,
-                Err(error) => Err(Some(error)),
-            };
-            match recorded {
-                Ok(()) => return ControlFlow::Continue(1),
-                Err(own) => failure = own,
+            let checked = push.as_ref().and_then(CheckedPush::is_due);
+            failure = Box::pin(self.call_checked_effect(&queue[0], checked)).await.err();
+            if failure.is_none() {
+                permit.take_if(|_| push.is_some());
+                match Box::pin(results.record_first(queue)).await? {
+                    Ok(()) => return ControlFlow::Continue(1),
+                    Err(own) => failure = own,
+                }
             }
         }
+        // a transaction of its own may make the call
+        let _permit = match permit {
+            None => self.effect_permits.acquire().await.ok(),
+            held => held,
+        };
         let (messages, behind) = queue.split_at(count);
         // other sagas of the same key do not wait for it
         let of_lane = behind.iter().take_while(|message| count == 1 && message.lane == messages[0].lane).count();

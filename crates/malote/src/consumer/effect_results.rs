@@ -12,7 +12,7 @@
 //! Results that are recorded in batches outlast a rollback, and a message without a call has none to lose. Those form
 //! transactions of their own, which need neither precaution.
 
-use super::{Consumer, effect_queue::EffectQueue, failure::ExecutionError, pushes::PUSHES_AHEAD, route::RoutedMessage};
+use super::{Consumer, effect_queue::EffectQueue, failure::ExecutionError, pushes, route::RoutedMessage};
 use crate::{
     any_handler::CallResult,
     combiner::{Combiner, GroupLimits},
@@ -72,9 +72,9 @@ impl<'c, S: ServiceStore> EffectResults<'c, S> {
                 (wait.div_duration_f32(each) as usize).min(MAX_SAVEPOINTS)
             }
         };
-        // its members keep their permits, and one that waits for a lock must not stop all calls
-        let ahead = if self.consumer.service.application.is_some() && !is_single { PUSHES_AHEAD } else { 0 };
-        GroupLimits { size: size.min(settings.effects.saturating_add(ahead) / 2), wait, gather: timing.max_gathering }
+        // a group that waits for a lock must leave permits for other calls
+        let permits = settings.effects.saturating_add(pushes::max_ahead(&self.consumer.service));
+        GroupLimits { size: size.min(permits / 2), wait, gather: timing.max_gathering }
     }
 
     /// Returns the messages in their order.
@@ -83,9 +83,6 @@ impl<'c, S: ServiceStore> EffectResults<'c, S> {
         messages: Vec<RoutedMessage<'c, S>>,
         are_single: bool,
     ) -> Vec<(RoutedMessage<'c, S>, Recorded)> {
-        if let Some(application) = &self.consumer.service.application {
-            application.wake_relay();
-        }
         let is_shared = messages.len() > 1;
         let isolate = is_shared && are_single;
         // each has a key of its own, so they may be sorted: a batch is a run of one type

@@ -37,14 +37,18 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn call_checked_effect(
         &self,
         message: &RoutedMessage<'_, S>,
-        is_due: Option<bool>,
+        checked: Option<Result<bool, ExecutionError>>,
     ) -> Result<(), ExecutionError> {
         let Some(envelope) = message.envelope().filter(|_| message.is_effect()) else { return Ok(()) };
         let was_made = message.call_result().is_some();
-        if was_made || self.precondition_failure(message).is_some() || is_due == Some(false) {
+        if was_made || self.precondition_failure(message).is_some() {
             return Ok(());
         }
-        if is_due.is_none() && !self.is_call_due(message, envelope).await? {
+        let is_due = match checked {
+            Some(is_due) => is_due?,
+            None => self.is_call_due(message, envelope).await?,
+        };
+        if !is_due {
             return Ok(());
         }
         let called = match &message.target {

@@ -81,7 +81,7 @@ pub(crate) struct Consumer<S: Store> {
     stop: CancellationToken,
     /// Wakes the retrier.
     parked: Arc<Notify>,
-    /// Limits how many effect queues run at once.
+    /// Limits how many calls run at once.
     effect_permits: Semaphore,
     /// Limits how many pushes are between their check and their record.
     push_permits: Semaphore,
@@ -111,8 +111,9 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> Self {
         let (outbox, stop) = (service.outbox(), heartbeat.stop().clone());
         let effects = service.settings.effects;
-        let [effect_permits, push_permits, suspect_permit] = [effects, effects.saturating_add(pushes::PUSHES_AHEAD), 1]
-            .map(|permits| Semaphore::new(permits.min(Semaphore::MAX_PERMITS)));
+        let [effect_permits, push_permits, suspect_permit] =
+            [effects, effects.saturating_add(pushes::max_ahead(&service)), 1]
+                .map(|permits| Semaphore::new(permits.min(Semaphore::MAX_PERMITS)));
         let (call_checks, record_time, transaction_size, had_conflict, releases, tracker) = Default::default();
         Self {
             service,

@@ -2,62 +2,66 @@
 //!
 //! ```text
 //!   an effect   [ check · call · record ]       holds its permit throughout, so that a crash repeats few calls
-//!   a push        check [ request ] record      holds it for the request only
+//!   a push        check [ request ] record      holds it for the request only, since `admit` makes a repeat harmless
 //! ```
 //!
 //! With few permits, groups would be too small to save anything, and each wait for a group would leave the application idle.
+//! In the at-least-once mode, a push is run like an effect.
 
 use super::{
     Consumer,
+    failure::ExecutionError,
     route::{RoutedMessage, Target},
 };
-use malote_core::ServiceStore;
-use std::time::{Duration, Instant};
+use crate::Service;
+use malote_core::{ServiceStore, Store};
+use std::time::Instant;
 use tokio::sync::SemaphorePermit;
 
 /// How many pushes may be checked or await their record, in addition to the running requests.
-pub(super) const PUSHES_AHEAD: usize = 128;
-/// An older check is repeated: another process or an operator may have changed the inbox or the lane.
-const CHECK_LIFETIME: Duration = Duration::from_secs(1);
+pub(super) fn max_ahead<S: Store>(service: &Service<S>) -> usize {
+    if service.application.as_ref().is_some_and(|application| application.admits()) { 128 } else { 0 }
+}
 
 /// A push that was checked before its wait for a permit.
 pub(super) struct CheckedPush<'c> {
     _permit: SemaphorePermit<'c>,
-    /// `None` if the check has failed.
-    is_due: Option<bool>,
-    at: Instant,
+    is_due: Result<bool, ExecutionError>,
+    expires: Instant,
 }
 
 impl CheckedPush<'_> {
-    /// The result of the check, if it still counts.
-    pub(super) fn is_due(&self) -> Option<bool> {
-        self.is_due.filter(|_| self.at.elapsed() < CHECK_LIFETIME)
+    /// The result of the check, unless it has expired.
+    pub(super) fn is_due(&self) -> Option<Result<bool, ExecutionError>> {
+        (Instant::now() < self.expires).then(|| self.is_due.clone())
     }
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// `None` if the message is no push.
+    /// `None` if the message is not checked ahead.
     pub(super) async fn check_push(&self, message: &RoutedMessage<'_, S>) -> Option<CheckedPush<'_>> {
-        let Target::Push(envelope, _) = &message.target else { return None };
-        let permit = self.push_permits.acquire().await.ok()?;
-        if self.stop.is_cancelled() {
+        let Target::Push(envelope, application) = &message.target else { return None };
+        if message.isolated || !application.admits() {
             return None;
         }
-        let is_due = self.is_call_due(message, envelope).await.ok();
-        Some(CheckedPush { _permit: permit, is_due, at: Instant::now() })
+        let permit = self.push_permits.acquire().await.ok().filter(|_| !self.stop.is_cancelled())?;
+        // a longer wait could span a failover, or an operator's redrive
+        let expires = Instant::now() + self.timing().offset_check;
+        Some(CheckedPush { _permit: permit, is_due: self.is_call_due(message, envelope).await, expires })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
     use tokio::sync::Semaphore;
 
     #[test]
-    fn an_old_check_does_not_count() {
+    fn a_check_expires() {
         let (permits, now) = (Semaphore::new(1), Instant::now());
-        let checked_at = |at| CheckedPush { _permit: permits.try_acquire().unwrap(), is_due: Some(true), at }.is_due();
-        assert_eq!(checked_at(now + Duration::from_secs(3600)), Some(true));
-        assert_eq!(checked_at(now - CHECK_LIFETIME), None);
+        let check = |expires| CheckedPush { _permit: permits.try_acquire().unwrap(), is_due: Ok(true), expires };
+        assert!(matches!(check(now + Duration::from_secs(3600)).is_due(), Some(Ok(true))));
+        assert!(check(now).is_due().is_none());
     }
 }

@@ -65,6 +65,9 @@ impl<S: ServiceStore> Consumer<S> {
         isolate: bool,
         failed: Option<HandlerError>,
     ) -> Result<usize, ExecutionError> {
+        if let Some(application) = &self.service.application {
+            application.wake_relay();
+        }
         // a timeout would repeat their calls
         let are_effects = messages.iter().any(RoutedMessage::is_effect);
         let timeout = if messages.len() == 1 || are_effects { Duration::MAX } else { self.timing().shared_tx_timeout };

@@ -72,6 +72,9 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
     fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
 
+    /// Whether it calls `admit`, so that a repeated request has no effect.
+    fn admits(&self) -> bool;
+
     /// The application may have published. It sends no notification, which would serialise its commits.
     fn wake_relay(&self);
 

@@ -154,8 +154,12 @@ impl Application<Postgres> for PostgresApplication {
         Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
     }
 
+    fn admits(&self) -> bool {
+        !self.at_least_once
+    }
+
     fn wake_relay(&self) {
-        if !self.at_least_once {
+        if self.admits() {
             tokens::wake_relay(self.outbox.store());
         }
     }

@@ -1,6 +1,6 @@
-//! `--concurrency` limits requests, and nothing else.
+//! `--concurrency` limits requests. A record in the database does not count.
 
-use crate::scene::Scene;
+use crate::scene::{Scene, run};
 
 /// With more keys than are checked ahead.
 #[tokio::test(flavor = "multi_thread")]
@@ -35,4 +35,27 @@ async fn a_pending_record_delays_no_other_key() {
     assert_eq!(scene.handle(200).await, 1);
     tx.commit().await.unwrap();
     assert_eq!(scene.handle(200).await, 9);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_locked_duplicate_delays_no_other_key() {
+    let Some(mut scene) = Scene::start(&["--concurrency", "1"]).await else { return };
+    scene.ping(0..2).await;
+    assert_eq!([scene.handle(200).await, scene.handle(200).await], [0, 1]);
+    let mut tx = scene.db.begin().await.unwrap();
+    run(
+        &mut tx,
+        "UPDATE malote.inbox SET at = at WHERE event_id = (SELECT id FROM malote.outbox ORDER BY seq LIMIT 1)",
+    )
+    .await
+    .unwrap();
+    let columns = "id, type, key, headers, payload";
+    scene
+        .execute(&format!(
+            "INSERT INTO malote.outbox ({columns}) SELECT {columns} FROM malote.outbox ORDER BY seq LIMIT 1"
+        ))
+        .await;
+    scene.until_blocked().await;
+    scene.ping_keys(2..3).await;
+    assert_eq!(scene.handle(200).await, 2);
 }

@@ -208,6 +208,7 @@ impl<S: ServiceStore> Retrier<S> {
     ) -> Result<(), ExecutionError> {
         let service = &self.consumer.service;
         let Some(application) = &service.application else { return Ok(()) };
+        application.wake_relay();
         for member in members {
             member.is_committed = match (member.message.admission, member.message.envelope()) {
                 (Some(row), _) => application.revoke(tx, row).await?,
