@@ -68,6 +68,11 @@ BEGIN
     IF coalesce(token, '') = '' THEN
         RAISE null_value_not_allowed USING MESSAGE = 'admit() needs a token', HINT = 'Pass the request''s Malote-Attempt header.';
     END IF;
+    -- returning false would skip work that no retry makes up for
+    IF current_setting('malote_admission.current', true) <> '' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit() was called twice in one transaction',
+            HINT = 'Call it once for each request. A connection must not return to its pool with an open transaction.';
+    END IF;
     PERFORM FROM malote.token_key k
      WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
     IF NOT FOUND THEN

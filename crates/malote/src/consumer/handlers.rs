@@ -163,7 +163,7 @@ impl<S: ServiceStore> Consumer<S> {
         if *is_committed {
             if let Some(HandlerError { why, .. }) = known {
                 tracing::warn!(
-                    service = %self.service.name, event = message.message_ref(),
+                    service = %self.service.name, event = message.message_ref(), key = message.lane.key,
                     "handled, because the application has committed, although the request failed: {why}"
                 );
             }

@@ -20,8 +20,9 @@ use std::{
 };
 use tracing::Instrument;
 
-const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it must call \
-    malote.admit(token) in its transaction, and commit. For a receiver without a database, use --at-least-once";
+const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it has not called \
+    malote.admit(token), has rolled back, or has answered first. Work that it commits without admit is repeated at each \
+    retry. For a receiver without a database, use --at-least-once";
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs the handler of a message in this transaction, or a batch handler for several, or records the result of an

@@ -212,8 +212,9 @@ async fn sources_that_share_an_id_are_admitted_once_each() {
 async fn a_misuse_of_admit_is_named() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
     scene.ping([0]).await;
-    let call = scene.next().await;
-    let token = call.header("malote-attempt");
+    scene.ping_keys(1..2).await;
+    let calls = [scene.next().await, scene.next().await];
+    let [token, other] = calls.each_ref().map(|call| call.header("malote-attempt"));
     let altered = token.replace('.', ".eyAi");
     for (sql, message) in [
         ("SELECT malote.admit(NULL)".to_owned(), "needs a token"),
@@ -221,6 +222,8 @@ async fn a_misuse_of_admit_is_named() {
         (format!("SELECT malote.admit('{altered}')"), "not from a sidecar of this database"),
         ("SELECT malote.reply('pong', '{}')".to_owned(), "needs an admitted command"),
         (format!("SELECT malote.admit('{token}'); SELECT malote.reply('pong', '{{}}')"), "not a command"),
+        (format!("SELECT malote.admit('{token}'); SELECT malote.admit('{token}')"), "twice"),
+        (format!("SELECT malote.admit('{token}'); SELECT malote.admit('{other}')"), "twice"),
     ] {
         let mut tx = scene.db.begin().await.unwrap();
         let error = run(&mut tx, &sql).await.unwrap_err();
