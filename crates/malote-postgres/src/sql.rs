@@ -211,6 +211,7 @@ statements!(Statements in "":
     lock_operations,
     load_token_key,
     revoke_tokens,
+    check_request_committed,
     lock_outbox,
     lock_partition_upkeep,
     lock_scheduled,

@@ -1,6 +1,6 @@
 //! The sidecar's side of the SQL function `admit`: tokens, and the check of the row that it writes. No part of the public API.
 
-use crate::{Postgres, Tx, record::text};
+use crate::{Postgres, Tx, inbox::columns, record::text};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
@@ -16,6 +16,8 @@ use uuid::Uuid;
 pub struct Attempt<'a> {
     /// The service.
     pub consumer: &'a str,
+    /// A random number, which `admit` writes to the inbox row.
+    pub request: i64,
     /// The event.
     pub event: &'a Envelope,
     /// Its inbox row with the time from [`renew`], if it is parked.
@@ -47,6 +49,7 @@ impl TokenKey {
 #[derive(Serialize)]
 struct Fields<'a> {
     consumer: &'a str,
+    request: i64,
     id: Uuid,
     day: NaiveDate,
     source: String,
@@ -103,6 +106,7 @@ impl Attempt<'_> {
         let (id_seed, id_millis) = id_seed(event, consumer);
         Fields {
             consumer,
+            request: self.request,
             id: row.event_id,
             day: row.day,
             source: Identity::of(event).source,
@@ -134,6 +138,20 @@ pub async fn revoke(store: &Postgres, tx: &mut Tx, consumer: &str, row: Admissio
     let query = store.inner.sql.revoke_tokens.query().bind(consumer).bind(row.event_id).bind(row.day);
     let is_done = async { query.fetch_optional(&mut **tx).await?.map_or(Ok(false), |row| row.try_get(0)) };
     is_done.await.map_err(|error| store.inner.failed("checking the inbox for the application's commit", error))
+}
+
+/// Whether the event's inbox row is the work of this request, and not of another.
+pub async fn has_committed(
+    store: &Postgres,
+    tx: &mut Tx,
+    consumer: &str,
+    event: &Envelope,
+    request: i64,
+) -> Result<bool, StoreError> {
+    let (ids, days) = columns(Arrival::of(event).places().into_iter());
+    let query = store.inner.sql.check_request_committed.query().bind(consumer).bind(ids).bind(days).bind(request);
+    let found = async { query.fetch_one(&mut **tx).await?.try_get(0) };
+    found.await.map_err(|error| store.inner.failed("checking which request has committed", error))
 }
 
 /// Wakes the relay, since the application may have published.

@@ -154,9 +154,9 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
         // a 503 is the application's own, since it has passed the probe
         _ if matches!(status.as_u16(), 502 | 504) => Response::Lost(why),
-        _ if status.is_redirection() => {
-            Response::Failure(Failure::retry(format!("{why}; redirects are not followed; check --to, and that it needs no login")))
-        }
+        _ if status.is_redirection() => Response::Failure(Failure::retry(format!(
+            "{why}; redirects are not followed; check --to, and that it needs no login"
+        ))),
         _ => Response::Failure(Failure::retry(why)),
     }
 }

@@ -6,6 +6,9 @@
 -- The inbox row is the only lock. The sidecar writes or updates it before it parks an event, gives it up or goes on to the next,
 -- so a late transaction either commits before that, or is not admitted.
 
+-- The request whose transaction has written the row; NULL for other writers.
+ALTER TABLE malote.inbox ADD COLUMN request bigint;
+
 -- One row, which the first sidecar writes. It signs tokens, so that only a sidecar can have an event admitted.
 CREATE TABLE malote.token_key (
     one    boolean PRIMARY KEY DEFAULT true CHECK (one),
@@ -61,6 +64,7 @@ DECLARE
     fields text;
     admission jsonb;
     service text;
+    request_id bigint;
     operation_id text;
     is_admitted boolean;
     ignored text;
@@ -88,6 +92,7 @@ BEGIN
     fields := convert_from(decode(body, 'base64'), 'UTF8');
     admission := fields;
     service := admission ->> 'consumer';
+    request_id := admission ->> 'request';
     operation_id := admission ->> 'operation';
 
     IF operation_id IS NOT NULL THEN
@@ -100,21 +105,21 @@ BEGIN
         END IF;
     END IF;
 
-    INSERT INTO malote.inbox (consumer, event_id, day, source)
-    VALUES (service, (admission ->> 'id')::uuid, (admission ->> 'day')::date, admission ->> 'source')
+    INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+    VALUES (service, (admission ->> 'id')::uuid, (admission ->> 'day')::date, admission ->> 'source', request_id)
     ON CONFLICT (consumer, event_id, day) DO NOTHING;
     is_admitted := FOUND;
     IF NOT is_admitted AND admission ? 'own_id' THEN
         -- another source may have used the id; see malote_core::inbox
-        INSERT INTO malote.inbox (consumer, event_id, day, source)
-        SELECT service, (admission ->> 'own_id')::uuid, i.day, admission ->> 'source' FROM malote.inbox i
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+        SELECT service, (admission ->> 'own_id')::uuid, i.day, admission ->> 'source', request_id FROM malote.inbox i
          WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
            AND i.source <> admission ->> 'source'
         ON CONFLICT (consumer, event_id, day) DO NOTHING;
         is_admitted := FOUND;
     ELSIF NOT is_admitted THEN
         -- a retry; the sidecar revokes its token by changing `at`
-        UPDATE malote.inbox i SET state = 'done', at = malote.clock()
+        UPDATE malote.inbox i SET state = 'done', at = malote.clock(), request = request_id
          WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
            AND i.state = 'parked' AND i.at = (admission ->> 'at')::timestamptz;
         is_admitted := FOUND;
@@ -122,6 +127,13 @@ BEGIN
     IF NOT is_admitted THEN
         IF operation_id IS NOT NULL THEN
             DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+        END IF;
+        PERFORM FROM malote.inbox i
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.request = request_id;
+        IF FOUND THEN
+            RAISE WARNING 'admit() returns false, because an earlier transaction has committed this request'
+                USING HINT = 'All work for an event belongs in one transaction.';
         END IF;
         RETURN false;
     END IF;

@@ -5,7 +5,10 @@ use super::{
     failure::{ExecutionError, FailureAction, HandlerError},
     route::{RoutedMessage, Target},
 };
-use crate::saga::{Prefetch, UnitOfWork};
+use crate::{
+    saga::{Prefetch, UnitOfWork},
+    sidecar,
+};
 use malote_core::{
     Admitted, Envelope, Lane, LaneState, ServiceStore, Store, Transaction,
     sequence::{Message, Sequencer, Skipped, Step},
@@ -83,7 +86,7 @@ impl<S: ServiceStore> Consumer<S> {
         plan: &TransactionPlan<'_, S>,
     ) -> Result<Vec<MessageOutcome>, ExecutionError> {
         let TransactionPlan { members, until, .. } = plan;
-        self.report_committed_failures(members).await?;
+        self.report_committed_failures(tx, members).await?;
         let mut sequencer = Sequencer::new(plan.messages(), plan.isolate, plan.failed.clone());
         let skip = |n: usize, known, waits| {
             let outcome = self.skipped(&members[n], known, waits)?;
@@ -117,13 +120,19 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(sequencer.into_outcomes())
     }
 
-    async fn report_committed_failures(&self, members: &[TransactionMember<'_, S>]) -> Result<(), ExecutionError> {
+    async fn report_committed_failures(
+        &self,
+        tx: &mut S::Tx,
+        members: &[TransactionMember<'_, S>],
+    ) -> Result<(), ExecutionError> {
         let service = &*self.service.name;
         for TransactionMember { message, .. } in members.iter().filter(|member| member.is_committed) {
-            if let Some((event, store)) = message.envelope().zip(self.service.store.internal())
-                && let Some(incident) = message.push.incident_if_committed(service, event)
+            if let Target::Push(event, application) = &message.target
+                && let Some((request, store)) = message.push.failed_request().zip(self.service.store.internal())
+                && application.has_committed(tx, event, request).await?
             {
-                tracing::error!(service, event = %event.id, kind = incident.kind, "{}", incident.detail);
+                let (incident, key) = (sidecar::failure_committed(service, event), &message.lane.key);
+                tracing::error!(service, event = %event.id, key, kind = incident.kind, "{}", incident.detail);
                 store.record_incident(&incident).await?;
             }
         }

@@ -89,7 +89,9 @@ impl<S: ServiceStore> Consumer<S> {
             in_handlers = handlers_begun.elapsed();
             let waiting = if outcomes.first().is_some_and(MessageOutcome::blocks_lane) { behind } else { &[] };
             let mut writes = self.writes_of(&mut tx, plan, outcomes);
-            let waits = self.admit(&mut tx, waiting).await?;
+            let mut waits = self.admit(&mut tx, waiting).await?;
+            // parking would reopen their inbox rows
+            waits.retain(|member| !member.is_committed);
             writes.park.extend(waits.iter().map(|member| member.message.park(member.admitted, None)));
             self.write(&mut tx, &mut writes).await?;
             self.record_run_ends(&mut tx, messages.iter().chain(waiting)).await?;
@@ -123,7 +125,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(written.messages)
     }
 
-    /// Admits messages to the inbox, and returns those that are not duplicates.
+    /// Admits messages to the inbox, and returns those that are new, or that a sidecar's application may just have committed.
     async fn admit<'m>(
         &self,
         tx: &mut S::Tx,

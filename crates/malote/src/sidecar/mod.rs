@@ -20,7 +20,7 @@ mod push_state;
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
 pub use postgres::{Subscriptions, mount, mount_publisher};
-pub(crate) use push_state::PushState;
+pub(crate) use push_state::{PushState, failure_committed};
 
 use crate::any_handler::CallResult;
 use malote_core::{Admission, BoxFuture, Envelope, Failure, Outcome, Store, StoreError, TraceContext};
@@ -71,6 +71,14 @@ pub(crate) trait Application<S: Store>: Send + Sync {
 
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
     fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
+
+    /// Whether this request has written the event's inbox row.
+    fn has_committed<'a>(
+        &'a self,
+        tx: &'a mut S::Tx,
+        event: &'a Envelope,
+        request: i64,
+    ) -> BoxFuture<'a, Result<bool, StoreError>>;
 
     /// Whether it calls `admit`, so that a repeated request has no effect.
     fn admits(&self) -> bool;

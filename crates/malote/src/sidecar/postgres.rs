@@ -102,8 +102,9 @@ impl PostgresApplication {
         if let Some(result) = self.settled(event, address).await? {
             return Ok(Ok(result));
         }
-        let trace = cause.trace.clone();
-        let attempt = Attempt { consumer, event, parked: None, cause, is_command, address, timeout: self.timeout };
+        let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
+        let attempt =
+            Attempt { consumer, request, event, parked: None, cause, is_command, address, timeout: self.timeout };
         let token = match self.at_least_once {
             true => None,
             false => match self.token(attempt, parked).await {
@@ -125,7 +126,7 @@ impl PostgresApplication {
             Response::Failure(failure) => {
                 // a restore may have replaced it
                 *self.key.lock().await = None;
-                push.mark_failed();
+                push.mark_failed(request);
                 Err(failure)
             }
             Response::Lost(why) => {
@@ -152,6 +153,15 @@ impl Application<Postgres> for PostgresApplication {
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
         Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
+    }
+
+    fn has_committed<'a>(
+        &'a self,
+        tx: &'a mut Tx,
+        event: &'a Envelope,
+        request: i64,
+    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(tokens::has_committed(self.outbox.store(), tx, &self.service, event, request))
     }
 
     fn admits(&self) -> bool {

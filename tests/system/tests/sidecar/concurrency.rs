@@ -49,12 +49,7 @@ async fn a_locked_duplicate_delays_no_other_key() {
     )
     .await
     .unwrap();
-    let columns = "id, type, key, headers, payload";
-    scene
-        .execute(&format!(
-            "INSERT INTO malote.outbox ({columns}) SELECT {columns} FROM malote.outbox ORDER BY seq LIMIT 1"
-        ))
-        .await;
+    scene.resend(1).await;
     scene.until_blocked().await;
     scene.ping_keys(2..3).await;
     assert_eq!(scene.handle(200).await, 2);

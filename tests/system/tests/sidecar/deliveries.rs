@@ -48,6 +48,47 @@ async fn a_failure_that_has_committed_is_an_incident() {
     }
 }
 
+/// Another replica commits the event during a first attempt, and during a retry.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_commit_of_another_request_is_no_incident() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping(0..3).await;
+    let call = scene.next().await;
+    let id = call.event()["id"].as_str().unwrap().to_owned();
+    scene
+        .execute(&format!("INSERT INTO malote.inbox (consumer, event_id, day) VALUES ('app', '{id}', '1970-01-01')"))
+        .await;
+    call.answer(500, &[]);
+    scene.next().await.answer(500, &[]);
+    let retry = scene.next().await;
+    assert_eq!(retry.n(), 1);
+    let id = retry.event()["id"].as_str().unwrap().to_owned();
+    scene.execute(&format!("UPDATE malote.inbox SET state = 'done' WHERE event_id = '{id}'")).await;
+    retry.answer(500, &[]);
+    assert_eq!(scene.handle(200).await, 2);
+    scene.until_rows("SELECT kind FROM malote.incident", 0).await;
+}
+
+/// After a crash, each duplicate may be an event that the application has just committed. These queue behind an event that
+/// is retried, becomes a dead letter, or succeeds.
+#[tokio::test(flavor = "multi_thread")]
+async fn duplicates_stay_handled_after_a_crash() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping(0..2).await;
+    assert_eq!([scene.handle(200).await, scene.handle(200).await], [0, 1]);
+    scene.fleet.kill9(0);
+    for n in 2..6 {
+        scene.ping([n]).await;
+        scene.resend(n + 1).await;
+    }
+    scene.ping([6]).await;
+    scene.fleet.restart(0);
+    scene.next().await.answer(400, &[("malote-reject", "never")]);
+    assert_eq!(scene.handle(200).await, 3);
+    scene.next().await.answer(500, &[]);
+    assert_eq!([scene.handle(200).await, scene.handle(200).await, scene.handle(200).await], [4, 5, 6]);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn no_response_discards_an_event() {
     let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };

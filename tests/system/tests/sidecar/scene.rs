@@ -131,6 +131,14 @@ impl Scene {
         self.execute(&format!("SELECT {publish} FROM generate_series({start}, {end} - 1) n")).await;
     }
 
+    /// Publishes the pings with lower numbers again, with their IDs.
+    pub async fn resend(&self, below: i64) {
+        let columns = "id, type, key, headers, payload";
+        let pings = format!("malote.outbox WHERE (convert_from(payload, 'UTF8')::json ->> 'n')::int < {below}");
+        self.execute(&format!("INSERT INTO malote.outbox ({columns}) SELECT {columns} FROM {pings} ORDER BY seq"))
+            .await;
+    }
+
     /// Begins a transaction, and returns it if `admit` lets it go on.
     pub async fn admit(&self, call: &Call) -> Option<Tx> {
         let mut tx = self.db.begin().await.unwrap();
