@@ -1,15 +1,22 @@
 //! The sidecar's side of the SQL function `admit`: tokens, and the check of the row that it writes. No part of the public API.
 
-use crate::{Postgres, Tx, inbox::columns, record::text};
+use crate::{
+    Postgres, Tx,
+    inbox::columns,
+    record::{self, text},
+};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
-    Admission, Causation, Envelope, Identity, StoreError, inbox::Arrival, internal::id_seed, saga::Address,
+    Admission, Causation, Envelope, Identity, Lane, StoreError,
+    inbox::Arrival,
+    internal::{Incident, id_seed},
+    saga::Address,
 };
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 use sqlx::Row;
-use std::{collections::BTreeMap, time::Duration};
+use std::{borrow::Cow, collections::BTreeMap, time::Duration};
 use uuid::Uuid;
 
 /// One attempt at an event.
@@ -20,6 +27,8 @@ pub struct Attempt<'a> {
     pub request: i64,
     /// The event.
     pub event: &'a Envelope,
+    /// Its lane.
+    pub lane: &'a Lane,
     /// Its inbox row with the time from [`renew`], if it is parked.
     pub parked: Option<(Admission, DateTime<Utc>)>,
     /// The cause of what the application publishes.
@@ -53,6 +62,8 @@ struct Fields<'a> {
     id: Uuid,
     day: NaiveDate,
     source: String,
+    topic: String,
+    lane: Cow<'a, str>,
     /// What published events inherit.
     headers: BTreeMap<&'static str, String>,
     id_seed: Uuid,
@@ -110,6 +121,8 @@ impl Attempt<'_> {
             id: row.event_id,
             day: row.day,
             source: Identity::of(event).source,
+            topic: text(&self.lane.topic),
+            lane: record::key(&self.lane.key),
             headers: inherited.into_iter().filter_map(|(name, value)| Some((name, value?))).collect(),
             id_seed,
             id_millis,
@@ -152,6 +165,13 @@ pub async fn has_committed(
     let query = store.inner.sql.check_request_committed.query().bind(consumer).bind(ids).bind(days).bind(request);
     let found = async { query.fetch_one(&mut **tx).await?.try_get(0) };
     found.await.map_err(|error| store.inner.failed("checking which request has committed", error))
+}
+
+/// Records an incident in `tx`. Waiting for a second connection could exhaust the pool.
+pub async fn record_incident(store: &Postgres, tx: &mut Tx, incident: &Incident) -> Result<(), StoreError> {
+    let Incident { kind, service, topic, detail } = incident;
+    let insert = store.inner.sql.insert_incident.query().bind(kind).bind(service).bind(topic).bind(text(detail));
+    insert.execute(&mut **tx).await.map(drop).map_err(|error| store.inner.failed("recording an incident", error))
 }
 
 /// Wakes the relay, since the application may have published.

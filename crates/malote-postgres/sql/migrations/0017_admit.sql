@@ -3,7 +3,7 @@
 --   admit   writes the inbox row, and leaves the admission in the setting malote_admission.current, for publish and reply
 --   reply   publishes the reply to a command, and stores it for the command's repeats
 --
--- The inbox row is the only lock. The sidecar writes or updates it before it parks an event, gives it up or goes on to the next,
+-- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to the next,
 -- so a late transaction either commits before that, or is not admitted.
 
 -- The request whose transaction has written the row; NULL for other writers.
@@ -54,6 +54,25 @@ END
 $$;
 CREATE CONSTRAINT TRIGGER require_transaction AFTER INSERT OR UPDATE ON malote.inbox DEFERRABLE INITIALLY DEFERRED
     FOR EACH ROW WHEN (current_setting('malote_admission.statement', true) <> '') EXECUTE FUNCTION malote.require_transaction();
+
+-- Keeps the order between an admitted event and redrives in its lane, which the caller has locked.
+CREATE FUNCTION malote.enter_lane(admission jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (admission ->> 'id')::uuid <> (
+        SELECT p.event_id FROM malote.parked p
+         WHERE p.consumer = admission ->> 'consumer' AND p.topic = admission ->> 'topic' AND p.key = admission ->> 'lane'
+         ORDER BY p.n LIMIT 1)
+    THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit(): an earlier event with this key has just been redriven',
+            HINT = 'Roll back. The sidecar retries this event after that one.';
+    END IF;
+    -- as in record_overtaking.sql; a retry is counted when the sidecar settles it
+    UPDATE malote.lane l SET passed = l.passed + 1
+     WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane'
+       AND l.dead > 0 AND admission ? 'own_id';
+END
+$$;
 
 -- A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
 CREATE FUNCTION malote.admit(token text) RETURNS boolean
@@ -144,6 +163,12 @@ BEGIN
     THEN
         ignored := set_config('idle_in_transaction_session_timeout', admission ->> 'timeout_ms', true);
     END IF;
+    -- a redrive waits for this lock
+    PERFORM FROM malote.lane l
+     WHERE l.consumer = service AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(admission);
+    END IF;
     RETURN set_config('malote_admission.current', fields, true) IS NOT NULL;
 END
 $$;
@@ -204,4 +229,5 @@ CREATE CONSTRAINT TRIGGER require_reply AFTER INSERT ON malote.operation DEFERRA
 
 -- For databases whose default privileges revoke EXECUTE. A caller still needs its privileges on the tables.
 -- Whoever attaches a partition of the inbox needs the trigger's function.
-GRANT EXECUTE ON FUNCTION malote.admit, malote.reply_bytes, malote.refuse_autocommit, malote.require_transaction TO PUBLIC;
+GRANT EXECUTE ON FUNCTION malote.admit, malote.enter_lane, malote.reply_bytes, malote.refuse_autocommit, malote.require_transaction
+    TO PUBLIC;

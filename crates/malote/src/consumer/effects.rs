@@ -59,7 +59,11 @@ impl<S: ServiceStore> Consumer<S> {
             Target::Push(_, application) => {
                 message.push.begin();
                 match self
-                    .instrumented(envelope, &[], application.push(envelope, message.admission, &message.push))
+                    .instrumented(
+                        envelope,
+                        &[],
+                        application.push(envelope, &message.lane, message.admission, &message.push),
+                    )
                     .await
                 {
                     // like an unavailable store, an application that is down is not the message's fault

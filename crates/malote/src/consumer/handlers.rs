@@ -5,10 +5,7 @@ use super::{
     failure::{ExecutionError, FailureAction, HandlerError},
     route::{RoutedMessage, Target},
 };
-use crate::{
-    saga::{Prefetch, UnitOfWork},
-    sidecar,
-};
+use crate::saga::{Prefetch, UnitOfWork};
 use malote_core::{
     Admitted, Envelope, Lane, LaneState, ServiceStore, Store, Transaction,
     sequence::{Message, Sequencer, Skipped, Step},
@@ -86,7 +83,13 @@ impl<S: ServiceStore> Consumer<S> {
         plan: &TransactionPlan<'_, S>,
     ) -> Result<Vec<MessageOutcome>, ExecutionError> {
         let TransactionPlan { members, until, .. } = plan;
-        self.report_committed_failures(tx, members).await?;
+        for TransactionMember { message, .. } in members.iter().filter(|member| member.is_committed) {
+            if let Target::Push(event, application) = &message.target
+                && let Some(request) = message.push.failed_request()
+            {
+                application.report_if_committed(tx, event, request).await?;
+            }
+        }
         let mut sequencer = Sequencer::new(plan.messages(), plan.isolate, plan.failed.clone());
         let skip = |n: usize, known, waits| {
             let outcome = self.skipped(&members[n], known, waits)?;
@@ -118,25 +121,6 @@ impl<S: ServiceStore> Consumer<S> {
             unit.flush(tx).await.map_err(|error| ExecutionError::Handler(error.into()))?;
         }
         Ok(sequencer.into_outcomes())
-    }
-
-    async fn report_committed_failures(
-        &self,
-        tx: &mut S::Tx,
-        members: &[TransactionMember<'_, S>],
-    ) -> Result<(), ExecutionError> {
-        let service = &*self.service.name;
-        for TransactionMember { message, .. } in members.iter().filter(|member| member.is_committed) {
-            if let Target::Push(event, application) = &message.target
-                && let Some((request, store)) = message.push.failed_request().zip(self.service.store.internal())
-                && application.has_committed(tx, event, request).await?
-            {
-                let (incident, key) = (sidecar::failure_committed(service, event), &message.lane.key);
-                tracing::error!(service, event = %event.id, key, kind = incident.kind, "{}", incident.detail);
-                store.record_incident(&incident).await?;
-            }
-        }
-        Ok(())
     }
 
     /// One unit of work for all messages, unless one of them may be rolled back by itself.

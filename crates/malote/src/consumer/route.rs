@@ -170,11 +170,6 @@ impl<'s, S: Store> RoutedMessage<'s, S> {
         matches!(self.target, Target::Effect(..) | Target::Push(..))
     }
 
-    /// Whether this process, or one that has crashed, may have pushed it to the application.
-    pub(super) fn may_be_pushed(&self) -> bool {
-        self.push.has_begun() || self.suspect && matches!(self.target, Target::Push(..))
-    }
-
     /// Whether its handler takes many messages at once, or many results of its effect.
     pub(super) fn is_batched(&self) -> bool {
         match self.target {

@@ -89,9 +89,7 @@ impl<S: ServiceStore> Consumer<S> {
             in_handlers = handlers_begun.elapsed();
             let waiting = if outcomes.first().is_some_and(MessageOutcome::blocks_lane) { behind } else { &[] };
             let mut writes = self.writes_of(&mut tx, plan, outcomes);
-            let mut waits = self.admit(&mut tx, waiting).await?;
-            // parking would reopen their inbox rows
-            waits.retain(|member| !member.is_committed);
+            let waits = self.admit(&mut tx, waiting).await?;
             writes.park.extend(waits.iter().map(|member| member.message.park(member.admitted, None)));
             self.write(&mut tx, &mut writes).await?;
             self.record_run_ends(&mut tx, messages.iter().chain(waiting)).await?;
@@ -125,7 +123,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(written.messages)
     }
 
-    /// Admits messages to the inbox, and returns those that are new, or that a sidecar's application may just have committed.
+    /// Admits messages to the inbox, and returns those that are new, or that this process has pushed.
     async fn admit<'m>(
         &self,
         tx: &mut S::Tx,
@@ -139,7 +137,7 @@ impl<S: ServiceStore> Consumer<S> {
         .into_iter();
         let members = messages.iter().map(|message| {
             let admitted = message.envelope().and_then(|_| admitted.next());
-            let is_committed = admitted.is_some_and(|row| !row.new) && message.may_be_pushed();
+            let is_committed = admitted.is_some_and(|row| !row.new) && message.push.has_begun();
             TransactionMember { message, admitted, is_committed }
         });
         let is_new = |member: &TransactionMember<'_, S>| {
@@ -168,13 +166,14 @@ impl<S: ServiceStore> Consumer<S> {
     fn writes_of(&self, tx: &mut S::Tx, plan: TransactionPlan<'_, S>, outcomes: Vec<MessageOutcome>) -> Writes {
         let TransactionPlan { members, mut lanes, .. } = plan;
         let mut writes = Writes::default();
-        for (TransactionMember { message, admitted, .. }, outcome) in members.into_iter().zip(outcomes) {
+        for (TransactionMember { message, admitted, is_committed }, outcome) in members.into_iter().zip(outcomes) {
             match outcome {
                 MessageOutcome::Handled(events) => {
                     writes.events.extend(events);
                     writes.ended.extend(self.ended_by(message));
                     writes.handled += 1;
-                    if lanes.get(&message.lane) == Some(&LaneState::Passing) {
+                    // `admit` counts its own
+                    if !is_committed && lanes.get(&message.lane) == Some(&LaneState::Passing) {
                         writes.passing.push(message.lane.clone());
                     }
                 }

@@ -20,10 +20,10 @@ mod push_state;
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
 pub use postgres::{Subscriptions, mount, mount_publisher};
-pub(crate) use push_state::{PushState, failure_committed};
+pub(crate) use push_state::PushState;
 
 use crate::any_handler::CallResult;
-use malote_core::{Admission, BoxFuture, Envelope, Failure, Outcome, Store, StoreError, TraceContext};
+use malote_core::{Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext};
 
 /// The connection to an application.
 pub trait Endpoint: Send + Sync + 'static {
@@ -65,6 +65,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
+        lane: &'a Lane,
         parked: Option<Admission>,
         push: &'a PushState,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
@@ -72,13 +73,13 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
     fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;
 
-    /// Whether this request has written the event's inbox row.
-    fn has_committed<'a>(
+    /// Records an incident if this request, which got a failure response, has written the event's inbox row.
+    fn report_if_committed<'a>(
         &'a self,
         tx: &'a mut S::Tx,
         event: &'a Envelope,
         request: i64,
-    ) -> BoxFuture<'a, Result<bool, StoreError>>;
+    ) -> BoxFuture<'a, Result<(), StoreError>>;
 
     /// Whether it calls `admit`, so that a repeated request has no effect.
     fn admits(&self) -> bool;

@@ -6,7 +6,10 @@ use crate::{
     any_handler::{CallResult, cause_of, rejected},
     saga::begin_external,
 };
-use malote_core::{Admission, BoxFuture, Envelope, EventType, Failure, Outcome, StoreError, chain, saga::Address};
+use malote_core::{
+    Admission, BoxFuture, Envelope, EventType, Failure, Lane, Outcome, StoreError, chain, internal::Incident,
+    saga::Address,
+};
 use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
@@ -93,6 +96,7 @@ impl PostgresApplication {
     async fn request(
         &self,
         event: &Envelope,
+        lane: &Lane,
         parked: Option<Admission>,
         push: &PushState,
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
@@ -104,7 +108,7 @@ impl PostgresApplication {
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
         let attempt =
-            Attempt { consumer, request, event, parked: None, cause, is_command, address, timeout: self.timeout };
+            Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout: self.timeout };
         let token = match self.at_least_once {
             true => None,
             false => match self.token(attempt, parked).await {
@@ -145,23 +149,32 @@ impl Application<Postgres> for PostgresApplication {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
+        lane: &'a Lane,
         parked: Option<Admission>,
         push: &'a PushState,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, parked, push))
+        Box::pin(self.request(event, lane, parked, push))
     }
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
         Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
     }
 
-    fn has_committed<'a>(
+    fn report_if_committed<'a>(
         &'a self,
         tx: &'a mut Tx,
         event: &'a Envelope,
         request: i64,
-    ) -> BoxFuture<'a, Result<bool, StoreError>> {
-        Box::pin(tokens::has_committed(self.outbox.store(), tx, &self.service, event, request))
+    ) -> BoxFuture<'a, Result<(), StoreError>> {
+        Box::pin(async move {
+            let (store, service) = (self.outbox.store(), &*self.service);
+            if !tokens::has_committed(store, tx, service, event, request).await? {
+                return Ok(());
+            }
+            let incident = failure_committed(service, event);
+            tracing::error!(service, event = %event.id, key = event.key, kind = incident.kind, "{}", incident.detail);
+            tokens::record_incident(store, tx, &incident).await
+        })
     }
 
     fn admits(&self) -> bool {
@@ -176,5 +189,19 @@ impl Application<Postgres> for PostgresApplication {
 
     fn availability(&self) -> &Availability {
         &self.availability
+    }
+}
+
+/// The incident for a failed request that has committed. Frameworks commit when a handler returns an error response.
+fn failure_committed(service: &str, event: &Envelope) -> Incident {
+    Incident {
+        kind: Incident::FAILURE_COMMITTED.into(),
+        service: service.into(),
+        topic: Some(event.topic.clone()),
+        detail: format!(
+            "the application answered events of type {} with a failure, but committed. They count as handled, and their \
+             effects may be missing; the sidecar's log has their IDs. The application must roll back when it reports a failure",
+            event.kind
+        ),
     }
 }

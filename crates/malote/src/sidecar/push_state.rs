@@ -1,6 +1,5 @@
 //! What is known of an event's push, for the transaction that then looks for its inbox row.
 
-use malote_core::{Envelope, internal::Incident};
 use std::sync::{
     Mutex, PoisonError,
     atomic::{AtomicBool, Ordering::Relaxed},
@@ -29,19 +28,5 @@ impl PushState {
 
     pub(crate) fn failed_request(&self) -> Option<i64> {
         *self.failed_request.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-/// The incident for a failed request that has committed. Frameworks commit when a handler returns an error response.
-pub(crate) fn failure_committed(service: &str, event: &Envelope) -> Incident {
-    Incident {
-        kind: Incident::FAILURE_COMMITTED.into(),
-        service: service.into(),
-        topic: Some(event.topic.clone()),
-        detail: format!(
-            "the application answered events of type {} with a failure, but committed. They count as handled, and their \
-             effects may be missing; the sidecar's log has their IDs. The application must roll back when it reports a failure",
-            event.kind
-        ),
     }
 }

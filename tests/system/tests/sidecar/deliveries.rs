@@ -56,21 +56,22 @@ async fn a_commit_of_another_request_is_no_incident() {
     let call = scene.next().await;
     let id = call.event()["id"].as_str().unwrap().to_owned();
     scene
-        .execute(&format!("INSERT INTO malote.inbox (consumer, event_id, day) VALUES ('app', '{id}', '1970-01-01')"))
+        .execute(&format!(
+            "INSERT INTO malote.inbox (consumer, event_id, day, request) VALUES ('app', '{id}', '1970-01-01', 1)"
+        ))
         .await;
     call.answer(500, &[]);
     scene.next().await.answer(500, &[]);
     let retry = scene.next().await;
     assert_eq!(retry.n(), 1);
     let id = retry.event()["id"].as_str().unwrap().to_owned();
-    scene.execute(&format!("UPDATE malote.inbox SET state = 'done' WHERE event_id = '{id}'")).await;
+    scene.execute(&format!("UPDATE malote.inbox SET state = 'done', request = 1 WHERE event_id = '{id}'")).await;
     retry.answer(500, &[]);
     assert_eq!(scene.handle(200).await, 2);
     scene.until_rows("SELECT kind FROM malote.incident", 0).await;
 }
 
-/// After a crash, each duplicate may be an event that the application has just committed. These queue behind an event that
-/// is retried, becomes a dead letter, or succeeds.
+/// They queue behind an event that becomes a dead letter, succeeds, or is retried.
 #[tokio::test(flavor = "multi_thread")]
 async fn duplicates_stay_handled_after_a_crash() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
@@ -190,19 +191,6 @@ async fn an_outage_is_noticed_without_events() {
     scene.until_ready_is(503).await;
     scene.listen().await;
     scene.until_ready_is(200).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_redrive_knows_of_later_commits() {
-    let Some(mut scene) = Scene::start(&[]).await else { return };
-    scene.ping(0..2).await;
-    scene.next().await.answer(400, &[("malote-reject", "not yet")]);
-    scene.handle(200).await;
-    scene.until_rows("SELECT key FROM malote.lane WHERE passed = 1", 1).await;
-    let redrive = ["dead", "redrive", "1", "--reason", "test", "--yes"];
-    assert_eq!(scene.malote(&redrive).status.code(), Some(3));
-    assert!(scene.malote(&[&redrive[..], &["--force-stale"]].concat()).status.success());
-    assert_eq!(scene.handle(200).await, 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

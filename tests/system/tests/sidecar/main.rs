@@ -4,5 +4,6 @@
 mod commands;
 mod concurrency;
 mod deliveries;
+mod redrives;
 mod saga;
 mod scene;

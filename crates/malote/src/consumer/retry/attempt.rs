@@ -13,6 +13,7 @@ use super::{Retrier, lanes::ClaimedLane};
 use crate::consumer::{
     failure::{ExecutionError, FailureAction, HandlerError},
     handlers::{MessageOutcome, TransactionMember, TransactionPlan},
+    route::Target,
 };
 use malote_core::{
     AttemptOutcome, Attempted, BoxFuture, Class, Parked, ServiceStore, Transaction,
@@ -164,10 +165,13 @@ impl<S: ServiceStore> Retrier<S> {
         let mut outcomes = self.consumer.run_handlers(tx, &plan).await?.into_iter();
         let (mut events, mut ended, mut endings) = (Vec::new(), BTreeSet::new(), Vec::new());
         for lane in lanes {
-            let mut of_lane = Vec::new();
+            let (mut of_lane, mut is_blocked) = (Vec::new(), false);
             for (message, outcome) in lane.messages.iter().take(each).zip(outcomes.by_ref()) {
+                // endings are matched by position, so a committed push behind a waiting message is settled later
+                is_blocked |= matches!(outcome, MessageOutcome::Behind);
                 of_lane.extend(match outcome {
                     MessageOutcome::Behind => None,
+                    _ if is_blocked && matches!(message.target, Target::Push(..)) => None,
                     MessageOutcome::Handled(emitted) => {
                         events.extend(emitted);
                         ended.extend(self.consumer.ended_by(message));
