@@ -55,6 +55,10 @@ $$;
 CREATE CONSTRAINT TRIGGER require_transaction AFTER INSERT OR UPDATE ON malote.inbox DEFERRABLE INITIALLY DEFERRED
     FOR EACH ROW WHEN (current_setting('malote_admission.statement', true) <> '') EXECUTE FUNCTION malote.require_transaction();
 
+-- Returns false. An application that ignores this result must not repeat the effect.
+CREATE FUNCTION malote.refuse_request() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$ SELECT set_config('transaction_read_only', 'on', true) IS NULL $$;
+
 -- Keeps the order between an admitted event and redrives in its lane, which the caller has locked.
 CREATE FUNCTION malote.enter_lane(admission jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -120,7 +124,7 @@ BEGIN
         INSERT INTO malote.operation (consumer, id, topic) VALUES (service, operation_id, '') ON CONFLICT (consumer, id) DO NOTHING;
         IF NOT FOUND THEN
             -- it is answered or compensated; the sidecar repeats the reply
-            RETURN false;
+            RETURN malote.refuse_request();
         END IF;
     END IF;
 
@@ -154,7 +158,7 @@ BEGIN
             RAISE WARNING 'admit() returns false, because an earlier transaction has committed this request'
                 USING HINT = 'All work for an event belongs in one transaction.';
         END IF;
-        RETURN false;
+        RETURN malote.refuse_request();
     END IF;
 
     -- an application that freezes must not hold its key for ever
@@ -229,5 +233,5 @@ CREATE CONSTRAINT TRIGGER require_reply AFTER INSERT ON malote.operation DEFERRA
 
 -- For databases whose default privileges revoke EXECUTE. A caller still needs its privileges on the tables.
 -- Whoever attaches a partition of the inbox needs the trigger's function.
-GRANT EXECUTE ON FUNCTION malote.admit, malote.enter_lane, malote.reply_bytes, malote.refuse_autocommit, malote.require_transaction
-    TO PUBLIC;
+GRANT EXECUTE ON FUNCTION malote.admit, malote.enter_lane, malote.reply_bytes, malote.refuse_autocommit, malote.refuse_request,
+    malote.require_transaction TO PUBLIC;

@@ -14,7 +14,7 @@ fn operation(name: &str) -> String {
 
 impl Scene {
     /// Sends `do`, or `undo` which compensates it, as a coordinator would.
-    async fn command(&self, kind: &str) {
+    pub async fn command(&self, kind: &str) {
         let headers = json!({
             "source": "shop", "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(),
             "malotesagaoperation": operation(kind), "malotesagaundoes": (kind == "undo").then(|| operation("do")),

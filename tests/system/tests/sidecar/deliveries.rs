@@ -132,6 +132,36 @@ async fn a_request_that_timed_out_is_not_admitted() {
     }
 }
 
+/// For an event that is handled, and for a command that is answered.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refused_request_cannot_write() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.execute("CREATE TABLE work (n int)").await;
+    for is_command in [false, true] {
+        if is_command {
+            scene.command("do").await
+        } else {
+            scene.ping([0]).await
+        }
+        let call = scene.next().await;
+        let mut tx = scene.admit(&call).await.unwrap();
+        if is_command {
+            run(&mut tx, "SELECT malote.reply('done', '{}')").await.unwrap();
+        }
+        tx.commit().await.unwrap();
+        let admit = format!("malote.admit('{}')", call.header("malote-attempt"));
+        for work in ["INSERT INTO work VALUES (0)", "SELECT malote.publish('pong', '{}')"] {
+            let mut tx = scene.db.begin().await.unwrap();
+            let error = run(&mut tx, &format!("SELECT {admit}; {work}")).await.unwrap_err();
+            assert!(error.contains("read-only transaction"), "{error}");
+        }
+        // a statement that uses the result is not refused
+        scene.execute(&format!("INSERT INTO work SELECT 0 WHERE {admit}")).await;
+        call.answer(200, &[]);
+    }
+    scene.until_rows("SELECT n::text FROM work", 0).await;
+}
+
 /// On a first attempt, and on a retry.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_waits_for_an_open_transaction() {
