@@ -103,8 +103,15 @@ async fn a_dropped_transaction_leaves_a_clean_connection() {
         match n {
             0 => drop(tx),
             1 => {
-                drop(tokio::time::timeout(Duration::from_millis(20), tx.execute("SELECT pg_sleep(0.2)")).await);
+                watcher.execute("SELECT pg_advisory_lock(1)").await.unwrap();
+                let waiters = "SELECT count(*) FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+                let waiters = async || sqlx::query_scalar(waiters).fetch_one(&mut watcher).await.unwrap();
+                tokio::select! {
+                    _ = tx.execute("SELECT pg_advisory_xact_lock(1)") => panic!("the lock is held"),
+                    _ = wait_until("the statement is blocked", waiters, |count: &i64| *count > 0) => {}
+                }
                 drop(tx);
+                watcher.execute("SELECT pg_advisory_unlock(1)").await.unwrap();
             }
             2 => {
                 tx.execute("SELECT 1 / 0").await.unwrap_err();
