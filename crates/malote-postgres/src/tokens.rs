@@ -153,7 +153,7 @@ pub async fn revoke(store: &Postgres, tx: &mut Tx, consumer: &str, row: Admissio
     is_done.await.map_err(|error| store.inner.failed("checking the inbox for the application's commit", error))
 }
 
-/// Whether the event's inbox row is the work of this request, and not of another.
+/// Whether this request, and not another, has written the event's inbox row.
 pub async fn has_committed(
     store: &Postgres,
     tx: &mut Tx,
@@ -169,8 +169,7 @@ pub async fn has_committed(
 
 /// Records an incident in `tx`. Waiting for a second connection could exhaust the pool.
 pub async fn record_incident(store: &Postgres, tx: &mut Tx, incident: &Incident) -> Result<(), StoreError> {
-    let Incident { kind, service, topic, detail } = incident;
-    let insert = store.inner.sql.insert_incident.query().bind(kind).bind(service).bind(topic).bind(text(detail));
+    let insert = store.inner.insert_incident(incident);
     insert.execute(&mut **tx).await.map(drop).map_err(|error| store.inner.failed("recording an incident", error))
 }
 

@@ -1,16 +1,20 @@
 //! The table `incident`.
 
-use crate::{Postgres, inspect::end, record};
+use crate::{Postgres, inspect::end, record, sql::Query, store::Inner};
 use malote_core::{
     inspect::{AuditInfo, InspectFuture},
     internal::{Incident, IncidentRow, Incidents},
 };
 
+impl Inner {
+    pub(crate) fn insert_incident(&self, Incident { kind, service, topic, detail }: &Incident) -> Query {
+        self.sql.insert_incident.query().bind(kind).bind(service).bind(topic).bind(record::text(detail))
+    }
+}
+
 impl Incidents for Postgres {
     fn record_incident<'a>(&'a self, incident: &'a Incident) -> InspectFuture<'a, ()> {
-        let Incident { kind, service, topic, detail } = incident;
-        let insert = self.inner.sql.insert_incident.query().bind(kind).bind(service).bind(topic);
-        let insert = insert.bind(record::text(detail));
+        let insert = self.inner.insert_incident(incident);
         self.with_context("recording an incident", async { self.inner.execute(insert).await.map(drop) })
     }
 

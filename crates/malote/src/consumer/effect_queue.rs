@@ -38,6 +38,7 @@ impl<S: ServiceStore> Consumer<S> {
             let checked = push.as_ref().and_then(CheckedPush::is_due);
             failure = Box::pin(self.call_checked_effect(&queue[0], checked)).await.err();
             if failure.is_none() {
+                // a push needs no permit for its record
                 permit.take_if(|_| push.is_some());
                 match Box::pin(results.record_first(queue)).await? {
                     Ok(()) => return ControlFlow::Continue(1),
