@@ -43,7 +43,7 @@ pub struct Common {
     #[arg(long = "MALOTE_REDIS", value_parser = server)]
     pub redis: Option<String>,
     /// Where traces and metrics go by OTLP; metrics are at /metrics in any case
-    #[arg(long = "OTEL_EXPORTER_OTLP_ENDPOINT", value_parser = server)]
+    #[arg(long = "OTEL_EXPORTER_OTLP_ENDPOINT", value_parser = collector)]
     pub otlp: Option<String>,
     /// What is logged to standard error
     #[arg(long = "RUST_LOG", default_value = "info")]
@@ -149,6 +149,10 @@ pub(crate) const NO_BROKER: &str = "this program was built without the feature `
 
 fn server(text: &str) -> Result<String, &'static str> {
     if cfg!(feature = "servers") { Ok(text.into()) } else { Err(NO_BROKER) }
+}
+
+fn collector(text: &str) -> Result<String, &'static str> {
+    if cfg!(feature = "postgres") { Ok(text.into()) } else { Err(FILES_ONLY) }
 }
 
 #[cfg(test)]
