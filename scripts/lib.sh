@@ -2,7 +2,8 @@
 # Shared by the scripts beside it, which source it from the repository's root.
 # They also run on macOS: bash 3.2, BSD tools, and no /proc.
 
-say() { printf '%s\n' "$*" >&2; }
+# A closed terminal must not abort a clean-up.
+say() { printf '%s\n' "$*" >&2 || true; }
 
 die() {
   say "$0: $*"
@@ -30,6 +31,15 @@ processors() { getconf _NPROCESSORS_ONLN; }
 
 # within SECONDS COMMAND…: ends the command with status 142 if it takes longer.
 within() { perl -e 'alarm shift; exec @ARGV or exit 127' "$@"; }
+
+# on_exit COMMAND: runs it when the script ends, for any reason. Further signals do not interrupt it: make forwards a
+# SIGTERM that the script has already received with its process group.
+# shellcheck disable=SC2064
+on_exit() {
+  local ignore="trap '' HUP INT PIPE TERM" signal
+  trap "$ignore; $1" EXIT
+  for signal in HUP INT PIPE TERM; do trap "$ignore; exit $((128 + $(kill -l $signal)))" $signal; done
+}
 
 # --- programs that the scripts install, into the target folder ---------------
 
@@ -85,6 +95,9 @@ find_servers() {
 # macOS has a `java` that only says that there is none.
 has_java() { java -version >/dev/null 2>&1; }
 
+# Whether OpenSSL's headers are installed, which Kafka over TLS needs.
+has_libssl() { pkg-config --exists openssl 2>/dev/null; }
+
 # Points TMPDIR at a new folder, which is removed with all that is left in it when the script ends.
 own_tmp() {
   local base=${TMPDIR:-/tmp}
@@ -131,7 +144,10 @@ start() (
   # job control gives it a process group of its own, out of the reach of Ctrl-C
   set -m
   trap '' HUP
+  # No signal may come between the start and the pid file. The command would inherit ignored signals, but not caught ones.
+  trap : INT TERM
   "$@" </dev/null >>"$UP_DATA/$name.log" 2>&1 &
+  trap '' INT TERM
   echo "$! $(started_at $!)" >"$UP_DATA/$name.pid"
 )
 

@@ -2,6 +2,20 @@
 # The servers of the local stack as processes; sourced by scripts/up. Each
 # function starts one if it does not run yet, and returns when it is ready.
 
+# up_build TRANSPORT: builds the examples into $programs, and the command into $UP_DATA.
+up_build() {
+  local options=(--config dev/sqlite.toml --profile demo)
+  programs=$(target_dir)/demo
+  if [ "${UP_PROFILE:-demo}" = dev ]; then
+    options=(--profile dev) programs=$(target_dir)/debug
+  fi
+  [ "$1" = kafka ] ||
+    options+=(--no-default-features --features "payments/postgres,orders/postgres,malote-cli/otel,malote-cli/contracts")
+  cargo build "${options[@]}" --locked -p payments -p orders -p provider -p malote-cli
+  # A copy: `make demo` overwrites this `malote` with a build without PostgreSQL.
+  install "$programs/malote" "$UP_DATA/malote"
+}
+
 up_postgres() {
   is_up postgres && return
   free_port PostgreSQL "$UP_POSTGRES" UP_POSTGRES
@@ -64,7 +78,6 @@ kafka_answers() (
 # Collector and Jaeger. Fails, with the reason said, where they cannot be built.
 up_tracing() {
   is_up jaeger && is_up otelcol && return
-  [ "${UP_TRACING:-on}" != off ] || { say "tracing is switched off"; return 1; }
   local bin
   bin=$(target_dir)/up/bin
   mkdir -p "$bin"
@@ -118,5 +131,5 @@ jaeger_ui() {
   echo "${manifest:+$manifest/jaeger-ui/build}"
 }
 
-# free_port SERVER PORT VARIABLE
-free_port() { ! listens "$2" || die "port $2 is taken, and not by us: set $3 to another for $1"; }
+# free_port NAME PORT [VARIABLE]: otherwise another program's response could pass for readiness.
+free_port() { ! listens "$2" || die "$1 needs port $2, which is in use${3:+; set $3 to another}"; }
