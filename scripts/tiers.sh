@@ -27,6 +27,7 @@ quick_tier() {
 system_tier() {
   local program
   build=(--locked --workspace)
+  [ "${MALOTE_TEST_KAFKA_TLS:-on}" = off ] || ! has_libssl || build+=(--features malote-kafka/tls)
   servers=()
   # Unit tests run here again: some exist only with Kafka, Redis or OTLP.
   targets=(--lib --bins)

@@ -17,19 +17,22 @@ env:
 
 jobs:
   check:
-    name: make ${{ matrix.target }}
+    name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        target: [test, lint, test-system]
+        command: [make test, make lint, scripts/compatible newest, make test-system, scripts/test-up]
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The API comparison needs the releases' commits.
+          fetch-depth: 0
       # The scripts use it to get nextest and the linters without compiling them.
       - uses: mamba-org/setup-micromamba@v2
       - run: rustup toolchain install
       - uses: Swatinem/rust-cache@v2
         with:
-          key: ${{ matrix.target }}
-      - run: make ${{ matrix.target }}
+          key: ${{ matrix.command }}
+      - run: ${{ matrix.command }}
