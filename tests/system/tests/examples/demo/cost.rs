@@ -55,10 +55,12 @@ async fn soak_a_payment_and_doing_nothing_cost_as_many_statements_as_before() {
     settle(50).await;
     as_expected("a payment", (counts(&system).0 - before) as f64 / 50.0, PAYMENT);
     // Each commit has every background task look once more, the slowest after five seconds. So the first windows still
-    // count the end of the payments, and a later one may count a clean-up: the cheapest one is the idle one.
-    let mut idle = f64::MAX;
-    for _ in 0..4 {
-        idle = idle.min(idle_cost(&system, 2).await);
+    // count the end of the payments, and a later one may count a clean-up.
+    idle_cost(&system, 4).await;
+    let mut idle = [0.0; 5];
+    for window in &mut idle {
+        *window = idle_cost(&system, 2).await;
     }
-    as_expected("doing nothing", idle, IDLE);
+    idle.sort_by(f64::total_cmp);
+    as_expected("doing nothing", idle[idle.len() / 2], IDLE);
 }

@@ -38,12 +38,12 @@ mod own_broker {
     };
 
     const CLIENTS: usize = 64;
-    const ROUNDS: usize = 12;
+    const ROUNDS: usize = 11;
     const NOTIFIED: &str = "SELECT count(*) FROM notifications";
     /// The statements of the services. Those of the test begin with `SELECT count`.
     const STATEMENTS: &str = "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE 'SELECT count(%'";
 
-    /// The cheapest round counts: polls and batches that a busy machine tears apart only add statements.
+    /// The median round counts. The test runs alone, because a busy machine splits batches and adds polls.
     #[tokio::test(flavor = "multi_thread")]
     async fn a_payment_takes_at_most_fifteen_statements_with_64_clients() {
         let postgres = Postgres::builder().setting("shared_preload_libraries", "pg_stat_statements");
@@ -66,7 +66,8 @@ mod own_broker {
             costs.push(statements / CLIENTS as f64);
         }
         println!("statements for a payment: {costs:.1?}");
-        assert!(costs.iter().any(|cost| *cost <= 15.0), "statements for a payment: {costs:.1?}");
+        costs.sort_by(f64::total_cmp);
+        assert!(costs[ROUNDS / 2] <= 15.0, "statements for a payment: {costs:.1?}");
         assert_consistent(&system, &ids).await;
     }
 }
