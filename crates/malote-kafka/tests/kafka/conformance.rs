@@ -1,7 +1,7 @@
 //! Kafka does what every transport has to do.
 
 use malote_kafka::Kafka;
-use malote_testkit::conformance::transport::{Features, TransportFixture};
+use malote_testkit::conformance::transport::{Capability, Features, TransportFixture};
 
 struct Broker(String);
 
@@ -13,6 +13,9 @@ impl TransportFixture for Broker {
     }
     fn features(&self) -> Features {
         Features::default()
+    }
+    fn capabilities(&self) -> &'static [Capability] {
+        Capability::COMMON
     }
 }
 

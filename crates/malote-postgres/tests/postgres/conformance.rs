@@ -4,6 +4,7 @@ use crate::common::{open, open_alone};
 use malote_testkit::conformance::store;
 
 malote_testkit::store_conformance!(@without_transaction_ids open);
+malote_testkit::store_conformance!(@each open: internal_operations_are_supported);
 malote_testkit::inspect_conformance!(open);
 
 #[tokio::test]

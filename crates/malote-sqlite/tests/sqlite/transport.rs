@@ -2,7 +2,7 @@
 
 use crate::common::LONG;
 use malote_sqlite::Embedded;
-use malote_testkit::conformance::transport::{Features, TransportFixture};
+use malote_testkit::conformance::transport::{Capability, Features, TransportFixture};
 use tempfile::TempDir;
 
 struct Log(TempDir);
@@ -14,6 +14,9 @@ impl TransportFixture for Log {
     }
     fn features(&self) -> Features {
         Features::default()
+    }
+    fn capabilities(&self) -> &'static [Capability] {
+        Capability::COMMON
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::common::LEASE;
 use malote_postgres::Log;
 use malote_testkit::{
-    conformance::transport::{Features, TransportFixture},
+    conformance::transport::{Capability, Features, TransportFixture},
     servers::{self, PgBouncer},
 };
 
@@ -21,6 +21,9 @@ impl TransportFixture for Pooled {
     }
     fn features(&self) -> Features {
         Features::default()
+    }
+    fn capabilities(&self) -> &'static [Capability] {
+        Capability::ALL
     }
 }
 

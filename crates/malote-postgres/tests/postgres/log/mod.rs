@@ -8,7 +8,7 @@ use crate::common::LEASE;
 use malote_core::{Subscription, Transport};
 use malote_postgres::{Log, LogBuilder};
 use malote_testkit::{
-    conformance::transport::{Features, TransportFixture, acknowledge, ensure, envelope, publish, take},
+    conformance::transport::{Capability, Features, TransportFixture, acknowledge, ensure, envelope, publish, take},
     servers,
     wait::wait_until,
 };
@@ -73,6 +73,9 @@ impl TransportFixture for Fixture {
     }
     fn features(&self) -> Features {
         Features::default()
+    }
+    fn capabilities(&self) -> &'static [Capability] {
+        Capability::ALL
     }
 }
 

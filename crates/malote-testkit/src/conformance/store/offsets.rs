@@ -5,6 +5,12 @@ use malote_core::{
     internal::{OffsetClaim, OffsetSave},
 };
 
+/// For malote's own stores only. Other stores lack these operations, and skip their tests.
+#[doc(hidden)]
+pub async fn internal_operations_are_supported(store: impl ServiceStore) {
+    assert!(store.internal().is_some());
+}
+
 /// A claim needs the row that it expects, and a save needs its owner's row at or beyond the last save.
 #[doc(hidden)]
 pub async fn offsets_advance_only_for_their_owner(store: impl ServiceStore) {

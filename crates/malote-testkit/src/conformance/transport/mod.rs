@@ -4,11 +4,12 @@
 //! and groups of its own, so that one broker may serve all. An adapter runs them all as tests of
 //! their own by [`transport_conformance!`](crate::transport_conformance).
 
+mod capabilities;
 mod groups;
 mod records;
 mod tracking;
 
-pub use self::{groups::*, records::*, tracking::*};
+pub use self::{capabilities::*, groups::*, records::*, tracking::*};
 pub use super::former_names::transport::*;
 
 use crate::clock::WallClock;
@@ -48,6 +49,7 @@ macro_rules! transport_conformance {
             an_acknowledgement_from_before_changes_nothing
             each_partition_is_listed_with_its_owner
             a_tracked_partition_starts_where_it_is_told
+            declared_capabilities_are_supported
         }
     };
     (@each $open:path: $($name:ident)+) => {
@@ -68,6 +70,11 @@ pub trait TransportFixture: Send + Sync {
     fn open(&self) -> impl Future<Output = Self::Transport> + Send;
     /// What it can do.
     fn features(&self) -> Features;
+    /// The optional capabilities that the transport must have.
+    #[doc(hidden)]
+    fn capabilities(&self) -> &'static [Capability] {
+        &[]
+    }
 }
 
 /// What a transport can do, where transports may differ.

@@ -1,4 +1,5 @@
-//! What malote's own transports offer beyond the public port. Others pass without it.
+//! What malote's own transports offer beyond the public port. A transport passes without it, unless its fixture
+//! declares the [`Capability`].
 
 use crate::{conformance::transport::*, wait::wait_until};
 use malote_core::{
@@ -14,7 +15,9 @@ pub async fn each_partition_is_listed_with_its_owner(fixture: &impl TransportFix
     let (group, topics) = (fresh("group"), [topic]);
     // a new broker answers with an error while it loads its groups
     let owners = async || transport.owners(&group, &topics).await.map_err(|error| error.to_string());
-    let Ok(Some(before)) = wait_until("it answers", &owners, Result::is_ok).await else { return };
+    let Ok(Some(before)) = wait_until("it answers", &owners, Result::is_ok).await else {
+        return Capability::Owners.assert_optional(fixture);
+    };
     assert!(before.len() > 1 && before.iter().all(|at| at.member.is_none() && at.topic == topics[0]), "{before:?}");
     let owned = async || Some(owners().await.ok()??.iter().filter(|at| at.member.is_some()).count());
     let member = join(&transport, &group, &[&topics[0]]).await;
@@ -41,7 +44,7 @@ pub async fn a_tracked_partition_starts_where_it_is_told(fixture: &impl Transpor
     let mut expected = None;
     for start in [5, 2] {
         let (mut member, control) = transport.subscribe_tracked(&group, &topics).await.expect("joined");
-        let Some(control) = control else { return };
+        let Some(control) = control else { return Capability::Tracking.assert_optional(fixture) };
         let state = filled(&*control, Duration::MAX).await;
         assert_eq!((state.group, state.first, state.recent, state.end), (expected, 0, 0, 9));
         assert!(state.topic_id.is_some(), "{state:?}");
