@@ -11,4 +11,5 @@ mod open;
 mod release;
 mod rolling_upgrade;
 mod service;
+mod sidecar;
 mod write;

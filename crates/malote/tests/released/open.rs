@@ -20,8 +20,13 @@ async fn a_sqlite_store_of_0_1_0_is_brought_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sqlite_store_of_94dd2109_is_brought_to_its_end() {
-    open_sqlite(COMMIT_94DD2109).await;
+async fn a_sqlite_store_of_0_2_0_is_brought_to_its_end() {
+    open_sqlite(V0_2_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sqlite_store_of_0_3_0_is_brought_to_its_end() {
+    open_sqlite(V0_3_0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -30,14 +35,19 @@ async fn a_postgresql_store_of_0_1_0_is_brought_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_postgresql_store_of_94dd2109_is_brought_to_its_end() {
-    open_postgres(COMMIT_94DD2109).await;
+async fn a_postgresql_store_of_0_2_0_is_brought_to_its_end() {
+    open_postgres(V0_2_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_postgresql_store_of_0_3_0_is_brought_to_its_end() {
+    open_postgres(V0_3_0).await;
 }
 
 async fn open_sqlite(release: Release) {
     let store = Sqlite::builder().keep_outbox(YEARS).open(&release.sqlite_file("sqlite.sql").await).await.unwrap();
     let (found, known) = store.tables().await.unwrap();
-    assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.tables, known - found));
+    assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.sqlite_tables, known - found));
     Box::pin(bring_to_its_end(release, store, log_of(release, "log.sql").await)).await;
 }
 

@@ -8,12 +8,14 @@ use std::path::Path;
 pub struct Release {
     /// The name of its folder.
     name: &'static str,
-    /// The version of its tables.
+    /// The version of its tables on PostgreSQL.
     pub tables: i64,
+    pub sqlite_tables: i64,
 }
 
-pub const V0_1_0: Release = Release { name: "0.1.0", tables: 5 };
-pub const COMMIT_94DD2109: Release = Release { name: "94dd2109", tables: 11 };
+pub const V0_1_0: Release = Release { name: "0.1.0", tables: 5, sqlite_tables: 5 };
+pub const V0_2_0: Release = Release { name: "0.2.0", tables: 11, sqlite_tables: 11 };
+pub const V0_3_0: Release = Release { name: "0.3.0", tables: 17, sqlite_tables: 14 };
 
 impl Release {
     pub fn text(self, file: &str) -> String {
@@ -32,9 +34,14 @@ impl Release {
 
     /// Restores the PostgreSQL database, and returns its URL; `None` where there is no server.
     pub async fn postgres_database(self) -> Option<String> {
+        self.restore("postgres.sql").await
+    }
+
+    /// The same for any dump.
+    pub async fn restore(self, dump: &str) -> Option<String> {
         let url = malote_testkit::servers::fresh_database("released")?;
         let mut connection = PgConnection::connect(&url).await.unwrap();
-        connection.execute(AssertSqlSafe(self.text("postgres.sql"))).await.unwrap();
+        connection.execute(AssertSqlSafe(self.text(dump))).await.unwrap();
         connection.close().await.unwrap();
         Some(url)
     }

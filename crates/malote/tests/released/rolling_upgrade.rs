@@ -16,7 +16,7 @@ macro_rules! works {
     ($release:expr, $connection:expr, $store:literal) => {{
         let (mut connection, text) = ($connection, $release.text(concat!($store, "-statements.sql")));
         let statements = statements(&text);
-        assert!(statements.len() > 100);
+        assert!(statements.len() > 20);
         let steps = $release.text(concat!($store, "-steps.tsv"));
         let is_step = |name: &str| steps.lines().any(|step| step.split('\t').next() == Some(name));
         // several at once cannot be prepared, nor one that learns its types from its arguments, which is among the steps
@@ -84,8 +84,13 @@ async fn a_process_of_0_1_0_works_on_todays_sqlite_tables() {
 }
 
 #[tokio::test]
-async fn a_process_of_94dd2109_works_on_todays_sqlite_tables() {
-    works_on_sqlite(COMMIT_94DD2109).await;
+async fn a_process_of_0_2_0_works_on_todays_sqlite_tables() {
+    works_on_sqlite(V0_2_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_0_3_0_works_on_todays_sqlite_tables() {
+    works_on_sqlite(V0_3_0).await;
 }
 
 #[tokio::test]
@@ -94,6 +99,22 @@ async fn a_process_of_0_1_0_works_on_todays_postgresql_tables() {
 }
 
 #[tokio::test]
-async fn a_process_of_94dd2109_works_on_todays_postgresql_tables() {
-    works_on_postgres(COMMIT_94DD2109).await;
+async fn a_process_of_0_2_0_works_on_todays_postgresql_tables() {
+    works_on_postgres(V0_2_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_0_3_0_works_on_todays_postgresql_tables() {
+    works_on_postgres(V0_3_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_0_3_0_works_on_todays_postgresql_log() {
+    for migrate in [false, true] {
+        let Some(url) = V0_3_0.restore("sidecar.sql").await else { return };
+        if migrate {
+            crate::sidecar::migrate(&url).await;
+        }
+        works!(V0_3_0, PgConnection::connect(&url).await.unwrap(), "postgres-log");
+    }
 }

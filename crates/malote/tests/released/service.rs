@@ -159,14 +159,19 @@ pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -
         .emits::<Delivered>()
         .must_lead_to::<Ordered, Delivered>(Duration::from_millis(1))
         .retry(patient)
-        .retention(Retention {
-            inbox: 4 * YEARS,
-            answers: YEARS,
-            audit: YEARS,
-            sagas: YEARS,
-            tombstones: 4 * YEARS,
-            ..Retention::default()
-        })
+        .retention(long_retention())
+}
+
+/// Keeps the dumps' rows, however old they become.
+pub fn long_retention() -> Retention {
+    Retention {
+        inbox: 4 * YEARS,
+        answers: YEARS,
+        audit: YEARS,
+        sagas: YEARS,
+        tombstones: 4 * YEARS,
+        ..Retention::default()
+    }
 }
 
 /// The next release of the service, which handles one more type.

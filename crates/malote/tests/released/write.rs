@@ -150,15 +150,19 @@ fn dump(program: &str, args: &[&str], to: &Path) {
     fs::write(to, lines.collect::<String>()).unwrap();
 }
 
+fn dump_database(url: &str, to: &Path) {
+    dump("pg_dump", &["--inserts", "--rows-per-insert=100", "--no-owner", "--no-privileges", url], to);
+}
+
 /// A SQLite file, with the numbers by which it is known.
 fn dump_file(path: &str, to: &Path) {
     let number = |name: &str| format!("SELECT 'PRAGMA {name} = ' || {name} || ';' FROM pragma_{name}");
     dump("sqlite3", &[path, ".dump", &number("application_id"), &number("user_version")], to);
 }
 
-/// The statements of a store by name, each on one line.
-fn statements(store: &str) -> BTreeMap<String, String> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../malote-{store}/sql"));
+/// The statements in a folder of `crates` by name, each on one line.
+fn statements(folder: &str) -> BTreeMap<String, String> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder);
     let files = folder.read_dir().unwrap().map(|file| file.unwrap().path()).filter(|path| path.is_file());
     let statement = |path: PathBuf| {
         let text = fs::read_to_string(&path).unwrap();
@@ -170,7 +174,7 @@ fn statements(store: &str) -> BTreeMap<String, String> {
 
 /// With `$1`, `$2`, … for each `?`.
 fn sqlite_statements() -> BTreeMap<String, String> {
-    let mut all = statements("sqlite");
+    let mut all = statements("malote-sqlite/sql");
     for sql in all.values_mut() {
         for n in 1..=sql.matches('?').count() {
             *sql = sql.replacen('?', &format!("${n}"), 1);
@@ -181,31 +185,55 @@ fn sqlite_statements() -> BTreeMap<String, String> {
 
 /// With fragments and names filled in, and without the statements on adopted tables.
 fn postgres_statements() -> BTreeMap<String, String> {
-    let mut all = statements("postgres");
-    all.retain(|_, sql| !sql.contains("{TABLE}"));
-    let rows = all.remove("read_gaps").unwrap().replace("{tail}", &all.remove("read_tail").unwrap());
+    let mut all = statements("malote-postgres/sql");
+    let migrations = ["create_first_partitions", "create_migration_table", "script_migration"];
+    all.retain(|name, sql| !sql.contains("{TABLE}") && !migrations.contains(&name.as_str()));
     all.insert("read_bounded".into(), all["read_outbox"].replace("{rows}", &all["read_bounded"]));
+    let fragments = [
+        ("{rows}", "read_gaps"),
+        ("{tail}", "read_tail"),
+        ("{anchor}", "check_anchor"),
+        ("{kept}", "check_anchor_row"),
+        ("{strays}", "check_strays"),
+    ];
+    for (word, name) in fragments {
+        let fragment = all.remove(name).unwrap();
+        all.values_mut().for_each(|sql| *sql = sql.replace(word, &fragment));
+    }
     for (name, sql) in &mut all {
-        let (partition, first, beyond) = match name.contains("inbox") {
-            true => ("inbox_20990101", "20990101", "20990102"),
-            false => ("outbox_9000001", "9000001", "9100001"),
+        let (first, beyond) =
+            if name.contains("inbox") { ("2099-01-01", "2099-01-02") } else { ("9000001", "9100001") };
+        let (server, seq, id) = match name.as_str() {
+            "save_cursor" => ("$8", "$9", "$10"),
+            "load_outbox_state" => ("NULL", "$1", "$2"),
+            _ => ("$6", "$7", "$8"),
         };
-        // statements that are only prepared need a partition that exists
-        let existing = if name.contains("inbox") { "inbox_rest" } else { "outbox_1" };
-        let is_executed = sql.contains("TRUNCATE");
         let words = [
-            ("{rows}", rows.as_str()),
-            ("NAMES", "malote.outbox_9000001"),
-            ("NAME", if is_executed { partition } else { existing }),
-            ("PARENT", "outbox"),
-            ("BEYOND", beyond),
-            ("MARGIN", "1000"),
-            ("KEEP", "1"),
+            ("{server}", server),
+            ("{seq}", seq),
+            ("{id}", id),
+            ("{first}", first),
+            ("{beyond}", beyond),
+            ("{bounds}", "('9000001', '9100001')"),
+            ("{parent}", "outbox"),
+            ("{type}", "bigint"),
+            ("{nowait}", ""),
+            ("{table}", "inbox_rest"),
+            ("{range}", "true"),
+            ("{margin}", "1000"),
+            ("{keep}", "1"),
         ];
         *sql = words.iter().fold(sql.clone(), |sql, (word, by)| sql.replace(word, by));
-        if name.starts_with("create_") {
-            *sql = sql.replace("FIRST", first);
-        }
+    }
+    all
+}
+
+/// Those of the PostgreSQL log, without its migrations.
+fn log_statements() -> BTreeMap<String, String> {
+    let mut all = statements("malote-postgres/sql/log");
+    all.retain(|name, _| !name.starts_with('0'));
+    for sql in all.values_mut() {
+        *sql = sql.replace("malote.", "malote_log.").replace("{arguments}", "$1");
     }
     all
 }
@@ -221,6 +249,7 @@ async fn writes_what_this_version_stores() {
     fs::create_dir_all(&to).unwrap();
     write_statements(&sqlite_statements(), &to.join("sqlite-statements.sql"));
     write_statements(&postgres_statements(), &to.join("postgres-statements.sql"));
+    write_statements(&log_statements(), &to.join("postgres-log-statements.sql"));
     let places = folder();
     let path = |name: &str| places.join(name).to_str().unwrap().to_owned();
     let logs = async |name: &str| {
@@ -243,7 +272,10 @@ async fn writes_what_this_version_stores() {
     gap.publish(parcels("never", 99..100).remove(0)).await.unwrap();
     fill(&store, &log).await;
     fill_adopted(&store, &log).await;
-    let args = ["--inserts", "--rows-per-insert=100", "--no-owner", "--no-privileges", &url];
-    dump("pg_dump", &args, &to.join("postgres.sql"));
+    dump_database(&url, &to.join("postgres.sql"));
     dump_file(&path("log-of-postgres.db"), &to.join("log-of-postgres.sql"));
+
+    let url = malote_testkit::servers::fresh_database("depot").expect("a server");
+    Box::pin(crate::sidecar::fill(&url)).await;
+    dump_database(&url, &to.join("sidecar.sql"));
 }

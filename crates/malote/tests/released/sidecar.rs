@@ -1,0 +1,165 @@
+//! A sidecar whose application, store and log share one PostgreSQL database.
+
+use crate::{common::*, release::*, service::*};
+use malote::{
+    EventType, Failure, Runtime, Service,
+    inspect::{AuditInfo, Filter, Inspect, Redrive},
+    postgres::{self, Postgres},
+    retry::Policy,
+    sidecar::{self, Endpoint, Request, Response, Subscriptions},
+};
+use malote_core::{BoxFuture, internal::Incident};
+use sqlx::{Connection, PgConnection};
+use std::{future::pending, sync::Arc};
+
+struct Application {
+    url: String,
+    /// Whether an event fails in the way that its key names.
+    has_faults: bool,
+}
+
+impl Application {
+    async fn connect(&self) -> PgConnection {
+        PgConnection::connect(&self.url).await.unwrap()
+    }
+
+    /// Returns whether the request was admitted.
+    async fn handle(&self, token: &str, n: i64) -> bool {
+        let mut connection = self.connect().await;
+        let mut tx = connection.begin().await.unwrap();
+        let is_admitted = sqlx::query_scalar("SELECT malote.admit($1)").bind(token).fetch_one(&mut *tx).await.unwrap();
+        if is_admitted {
+            sqlx::query("INSERT INTO public.handled (n) VALUES ($1)").bind(n).execute(&mut *tx).await.unwrap();
+        }
+        tx.commit().await.unwrap();
+        is_admitted
+    }
+}
+
+impl Endpoint for Application {
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
+        Box::pin(async move {
+            let Parcel { key, n } = serde_json::from_slice(&request.event.payload).unwrap();
+            let token = request.token.unwrap();
+            match (self.has_faults, key.as_str()) {
+                (true, "parked") => Response::Failure(Failure::retry("the shelf is locked")),
+                (true, "dead") => Response::Failure(Failure::reject("the label is unreadable")),
+                (true, "in flight") => {
+                    let save = sqlx::query("INSERT INTO public.in_flight VALUES ($1, $2)").bind(token).bind(n);
+                    save.execute(&mut self.connect().await).await.unwrap();
+                    pending().await
+                }
+                _ => {
+                    self.handle(&token, n).await;
+                    Response::Success
+                }
+            }
+        })
+    }
+
+    fn probe(&self) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    fn refuses_connections(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async { false })
+    }
+}
+
+pub async fn migrate(url: &str) -> (Postgres, Arc<postgres::Log>) {
+    let store = Postgres::builder(url).keep_outbox(YEARS).connect().await.unwrap();
+    store.migrate().await.unwrap();
+    let log = postgres::Log::builder(url).partitions(2).connect().await.unwrap();
+    log.migrate().await.unwrap();
+    (store, Arc::new(log))
+}
+
+fn runtime(store: &Postgres, log: &Arc<postgres::Log>, application: Application) -> Runtime {
+    let policy = Policy::default().within(YEARS).backoff(HOUR, HOUR);
+    let service = Service::new("depot", store.clone(), log.clone()).retry(policy).retention(long_retention());
+    let events = vec![EventType::of::<Parcel>()];
+    let subscriptions = Subscriptions { events, commands: Vec::new(), at_least_once: false, timeout: HOUR };
+    Runtime::new().with(sidecar::mount(service, Arc::new(application), subscriptions))
+}
+
+async fn publish(store: &Postgres, key: &str, numbers: &[i64]) {
+    for n in numbers {
+        let payload = serde_json::json!({ "key": key, "n": n });
+        let arguments = format!(r#"'parcel.sent.v1', '{payload}', '{key}', 'parcels', '{{"source": "depot"}}'"#);
+        store.execute(&format!("SELECT malote.publish({arguments})")).await;
+    }
+}
+
+fn audit() -> AuditInfo {
+    AuditInfo { actor: "ana".into(), reason: "an upgrade".into() }
+}
+
+fn incident() -> Incident {
+    Incident { kind: Incident::RECORDS_LOST.into(), service: "depot".into(), topic: None, detail: "3 records".into() }
+}
+
+/// Leaves the events 1 to 10 at each stage between the outbox and the application.
+pub async fn fill(url: &str) {
+    let (store, log) = migrate(url).await;
+    store.execute("CREATE TABLE public.handled (position serial, n bigint)").await;
+    store.execute("CREATE TABLE public.in_flight (token text, n bigint)").await;
+    store.execute("UPDATE malote_log.log SET retention = '100 years'").await;
+    let faulty = || runtime(&store, &log, Application { url: url.into(), has_faults: true });
+
+    let running = start(faulty()).await;
+    for (key, numbers, table) in [
+        ("handled", &[1, 2][..], "public.handled"),
+        ("parked", &[3, 4], "malote.parked"),
+        ("dead", &[5], "malote.dead"),
+    ] {
+        publish(&store, key, numbers).await;
+        store.until_count(&format!("SELECT count(*) FROM {table}"), numbers.len() as i64).await;
+    }
+    running.stop().await;
+
+    // the first request hangs, so the others stay unacknowledged in the log
+    publish(&store, "in flight", &[6, 7, 8]).await;
+    let crashing = faulty();
+    let crashing = tokio::spawn(async move { crashing.run_until(pending::<()>()).await });
+    store.until_count("SELECT count(*) FROM public.in_flight", 1).await;
+    store.until_count("SELECT coalesce(max(high), 0) FROM malote_log.checkpoint", 8).await;
+    store.until_count("SELECT max(high) FROM malote.relay", 8).await;
+    crashing.abort();
+    let _ = crashing.await;
+
+    publish(&store, "in flight", &[9, 10]).await;
+    let internal = store.internal().unwrap();
+    internal.record_incident(&incident()).await.unwrap();
+    internal.pause(&audit(), "depot", false).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sidecar_finishes_the_work_of_0_3_0() {
+    let Some(url) = V0_3_0.restore("sidecar.sql").await else { return };
+    let (store, log) = migrate(&url).await;
+    assert_eq!(store.count("SELECT count(*) FROM malote_log.record").await, 8);
+
+    let application = Application { url, has_faults: false };
+    let mut connection = application.connect().await;
+    let in_flight = sqlx::query_as("SELECT token, n FROM public.in_flight");
+    let (token, n): (String, i64) = in_flight.fetch_one(&mut connection).await.unwrap();
+    assert!(application.handle(&token, n).await, "a token stays valid during an upgrade");
+
+    let (internal, all) = (store.internal().unwrap(), Filter::default());
+    assert!(internal.resume(&audit(), "depot", false).await.unwrap());
+    let redrive = Redrive { dry: false, per_second: 0, although_newer: false };
+    assert_eq!(store.redrive(&audit(), &all, redrive).await.unwrap().done, 1);
+    store.retry_now(&audit(), &all, false).await.unwrap();
+    let running = start(runtime(&store, &log, application)).await;
+    store.until_count("SELECT count(DISTINCT n) FROM public.handled", 10).await;
+    store.until_count("SELECT count(*) FROM malote.parked", 0).await;
+    running.stop().await;
+
+    let handled = sqlx::query_scalar("SELECT n FROM public.handled ORDER BY position");
+    let handled: Vec<i64> = handled.fetch_all(&mut connection).await.unwrap();
+    for of_key in [1..=2, 3..=4, 5..=5, 6..=10] {
+        assert!(handled.iter().copied().filter(|n| of_key.contains(n)).eq(of_key.clone()), "{handled:?}");
+    }
+    let incidents = internal.incidents(9).await.unwrap();
+    assert_eq!(Vec::from_iter(incidents.into_iter().map(|row| row.incident)), [incident()]);
+}
