@@ -8,7 +8,6 @@ services:
     image: postgres:17.6
     environment:
       POSTGRES_HOST_AUTH_METHOD: trust
-    command: ["-c", "max_connections=300"]
     ports: ["127.0.0.1:${UP_POSTGRES:-15432}:5432"]
     volumes:
       - postgres:/var/lib/postgresql/data

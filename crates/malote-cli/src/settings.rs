@@ -72,6 +72,8 @@ struct Service {
     store: Option<String>,
     /// The schema of malote's tables on PostgreSQL.
     schema: Option<String>,
+    /// The connection budget of the service's sidecar or relay.
+    connections: Option<u32>,
     relay: Option<relay::Settings>,
     sidecar: Option<sidecar::Settings>,
     /// These three declare a service that has no flow document.
@@ -197,9 +199,15 @@ pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, CommandError
     let services = settings.services.into_iter().filter_map(|(name, service)| {
         let what = format!("{}: services.{name}.store", file.display());
         let url = url(folder, &service.store?, schema.or(service.schema.as_deref()));
-        Some(url.map(|url| (name, url)).map_err(|why| CommandError::new(what, why)))
+        Some(url.map(|url| (name, url.with_budget(service.connections))).map_err(|why| CommandError::new(what, why)))
     });
     services.collect()
+}
+
+/// The connection budget of a service, which also applies if `--store` names its database.
+#[cfg(not(files_only))]
+pub fn connections(name: &str) -> Result<Option<u32>, CommandError> {
+    Ok(load_nearest()?.and_then(|(_, settings)| settings.services.get(name)?.connections))
 }
 
 /// A path starts from the settings' own folder.

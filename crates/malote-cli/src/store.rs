@@ -33,6 +33,8 @@ pub struct Server {
     encoded_url: Option<String>,
     /// The schema of malote's tables, unless it is the default.
     schema: Option<String>,
+    /// The connection budget from `malote.toml`.
+    budget: Option<u32>,
 }
 
 impl Url {
@@ -41,7 +43,7 @@ impl Url {
         Ok(match store.parse::<StoreUrl>()? {
             StoreUrl::Postgres(url) => {
                 let schema = schema.map(|schema| bare(schema).to_owned());
-                Self::Postgres(Server { url, encoded_url: None, schema })
+                Self::Postgres(Server { url, encoded_url: None, schema, budget: None })
             }
             StoreUrl::Sqlite(path) => Self::Sqlite(path),
         })
@@ -67,6 +69,14 @@ impl Url {
                 Self::Postgres(Server { encoded_url: Some(other.url), ..server })
             }
             (only, _) => only,
+        }
+    }
+
+    /// Sets the connection budget, unless the URL has one.
+    pub fn with_budget(self, budget: Option<u32>) -> Self {
+        match self {
+            Self::Postgres(server) => Self::Postgres(Server { budget, ..server }),
+            file => file,
         }
     }
 
@@ -172,7 +182,7 @@ impl Server {
 
     /// Reconnects in pooler mode if it detects a pooler, so that users need no option for it.
     async fn connect_to(&self, url: &str, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
-        let builder = settings(Postgres::builder(url));
+        let builder = self.budget.into_iter().fold(settings(Postgres::builder(url)), Builder::connection_budget);
         let builder = self.schema.iter().fold(builder, |builder, schema| builder.schema(schema));
         match builder.clone().connect().await {
             Err(error) if is(&error, |problem| matches!(problem, Problem::Pooler)) => {

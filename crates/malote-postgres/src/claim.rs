@@ -6,7 +6,7 @@
 use crate::{
     error::class_of_commit,
     record::{Columns, texts},
-    store::{Inner, micros},
+    store::{Inner, Session, micros},
 };
 use malote_core::{ClaimDue, Class, Due, Parked};
 use sqlx::{PgConnection, Row, postgres::PgRow};
@@ -63,11 +63,7 @@ impl Inner {
     }
 
     /// Commits a claim. If the outcome is unknown, the caller must release it.
-    async fn claimed(
-        tx: sqlx::Transaction<'_, sqlx::Postgres>,
-        heads: Vec<Parked>,
-        next: Option<Duration>,
-    ) -> Result<Due, sqlx::Error> {
+    async fn claimed(tx: Session, heads: Vec<Parked>, next: Option<Duration>) -> Result<Due, sqlx::Error> {
         match tx.commit().await {
             Ok(()) => Ok(Due { heads, next, unheard: false }),
             Err(error) if heads.is_empty() || class_of_commit(&error) != Class::Unknown => Err(error),

@@ -30,12 +30,14 @@ struct Probe {
 impl ConnectFailure {
     /// Replaces a pool timeout with its known cause. A lost connection starts a probe too, so that the cause is known
     /// by the first timeout.
-    pub(crate) fn explain(&self, pool: &PgPool, error: sqlx::Error) -> Problem {
+    pub(crate) fn explain(&self, pool: &PgPool, is_full: bool, error: sqlx::Error) -> Problem {
         let is_timeout = matches!(error, sqlx::Error::PoolTimedOut);
         if !is_timeout && !invalidates_connection(&error) {
             return error.into();
         }
-        let cause = self.probe(pool).unwrap_or_else(|| "all are in use, or the server does not answer".into());
+        // a probe beside a full pool would exceed the budget
+        let cause = if is_timeout && is_full { None } else { self.probe(pool) };
+        let cause = cause.unwrap_or_else(|| "all are in use, or the server does not answer".into());
         if is_timeout { Problem::NoConnection(cause) } else { error.into() }
     }
 
@@ -67,4 +69,11 @@ impl ConnectFailure {
 pub fn is_unavailable(error: &(dyn Error + 'static)) -> bool {
     let is_timeout = |error: &(dyn Error + 'static)| matches!(error.downcast_ref(), Some(sqlx::Error::PoolTimedOut));
     invalidates_connection(error) || successors(Some(error), |&error| error.source()).any(is_timeout)
+}
+
+/// Whether the store could not get a connection, so that nothing was attempted.
+#[doc(hidden)]
+pub fn lacks_connection(error: &(dyn Error + 'static)) -> bool {
+    let mut problems = successors(Some(error), |&error| error.source()).filter_map(|error| error.downcast_ref());
+    problems.any(|problem: &Problem| matches!(problem, Problem::NoConnection(_)) || problem.refuses_login())
 }

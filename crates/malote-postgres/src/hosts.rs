@@ -3,7 +3,10 @@
 //! The driver supports one host. This module tries each in turn for the first suitable one; `failover.rs` repeats that.
 
 use crate::{Problem, connect::PROBE_TIMEOUT};
-use sqlx::{ConnectOptions, Connection, Executor, PgPool, Row, postgres::PgConnectOptions};
+use sqlx::{
+    ConnectOptions, Connection, Executor, PgPool, Row,
+    postgres::{PgConnectOptions, PgRow},
+};
 use std::{
     sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
@@ -115,14 +118,20 @@ impl Hosts {
     }
 }
 
-/// Identifies one run of one server, by the time of its start.
-#[derive(Debug, PartialEq, Eq)]
+/// Identifies one run of one server by the time of its start, and a database on it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ServerRun(String);
 
 impl ServerRun {
+    pub(crate) const QUERY: &str = "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_database()";
+
+    pub(crate) fn from_rows(rows: &[PgRow]) -> Result<Self, sqlx::Error> {
+        rows.first().ok_or(sqlx::Error::RowNotFound)?.try_get(0).map(Self)
+    }
+
     pub(crate) async fn of<'c>(server: impl Executor<'c, Database = sqlx::Postgres>) -> Result<Self, sqlx::Error> {
         // by the simple protocol, which prepares nothing
-        server.fetch_one("SELECT extract(epoch FROM pg_postmaster_start_time())::text").await?.try_get(0).map(Self)
+        Self::from_rows(&server.fetch_all(Self::QUERY).await?)
     }
 }
 

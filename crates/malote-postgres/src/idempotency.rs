@@ -66,7 +66,7 @@ impl Inner {
     ) -> Result<RequestClaim, sqlx::Error> {
         let _place = self.request_permit().await?;
         loop {
-            let mut session = self.statement_session().await?;
+            let mut session = self.session().await?;
             let query = self.sql.claim_request.query().bind(name(request));
             let query = query.bind(text(&request.caller)).bind(text(&request.scope)).bind(text(&request.key));
             let query = query.bind(fingerprint.as_slice()).bind(owner).bind(micros(lease));

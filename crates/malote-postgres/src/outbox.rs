@@ -10,7 +10,6 @@ use crate::{
     tx::still_open,
 };
 use bytes::Bytes;
-use futures::TryStreamExt as _;
 use malote_core::{
     Envelope, Read, Row, StoreError,
     internal::Anchor,
@@ -66,17 +65,13 @@ impl Inner {
 
     /// `None` if the anchor does not hold.
     pub(crate) async fn read(&self, window: &Window, anchor: Anchor) -> Result<Option<Read>, StoreError> {
-        let read = async {
-            let (since, mut session) = self.reader().await?;
-            let read = self.read_window(&mut session, window, anchor).await?;
-            self.keep_reader(since, session).await.map(|()| read)
-        };
+        let read = self.read_window(|query| self.control_query(query), window, anchor);
         read.await.map_err(|error| self.failed("reading the outbox", error))
     }
 
-    pub(crate) async fn read_window(
+    pub(crate) async fn read_window<F: Future<Output = Result<Vec<PgRow>, sqlx::Error>>>(
         &self,
-        connection: &mut PgConnection,
+        fetch: impl Fn(Query) -> F,
         window: &Window,
         anchor: Anchor,
     ) -> Result<Option<Read>, sqlx::Error> {
@@ -89,13 +84,13 @@ impl Inner {
         };
         if !self.has_large_rows.load(Ordering::Relaxed) {
             let statement = self.anchored.read.nest("{rows}", &rows);
-            let read = fetch_window(&statement, &mut *connection, window, share, anchor).await?;
+            let read = fetch_window(&statement, &fetch, window, share, anchor).await?;
             if read.as_ref().is_none_or(|read| !read.cut) {
                 return Ok(read);
             }
         }
         let bounded = self.anchored.read.nest("{rows}", &sql.read_bounded.nest("{rows}", &rows));
-        let Some(read) = fetch_window(&bounded, connection, window, Read::BYTES, anchor).await? else {
+        let Some(read) = fetch_window(&bounded, &fetch, window, Read::BYTES, anchor).await? else {
             return Ok(None);
         };
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
@@ -112,9 +107,9 @@ pub(crate) fn unanchored(read: Option<Read>) -> Read {
 /// A row larger than this many times its share of [`Read::BYTES`] makes the next read add up the sizes.
 const LARGE_ROW_FACTOR: i64 = 4;
 
-async fn fetch_window(
+async fn fetch_window<F: Future<Output = Result<Vec<PgRow>, sqlx::Error>>>(
     statement: &Statement,
-    connection: &mut PgConnection,
+    fetch: impl Fn(Query) -> F,
     window: &Window,
     bytes: i64,
     anchor: Anchor,
@@ -122,9 +117,8 @@ async fn fetch_window(
     let (first, last) = bounds(&window.gaps);
     let limit = i64::try_from(window.limit).unwrap_or(i64::MAX);
     let query = statement.query().bind(window.high).bind(first).bind(last).bind(limit).bind(bytes);
-    let (mut rows, mut read) =
-        (bind_anchor(query, anchor).fetch(connection), Read { ended_below: 0, rows: Vec::new(), cut: false });
-    while let Some(row) = rows.try_next().await? {
+    let mut read = Read { ended_below: 0, rows: Vec::new(), cut: false };
+    for row in fetch(bind_anchor(query, anchor)).await? {
         let Some(ended_below) = row.try_get::<Option<i64>, _>(0)? else { return Ok(None) };
         read.ended_below = ended_below.cast_unsigned();
         // the row's size (int4), or the running total (int8)

@@ -24,21 +24,18 @@ impl Inner {
 
     async fn acquire_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, sqlx::Error> {
         loop {
-            let mut session = self.relay_session().await?;
             let ask = self.sql.take_lease.query().bind(name).bind(who.0).bind(micros(lasts));
-            if let Some(row) = ask.fetch_optional(&mut *session).await? {
-                session.done().await?;
+            if let Some(row) = self.control_query(ask).await?.pop() {
                 return lease_outcome(&row, name, who, lasts);
             }
-            self.sql.create_relay.query().bind(name).execute(&mut *session).await?;
-            session.done().await?;
+            self.control_query(self.sql.create_relay.query().bind(name)).await?;
         }
     }
 
     pub(crate) async fn release_lease(&self, lease: &Lease) -> Result<(), StoreError> {
         self.leads(&lease.name, None);
         let query = self.sql.release_lease.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
-        let release = async { self.relay_session().await?.finish_with(query).await.map(drop) };
+        let release = async { self.control_query(query).await.map(drop) };
         release.await.map_err(|error| self.failed(format!("releasing the lease of relay {}", lease.name), error))
     }
 
@@ -59,9 +56,6 @@ impl Inner {
     fn leads(&self, name: &str, lasts: Option<Duration>) {
         if !name.starts_with("janitor ") {
             self.wake.leads(lasts);
-            if lasts.is_none() {
-                self.reader.release();
-            }
         }
     }
 
@@ -73,11 +67,9 @@ impl Inner {
         anchor: Anchor,
     ) -> Result<SaveOutcome, sqlx::Error> {
         let (first, last) = bounds(&cursor.gaps);
-        let mut session = self.relay_session().await?;
         let query = self.anchored.save.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
         let query = query.bind(cursor.high).bind(first).bind(last).bind(micros(lasts));
-        let kept = bind_anchor(query, anchor).fetch_optional(&mut *session).await?;
-        session.done().await?;
+        let kept = self.control_query(bind_anchor(query, anchor)).await?.pop();
         Ok(match kept {
             Some(row) => {
                 let bound = row.try_get::<i64, _>("bound")?.cast_unsigned();
@@ -89,7 +81,7 @@ impl Inner {
 
     pub(crate) async fn gap_holders(&self) -> Result<Vec<String>, StoreError> {
         let ask = async {
-            let rows = self.relay_session().await?.finish_with(self.sql.list_gap_holders.query()).await?;
+            let rows = self.control_query(self.sql.list_gap_holders.query()).await?;
             rows.iter().map(|row| row.try_get("holder")).collect::<Result<Vec<String>, sqlx::Error>>()
         };
         ask.await.map_err(|error| self.failed("listing transactions that hold gaps open", error))

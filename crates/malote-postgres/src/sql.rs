@@ -131,6 +131,7 @@ statements!(Statements in "":
     discard_lane,
     doctor_default_partitions,
     doctor_publications,
+    doctor_headroom,
     doctor_server,
     doctor_slots,
     doctor_space,

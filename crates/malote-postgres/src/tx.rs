@@ -16,7 +16,7 @@
 use crate::{
     Problem,
     error::class_of_commit,
-    spares::Begun,
+    pool::Session,
     store::{Inner, TxTimeouts},
 };
 use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When};
@@ -25,17 +25,15 @@ use std::{
     fmt,
     ops::{Deref, DerefMut},
     sync::Arc,
-    time::Instant,
 };
-use tokio::{runtime::Handle, sync::OwnedSemaphorePermit};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use uuid::Uuid;
 
 /// A transaction on a service's PostgreSQL database.
 ///
 /// `&mut Tx` is an sqlx executor, and dereferences to `PgConnection`: in a handler, write `.execute(&mut *tx)`.
 pub struct Tx {
-    /// Always there, until the end.
-    open: Option<Begun>,
+    session: Session,
     sealer: Sealer,
     inner: Arc<Inner>,
     appended: bool,
@@ -51,10 +49,8 @@ pub struct Tx {
     only_by: Option<&'static str>,
     /// Whether its statements have a time limit.
     bounded: bool,
-    /// Where the clean-up runs, wherever this is dropped.
-    runtime: Handle,
-    /// Held by the application's transactions, not by malote's own. Declared last, so it is released after the connection.
-    request_permit: Option<OwnedSemaphorePermit>,
+    /// Declared last, so it is released after the connection.
+    permit: OwnedSemaphorePermit,
 }
 
 impl Tx {
@@ -64,22 +60,28 @@ impl Tx {
         sealer: Sealer,
         limits: TxTimeouts,
     ) -> Result<Self, StoreError> {
-        let permit = inner.request_permit().await.map_err(|error| inner.failed("beginning a transaction", error))?;
-        let mut tx = Self::begin(inner, sealer, limits).await?;
-        tx.request_permit = Some(permit);
-        Ok(tx)
+        Self::begin(inner.request_permits.clone(), inner, sealer, limits).await
     }
 
-    pub(crate) async fn begin(inner: Arc<Inner>, sealer: Sealer, limits: TxTimeouts) -> Result<Self, StoreError> {
-        let open = match inner.begin_again(limits).await {
-            Some(begun) => begun,
-            None => {
-                let begun = Self::begin_anew(&inner, limits).await;
-                begun.map_err(|error| inner.failed("beginning a transaction", error))?
-            }
-        };
+    /// For handlers and background tasks.
+    pub(crate) async fn begin_internal(
+        inner: Arc<Inner>,
+        sealer: Sealer,
+        limits: TxTimeouts,
+    ) -> Result<Self, StoreError> {
+        Self::begin(inner.handler_permits.clone(), inner, sealer, limits).await
+    }
+
+    async fn begin(
+        permits: Arc<Semaphore>,
+        inner: Arc<Inner>,
+        sealer: Sealer,
+        limits: TxTimeouts,
+    ) -> Result<Self, StoreError> {
+        let failed = |error| inner.failed("beginning a transaction", error);
+        let permit = inner.permit(&permits).await.map_err(failed)?;
         Ok(Self {
-            open: Some(open),
+            session: Self::begin_session(&inner, limits).await.map_err(failed)?,
             sealer,
             inner,
             appended: false,
@@ -89,23 +91,20 @@ impl Tx {
             at_savepoint: None,
             only_by: None,
             bounded: limits.statement.is_some(),
-            runtime: Handle::current(),
-            request_permit: None,
+            permit,
         })
     }
 
     /// On a connection of the pool, which does not test them before use. Nothing has been done yet, so when this one turns
     /// out to be dead the next, which is a fresh one, may do it.
-    async fn begin_anew(inner: &Inner, limits: TxTimeouts) -> Result<Begun, sqlx::Error> {
-        // before the begin: if the server is given up meanwhile, this connection is not to be trusted either
-        let mut left = Instant::now();
-        let mut open = inner.begin_within(limits).await;
-        if let Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) = &open {
-            inner.cutoff.learn(error);
-            left = Instant::now();
-            open = inner.begin_within(limits).await;
+    async fn begin_session(inner: &Inner, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
+        match inner.begin_work(limits).await {
+            Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
+                inner.cutoff.learn(&error);
+                inner.begin_work(limits).await
+            }
+            result => result,
         }
-        Ok((open?, left))
     }
 
     /// Writes the event to the outbox, in this transaction; returns the envelope's id.
@@ -218,11 +217,11 @@ impl Tx {
         if self.appended {
             self.inner.wake.appended(&self.inner);
         }
-        if let Some(open) = self.open.take() {
-            // the next request gets the permit, and would wait for the pool to clean this connection
-            let is_awaited = self.request_permit.is_some() && self.inner.request_permits.available_permits() == 0;
-            self.inner.keep(open, self.runtime.clone(), is_awaited);
-        }
+        // The next request gets the permit, and would wait for the pool to clean this connection. A small pool has no
+        // other for background tasks.
+        let requests = &self.inner.request_permits;
+        let is_awaited = Arc::ptr_eq(self.permit.semaphore(), requests) && requests.available_permits() == 0;
+        self.session.release(is_awaited && self.inner.sessions.limit() > 2);
         Ok(())
     }
 
@@ -376,31 +375,17 @@ pub(crate) fn still_open(written: &PgQueryResult) -> Result<(), Problem> {
     if written.rows_affected() == 0 { Err(Problem::Refused(ENDED)) } else { Ok(()) }
 }
 
-// `open` is empty only while the value is being consumed, when nobody can dereference it.
-const OPEN: &str = "a transaction is open until it is consumed";
-
 impl Deref for Tx {
     type Target = PgConnection;
-    #[allow(clippy::expect_used)]
     fn deref(&self) -> &PgConnection {
-        &self.open.as_ref().expect(OPEN).0
+        &self.session
     }
 }
 
 impl DerefMut for Tx {
-    #[allow(clippy::expect_used)]
     fn deref_mut(&mut self) -> &mut PgConnection {
         self.is_alive = false;
-        &mut self.open.as_mut().expect(OPEN).0
-    }
-}
-
-impl Drop for Tx {
-    /// sqlx queues a ROLLBACK and spawns the return to the pool, which needs a runtime: the one it
-    /// began on, since this may be dropped anywhere. If that has ended, the connection is closed.
-    fn drop(&mut self) {
-        let _entered = self.runtime.enter();
-        drop(self.open.take());
+        &mut self.session
     }
 }
 

@@ -1,6 +1,6 @@
 //! Parses a connection URL: the parameters that malote handles itself, and those that it passes to the driver.
 
-use crate::{Problem, tls::Tls};
+use crate::{Problem, connect::parse_budget, tls::Tls};
 use sqlx::{ConnectOptions, postgres::PgConnectOptions};
 use std::{path::PathBuf, str::FromStr};
 
@@ -28,6 +28,9 @@ pub(crate) struct Url {
     pub(crate) tls: Tls,
     /// Whether a pooler runs in transaction mode, if the URL says so.
     pub(crate) behind_pooler: Option<bool>,
+    pub(crate) budget: Option<u32>,
+    /// A URL that bypasses the pooler.
+    pub(crate) listen_url: Option<String>,
     pub(crate) password_file: Option<PathBuf>,
     pub(crate) search_path: Option<String>,
     /// What the URL asks for and does not get.
@@ -44,6 +47,8 @@ impl Url {
             let key = normalized(&name);
             match key.as_str() {
                 "pooler" => url.behind_pooler = Some(is_transaction_mode(&value)?),
+                "connections" => url.budget = Some(parse_budget(&value)?),
+                "listenurl" => url.listen_url = Some(value),
                 // Prisma's spellings
                 "pgbouncer" => url.behind_pooler = (value == "true").then_some(true).or(url.behind_pooler),
                 "schema" => url.search_path = Some(format!("\"{}\"", value.replace('"', "\"\""))),

@@ -7,12 +7,12 @@
 //! very process nobody is notified at all.
 
 use crate::{
+    control::{Control, RECONNECT},
     identifier::Identifier,
-    listener::{Listener, PING_TIMEOUT, RECONNECT},
+    sql::Statement,
     store::Inner,
 };
 use malote_core::inspect::{Finding, Severity};
-use sqlx::{Executor, postgres::PgConnectOptions};
 use std::{
     sync::{
         Arc, Mutex, PoisonError, Weak,
@@ -25,6 +25,8 @@ use tokio::{sync::Notify, task::JoinHandle};
 /// Between two notifications, so that a busy writer sends few.
 const PAUSE: Duration = Duration::from_millis(2);
 
+const NOTIFY_TIMEOUT: Duration = Duration::from_secs(5);
+
 const UNUSED: u8 = 0;
 const LISTENING: u8 = 1;
 const LOST: u8 = 2;
@@ -33,7 +35,7 @@ pub(crate) struct Wake {
     heard: Arc<Notify>,
     channel: String,
     /// Where to `LISTEN`; `None` where a pooler makes that impossible.
-    listen: Option<Arc<Mutex<PgConnectOptions>>>,
+    listen: Option<Arc<Control>>,
     listener: Mutex<Option<JoinHandle<()>>>,
     /// Of the connection that listens.
     state: Arc<AtomicU8>,
@@ -61,30 +63,16 @@ impl Wake {
         Finding { grade, what: "wake-up".into(), says: says.into() }
     }
 
-    pub(crate) fn new(schema: &Identifier, listen: Option<PgConnectOptions>) -> Self {
+    pub(crate) fn new(schema: &Identifier, listen: Option<Arc<Control>>) -> Self {
         Self {
             heard: Arc::new(Notify::new()),
             channel: format!("{}.outbox", schema.as_str()),
-            listen: listen.map(|options| Arc::new(Mutex::new(options))),
+            listen,
             listener: Mutex::new(None),
             state: Arc::new(AtomicU8::new(UNUSED)),
             start: Instant::now(),
             leads_until: AtomicU64::new(0),
             unnotified: AtomicU64::new(0),
-        }
-    }
-
-    /// Points the listener's next connection at another host.
-    pub(crate) fn redirect_to(&self, options: &PgConnectOptions) {
-        if let Some(listen) = &self.listen {
-            *listen.lock().unwrap_or_else(PoisonError::into_inner) = options.clone();
-        }
-    }
-
-    /// Drops the listener's connection. The next wait opens a new one.
-    pub(crate) fn stop_listening(&self) {
-        if let Some(listener) = self.listener.lock().unwrap_or_else(PoisonError::into_inner).take() {
-            listener.abort();
         }
     }
 
@@ -110,11 +98,11 @@ impl Wake {
     }
 
     fn keep_listening(&self) {
-        let Some(options) = &self.listen else { return };
+        let Some(control) = &self.listen else { return };
         let mut listener = self.listener.lock().unwrap_or_else(PoisonError::into_inner);
         if listener.as_ref().is_none_or(JoinHandle::is_finished) {
             *listener = Some(tokio::spawn(listen(
-                options.clone(),
+                control.clone(),
                 self.channel.clone(),
                 self.heard.clone(),
                 self.state.clone(),
@@ -125,7 +113,9 @@ impl Wake {
 
 impl Drop for Wake {
     fn drop(&mut self) {
-        self.stop_listening();
+        if let Some(listener) = self.listener.lock().unwrap_or_else(PoisonError::into_inner).take() {
+            listener.abort();
+        }
     }
 }
 
@@ -145,10 +135,8 @@ async fn notify(unnotified: NotifyGuard) {
     while let Some(inner) = unnotified.0.upgrade() {
         let wake = &inner.wake;
         let commits = wake.unnotified.load(Ordering::Acquire);
-        let statement = sqlx::AssertSqlSafe(format!("NOTIFY \"{}\"", wake.channel));
-        // the relay's connections are used less, and need no check when they return
-        let pool = if inner.behind_pooler { inner.pool.clone() } else { inner.relay_pool() };
-        if !matches!(tokio::time::timeout(PING_TIMEOUT, pool.execute(statement)).await, Ok(Ok(_))) {
+        let statement = Statement::of(&format!("NOTIFY \"{}\"", wake.channel), &[]);
+        if !matches!(tokio::time::timeout(NOTIFY_TIMEOUT, inner.control_text(statement)).await, Ok(Ok(_))) {
             // polling will find the rows
             tracing::debug!("other processes could not be notified of new rows");
         }
@@ -160,14 +148,13 @@ async fn notify(unnotified: NotifyGuard) {
     }
 }
 
-/// Listens for ever, on a connection of its own; while it has none, polling must do.
-async fn listen(options: Arc<Mutex<PgConnectOptions>>, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
+/// Listens for ever, and while it cannot, polling must do.
+async fn listen(control: Arc<Control>, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
     let mut attempt = 0;
     loop {
-        let options = options.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let error = receive_notifications(options, &channel, &heard, &state).await;
+        let error = receive_notifications(&control, &channel, &heard, &state).await;
         // told once, not with each attempt to come back
-        if state.swap(LOST, Ordering::Relaxed) == LISTENING {
+        if state.swap(LOST, Ordering::Relaxed) != LOST {
             attempt = 0;
             tracing::warn!(%error, "commits of other processes are not heard any more; polling goes on until they are");
         }
@@ -176,13 +163,8 @@ async fn listen(options: Arc<Mutex<PgConnectOptions>>, channel: String, heard: A
     }
 }
 
-async fn receive_notifications(
-    options: PgConnectOptions,
-    channel: &str,
-    heard: &Notify,
-    state: &AtomicU8,
-) -> sqlx::Error {
-    let mut listener = match Listener::connect(options, &[channel.to_owned()]).await {
+async fn receive_notifications(control: &Control, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
+    let mut listener = match control.listen(&[channel.to_owned()]).await {
         Ok(listener) => listener,
         Err(error) => return error,
     };

@@ -18,6 +18,22 @@ const UNUSED: Duration = Duration::from_millis(500);
 /// Adds an opened relay to a runtime.
 pub type Mount = Box<dyn FnOnce(Runtime) -> Runtime + Send>;
 
+/// The transport of a relay or a sidecar.
+pub struct OpenTransport {
+    pub transport: Arc<dyn Transport>,
+    #[cfg(not(files_only))]
+    log: Option<malote::postgres::Log>,
+}
+
+#[cfg(not(files_only))]
+impl OpenTransport {
+    /// Gives a store one connection budget with this transport.
+    pub fn budget(&self, store: malote::postgres::Builder, budget: Option<u32>) -> malote::postgres::Builder {
+        const DEFAULT_BUDGET: u32 = 8;
+        self.log.iter().fold(store.connection_budget(budget.unwrap_or(DEFAULT_BUDGET)), |store, log| store.log(log))
+    }
+}
+
 /// Why a database or transport could not be opened.
 pub enum OpenError {
     /// A later attempt may succeed.
@@ -42,7 +58,7 @@ pub async fn transport(process: &Process) -> Result<Arc<dyn Transport>, CommandE
         return Ok(Arc::new(log));
     }
     if is_log(url) {
-        return postgres_log(url, false).await.map_err(|error| wrong(chain(&error)));
+        return postgres_log(url, false).await.map(|open| open.transport).map_err(|error| wrong(chain(&error)));
     }
     if !url.starts_with("kafka://") {
         return Err(wrong(expected.to_owned()));
@@ -56,16 +72,16 @@ pub fn is_log(url: &str) -> bool {
 }
 
 #[cfg(not(files_only))]
-async fn postgres_log(url: &str, migrates: bool) -> Result<Arc<dyn Transport>, TransportError> {
+async fn postgres_log(url: &str, migrates: bool) -> Result<OpenTransport, TransportError> {
     let log = malote::postgres::Log::builder(url).at_once(true).connect().await?;
     if migrates {
         log.migrate().await?;
     }
-    Ok(Arc::new(log))
+    Ok(OpenTransport { transport: Arc::new(log.clone()), log: Some(log) })
 }
 
 #[cfg(files_only)]
-async fn postgres_log(_: &str, _: bool) -> Result<Arc<dyn Transport>, TransportError> {
+async fn postgres_log(_: &str, _: bool) -> Result<OpenTransport, TransportError> {
     Err(TransportError::permanent("opening the log", crate::store::without_postgres()))
 }
 
@@ -80,7 +96,7 @@ fn kafka(_: &str) -> Result<Arc<dyn Transport>, String> {
 }
 
 /// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
-pub async fn reach(process: &Process, health: &Health) -> Result<Arc<dyn Transport>, CommandError> {
+pub async fn reach(process: &Process, health: &Health) -> Result<OpenTransport, CommandError> {
     if let Some(url) = process.transport.as_deref().filter(|url| is_log(url)) {
         let failed = |error: TransportError| match error.transient {
             true => OpenError::Transient(chain(&error)),
@@ -91,7 +107,11 @@ pub async fn reach(process: &Process, health: &Health) -> Result<Arc<dyn Transpo
     let transport = transport(process).await?;
     let ensure = || async { transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error))) };
     open_with_retry(transport.system(), health, ensure).await?;
-    Ok(transport)
+    Ok(OpenTransport {
+        transport,
+        #[cfg(not(files_only))]
+        log: None,
+    })
 }
 
 /// Opens the database of a service, and its outbox or adopted table.
@@ -99,9 +119,12 @@ pub async fn service(
     name: &str,
     url: &Url,
     settings: &Settings,
-    transport: &Arc<dyn Transport>,
+    open: &OpenTransport,
     health: &Health,
 ) -> Result<Mount, CommandError> {
+    let transport = &open.transport;
+    #[cfg(not(files_only))]
+    let budget = crate::settings::connections(name)?;
     open_with_retry(&database(name), health, || async {
         let keep = settings.keep.unwrap_or(KEEP);
         match (url, &settings.table) {
@@ -117,7 +140,9 @@ pub async fn service(
             #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
                 let timeout = crate::clock::timeout(Duration::from_secs(5));
-                let store = server.connect(|builder| builder.keep_outbox(keep).acquire_timeout(timeout)).await?;
+                let store = server
+                    .connect(|builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout))
+                    .await?;
                 let Some(table) = table else { return outbox(name, store, transport, health).await };
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;

@@ -11,8 +11,8 @@ use super::{
 };
 use crate::{CommandError, Exit, database::DatabaseArgs, settings, store::Url};
 use futures::future::join_all;
-use malote::{Health, Runtime, Transport, edge, shutdown_signal, telemetry};
-use std::{io::ErrorKind, sync::Arc};
+use malote::{Health, Runtime, edge, shutdown_signal, telemetry};
+use std::io::ErrorKind;
 use tokio::{net::TcpListener, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
 
@@ -92,7 +92,7 @@ impl ServiceRelay {
     /// Waits for the database, without delaying other services, then publishes until `stop`.
     async fn relay(
         &self,
-        transport: &Arc<dyn Transport>,
+        transport: &open::OpenTransport,
         health: &Health,
         stop: &CancellationToken,
     ) -> Result<(), CommandError> {

@@ -67,7 +67,8 @@ impl Args {
         let serving = process::serve(config.http.as_deref().unwrap_or(process::HTTP), health.clone(), &stop).await?;
         let opening = async {
             let transport = open::reach(&config, &health).await?;
-            Ok(Service::new(&name, open_store(&name, &server, &settings, &health).await?, transport))
+            let store = open_store(&name, &server, &settings, &transport, &health).await?;
+            Ok(Service::new(&name, store, transport.transport))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {
             let service = service.retry(policy(&settings, subscriptions.timeout));
@@ -149,10 +150,12 @@ async fn open_store(
     name: &str,
     server: &Server,
     settings: &Settings,
+    transport: &open::OpenTransport,
     health: &Health,
 ) -> Result<Postgres, CommandError> {
+    let (budget, keep) = (settings::connections(name)?, settings.keep.unwrap_or(open::KEEP));
     open::open_with_retry(&open::database(name), health, || async {
-        let store = server.connect(|builder| builder.keep_outbox(settings.keep.unwrap_or(open::KEEP))).await?;
+        let store = server.connect(|builder| transport.budget(builder, budget).keep_outbox(keep)).await?;
         store.migrate().await?;
         Ok(store)
     })

@@ -45,7 +45,7 @@ use malote_core::{
 use mark::Marking;
 use roles::Roles;
 use row::{Locked, RowDefaults, topic_of};
-use sqlx::{Executor, PgConnection, Postgres as Db, Row, postgres::PgRow};
+use sqlx::{Executor, PgConnection, Row, postgres::PgRow};
 use statements::TableStatements;
 use std::{
     collections::BTreeSet,
@@ -96,7 +96,7 @@ struct Seen {
 
 /// Rows that are locked until they are marked.
 pub struct Claimed {
-    tx: sqlx::Transaction<'static, Db>,
+    tx: crate::pool::Session,
     rows: Vec<Locked>,
 }
 

@@ -1,7 +1,7 @@
 //! [`Builder`]: the settings of a store.
 
 use crate::{
-    Postgres,
+    Log, Postgres,
     credentials::{BoxError, Password},
 };
 use futures::FutureExt;
@@ -25,7 +25,10 @@ pub struct Builder {
     pub(super) source: Source,
     pub(super) password: Option<Password>,
     pub(super) schema: String,
-    pub(super) connections: u32,
+    /// A pool size, which overrides the budget.
+    pub(super) connections: Option<u32>,
+    pub(super) budget: Option<u32>,
+    pub(super) log: Option<Log>,
     pub(super) acquire_timeout: Duration,
     pub(super) at_once: bool,
     pub(super) behind_pooler: bool,
@@ -44,6 +47,8 @@ impl Builder {
     /// | parameter | effect |
     /// |---|---|
     /// | `pooler=transaction` | see [`behind_pooler`](Self::behind_pooler); `session` or `none` skips the detection |
+    /// | `listen_url=URL` | behind such a pooler, a percent-encoded URL that bypasses it, for notifications |
+    /// | `connections=N` | see [`connection_budget`](Self::connection_budget) |
     /// | `password_file=PATH` | reads the password from a file, again every 5 s and after a refused login |
     /// | `search_path=a,b`, `currentSchema=a`, `schema=a` | sets the search path for your own tables |
     /// | `sslrootcert=system` | verifies the server against the system's trusted roots |
@@ -63,7 +68,9 @@ impl Builder {
             source,
             password: None,
             schema: "malote".into(),
-            connections: 10,
+            connections: None,
+            budget: None,
+            log: None,
             acquire_timeout: Duration::from_secs(10),
             at_once: false,
             behind_pooler: false,
@@ -108,11 +115,40 @@ impl Builder {
         self
     }
 
-    /// Sets the pool size. Defaults to 10, of which two are reserved for background tasks. In addition, the relay uses
-    /// up to two connections, and one listens for wake-ups.
+    /// Sets how many connections this store and its PostgreSQL log may open together. The URL parameter `connections`
+    /// takes precedence. Defaults to 13; the minimum is 5, or 3 if both [share a database](Self::log).
+    ///
+    /// One connection serves leases and notifications. A fifth of the budget, and at least two, is reserved for the log.
+    /// The rest is the pool, which shrinks to one connection while the process is idle.
+    #[must_use]
+    pub fn connection_budget(mut self, connections: u32) -> Self {
+        self.budget = Some(connections);
+        self
+    }
+
+    /// Names the log that shares the [budget](Self::connection_budget). If both URLs have the same host, database and
+    /// user, the log uses the store's connections from then on, and none is reserved for it. A store with
+    /// [its own pool size](Self::connections) or the application's pool shares nothing.
+    ///
+    /// ```no_run
+    /// # async fn f(url: &str) -> Result<(), Box<dyn std::error::Error>> {
+    /// # use malote_postgres::{Log, Postgres};
+    /// let log = Log::connect(url).await?;
+    /// let store = Postgres::builder(url).connection_budget(4).log(&log).connect().await?;
+    /// # Ok(())
+    /// # }
+    /// ```
+    #[must_use]
+    pub fn log(mut self, log: &Log) -> Self {
+        self.log = Some(log.clone());
+        self
+    }
+
+    /// Sets the pool size, regardless of the [budget](Self::connection_budget). Two of these connections are reserved
+    /// for background tasks. One more serves leases and notifications.
     #[must_use]
     pub fn connections(mut self, most: u32) -> Self {
-        self.connections = most.max(1);
+        self.connections = Some(most.max(1));
         self
     }
 
@@ -143,7 +179,7 @@ impl Builder {
     /// parameter `pooler=transaction` does the same. A pooler in session mode needs no setting.
     ///
     /// Each store operation then runs in its own transaction, which discards the server connection's earlier prepared
-    /// statements. `LISTEN` is not used, so the relay polls for rows from other processes. Your own statements work
+    /// statements. Without `listen_url`, the relay polls for rows from other processes. Your own statements work
     /// inside a `Tx`; on [`Postgres::pool`], only those without parameters do.
     #[must_use]
     pub fn behind_pooler(mut self, is: bool) -> Self {

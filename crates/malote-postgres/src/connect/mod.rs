@@ -1,10 +1,12 @@
 //! Connecting: finds the server, checks it, and assembles the store.
 
+mod budget;
 mod builder;
 mod cutoff;
 mod pooler;
 mod pools;
 
+pub(crate) use budget::{DEFAULT_BUDGET, parse_budget};
 pub use builder::Builder;
 pub(crate) use builder::PARTITION_ROWS;
 pub(crate) use cutoff::{ConnectionCutoff, is_refused_login};
@@ -12,12 +14,12 @@ pub(crate) use pooler::shares_backend;
 
 use crate::{
     Problem,
+    control::{Connector, Control, Target},
     credentials::{Credentials, Password},
     failover,
     hosts::{Hosts, ServerRun},
     identifier::Identifier,
-    reader::Reader,
-    spares::Spares,
+    pool::Pool,
     sql::{AnchoredStatements, Statements},
     store::{Inner, Postgres, SessionDefaults},
     url::{Url, invalid, search_path_in},
@@ -25,13 +27,14 @@ use crate::{
 };
 use builder::Source;
 use malote_core::{Expectations, StoreError};
+use pools::{PoolState, RELAY_SETTINGS, session_setup};
 use sqlx::{ConnectOptions, Connection, Executor, PgPool, postgres::PgConnectOptions};
 use std::{
     io,
     sync::{Arc, atomic::AtomicBool},
-    time::Duration,
+    time::{Duration, Instant},
 };
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::{Notify, Semaphore, watch};
 
 /// Connections reserved for background tasks, if the pool is larger.
 const RESERVED_CONNECTIONS: u32 = 2;
@@ -54,34 +57,52 @@ impl Builder {
         let search_path =
             url.and_then(|url| url.search_path.clone().or_else(|| search_path_in(options.get_options()?)));
         let set_path = |is_local| search_path.as_ref().map(|path| set_config("search_path", path, is_local));
-        let (cutoff, defaults) = (Arc::new(ConnectionCutoff::default()), Arc::new(SessionDefaults::default()));
+        let (size, log) = url.map_or(Ok((0, None)), |url| self.divide_budget(url, &options)).map_err(failed)?;
+        let state = PoolState::default();
         let mut probes = !self.behind_pooler && declared.is_none();
         if probes && search_path.is_some() {
             // first without the search path, which would stay on a pooler's server connection
-            let plain = self.pool(&options, &cutoff, &defaults, None);
-            let checked = self.check(&plain, &defaults, true).await;
+            let plain = self.pool(&options, size, &state, None);
+            let checked = self.check(&plain, &state.defaults, true).await;
             plain.close().await;
             checked.map_err(failed)?;
             probes = false;
         }
         let (pool, is_shared) = match &self.source {
             Source::Pool(pool) => (pool.clone(), true),
-            Source::Url(_) => (self.pool(&options, &cutoff, &defaults, set_path(false)), false),
+            Source::Url(_) => (self.pool(&options, size, &state, set_path(false)), false),
         };
-        let (server, role) = self.check(&pool, &defaults, probes).await.map_err(failed)?;
+        let (server, role) = self.check(&pool, &state.defaults, probes).await.map_err(failed)?;
+        let server = watch::Sender::new(server);
         // the application's hooks may have switched the role
-        let relay_setup = set_path(false).into_iter().chain(is_shared.then(|| set_config("role", &role, false)));
-        let relay = self.relay_pool(&options, &cutoff, relay_setup.collect());
+        let set_role = |is_local| is_shared.then(|| set_config("role", &role, is_local));
+        let setup = set_path(false).into_iter().chain(set_role(false)).chain([RELAY_SETTINGS.to_owned()]);
+        let control = self.control(Target::Pool(pool.clone()), (!self.behind_pooler).then(|| session_setup(setup)));
+        let direct = self.listen_credentials(url, &options).map_err(failed)?;
+        let direct =
+            direct.map(|to| self.control(Target::Direct(Box::new(to), server.subscribe()), Some(session_setup([]))));
         let url_warnings = url.map(|url| url.warnings.clone()).unwrap_or_default();
         url_warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
-        let (lost, refused) = (cutoff.lost.clone(), cutoff.refused.clone());
-        let mut inner = self.inner(schema, options, pool, relay, cutoff, defaults);
-        (inner.set_local_path, inner.url_warnings) = (set_path(true), url_warnings);
+        let (lost, refused) = (state.cutoff.lost.clone(), state.cutoff.refused.clone());
+        let inner = Inner {
+            server,
+            budget: url.and_then(|url| url.budget).or(self.budget),
+            set_local_path: set_path(true),
+            set_local_role: set_role(true),
+            url_warnings,
+            ..self.inner(schema, pool, state, control, direct)
+        };
         let inner = Arc::new(inner);
         if let Some(credentials) = credentials {
             tokio::spawn(credentials.keep_current(hosts.clone(), Arc::downgrade(&inner), refused));
         }
-        tokio::spawn(failover::follow(hosts, server, Arc::downgrade(&inner), lost));
+        tokio::spawn(failover::follow(hosts, Arc::downgrade(&inner), lost));
+        if !is_shared {
+            tokio::spawn(Pool::shrink_when_quiet(Arc::downgrade(&inner.sessions)));
+        }
+        if let Some(log) = log {
+            log.use_connections_of(&inner);
+        }
         Ok(Postgres { inner })
     }
 
@@ -89,43 +110,73 @@ impl Builder {
     pub(crate) async fn offline() -> Postgres {
         let (builder, options) =
             (Self::new("").behind_pooler(true), PgConnectOptions::new_without_pgpass().socket("/dev/null"));
-        let pool = PgPool::connect_lazy_with(options.clone());
+        let pool = PgPool::connect_lazy_with(options);
         pool.close().await;
         let schema = Identifier::new("the schema", &builder.schema).expect("the default is valid");
-        Postgres { inner: Arc::new(builder.inner(schema, options, pool.clone(), pool, Arc::default(), Arc::default())) }
+        let control = builder.control(Target::Pool(pool.clone()), None);
+        Postgres { inner: Arc::new(builder.inner(schema, pool, PoolState::default(), control, None)) }
+    }
+
+    fn control(&self, target: Target, setup: Option<Arc<str>>) -> Arc<Control> {
+        Arc::new(Control::new(Connector { target, setup, timeout: self.timeout() }))
+    }
+
+    /// The credentials of `listen_url`, which applies only behind a pooler.
+    fn listen_credentials(&self, url: Option<&Url>, pooler: &PgConnectOptions) -> Result<Option<Credentials>, Problem> {
+        let Some(text) = url.and_then(|url| url.listen_url.as_ref()).filter(|_| self.behind_pooler) else {
+            return Ok(None);
+        };
+        let named = |problem: Problem| invalid(format!("listen_url: {problem}"));
+        let url = Url::parse(text, &|name| std::env::var(name).ok()).map_err(named)?;
+        let is_pooler = |host: &PgConnectOptions| {
+            (host.get_host(), host.get_port(), host.get_socket(), host.get_database())
+                == (pooler.get_host(), pooler.get_port(), pooler.get_socket(), pooler.get_database())
+        };
+        if Hosts::of(&url.plain, |host| url.options(host)).map_err(named)?.all().iter().any(is_pooler) {
+            return Err(invalid("listen_url names the pooler; it must lead directly to the server"));
+        }
+        let password = url.password_file.clone().map(Password::File).or(self.password.clone());
+        Ok(Some(Credentials { url, password }))
     }
 
     fn inner(
         &self,
         schema: Identifier,
-        options: PgConnectOptions,
         pool: PgPool,
-        relay: PgPool,
-        cutoff: Arc<ConnectionCutoff>,
-        defaults: Arc<SessionDefaults>,
+        PoolState { cutoff, defaults, activity }: PoolState,
+        control: Arc<Control>,
+        direct: Option<Arc<Control>>,
     ) -> Inner {
-        let sql = Statements::new(&schema);
+        let (sql, is_shared) = (Statements::new(&schema), matches!(self.source, Source::Pool(_)));
+        let size = pool.options().get_max_connections();
+        let permits = |reserved| Arc::new(Semaphore::new(size.saturating_sub(reserved).max(1) as usize));
+        let listening = direct.clone().or((!self.behind_pooler).then(|| control.clone()));
         Inner {
-            request_permits: Arc::new(Semaphore::new(request_permits(pool.options().get_max_connections()))),
-            spares: Spares::new(pool.clone()),
-            followed: Arc::new(options.clone()).into(),
+            request_permits: permits(RESERVED_CONNECTIONS),
+            handler_permits: permits(u32::from(self.connections.is_none() && !is_shared)),
+            sessions: Pool::new(pool.clone(), cutoff.clone(), activity, !self.behind_pooler && !is_shared),
             pool,
-            is_shared: matches!(self.source, Source::Pool(_)),
-            relay: relay.into(),
+            is_shared,
+            is_log: self.is_log,
+            control,
+            direct,
+            budget: None,
+            server: watch::Sender::default(),
             failed_over: Notify::new(),
             anchored: AnchoredStatements::new(&sql),
             sql,
-            wake: Wake::new(&schema, (!self.behind_pooler).then_some(options)),
+            wake: Wake::new(&schema, listening),
             schema,
             cutoff,
             defaults,
             behind_pooler: self.behind_pooler,
             set_local_path: None,
+            set_local_role: None,
             url_warnings: Vec::new(),
             partition_rows: self.partition_rows,
             attaching: Default::default(),
             keep_outbox: self.keep_outbox,
-            reader: Reader::default(),
+            replanned: Instant::now().into(),
             connect_failure: Default::default(),
             has_large_rows: AtomicBool::default(),
             expectations: Expectations::default(),
@@ -205,11 +256,6 @@ fn with_advice(problem: Problem, url: Option<&Url>) -> Problem {
         false => url.and_then(|url| url.tls.advice(&text)),
     };
     advice.map_or(problem, |advice| invalid(format!("{text}; {advice}")))
-}
-
-/// How many connections external callers may hold at once; the rest are for background tasks.
-fn request_permits(connections: u32) -> usize {
-    connections.saturating_sub(RESERVED_CONNECTIONS).max(1) as usize
 }
 
 /// Describes the hosts for an error message, unless an unescaped password may have been parsed as part of one.

@@ -6,6 +6,7 @@
 //!   so nobody will ever commit it, and the next borrower's writes would go into it.
 //!   The check is `BEGIN; ROLLBACK` in one message: it ends whatever was open, and warns of nothing
 //!   where nothing was. It costs the borrower no time; the connection comes back a little later.
+//!   A session of malote's own that ended without an error needs no check.
 //! * It must be newer than the last sign that the server was down, stopping or demoted. One failed statement thus
 //!   replaces all older connections, and none needs a test before use. The maximum lifetime is 15 minutes.
 //!
@@ -13,7 +14,10 @@
 //! brings its own settings, and no connection is kept back (docs/decisions/0044-managed-postgres.md).
 
 use super::{Builder, ConnectionCutoff};
-use crate::store::SessionDefaults;
+use crate::{
+    pool::{Activity, is_known_clean},
+    store::SessionDefaults,
+};
 use futures::FutureExt;
 use sqlx::{
     AssertSqlSafe, Connection, Executor, PgConnection, PgPool, SqlSafeStr,
@@ -27,27 +31,42 @@ const MAX_LIFETIME: Duration = Duration::from_secs(15 * 60);
 /// How long a connection may take to end what was left running on it, before it is thrown away.
 const CLEAN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The session settings of the relay's and the log's connections, sent as statements because poolers refuse them at startup.
+/// The session settings of the control connection and the log's pool, sent as statements because poolers refuse them at startup.
 ///
 /// A partition that is empty now will be large when its plan is used again, so scans are discouraged. An unavoidable
 /// one then looks costly enough for JIT compilation, which takes a second. Planning a read of a few rows costs more than
 /// running it, so plans are kept.
-const RELAY_SETTINGS: &str = "SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off; \
+pub(super) const RELAY_SETTINGS: &str = "SET enable_seqscan = off; SET enable_bitmapscan = off; SET jit = off; \
     SET plan_cache_mode = force_generic_plan; SET default_transaction_isolation = 'read committed'";
+
+/// The state that the pool's hooks share with the store.
+#[derive(Clone, Default)]
+pub(super) struct PoolState {
+    pub(super) cutoff: Arc<ConnectionCutoff>,
+    pub(super) defaults: Arc<SessionDefaults>,
+    pub(super) activity: Arc<Activity>,
+}
 
 impl Builder {
     pub(super) fn pool(
         &self,
         options: &PgConnectOptions,
-        cutoff: &Arc<ConnectionCutoff>,
-        defaults: &Arc<SessionDefaults>,
+        size: u32,
+        state: &PoolState,
         set_path: Option<String>,
     ) -> PgPool {
-        let (after, defaults) = (cutoff.clone(), defaults.clone());
+        let (PoolState { cutoff, defaults, activity }, after) = (state.clone(), state.cutoff.clone());
         let (behind_pooler, is_log) = (self.behind_pooler, self.is_log);
         let setup = session_setup(set_path.into_iter().chain(is_log.then(|| RELAY_SETTINGS.to_owned())));
-        self.pool_options(cutoff)
-            .max_connections(self.connections)
+        PgPoolOptions::new()
+            .max_connections(size)
+            .acquire_timeout(self.timeout())
+            .max_lifetime(MAX_LIFETIME)
+            .test_before_acquire(false)
+            .before_acquire(move |_, is| {
+                activity.record_use();
+                Box::pin(std::future::ready(Ok(cutoff.covers(is.age))))
+            })
             .after_connect(move |connection, _| {
                 let (defaults, setup) = (defaults.clone(), setup.clone());
                 Box::pin(async move {
@@ -62,9 +81,8 @@ impl Builder {
                 let trusted = after.covers(is.age);
                 Box::pin(async move {
                     match trusted {
-                        // the log leaves no transaction open, or else advances the cutoff
-                        true if is_log && behind_pooler => connection.clear_cached_statements().await?,
-                        true if !is_log => clean(connection, behind_pooler).await?,
+                        true if !is_known_clean() => clean(connection, behind_pooler).await?,
+                        true if behind_pooler => connection.clear_cached_statements().await?,
                         _ => {}
                     }
                     Ok(trusted)
@@ -72,39 +90,11 @@ impl Builder {
             })
             .connect_lazy_with(options.clone())
     }
-
-    /// The relay has its own connections, so that handlers cannot starve it. Only its statements run on them, so they
-    /// need no check when they return.
-    pub(super) fn relay_pool(
-        &self,
-        options: &PgConnectOptions,
-        cutoff: &Arc<ConnectionCutoff>,
-        setup: Vec<String>,
-    ) -> PgPool {
-        let setup = session_setup(setup.into_iter().chain([RELAY_SETTINGS.to_owned()]));
-        self.pool_options(cutoff)
-            .max_connections(2)
-            .after_connect(move |connection, _| {
-                let setup = AssertSqlSafe(setup.clone());
-                Box::pin(async move { connection.execute(setup).await.map(drop) })
-            })
-            .connect_lazy_with(options.clone())
-    }
-
-    /// Neither pool tests a connection before use; both discard those older than the cutoff.
-    fn pool_options(&self, cutoff: &Arc<ConnectionCutoff>) -> PgPoolOptions {
-        let cutoff = cutoff.clone();
-        PgPoolOptions::new()
-            .acquire_timeout(self.timeout())
-            .max_lifetime(MAX_LIFETIME)
-            .test_before_acquire(false)
-            .before_acquire(move |_, is| Box::pin(std::future::ready(Ok(cutoff.covers(is.age)))))
-    }
 }
 
 /// The statements for a new connection, for the simple protocol: TCP keepalives, so that the server notices a dead
 /// client, and `more`.
-fn session_setup(more: impl IntoIterator<Item = String>) -> Arc<str> {
+pub(super) fn session_setup(more: impl IntoIterator<Item = String>) -> Arc<str> {
     let all: Vec<_> = [include_str!("../../sql/keep_alive.sql").to_owned()].into_iter().chain(more).collect();
     all.join("; ").into()
 }

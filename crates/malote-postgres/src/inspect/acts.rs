@@ -2,11 +2,12 @@
 
 use super::filtered;
 use crate::{
+    pool::Session,
     record::{self, text},
     store::Inner,
 };
 use malote_core::inspect::{Acted, AuditInfo, Filter, hidden_key};
-use sqlx::{PgConnection, Postgres as Db, Row, Transaction};
+use sqlx::{PgConnection, Row};
 use std::iter;
 
 /// The maximum number of dead letters or messages of one action.
@@ -83,6 +84,6 @@ impl Inner {
 }
 
 /// Commits an action, or rolls back a dry run.
-pub(crate) async fn end(tx: Transaction<'static, Db>, dry: bool) -> Result<(), sqlx::Error> {
+pub(crate) async fn end(tx: Session, dry: bool) -> Result<(), sqlx::Error> {
     if dry { tx.rollback().await } else { tx.commit().await }
 }

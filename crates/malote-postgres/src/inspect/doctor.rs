@@ -14,10 +14,6 @@ use std::{
 
 /// A clock that is off by more than this makes what people read misleading; nothing is decided by it.
 const CLOCK_SECONDS: f64 = 5.0;
-/// Connections of one process beside its pool: the relay's two, and the one that listens.
-const EXTRA_CONNECTIONS: u32 = 3;
-/// The pool of a service with default settings. The command's own is smaller.
-const DEFAULT_POOL: u32 = 10;
 
 pub(super) fn fine(what: &str, says: impl Into<String>) -> Finding {
     Finding { grade: Severity::Fine, what: what.into(), says: says.into() }
@@ -97,7 +93,7 @@ impl Inner {
         found.extend(self.url_warnings.iter().map(|says| warning("url", says)));
         found.push(clock(row.try_get("now")?, before, after));
         found.extend(durability(&row)?);
-        found.push(self.connections(&row)?);
+        found.push(self.check_headroom().await?);
         if !row.try_get::<bool, _>("sees_others")? {
             found.push(warning(
                 "rights",
@@ -124,36 +120,11 @@ impl Inner {
 
     /// The relay's connections have settings of their own, which a proxy may refuse.
     async fn check_relay_connection(&self) -> Result<Vec<Finding>, sqlx::Error> {
-        let opened = async { self.relay_session().await?.finish_with(sqlx::query("SELECT 1")).await };
+        let opened = self.control_query(sqlx::query("SELECT 1"));
         Ok(vec![match opened.await {
             Ok(_) => fine("relay", "a relay can connect"),
             Err(error) => fault("relay", self.failed("opening a relay's connection", error).to_string()),
         }])
-    }
-
-    fn connections(&self, row: &PgRow) -> Result<Finding, sqlx::Error> {
-        let (most, reserved, used): (i64, i64, i64) =
-            (row.try_get("most")?, row.try_get("reserved")?, row.try_get("used")?);
-        let ours = i64::from(self.pool.options().get_max_connections() + EXTRA_CONNECTIONS);
-        let usual = i64::from(DEFAULT_POOL + EXTRA_CONNECTIONS);
-        let says = format!(
-            "{used} of {} connections are in use; a service's process may take {usual} by default, this one {ours}",
-            most - reserved
-        );
-        Ok(if self.behind_pooler {
-            fine("connections", format!("{says} of the pooler's"))
-        } else if ours > most - reserved {
-            fault("connections", format!("{says}: raise max_connections, or lower Builder::connections"))
-        } else if ours.max(usual) * 3 > most - reserved {
-            warning(
-                "connections",
-                format!(
-                    "{says}: three such processes are too many. Raise max_connections, or lower Builder::connections"
-                ),
-            )
-        } else {
-            fine("connections", says)
-        })
     }
 
     async fn check_space(&self) -> Result<Vec<Finding>, sqlx::Error> {
@@ -173,8 +144,14 @@ impl Inner {
     }
 
     async fn check_pooler(&self) -> Result<Vec<Finding>, sqlx::Error> {
+        if let Some(direct) = &self.direct {
+            return Ok(vec![match direct.listen(&["malote.doctor".into()]).await {
+                Ok(_) => fine("pooler", "transaction mode; listen_url reaches the same database"),
+                Err(error) => warning("pooler", format!("the relay polls, because listen_url does not work: {error}")),
+            }]);
+        }
         if self.behind_pooler {
-            return Ok(vec![fine("pooler", "transaction mode: the relay polls, because LISTEN is not available")]);
+            return Ok(vec![fine("pooler", "transaction mode: the relay polls; set listen_url to use notifications")]);
         }
         let options = self.pool.connect_options();
         let mut first = options.connect().await?;

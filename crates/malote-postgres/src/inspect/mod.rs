@@ -6,6 +6,7 @@
 mod acts;
 mod doctor;
 mod doctor_tables;
+mod headroom;
 mod list;
 mod redrive;
 mod replay;
@@ -248,7 +249,7 @@ impl Inner {
     pub(crate) async fn inspection_session(&self) -> Result<Session, sqlx::Error> {
         let mut tx = self.begin().await?;
         tx.execute(self.sql.set_inspect_limits.text()).await?;
-        Ok(Session::Within(tx))
+        Ok(tx)
     }
 
     async fn inspection_rows(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {

@@ -51,9 +51,7 @@ impl Inner {
     }
 
     async fn rows_of(&self, window: &Window) -> Result<Read, sqlx::Error> {
-        let mut session = self.session().await?;
-        let read = unanchored(self.read_window(&mut session, window, Anchor::default()).await?);
-        session.done().await.map(|()| read)
+        self.read_window(|query| self.fetch_all(query), window, Anchor::default()).await.map(unanchored)
     }
 
     /// One step: the copies and their row in `audit`, or neither.

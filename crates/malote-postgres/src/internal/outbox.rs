@@ -8,15 +8,14 @@ use malote_core::{
     internal::{Anchor, AnchoredOutbox, Failovers, OutboxState, ResetRefusal},
     relay::{Cursor, Window},
 };
-use sqlx::{Executor, PgConnection, Row};
+use sqlx::{Executor, Row};
 use std::time::Duration;
 
 impl AnchoredOutbox for Postgres {
     fn outbox_state(&self, earlier: Anchor) -> InspectFuture<'_, OutboxState> {
         self.with_context("checking the outbox's positions", async move {
-            let mut session = self.inner.relay_session().await?;
-            let state = self.inner.outbox_state(&mut session, earlier).await?;
-            session.done().await.map(|()| state)
+            let rows = self.inner.control_query(self.inner.outbox_state_query(earlier)).await?;
+            record::read(rows.first().ok_or(sqlx::Error::RowNotFound)?)
         })
     }
 
@@ -51,9 +50,8 @@ impl Failovers for Postgres {
 }
 
 impl Inner {
-    async fn outbox_state(&self, connection: &mut PgConnection, earlier: Anchor) -> Result<OutboxState, sqlx::Error> {
-        let row = self.anchored.state.query().bind(earlier.seq).bind(earlier.id).fetch_one(connection).await?;
-        record::read(&row)
+    fn outbox_state_query(&self, earlier: Anchor) -> Query {
+        self.anchored.state.query().bind(earlier.seq).bind(earlier.id)
     }
 
     async fn reset_outbox(
@@ -66,7 +64,7 @@ impl Inner {
         if !dry {
             tx.execute(self.sql.lock_outbox.text()).await?;
         }
-        let state = self.outbox_state(&mut tx, Anchor::default()).await?;
+        let state: OutboxState = record::read(&self.outbox_state_query(Anchor::default()).fetch_one(&mut *tx).await?)?;
         let since = match state.strays_since(since) {
             Ok(since) => since,
             Err(refusal) => return tx.rollback().await.map(|()| Err(refusal)),

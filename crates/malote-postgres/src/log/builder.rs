@@ -11,8 +11,6 @@ use std::{
 
 /// The default schema.
 const SCHEMA: &str = "malote_log";
-/// Appends, reads and heartbeats share these. Each subscription has one more, on which it listens.
-const CONNECTIONS: u32 = 4;
 const MAX_PARTITIONS: u32 = 1024;
 
 /// Settings of a [`Log`]. Retention is a property of the log itself; see [`Log::set_retention`].
@@ -33,7 +31,7 @@ impl LogBuilder {
         let others =
             query.split('&').filter(|pair| !pair.starts_with("log_schema=") && !pair.starts_with("partitions="));
         let url = format!("{place}?{}", others.collect::<Vec<_>>().join("&"));
-        let connection = Builder::new(url).connections(CONNECTIONS).for_log();
+        let connection = Builder::new(url).for_log();
         let (lease, handover) = (Duration::from_secs(6), Duration::from_secs(60));
         Self {
             connection,

@@ -1,7 +1,7 @@
 //! The log's connections and statements. It finds its server and follows failovers as a store does.
 
 use crate::{
-    Builder, Problem,
+    Builder, Log, Problem,
     error::sqlstate,
     identifier::Identifier,
     sql::{Query, Statement, statements},
@@ -9,8 +9,12 @@ use crate::{
     url::invalid,
 };
 use malote_core::{Class, StoreError, TransportError};
-use sqlx::{Executor, postgres::PgRow};
-use std::{io, sync::Arc, time::Duration};
+use sqlx::postgres::PgRow;
+use std::{
+    io,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
 
 /// The limit of one operation.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -48,14 +52,23 @@ statements!(LogStatements in "log/": append,
     status_topics);
 
 pub(super) struct Database {
-    pub(super) server: Arc<Inner>,
+    /// The log's own connections, or those of a store in the same database.
+    server: Mutex<Arc<Inner>>,
+    /// The connection budget in the log's URL.
+    budget: Option<u32>,
+    schema: Identifier,
     pub(super) sql: LogStatements,
 }
 
 impl Database {
     pub(super) async fn connect(builder: Builder) -> Result<Self, TransportError> {
         let server = builder.connect().await.map_err(transport_error)?.inner;
-        Ok(Self { sql: LogStatements::new(&server.schema), server })
+        let (schema, budget) = (server.schema.clone(), server.budget);
+        Ok(Self { sql: LogStatements::new(&schema), schema, budget, server: server.into() })
+    }
+
+    pub(super) fn server(&self) -> Arc<Inner> {
+        self.server.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Runs an operation. It fails if the server does not answer, or is replaced meanwhile.
@@ -65,16 +78,11 @@ impl Database {
         operation: impl Future<Output = Result<T, sqlx::Error>> + Send,
     ) -> Result<T, TransportError> {
         let lost = |kind, why: &str| Err(sqlx::Error::Io(io::Error::new(kind, why)));
-        let mut operation = Box::pin(operation);
-        // declared later, so that it is dropped before the operation returns its connection
-        let mut abandoned = Abandoned(Some(&self.server));
+        let server = self.server();
         let result = tokio::select! {
             biased;
-            result = &mut operation => {
-                abandoned.0 = None;
-                result
-            }
-            () = self.server.failed_over.notified() => lost(io::ErrorKind::ConnectionAborted, "the server has changed"),
+            result = Box::pin(operation) => result,
+            () = server.failed_over.notified() => lost(io::ErrorKind::ConnectionAborted, "the server has changed"),
             () = tokio::time::sleep(TIMEOUT) => lost(io::ErrorKind::TimedOut, "the server does not answer"),
         };
         result.map_err(|error| self.failed(doing, error))
@@ -100,29 +108,34 @@ impl Database {
         self.query(doing, query, read).await?.pop().ok_or_else(|| self.failed(doing, sqlx::Error::RowNotFound))
     }
 
-    /// Runs a statement without parameters. Behind a pooler, it needs no transaction around it.
+    /// Like [`query`](Self::query), on the control connection: a member that waits for the pool would miss its heartbeat.
+    pub(super) async fn control_query<T>(
+        &self,
+        doing: &str,
+        query: Query,
+        read: impl Fn(&PgRow) -> Result<T, sqlx::Error> + Send + Sync,
+    ) -> Result<Vec<T>, TransportError> {
+        self.run(doing, async { self.server().control_query(query).await?.iter().map(&read).collect() }).await
+    }
+
+    /// Runs a statement without parameters on the control connection.
     pub(super) async fn simple_query(&self, statement: Statement) -> Result<Vec<PgRow>, sqlx::Error> {
-        let mut session = match self.server.has_stricter_isolation() {
-            true => self.session().await?,
-            false => Session::Plain(Box::pin(self.server.pool.acquire()).await?),
-        };
-        let rows = session.fetch_all(statement.text()).await?;
-        session.done().await.map(|()| rows)
+        self.server().control_text(statement).await
     }
 
     async fn session(&self) -> Result<Session, sqlx::Error> {
-        match self.server.needs_transaction() {
-            true => self.begin().await.map(Session::Within),
-            false => self.server.session().await,
+        match self.server().needs_transaction() {
+            true => self.begin().await,
+            false => self.server().session().await,
         }
     }
 
-    pub(super) async fn begin(&self) -> Result<sqlx::Transaction<'static, sqlx::Postgres>, sqlx::Error> {
-        self.server.begin_within(TxTimeouts { idle: Some(IDLE_TIMEOUT), ..TxTimeouts::default() }).await
+    pub(super) async fn begin(&self) -> Result<Session, sqlx::Error> {
+        self.server().begin_within(TxTimeouts { idle: Some(IDLE_TIMEOUT), ..TxTimeouts::default() }).await
     }
 
     pub(super) fn schema(&self) -> &Identifier {
-        &self.server.schema
+        &self.schema
     }
 
     fn failed(&self, doing: &str, error: sqlx::Error) -> TransportError {
@@ -140,19 +153,24 @@ impl Database {
                 );
                 TransportError::transient(doing, invalid(why))
             }
-            _ => transport_error(self.server.failed(doing, error)),
+            _ => transport_error(self.server().failed(doing, error)),
         }
     }
 }
 
-/// An operation that was cut off may have left a transaction open, so no earlier connection is used again.
-struct Abandoned<'a>(Option<&'a Inner>);
+impl Log {
+    pub(crate) fn server(&self) -> Arc<Inner> {
+        self.0.database.server()
+    }
 
-impl Drop for Abandoned<'_> {
-    fn drop(&mut self) {
-        if let Some(server) = self.0 {
-            server.cutoff.advance();
-        }
+    pub(crate) fn budget(&self) -> Option<u32> {
+        self.0.database.budget
+    }
+
+    /// Closes the log's own connections, and uses the store's from now on.
+    pub(crate) fn use_connections_of(&self, store: &Arc<Inner>) {
+        let mut server = self.0.database.server.lock().unwrap_or_else(PoisonError::into_inner);
+        *server = store.clone();
     }
 }
 

@@ -56,10 +56,7 @@ impl LogInner {
         self.database.run("handing partitions over", transferring).await
     }
 
-    async fn lock_group_of(
-        &self,
-        member: i64,
-    ) -> Result<Option<(sqlx::Transaction<'static, sqlx::Postgres>, i64)>, sqlx::Error> {
+    async fn lock_group_of(&self, member: i64) -> Result<Option<(crate::pool::Session, i64)>, sqlx::Error> {
         let mut tx = self.database.begin().await?;
         let found = self.database.sql.find_group.query().bind(member).fetch_optional(&mut *tx).await?;
         found.map(|row| Ok((tx, row.try_get(0)?))).transpose()

@@ -33,7 +33,7 @@ impl Log {
     pub async fn migrate(&self) -> Result<u32, TransportError> {
         let (database, doing) = (&self.0.database, "migrating the log");
         let schema = database.schema();
-        Postgres { inner: database.server.clone() }.takes_writes().await.map_err(transport_error)?;
+        Postgres { inner: database.server().clone() }.takes_writes().await.map_err(transport_error)?;
         let has_migrations = database.sql.has_migrations.query().bind(schema.as_str().to_owned());
         let mut applied: Vec<String> = Vec::new();
         if database.query_one(doing, has_migrations, |row| row.try_get(0)).await? {
@@ -48,8 +48,8 @@ impl Log {
             return Ok(0);
         }
         let apply = async {
-            let mut tx = database.server.begin().await?;
-            database.server.lock_migrations(&mut tx).await?;
+            let mut tx = database.server().begin().await?;
+            database.server().lock_migrations(&mut tx).await?;
             match tx.execute(sqlx::AssertSqlSafe(script(schema))).await {
                 Err(error) if sqlstate(&error).as_deref() == Some("42501") => Ok(Err(error)),
                 applied => applied.and(tx.commit().await).map(Ok),

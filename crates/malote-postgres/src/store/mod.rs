@@ -1,30 +1,32 @@
 //! [`Postgres`]: the store.
 
+mod control;
 mod recovery;
 mod session;
 mod store_trait;
 mod timeouts;
 
-pub(crate) use session::Session;
+pub(crate) use crate::pool::Session;
 pub(crate) use timeouts::{SessionDefaults, TxTimeouts};
 
 use crate::{
     Builder, Tx,
     connect::ConnectionCutoff,
+    control::Control,
+    hosts::ServerRun,
     identifier::Identifier,
     partitions::AttachPauses,
-    reader::Reader,
-    spares::Spares,
+    pool::Pool,
     sql::{AnchoredStatements, Statements},
     wake::Wake,
 };
 use malote_core::{Expectations, Sealer, StoreError};
-use sqlx::{PgPool, postgres::PgConnectOptions};
+use sqlx::PgPool;
 use std::{
     sync::{Arc, Mutex, atomic::AtomicBool},
-    time::Duration,
+    time::{Duration, Instant},
 };
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::{Notify, Semaphore, watch};
 
 /// A service's own PostgreSQL database. Cheap to clone; clones share the connections.
 #[derive(Clone)]
@@ -37,13 +39,22 @@ pub(crate) struct Inner {
     pub(crate) pool: PgPool,
     /// Whether the pool is the application's.
     pub(crate) is_shared: bool,
-    /// The pool's connect options, as the relay and the listener last got them.
-    pub(crate) followed: Mutex<Arc<PgConnectOptions>>,
+    /// Whether only a log uses these connections.
+    pub(crate) is_log: bool,
+    /// Lends the pool's connections to malote.
+    pub(crate) sessions: Arc<Pool>,
     /// One permit per connection available to external callers. They queue here, which keeps the pool's queue short for
     /// background tasks.
     pub(crate) request_permits: Arc<Semaphore>,
-    /// The relay's own connections.
-    pub(crate) relay: Mutex<PgPool>,
+    /// Handlers leave one connection free, so that they cannot all wait for a second one.
+    pub(crate) handler_permits: Arc<Semaphore>,
+    pub(crate) control: Arc<Control>,
+    /// The connection to `listen_url`.
+    pub(crate) direct: Option<Arc<Control>>,
+    /// The connection budget of a process with this URL.
+    pub(crate) budget: Option<u32>,
+    /// The server that the pool reaches.
+    pub(crate) server: watch::Sender<ServerRun>,
     /// Signals that the server has restarted, or is another.
     pub(crate) failed_over: Notify,
     pub(crate) sql: Statements,
@@ -56,13 +67,15 @@ pub(crate) struct Inner {
     pub(crate) behind_pooler: bool,
     /// Sets the URL's search path for one transaction.
     pub(crate) set_local_path: Option<String>,
+    /// Sets the role of an application's pool for one transaction.
+    pub(crate) set_local_role: Option<String>,
     /// What the URL asks for and does not get.
     pub(crate) url_warnings: Vec<String>,
     pub(crate) partition_rows: i64,
     pub(crate) attaching: AttachPauses,
     pub(crate) keep_outbox: Duration,
-    pub(crate) reader: Reader,
-    pub(crate) spares: Arc<Spares>,
+    /// When a connection last discarded its plans.
+    pub(crate) replanned: Mutex<Instant>,
     /// Whether the last read had rows far above their share of the byte limit. The next read then sums sizes at once.
     pub(crate) has_large_rows: AtomicBool,
     /// Of the flows that begin with what is published here.
@@ -81,7 +94,7 @@ impl Postgres {
     /// Creates a store on the application's own pool. [`Builder::from_pool`] takes further settings.
     ///
     /// malote works with the pool's size, hooks and isolation level. It changes no session setting on its connections,
-    /// and never closes the pool. The relay and the listener open up to three connections of their own, with the pool's
+    /// and never closes the pool. It opens one more connection for leases and notifications, with the pool's
     /// current connect options and the role of its sessions.
     ///
     /// ```no_run

@@ -3,11 +3,8 @@
 use super::Inner;
 use crate::{connect::is_refused_login, error};
 use malote_core::{Class, StoreError};
-use sqlx::{PgPool, postgres::PgConnectOptions};
-use std::{
-    error::Error,
-    sync::{Arc, PoisonError},
-};
+use sqlx::postgres::PgConnectOptions;
+use std::error::Error;
 
 impl Inner {
     /// Points future connections at another host.
@@ -15,29 +12,13 @@ impl Inner {
         if !self.is_shared {
             self.pool.set_connect_options(options.clone());
         }
-        self.follow_options();
     }
 
-    /// Passes changes of the pool's connect options on to the relay and the listener.
-    pub(super) fn follow_options(&self) {
-        let mut followed = self.followed.lock().unwrap_or_else(PoisonError::into_inner);
-        let current = self.pool.connect_options();
-        if !Arc::ptr_eq(&followed, &current) {
-            self.relay.lock().unwrap_or_else(PoisonError::into_inner).set_connect_options((*current).clone());
-            self.wake.redirect_to(&current);
-            *followed = current;
-        }
-    }
-
-    /// Abandons the connections to the former server, which may hang. The relay gets a new pool, because a pool waits for an
-    /// answer on each connection that it takes back.
-    pub(crate) fn leave_server(&self, options: &PgConnectOptions) {
+    /// Abandons the connections to the former server, which may hang.
+    pub(crate) fn leave_server(&self) {
         self.cutoff.advance();
         self.discard_idle();
-        let pool = self.relay_pool().options().clone().connect_lazy_with(options.clone());
-        *self.relay.lock().unwrap_or_else(PoisonError::into_inner) = pool;
-        self.reader.release();
-        self.wake.stop_listening();
+        self.direct.iter().chain([&self.control]).for_each(|control| control.disconnect());
         self.failed_over.notify_waiters();
     }
 
@@ -46,11 +27,6 @@ impl Inner {
         if self.is_shared && tokio::runtime::Handle::try_current().is_ok() {
             (0..self.pool.num_idle()).map_while(|_| self.pool.try_acquire()).for_each(|idle| drop(idle.detach()));
         }
-    }
-
-    pub(crate) fn relay_pool(&self) -> PgPool {
-        self.follow_options();
-        self.relay.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Invalidates older connections if the error shows that the server was lost. Returns its class for a refused
@@ -69,7 +45,7 @@ impl Inner {
     /// Wraps a driver error, and invalidates older connections if it shows that the server was lost.
     pub(crate) fn failed(&self, doing: impl Into<String>, error: sqlx::Error) -> StoreError {
         let class = self.learn(&error);
-        let error = self.connect_failure.explain(&self.pool, error).while_doing(doing);
+        let error = self.connect_failure.explain(&self.pool, self.sessions.is_full(), error).while_doing(doing);
         StoreError { class: class.unwrap_or(error.class), ..error }
     }
 }

@@ -1,17 +1,17 @@
 //! Connections and transactions for malote's own statements.
 
 use super::{Inner, TxTimeouts};
-use crate::{
-    spares::{Spare, Spares},
-    sql::Query,
-};
-use sqlx::{AssertSqlSafe, Connection, PgConnection, Postgres as Db, pool::PoolConnection, postgres::PgRow};
+use crate::{pool::Session, sql::Query};
+use sqlx::{Connection, postgres::PgRow};
 use std::{
-    ops::{Deref, DerefMut},
-    sync::{Arc, atomic::Ordering},
-    time::Duration,
+    sync::{Arc, PoisonError, atomic::Ordering},
+    time::{Duration, Instant},
 };
-use tokio::sync::OwnedSemaphorePermit;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// How often one connection of a busy store discards its plans. A plan for a table that was last analysed while it was
+/// empty scans it, and would stay until the next ANALYZE, however the table grows.
+const REPLAN_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A transaction of malote's own that is idle for this long has lost its process. Longer than a transport may take
 /// to answer, for which rows of an adopted table are kept locked.
@@ -20,30 +20,50 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 impl Inner {
     /// Waits for an external caller's permit, with the pool's timeout.
     pub(crate) async fn request_permit(&self) -> Result<OwnedSemaphorePermit, sqlx::Error> {
-        let request_permits = self.request_permits.clone();
-        let place =
-            tokio::time::timeout(self.pool.options().get_acquire_timeout(), request_permits.acquire_owned()).await;
-        place.map_err(|_| sqlx::Error::PoolTimedOut)?.map_err(|_| sqlx::Error::PoolClosed)
+        self.permit(&self.request_permits).await
+    }
+
+    pub(crate) async fn permit(&self, permits: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, sqlx::Error> {
+        let permit = tokio::time::timeout(self.pool.options().get_acquire_timeout(), permits.clone().acquire_owned());
+        permit.await.map_err(|_| sqlx::Error::PoolTimedOut)?.map_err(|_| sqlx::Error::PoolClosed)
     }
 
     /// A transaction of malote's own, whose statements follow each other.
-    pub(crate) async fn begin(&self) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
+    pub(crate) async fn begin(&self) -> Result<Session, sqlx::Error> {
         self.begin_within(TxTimeouts { idle: Some(IDLE_TIMEOUT), ..TxTimeouts::default() }).await
     }
 
-    /// A transaction on a connection of the pool, which the server ends when it is over its limits. All in one message.
-    pub(crate) async fn begin_within(&self, limits: TxTimeouts) -> Result<sqlx::Transaction<'static, Db>, sqlx::Error> {
+    /// A transaction of malote's own, which the server ends when it is over its limits.
+    pub(crate) async fn begin_within(&self, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
+        self.begin_on(self.sessions.acquire_for_background().await?, self.begin_statement(limits)).await
+    }
+
+    /// The transaction of a handler or a request.
+    pub(crate) async fn begin_work(&self, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
         let mut begin = self.begin_statement(limits);
-        // other pools do this on their spare connections
-        if self.is_shared && self.spares.is_replanning_due() {
+        if !self.behind_pooler && self.is_replanning_due() {
             begin.push_str("; DISCARD PLANS");
         }
-        let mut tx = boxed(self.pool.begin_with(AssertSqlSafe(begin))).await?;
+        self.begin_on(self.sessions.acquire().await?, begin).await
+    }
+
+    async fn begin_on(&self, mut session: Session, begin: String) -> Result<Session, sqlx::Error> {
+        session.begin_transaction(begin).await?;
         if self.is_shared && self.behind_pooler {
             // they were deallocated with the BEGIN
-            tx.clear_cached_statements().await?;
+            session.clear_cached_statements().await?;
         }
-        Ok(tx)
+        Ok(session)
+    }
+
+    fn is_replanning_due(&self) -> bool {
+        let mut replanned = self.replanned.lock().unwrap_or_else(PoisonError::into_inner);
+        let elapsed = replanned.elapsed();
+        if elapsed > REPLAN_INTERVAL {
+            *replanned = Instant::now();
+        }
+        // after a longer pause, the store is not busy
+        (REPLAN_INTERVAL..2 * REPLAN_INTERVAL).contains(&elapsed)
     }
 
     pub(crate) fn begin_statement(&self, limits: TxTimeouts) -> String {
@@ -72,97 +92,27 @@ impl Inner {
 
     /// A connection for one operation outside of a transaction.
     pub(crate) async fn session(&self) -> Result<Session, sqlx::Error> {
-        if self.needs_transaction() {
-            return Ok(Session::Within(self.begin().await?));
-        }
-        Ok(Session::Plain(boxed(self.pool.acquire()).await?))
-    }
-
-    /// A session for plain statements, which may run on a spare connection. Not for sqlx's `begin`.
-    pub(crate) async fn statement_session(&self) -> Result<Session, sqlx::Error> {
-        match (!self.needs_transaction()).then(|| self.spare()).flatten() {
-            Some(spare) => Ok(Session::Spare(spare, self.spares.clone())),
-            None => self.session().await,
+        match self.needs_transaction() {
+            true => self.begin().await,
+            false => self.sessions.acquire_for_background().await,
         }
     }
 
     /// Runs one statement outside the caller's transaction (if need be, in one of its own), and returns the number
     /// of rows that it changed.
     pub(crate) async fn execute(&self, query: Query) -> Result<u64, sqlx::Error> {
-        let mut session = self.statement_session().await?;
+        let mut session = self.session().await?;
         let changed = query.execute(&mut *session).await?.rows_affected();
         session.done().await.map(|()| changed)
     }
 
     /// Runs one query outside the caller's transaction (if need be, in one of its own).
     pub(crate) async fn fetch_all(&self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
-        self.statement_session().await?.finish_with(query).await
+        self.session().await?.finish_with(query).await
     }
 
     /// Like [`Self::fetch_all`], for a query that always returns one row.
     pub(crate) async fn fetch_one(&self, query: Query) -> Result<PgRow, sqlx::Error> {
         self.fetch_all(query).await?.pop().ok_or(sqlx::Error::RowNotFound)
-    }
-
-    /// A connection for one operation of the relay.
-    pub(crate) async fn relay_session(&self) -> Result<Session, sqlx::Error> {
-        if self.behind_pooler {
-            return self.session().await;
-        }
-        Ok(Session::Plain(boxed(self.relay_pool().acquire()).await?))
-    }
-}
-
-/// Boxes a future that may open a connection. It is large, and would make its callers overflow the stack in unoptimised
-/// builds.
-fn boxed<T>(connecting: impl Future<Output = T> + Send) -> impl Future<Output = T> + Send {
-    Box::pin(connecting)
-}
-
-/// A connection on which one statement is a transaction.
-pub(crate) enum Session {
-    Plain(PoolConnection<Db>),
-    Within(sqlx::Transaction<'static, Db>),
-    /// With where it returns to.
-    Spare(Spare, Arc<Spares>),
-}
-
-impl Session {
-    /// Runs a last query, and ends the session.
-    pub(crate) async fn finish_with(mut self, query: Query) -> Result<Vec<PgRow>, sqlx::Error> {
-        let rows = query.fetch_all(&mut *self).await?;
-        self.done().await.map(|()| rows)
-    }
-
-    pub(crate) async fn done(self) -> Result<(), sqlx::Error> {
-        match self {
-            Self::Plain(_) => Ok(()),
-            Self::Within(tx) => tx.commit().await,
-            Self::Spare(spare, spares) => {
-                spares.add(spare);
-                Ok(())
-            }
-        }
-    }
-}
-
-impl Deref for Session {
-    type Target = PgConnection;
-    fn deref(&self) -> &PgConnection {
-        match self {
-            Self::Plain(connection) => connection,
-            Self::Within(tx) => tx,
-            Self::Spare(spare, _) => spare,
-        }
-    }
-}
-
-impl DerefMut for Session {
-    fn deref_mut(&mut self) -> &mut PgConnection {
-        match self {
-            Self::Plain(connection) => connection,
-            Self::Within(tx) => tx,
-            Self::Spare(spare, _) => spare,
-        }
     }
 }

@@ -22,11 +22,13 @@ impl Store for Postgres {
     }
 
     async fn begin_bounded(&self, sealer: Sealer, most: Duration) -> Result<Tx, StoreError> {
-        Tx::begin(self.inner.clone(), sealer, TxTimeouts::of_work(most)).await
+        Tx::begin_internal(self.inner.clone(), sealer, TxTimeouts::of_work(most)).await
     }
 
     fn parallel(&self) -> usize {
-        (self.inner.pool.options().get_max_connections() as usize / 3).clamp(1, MAX_PARALLEL)
+        let limit = self.inner.sessions.limit() as usize;
+        // two from a pool of five on, so that one slow handler does not stop the consumer
+        if limit < 5 { 1 } else { (limit / 3).clamp(2, MAX_PARALLEL) }
     }
 
     fn classify(&self, error: &(dyn Error + Send + Sync + 'static)) -> Class {
@@ -99,7 +101,6 @@ impl Store for Postgres {
     }
 
     async fn woken(&self) {
-        self.inner.follow_options();
         self.inner.wake.woken().await;
     }
 

@@ -180,7 +180,7 @@ async fn a_password_is_not_printed() {
 async fn other_processes_are_woken() {
     let Some(url) = servers::fresh_database("store") else { return };
     let writer = migrated(Postgres::builder(&url)).await;
-    let reader = Postgres::connect(&url).await.unwrap();
+    let reader = Postgres::connect(&format!("{url}?application_name=reader")).await.unwrap();
     writer.take_lease("janitor store", ProcessId(Uuid::now_v7()), LEASE).await.unwrap();
     for round in 0..2 {
         // the first time it begins to listen, and says so by one wake-up for nothing
@@ -188,7 +188,7 @@ async fn other_processes_are_woken() {
         let waiting = spawn(&reader, async |reader| reader.woken().await);
         publish(&writer, "a", round).await;
         tokio::time::timeout(STALL_LIMIT, waiting).await.expect("woken").unwrap();
-        let cut = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE query LIKE 'LISTEN%' AND datname = current_database()";
+        let cut = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE application_name = 'reader' AND datname = current_database()";
         let cut: i64 = sqlx::query_scalar(cut).fetch_one(writer.pool()).await.unwrap();
         assert!(cut > 0, "nobody listens");
     }

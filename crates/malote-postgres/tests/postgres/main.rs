@@ -5,6 +5,7 @@
 mod common;
 
 mod adopted;
+mod budget;
 mod clock;
 mod conformance;
 mod connecting;

@@ -110,6 +110,10 @@ impl HandlerError {
         let (class, defer) = match failure {
             Failure::Reject(_) => (Class::Final, None),
             Failure::Defer { after, .. } | Failure::Lacking { after, .. } => (Class::Transient, Some(after)),
+            #[cfg(feature = "postgres")]
+            Failure::Error(error) if malote_postgres::lacks_connection(&*error) => {
+                (Class::Transient, Some(Duration::from_secs(1)))
+            }
             Failure::Error(error) => (store.classify(&*error), None),
             _ => (Class::Transient, None),
         };

@@ -15,11 +15,17 @@ use malote_postgres::{
     tokens::{self, Attempt, TokenKey},
 };
 use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
-use tokio::sync::Mutex;
+use tokio::{
+    sync::Mutex,
+    time::{Instant, timeout_at},
+};
 use uuid::Uuid;
 
 /// Many servers refuse a request whose headers exceed 8 KiB.
 const MAX_TOKEN_BYTES: usize = 6000;
+/// The time for the database beyond the request's timeout. It ends before the attempt's deadline, which counts as a failure.
+const STORE_MARGIN: Duration = Duration::from_secs(4);
+const STORE_TIMED_OUT: &str = "the database did not respond in time";
 const TOO_LONG: &str = "its correlation ID, trace state or command key is too long for a request header";
 
 /// What a sidecar delivers, and how.
@@ -103,7 +109,11 @@ impl PostgresApplication {
         let is_command = self.commands.contains(&event.kind);
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
-        if let Some(result) = self.settled(event, address).await? {
+        let deadline = Instant::now() + self.timeout + STORE_MARGIN;
+        let Ok(settled) = timeout_at(deadline, self.settled(event, address)).await else {
+            return Ok(Err(STORE_TIMED_OUT.into()));
+        };
+        if let Some(result) = settled? {
             return Ok(Ok(result));
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
@@ -111,11 +121,13 @@ impl PostgresApplication {
             Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout: self.timeout };
         let token = match self.at_least_once {
             true => None,
-            false => match self.token(attempt, parked).await {
-                Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
-                Ok(token) => Some(token),
-                Err(error) => return Ok(Err(chain(&*error))),
-            },
+            false => {
+                match timeout_at(deadline, self.token(attempt, parked)).await.unwrap_or(Err(STORE_TIMED_OUT.into())) {
+                    Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
+                    Ok(token) => Some(token),
+                    Err(error) => return Ok(Err(chain(&*error))),
+                }
+            }
         };
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
@@ -125,7 +137,10 @@ impl PostgresApplication {
             // `admit` refuses a command that another delivery has answered meanwhile
             Response::Success => {
                 let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
-                Ok(Ok(self.settled(event, address).await?.unwrap_or(accepted)))
+                match timeout_at(deadline, self.settled(event, address)).await {
+                    Ok(settled) => Ok(Ok(settled?.unwrap_or(accepted))),
+                    Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
+                }
             }
             Response::Failure(failure) => {
                 // a restore may have replaced it

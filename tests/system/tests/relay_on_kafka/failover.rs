@@ -107,7 +107,9 @@ async fn a_hung_primary_is_left(url: impl Fn(u16, u16, u16) -> String) {
     assert_eq!(asker.until_heard(3).await, [0, 1, 2, 3]);
     ask(&asker.store, [ping("k", 4)]).await;
     asker.until_heard(4).await;
-    until_answer(&new, "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'LISTEN%'", "1").await;
+    let findings = async || malote::inspect::Inspect::doctor(&asker.store).await.unwrap();
+    wait_until("it listens again", findings, |all| all.iter().any(|finding| finding.says.starts_with("listening")))
+        .await;
     assert!(!asker.incidents().await.iter().any(|kind| kind == Incident::OUTBOX_REWOUND));
     asker.running.until_ready().await;
     asker.running.stop().await;

@@ -2,10 +2,7 @@
 //! a poll. They are hints: a member also polls with each heartbeat, and often while it cannot listen.
 
 use super::Member;
-use crate::{
-    listener::{Listener, RECONNECT},
-    sql::Statement,
-};
+use crate::{control::RECONNECT, sql::Statement};
 use std::{collections::BTreeMap, sync::Arc};
 
 /// PostgreSQL's limit is 7,999 bytes.
@@ -44,8 +41,11 @@ pub(super) async fn listen(member: Arc<Member>, id: i64, channels: Vec<String>) 
         }
     };
     loop {
-        let options = (*member.log.database.server.pool.connect_options()).clone();
-        let error = match Listener::connect(options, &channels).await {
+        let Some(control) = member.log.database.server().listening().cloned() else { return };
+        let listener = control.listen(&channels).await;
+        // the connection closes if the log moves to a store's
+        drop(control);
+        let error = match listener {
             Err(error) => error,
             Ok(mut listener) => {
                 attempt = 0;

@@ -35,7 +35,7 @@ impl Session {
         let mut shared = member.shared();
         (shared.state.who, shared.incarnation) = (Some(who), catalog.incarnation.clone());
         let channels = catalog.topics.values().map(|topic| topic.channel.clone()).collect();
-        let listens = !log.database.server.behind_pooler && !member.topics.is_empty();
+        let listens = log.database.server().listening().is_some() && !member.topics.is_empty();
         let listener = listens.then(|| tokio::spawn(notification::listen(member.clone(), id, channels)));
         Ok(Self { member: member.clone(), id, incarnation: catalog.incarnation, listener })
     }
@@ -128,7 +128,7 @@ impl Session {
             ranges.iter().map(|(range, _)| (range.partition, range.from)).unzip();
         let query = database.sql.read.query().bind(&self.incarnation).bind(partitions).bind(offsets);
         let query = query.bind(READ_BATCH as i32).bind((READ_BYTES / ranges.len()) as i32);
-        let batches = database.query("reading the log", query, batch).await;
+        let batches = database.control_query("reading the log", query, batch).await;
         let mut shared = member.shared();
         let batches = batches.inspect_err(|_| ranges.iter().for_each(|(range, _)| shared.state.put_back(*range)))?;
         let mut by_partition: HashMap<i64, Vec<(i64, RawRecord)>> = HashMap::new();
