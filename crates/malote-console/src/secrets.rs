@@ -69,7 +69,9 @@ pub fn with_placeholder(store: &str) -> String {
         None => url,
     };
     let Some((place, parameters)) = url.split_once('?') else { return url };
-    let hidden = parameters.split('&').map(|parameter| match parameter.split_once('=') {
+    // it may hold a password too, and commands work without it
+    let parameters = parameters.split('&').filter(|parameter| !parameter.starts_with("listen_url="));
+    let hidden = parameters.map(|parameter| match parameter.split_once('=') {
         Some((name, _)) if WORDS.iter().any(|word| format!("{}=", name.to_ascii_lowercase()).ends_with(word)) => {
             format!("{name}=PASSWORD")
         }
@@ -106,6 +108,7 @@ mod tests {
     #[test]
     fn a_command_to_paste_has_a_word_for_the_password() {
         for (store, shown) in [
+            ("host=h user=u listen_url=postgres://u:canary@i", "postgres://h/?user=u"),
             ("my data/a.db", "my data/a.db"),
             ("postgres://u@h/{service}", "postgres://u@h/{service}"),
             ("postgres://u:ca/nary@h/d", "postgres://u:PASSWORD@h/d"),

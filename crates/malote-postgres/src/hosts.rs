@@ -141,7 +141,7 @@ fn split_hosts(url: &str) -> Option<(Vec<String>, Option<&str>)> {
     let (place, rest) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     let (user, hosts) = place.split_at(place.rfind('@').map_or(0, |at| at + 1));
     let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
-    let wanted = query.split('&').find_map(|parameter| parameter.strip_prefix("target_session_attrs="));
+    let wanted = query.rsplit('&').find_map(|parameter| parameter.strip_prefix("target_session_attrs="));
     if !hosts.contains(',') && wanted.is_none() {
         return Some((vec![url.to_owned()], None));
     }

@@ -31,6 +31,7 @@ mod caller_tx;
 mod claim;
 mod connect;
 mod connect_failure;
+mod connection_string;
 mod control;
 mod crash_tracking;
 mod credentials;

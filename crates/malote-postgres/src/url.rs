@@ -40,6 +40,7 @@ pub(crate) struct Url {
 impl Url {
     /// Parses `text`; `variable` reads the environment.
     pub(crate) fn parse(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Self, Problem> {
+        let text = &crate::connection_string::to_url(text)?;
         let (place, query) = text.split_once('?').unwrap_or((text, ""));
         let parameters: Vec<(String, String)> = serde_urlencoded::from_str(query).map_err(|_| Problem::Url)?;
         let (mut url, mut passed_on, mut tls, mut ignored) = (Self::default(), Vec::new(), Vec::new(), Vec::new());

@@ -1,13 +1,13 @@
 //! Opens a transport by its URL.
 
-use malote_core::{Transport, TransportError};
+use malote_core::{Transport, TransportError, store_url::StoreUrl};
 use std::sync::Arc;
 
 /// Opens the transport that a URL names, so that a service can change transports without a new build.
 ///
 /// | URL | transport | feature |
 /// |---|---|---|
-/// | `postgres://user:password@host/database` | the PostgreSQL log, whose tables it creates or upgrades | `postgres` |
+/// | `postgres://user:password@host/database`, or a libpq connection string | the PostgreSQL log, whose tables it creates or upgrades | `postgres` |
 /// | `kafka://host:port,host:port` | Kafka | `kafka` |
 /// | `embedded:PATH` | the embedded log | `sqlite` |
 ///
@@ -23,7 +23,7 @@ use std::sync::Arc;
 pub async fn connect_transport(url: &str) -> Result<Arc<dyn Transport>, TransportError> {
     let why = match url.split_once(':') {
         #[cfg(feature = "postgres")]
-        Some(("postgres" | "postgresql", _)) => {
+        _ if StoreUrl::is_postgres(url) => {
             let log = crate::postgres::Log::connect(url).await?;
             log.migrate().await?;
             return Ok(Arc::new(log));
@@ -38,7 +38,7 @@ pub async fn connect_transport(url: &str) -> Result<Arc<dyn Transport>, Transpor
             return Ok(Arc::new(crate::sqlite::Embedded::open(path).await?));
         }
         #[cfg(not(feature = "postgres"))]
-        Some(("postgres" | "postgresql", _)) => "malote was built without the feature `postgres`",
+        _ if StoreUrl::is_postgres(url) => "malote was built without the feature `postgres`",
         #[cfg(not(feature = "kafka"))]
         Some(("kafka", _)) => "malote was built without the feature `kafka`",
         #[cfg(not(feature = "sqlite"))]

@@ -159,7 +159,7 @@ async fn transport(
         Some(url) => match url.strip_prefix("embedded:") {
             Some(path) if !path.is_empty() => ("MALOTE_TRANSPORT", Sqlite::path_of(path)),
             None if url.starts_with("kafka://") => return kafka(url, settings),
-            None if url.starts_with("postgres://") || url.starts_with("postgresql://") => {
+            None if malote::store_url::StoreUrl::is_postgres(url) => {
                 return log(url, settings).await;
             }
             _ => {

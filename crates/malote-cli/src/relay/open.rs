@@ -68,7 +68,7 @@ pub async fn transport(process: &Process) -> Result<Arc<dyn Transport>, CommandE
 
 /// Whether a URL names a PostgreSQL log.
 pub fn is_log(url: &str) -> bool {
-    url.starts_with("postgres://") || url.starts_with("postgresql://")
+    malote::store_url::StoreUrl::is_postgres(url)
 }
 
 #[cfg(not(files_only))]

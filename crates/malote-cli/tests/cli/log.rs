@@ -54,3 +54,16 @@ fn a_wrong_url_is_refused_without_its_password() {
         assert!(!said.contains("secret"), "{said}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_connection_string_names_a_store_and_a_transport() {
+    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let text =
+        format!("connect_timeout=10 host=127.0.0.1 port={} user=postgres dbname=a dbname=postgres", server.port());
+    let cli = Cli::new(&[]).env("MALOTE_STORE", &text).env("MALOTE_TRANSPORT", &text);
+    for line in ["migrate", "log migrate", "log --check"] {
+        cli.both(0, line);
+    }
+    server.psql("postgres", "SELECT FROM malote.outbox, malote_log.topic").unwrap();
+    assert_eq!(Box::pin(malote::connect_transport(&text)).await.unwrap().system(), "malote_postgres");
+}

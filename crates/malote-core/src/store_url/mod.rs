@@ -34,6 +34,24 @@ pub enum StoreUrl {
     Postgres(String),
 }
 
+impl StoreUrl {
+    /// Whether `text` has the form of keywords and values, valid or not.
+    #[doc(hidden)]
+    pub fn is_connection_string(text: &str) -> bool {
+        key_value::matches(bare(text))
+    }
+
+    /// Whether `text` is meant for PostgreSQL, valid or not.
+    #[doc(hidden)]
+    pub fn is_postgres(text: &str) -> bool {
+        match scheme(bare(text)) {
+            Some(("jdbc", rest)) => Self::is_postgres(rest),
+            Some((scheme, _)) => matches!(scheme, "postgres" | "postgresql"),
+            None => Self::is_connection_string(text),
+        }
+    }
+}
+
 impl fmt::Debug for StoreUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if let Self::Sqlite(_) = self { "Sqlite(…)" } else { "Postgres(…)" })
@@ -49,7 +67,8 @@ impl FromStr for StoreUrl {
     type Err = UnreadableUrl;
 
     fn from_str(text: &str) -> Result<Self, UnreadableUrl> {
-        let text = bare(text);
+        // a connection string may end with an escaped space
+        let text = if bare(text).ends_with('\\') && key_value::matches(text) { text } else { bare(text) };
         let is_path = ["/", "./", "../", "~/"].iter().any(|begin| text.starts_with(begin));
         match scheme(text) {
             _ if text.is_empty() => Err(UnreadableUrl(format!("nothing is there; {EXPECTED}"))),

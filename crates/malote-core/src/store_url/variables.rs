@@ -48,13 +48,13 @@ pub fn filled(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<E
 /// Escapes a value for the position `at` in `shape`.
 fn escape_at(value: &str, shape: &str, at: usize) -> String {
     let before = &shape[..at];
-    let Some(begin) = shape.find("://").map(|colon| colon + 3).filter(|begin| *begin <= at) else {
-        return if key_value::matches(bare(shape)) {
-            key_value::quoted(value, shape, before)
-        } else {
-            value.to_owned()
-        };
-    };
+    let is_separator = |c: char| c.is_whitespace() || c == ';';
+    // a value of a connection string may be a URL
+    let is_in_url = before.rsplit(is_separator).next().is_some_and(|word| word.contains("://"));
+    if key_value::matches(bare(shape)) && !is_in_url {
+        return key_value::quoted(value, shape, before);
+    }
+    let Some(begin) = before.find("://").map(|colon| colon + 3) else { return value.to_owned() };
     match login_end(&shape[begin..]).map(|end| &shape[begin..begin + end]) {
         Some(login) if at < begin + login.len() => match value.split_once(':') {
             // one variable for both

@@ -9,6 +9,7 @@ mod budget;
 mod clock;
 mod conformance;
 mod connecting;
+mod connection_strings;
 mod doctor;
 mod errors;
 mod foreign;
