@@ -211,7 +211,7 @@ make_certificates() (
 configure_relay() {
   RELAY_HTTP=$(unused_port)
   sed -i -E "s/^#([[a-z])/\1/; s/kafka.example.org:9093/localhost:$KAFKA_TLS/; s/:9464/:$RELAY_HTTP/
-    s|db.example.org:5432/shop|127.0.0.1:$UP_POSTGRES/postgres|" "$ROOT/etc/malote/malote.toml"
+    s|db.example.org:5432/shop[?]sslmode=verify-full|127.0.0.1:$UP_POSTGRES/postgres|" "$ROOT/etc/malote/malote.toml"
   sed -i -E "s/^#(.*_PASSWORD)=.*/\1=trial-secret/" "$ROOT/etc/malote/relay.env"
 }
 

@@ -14,7 +14,7 @@ data:
     http = "0.0.0.0:9464"
 
     [services.shop]
-    store = "postgres://relay:${DATABASE_PASSWORD}@db.example.org:5432/shop"
+    store = "postgres://relay:${DATABASE_PASSWORD}@db.example.org:5432/shop?sslmode=verify-full"
 
     [services.shop.relay]
     table = "outbox"
