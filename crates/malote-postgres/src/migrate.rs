@@ -114,7 +114,12 @@ impl Postgres {
 pub(crate) fn script_step(schema: &Identifier, version: i32, name: &str, statements: &Statement) -> String {
     let step = Statement::new(include_str!("../sql/script_migration.sql"), schema);
     let step = step.with(&[("{schema}", schema.as_str()), ("{version}", &version.to_string()), ("{name}", name)]);
-    format!("\n-- {version}: {name}\n{}\n", step.nest("{statements}", statements).text().0)
+    format!("\n-- {version}: {name}\n{}\n", step.nest("{statements}", &keeping_readers(schema, statements)).text().0)
+}
+
+/// Wraps a migration, so that a backup role can still read everything after it.
+fn keeping_readers(schema: &Identifier, statements: &Statement) -> Statement {
+    Statement::new(include_str!("../sql/keep_readers.sql"), schema).nest("{changes}", statements)
 }
 
 pub(crate) fn create_migration_table(schema: &Identifier) -> Statement {
@@ -158,7 +163,10 @@ impl Inner {
         let schema = self.schema.quoted();
         let new = !self.is_applied(&mut tx, version).await?;
         if new {
-            tx.execute(statements(version, sql, &self.schema, self.partition_rows).text()).await?;
+            tx.execute(
+                keeping_readers(&self.schema, &statements(version, sql, &self.schema, self.partition_rows)).text(),
+            )
+            .await?;
             // version and name are this file's own
             let note = format!("INSERT INTO {schema}.migration (version, name) VALUES ({version}, '{name}')");
             tx.execute(AssertSqlSafe(note)).await?;
