@@ -2,4 +2,4 @@
 UPDATE malote.dead
    SET key = NULL, record_key = NULL, header_names = '{}', header_values = '{}', record_payload = NULL, reason = 'erased',
        history = '[]', correlation_id = NULL, trace = NULL, holds_key = false
- WHERE key = $1 OR record_key = convert_to($2, 'UTF8')
+ WHERE key = $1 OR record_key = $2

@@ -24,7 +24,7 @@ impl Inner {
         let fresh = self.insert_dead(tx, dead, hold).await?;
         let Some(consumer) = dead.by.consumer().map(text) else { return self.refuse(tx, dead).await };
         self.mark_inbox(tx, &consumer, dead.admission.as_slice(), DEAD).await?;
-        let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(record::key));
+        let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(|key| self.defaults.encoding.key(key)));
         let Some(key) = key.as_deref() else { return Ok(()) };
         for (wanted, change) in [(fresh, &self.sql.increment_lane_dead), (hold, &self.sql.hold_lane)] {
             if wanted {
@@ -49,7 +49,9 @@ impl Inner {
         dead: &DeadLetter,
         hold: bool,
     ) -> Result<bool, sqlx::Error> {
-        let key = dead.key.as_deref().map(record::key);
+        let encoding = &self.defaults.encoding;
+        let text = |text: &str| encoding.text(text);
+        let key = dead.key.as_deref().map(|key| encoding.key(key));
         let query = self.sql.insert_dead_letter.query();
         let query = query
             .bind(text(&dead.by.to_string()))
@@ -59,17 +61,17 @@ impl Inner {
             .bind(text(&dead.topic))
             .bind(dead.partition)
             .bind(dead.offset)
-            .bind(DeadLetter::reason(&dead.reason))
+            .bind(text(&DeadLetter::reason(&dead.reason)))
             .bind(count(dead.attempts))
             .bind(dead.record.key.as_deref())
-            .bind(record::names(&dead.record).collect::<Vec<_>>())
+            .bind(record::names(&dead.record, encoding).collect::<Vec<_>>())
             .bind(record::values(&dead.record).collect::<Vec<_>>())
             .bind(dead.record.payload.as_deref())
             .bind(dead.by.consumer().map(text))
             .bind(key.as_deref())
             .bind(dead.admission.map(|event| event.day))
             .bind(dead.class.as_str())
-            .bind(dead.history.to_json())
+            .bind(text(&dead.history.to_json()))
             .bind(dead.correlation_id.as_deref().map(text))
             .bind(dead.trace.as_deref().map(text))
             .bind(hold)

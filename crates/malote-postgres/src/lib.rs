@@ -36,6 +36,7 @@ mod control;
 mod crash_tracking;
 mod credentials;
 mod dead_letters;
+mod encoding;
 mod error;
 mod executor;
 mod failover;

@@ -142,6 +142,8 @@ impl Inner {
             return Ok(());
         }
         self.make_lanes(tx, consumer, letters).await?;
+        let encoding = &self.defaults.encoding;
+        let text = |text: &str| encoding.text(text);
         let failed = || letters.iter().map(|l| l.setback.as_ref());
         let (first, last) = spans(letters);
         let query = self.sql.park_messages.query().bind(consumer).bind(column(letters, |l| text(&l.lane.topic)));
@@ -152,13 +154,13 @@ impl Inner {
         let query = query.bind(column(letters, |l| l.kind.as_deref().map(text)));
         let query = query.bind(failed().map(|f| f.map_or(0, |f| count(f.attempts))).collect::<Vec<_>>());
         let query = query.bind(failed().map(|f| f.map(|f| f.class.as_str())).collect::<Vec<_>>());
-        let query = query.bind(failed().map(|f| f.map(|f| cut_reason(&f.error))).collect::<Vec<_>>());
-        let query =
-            query.bind(failed().map(|f| f.map_or_else(|| "[]".into(), |f| f.history.to_json())).collect::<Vec<_>>());
+        let query = query.bind(failed().map(|f| f.map(|f| text(&cut_reason(&f.error)))).collect::<Vec<_>>());
+        let query = query
+            .bind(failed().map(|f| f.map_or_else(|| "[]".into(), |f| text(&f.history.to_json()))).collect::<Vec<_>>());
         let query = query.bind(column(letters, |l| l.record.key.as_deref()));
         let query = query.bind(column(letters, |l| l.record.payload.as_deref()));
         let query = query.bind(first).bind(last);
-        let query = query.bind(letters.iter().flat_map(|l| record::names(&l.record)).collect::<Vec<_>>());
+        let query = query.bind(letters.iter().flat_map(|l| record::names(&l.record, encoding)).collect::<Vec<_>>());
         let query = query.bind(letters.iter().flat_map(|l| record::values(&l.record)).collect::<Vec<_>>());
         query.execute(&mut **tx).await?;
         let events: Vec<Admission> = letters.iter().filter_map(|l| l.admission).collect();

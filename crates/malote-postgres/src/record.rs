@@ -1,5 +1,6 @@
 //! Column encodings on PostgreSQL: raw bytes, text without NUL, and ages in seconds.
 
+use crate::encoding::Encoding;
 use bytes::Bytes;
 use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
@@ -87,8 +88,8 @@ pub(crate) fn read_all<T: FromRow>(rows: &[PgRow]) -> Result<Vec<T>, sqlx::Error
 }
 
 /// The names of a record's headers, as columns hold them.
-pub(crate) fn names(record: &RawRecord) -> impl Iterator<Item = String> {
-    record.headers.iter().map(|(name, _)| text(name))
+pub(crate) fn names(record: &RawRecord, encoding: &Encoding) -> impl Iterator<Item = String> {
+    record.headers.iter().map(|(name, _)| encoding.text(name))
 }
 
 /// The values of a record's headers.

@@ -119,8 +119,8 @@ impl Inner {
         let query = query.bind(column(heads, |(_, retry)| micros(retry.wait)));
         let query = query.bind(column(heads, |(_, retry)| count(retry.attempts)));
         let query = query.bind(column(heads, |(_, retry)| retry.class.as_str()));
-        let query = query.bind(column(heads, |(_, retry)| cut_reason(&retry.error)));
-        let query = query.bind(column(heads, |(_, retry)| retry.history.to_json()));
+        let query = query.bind(column(heads, |(_, retry)| self.defaults.encoding.text(&cut_reason(&retry.error))));
+        let query = query.bind(column(heads, |(_, retry)| self.defaults.encoding.text(&retry.history.to_json())));
         Ok(query.execute(&mut **tx).await?.rows_affected() == heads.len() as u64)
     }
 

@@ -8,6 +8,7 @@ mod calls;
 mod checkpoint;
 mod deliveries;
 pub mod diagnosis;
+mod encoding;
 mod failover;
 mod group;
 mod incidents;
@@ -28,6 +29,7 @@ pub use adopted::*;
 pub use calls::*;
 pub use checkpoint::*;
 pub use deliveries::*;
+pub use encoding::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
@@ -52,6 +54,7 @@ pub trait InternalStore:
     + Pauses
     + Requests
     + StoredMessages
+    + TextEncoding
     + Send
     + Sync
 {
@@ -67,6 +70,7 @@ impl<S> InternalStore for S where
         + Pauses
         + Requests
         + StoredMessages
+        + TextEncoding
         + Send
         + Sync
 {

@@ -26,7 +26,7 @@ CREATE FUNCTION malote.publish(
 ) RETURNS uuid LANGUAGE sql VOLATILE AS $$ SELECT malote.publish($1, $2::text, $3, $4, $5) $$;
 
 COMMENT ON TABLE malote.outbox IS
-    'Events to be published. Write them with malote.publish(type, payload, key => …): it stores the payload as it is given.';
+    'Events to be published. Write them with malote.publish(type, payload, key => ...): it stores the payload as it is given.';
 
 -- What the broker refused, or nobody could read: the relay is past it, and it is not published.
 ALTER TABLE malote.outbox ADD COLUMN refused boolean NOT NULL DEFAULT false;

@@ -234,6 +234,7 @@ impl Builder {
             return Err(Problem::Pooler);
         }
         defaults.ask(&mut connection).await?;
+        defaults.encoding.load(&mut connection).await?;
         let role = sqlx::Row::try_get(&connection.fetch_one("SELECT current_user::text").await?, 0)?;
         Ok((ServerRun::of(&mut *connection).await?, role))
     }
@@ -253,6 +254,7 @@ fn with_advice(problem: Problem, url: Option<&Url>) -> Problem {
         true => {
             Some("remove `options` from the URL: use search_path=NAME there, and ALTER ROLE … SET for other settings")
         }
+        false if text.contains("MULE_INTERNAL") => Some("malote cannot use this encoding; move to a database in UTF8"),
         false => url.and_then(|url| url.tls.advice(&text)),
     };
     advice.map_or(problem, |advice| invalid(format!("{text}; {advice}")))

@@ -1,11 +1,6 @@
 //! Operator actions. Each writes its audit entry in the same transaction.
 
-use super::filtered;
-use crate::{
-    pool::Session,
-    record::{self, text},
-    store::Inner,
-};
+use crate::{pool::Session, record::text, store::Inner};
 use malote_core::inspect::{Acted, AuditInfo, Filter, hidden_key};
 use sqlx::{PgConnection, Row};
 use std::iter;
@@ -59,7 +54,7 @@ impl Inner {
 
     pub(super) async fn retry_now(&self, act: &AuditInfo, filter: &Filter, dry: bool) -> Result<Acted, sqlx::Error> {
         let mut tx = self.begin().await?;
-        let rows = filtered(&self.sql.list_parked, filter, MAX_ROWS).fetch_all(&mut *tx).await?;
+        let rows = self.filtered(&self.sql.list_parked, filter, MAX_ROWS).fetch_all(&mut *tx).await?;
         let numbers = rows.iter().map(|row| row.try_get("n")).collect::<Result<Vec<i64>, _>>()?;
         let done = self.sql.retry_now.query().bind(numbers).execute(&mut *tx).await?.rows_affected();
         self.note(&mut tx, act, "retry", &filter.target("parked messages"), &Acted::due_now(done)).await?;
@@ -68,12 +63,20 @@ impl Inner {
     }
 
     pub(super) async fn erase(&self, act: &AuditInfo, key: &str, dry: bool) -> Result<Acted, sqlx::Error> {
-        let lane = record::key(key);
+        let lane = self.defaults.encoding.key(key);
         let mut tx = self.begin().await?;
         self.sql.lock_key_lanes.query().bind(&*lane).execute(&mut *tx).await?;
         let parked: i64 = self.sql.erase_parked.query().bind(&*lane).fetch_one(&mut *tx).await?.try_get("rows")?;
         let parked = parked.max(0).cast_unsigned();
-        let dead = self.sql.erase_dead.query().bind(&*lane).bind(text(key)).execute(&mut *tx).await?.rows_affected();
+        let dead = self
+            .sql
+            .erase_dead
+            .query()
+            .bind(&*lane)
+            .bind(text(key).into_bytes())
+            .execute(&mut *tx)
+            .await?
+            .rows_affected();
         self.sql.erase_recovered.query().bind(&*lane).execute(&mut *tx).await?;
         self.sql.erase_flows.query().bind(&*lane).execute(&mut *tx).await?;
         self.sql.erase_lanes.query().bind(&*lane).execute(&mut *tx).await?;

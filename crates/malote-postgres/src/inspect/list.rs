@@ -1,6 +1,5 @@
 //! Rows, chosen by a filter.
 
-use super::filtered;
 use crate::store::Inner;
 use malote_core::{
     DeadLetter,
@@ -15,7 +14,7 @@ impl Inner {
         above: i64,
         most: u32,
     ) -> Result<Vec<OutboxRow>, sqlx::Error> {
-        self.find(filtered(&self.sql.list_outbox, filter, most).bind(filter.pending).bind(above)).await
+        self.find(self.filtered(&self.sql.list_outbox, filter, most).bind(filter.pending).bind(above)).await
     }
 
     pub(super) async fn list_refused(&self, positions: &[i64]) -> Result<Vec<i64>, sqlx::Error> {
@@ -24,7 +23,7 @@ impl Inner {
 
     /// Dead letters with an id above this one.
     pub(super) async fn list_dead(&self, filter: &Filter, above: i64, most: u32) -> Result<Vec<DeadRow>, sqlx::Error> {
-        self.find(filtered(&self.sql.list_dead, filter, most).bind(above)).await
+        self.find(self.filtered(&self.sql.list_dead, filter, most).bind(above)).await
     }
 
     pub(super) async fn dead_letter(&self, id: i64) -> Result<Option<(DeadRow, DeadLetter)>, sqlx::Error> {

@@ -68,7 +68,7 @@ impl Inspect for Postgres {
     }
     fn newest<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<OutboxRow>> {
         let backwards = self.inner.sql.list_outbox.with(&[("ORDER BY o.seq", "ORDER BY o.seq DESC")]);
-        self.list("listing the outbox", filtered(&backwards, filter, most).bind(filter.pending).bind(0_i64))
+        self.list("listing the outbox", self.inner.filtered(&backwards, filter, most).bind(filter.pending).bind(0_i64))
     }
     fn refused<'a>(&'a self, positions: &'a [i64]) -> InspectFuture<'a, Vec<i64>> {
         self.with_context("listing rejected rows", self.inner.list_refused(positions))
@@ -77,7 +77,7 @@ impl Inspect for Postgres {
         self.list("reading payloads", self.inner.sql.list_payloads.query().bind(positions))
     }
     fn parked<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<ParkedRow>> {
-        self.list("listing parked messages", filtered(&self.inner.sql.list_parked, filter, most))
+        self.list("listing parked messages", self.inner.filtered(&self.inner.sql.list_parked, filter, most))
     }
     fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
         let rows = self.inner.fetch_all(self.inner.sql.list_unhandled.query().bind(COUNTED + 1));
@@ -91,7 +91,7 @@ impl Inspect for Postgres {
     }
     fn latest_dead<'a>(&'a self, filter: &'a Filter, most: u32) -> InspectFuture<'a, Vec<DeadRow>> {
         let backwards = self.inner.sql.list_dead.with(&[("ORDER BY d.id", "ORDER BY d.id DESC")]);
-        self.list("listing dead letters", filtered(&backwards, filter, most).bind(0_i64))
+        self.list("listing dead letters", self.inner.filtered(&backwards, filter, most).bind(0_i64))
     }
     fn complete<'a>(
         &'a self,
@@ -268,21 +268,21 @@ impl Inner {
     {
         self.inspection_rows(query).await?.iter().map(|row| row.try_get(column)).collect()
     }
-}
 
-/// Binds a filter as $1 to $9, and the most rows as $10.
-fn filtered(statement: &Statement, filter: &Filter, most: u32) -> Query {
-    let words = |word: &Option<String>| word.as_deref().map(text);
-    statement
-        .query()
-        .bind(filter.ids.as_deref())
-        .bind(words(&filter.by))
-        .bind(words(&filter.kind))
-        .bind(words(&filter.topic))
-        .bind(filter.key.as_deref().map(|key| record::key(key).into_owned()))
-        .bind(words(&filter.class))
-        .bind(words(&filter.event))
-        .bind(filter.since)
-        .bind(filter.until)
-        .bind(i64::from(most))
+    /// Binds a filter as $1 to $9, and the most rows as $10.
+    fn filtered(&self, statement: &Statement, filter: &Filter, most: u32) -> Query {
+        let words = |word: &Option<String>| word.as_deref().map(text);
+        statement
+            .query()
+            .bind(filter.ids.as_deref())
+            .bind(words(&filter.by))
+            .bind(words(&filter.kind))
+            .bind(words(&filter.topic))
+            .bind(filter.key.as_deref().map(|key| self.defaults.encoding.key(key)))
+            .bind(words(&filter.class))
+            .bind(words(&filter.event))
+            .bind(filter.since)
+            .bind(filter.until)
+            .bind(i64::from(most))
+    }
 }

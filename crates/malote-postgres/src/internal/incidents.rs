@@ -8,7 +8,7 @@ use malote_core::{
 
 impl Inner {
     pub(crate) fn insert_incident(&self, Incident { kind, service, topic, detail }: &Incident) -> Query {
-        self.sql.insert_incident.query().bind(kind).bind(service).bind(topic).bind(record::text(detail))
+        self.sql.insert_incident.query().bind(kind).bind(service).bind(topic).bind(self.defaults.encoding.text(detail))
     }
 }
 

@@ -1,5 +1,6 @@
 //! The timeouts of a transaction, and the session's defaults that they may only shorten.
 
+use crate::encoding::Encoding;
 use sqlx::{Executor, PgConnection, Row};
 use std::{
     sync::atomic::{AtomicBool, AtomicI64, Ordering},
@@ -17,6 +18,7 @@ pub(crate) struct SessionDefaults {
     idle: AtomicI64,
     /// Whether the isolation level is above read committed.
     pub(super) is_stricter: AtomicBool,
+    pub(crate) encoding: Encoding,
 }
 
 impl SessionDefaults {

@@ -6,7 +6,7 @@
 //!   a message failed ────▶ parked with its lane, or a dead letter, as its policy says
 //! ```
 
-use super::{Consumer, releases, route::RoutedMessage, route::Target};
+use super::{Consumer, encoding::storable_notice, releases, route::RoutedMessage, route::Target};
 use crate::any_handler::cause_of;
 use malote_core::{
     Admitted, BoxFuture, Class, DeadLetter, Envelope, Failure, FailureRecord, RetryState, ServiceStore, Store,
@@ -162,7 +162,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// The failure of a message that cannot even be attempted.
     pub(super) fn precondition_failure(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         match &message.target {
-            Target::Unreadable(why) => Some(HandlerError::new(Class::Final, why)),
+            Target::Unreadable(why) | Target::Unstorable(_, why) => Some(HandlerError::new(Class::Final, why)),
             _ => HandlerError::after_crashes(message.attempt.begun).or_else(|| self.lacks_handler(message)),
         }
     }
@@ -233,7 +233,7 @@ impl<S: ServiceStore> Consumer<S> {
         tx.sealer().cause = cause_of(envelope);
         // a command that is redriven and given up again needs a second notice
         tx.sealer().derive_ids_from(None);
-        crate::saga::seal(tx, notice, attributes).ok()
+        storable_notice(&self.service.store, crate::saga::seal(tx, notice, attributes).ok()?)
     }
 
     /// Recovers from a transaction that did not commit. If one message is to blame, returns what `record` makes of its

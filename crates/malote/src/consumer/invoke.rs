@@ -77,7 +77,7 @@ impl<S: ServiceStore> Consumer<S> {
                 }
             }
             Target::Unhandled(envelope) => Err(HandlerError::unhandled(&envelope.kind)),
-            Target::Unreadable(why) => Err(HandlerError::new(Class::Final, why)),
+            Target::Unreadable(why) | Target::Unstorable(_, why) => Err(HandlerError::new(Class::Final, why)),
         };
         // many slow handlers in one transaction are no stall
         self.heartbeat.advanced();

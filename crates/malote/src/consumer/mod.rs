@@ -33,6 +33,7 @@ mod crash_tracking;
 mod effect_queue;
 mod effect_results;
 mod effects;
+mod encoding;
 mod failure;
 mod handlers;
 mod in_flight;

@@ -61,6 +61,8 @@ pub(super) enum Target<'s, S: Store> {
     Unhandled(Envelope),
     /// It cannot be read, for this reason.
     Unreadable(String),
+    /// The store cannot hold its key or source, for which the envelope has substitutes.
+    Unstorable(Envelope, String),
 }
 
 /// The next attempt at a message, and its earlier failures.
@@ -97,6 +99,7 @@ impl<S: ServiceStore> Consumer<S> {
             ignored.extend(others.into_iter().filter_map(|message| message.place));
             messages = ours;
         }
+        messages.iter_mut().for_each(|message| message.check_encoding(&self.service));
         self.examine_suspects(&mut messages).await?;
         ControlFlow::Continue(RoutedFetch { messages, ignored })
     }
@@ -296,6 +299,7 @@ impl<'s, S: Store> Target<'s, S> {
             | Self::Batch(envelope, _)
             | Self::Effect(envelope, _)
             | Self::Push(envelope, _)
+            | Self::Unstorable(envelope, _)
             | Self::Unhandled(envelope) => Some(envelope),
             Self::Unreadable(_) => None,
         }

@@ -17,6 +17,7 @@ mod consumer;
 mod crashes;
 mod edge;
 mod effects;
+mod encodings;
 mod error_conversions;
 mod first_service;
 mod flows;

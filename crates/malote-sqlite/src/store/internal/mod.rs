@@ -9,3 +9,5 @@ mod outbox;
 mod pauses;
 mod requests;
 mod stored;
+
+impl malote_core::internal::TextEncoding for crate::Sqlite {}

@@ -20,10 +20,11 @@ pub(super) struct ClaimedLane<'s, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'s, S>>,
 }
 
-impl<'s, S: Store> ClaimedLane<'s, S> {
+impl<'s, S: ServiceStore> ClaimedLane<'s, S> {
     /// `claimed` must not be empty.
     pub(super) fn new(service: &'s Service<S>, claimed: Vec<Parked>) -> Self {
-        let messages = claimed.iter().map(|parked| RoutedMessage::parked(service, parked)).collect();
+        let mut messages: Vec<_> = claimed.iter().map(|parked| RoutedMessage::parked(service, parked)).collect();
+        messages.iter_mut().for_each(|message| message.check_encoding(service));
         Self { claimed, messages }
     }
 
