@@ -1,2 +1,2 @@
 -- See the function.
-SELECT malote.compact($1, $2)
+SELECT malote.compact()

@@ -5,5 +5,5 @@ SELECT malote.require_incarnation($1), p.id, t.uid::text, a.next AS committed, a
   FROM unnest($3::int8[], $4::int8[]) AS asked (partition, hole)
   JOIN malote.assignment_offset a ON a.consumer_group = $2 AND a.partition = asked.partition
   JOIN malote.partition_end p ON p.id = a.partition JOIN malote.topic t ON t.id = p.topic,
-       LATERAL (SELECT coalesce((SELECT b.first FROM malote.batch b WHERE b.partition = p.id AND b.next > asked.hole
+       LATERAL (SELECT coalesce((SELECT b.first FROM malote.batch b WHERE b.partition = p.id AND b.next > greatest(asked.hole, p.first)
                                   ORDER BY b.next LIMIT 1), p.next) AS first) oldest

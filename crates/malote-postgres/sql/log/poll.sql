@@ -1,2 +1,2 @@
 -- See the function. It has literals in place of parameters: as a simple query it is one statement behind a pooler too.
-SELECT * FROM malote.poll({arguments})
+SELECT * FROM malote.poll_since({arguments})

@@ -1,2 +1,2 @@
--- $1: microseconds.
-UPDATE malote.log SET retention = $1 * interval '1 microsecond'
+-- Sets the retention.
+UPDATE malote.log SET retention = {microseconds} * interval '1 microsecond'

@@ -1,7 +1,7 @@
 //! What an operator does with the log; `malote log` calls these.
 
 use super::{Log, retention::blocked_by};
-use crate::store::micros;
+use crate::{sql::Query, store::micros};
 use malote_core::{
     TransportError,
     inspect::{Finding, Severity},
@@ -10,7 +10,7 @@ use serde::Serialize;
 use sqlx::{Row, postgres::PgRow};
 use std::time::Duration;
 
-/// Retention runs every minute, so an expired segment that stays for this long is held by something.
+/// Retention runs every minute, so a record that has been due for this long is held by something.
 const OVERDUE_SECONDS: f64 = 600.0;
 
 /// The state of a log.
@@ -53,8 +53,8 @@ impl Log {
     /// # Errors
     /// Fails if the server is unavailable, or the role lacks a privilege.
     pub async fn set_retention(&self, retention: Duration) -> Result<(), TransportError> {
-        let query = self.0.database.sql.set_retention.query().bind(micros(retention));
-        self.0.database.query("setting the log's retention", query, |_| Ok(())).await.map(drop)
+        let update = self.0.database.sql.set_retention.with(&[("{microseconds}", &micros(retention).to_string())]);
+        self.0.database.run("setting the log's retention", self.0.database.execute(&update)).await
     }
 
     /// Deletes a retired group, so that it no longer blocks retention. Returns `false` if it does not exist.
@@ -75,8 +75,8 @@ impl Log {
 
     async fn forget(&self, group: &str, topic: Option<&str>) -> Result<bool, TransportError> {
         let (database, doing) = (&self.0.database, format!("deleting the offsets of group {group:?}"));
-        let query = database.sql.forget_group.query().bind(group).bind(topic);
-        match database.query_one(&doing, query, |row| row.try_get::<Option<i64>, _>(0)).await? {
+        let bind = |query: Query| query.bind(group).bind(topic);
+        match database.call(&doing, &database.sql.forget_group, bind, |row| row.try_get::<Option<i64>, _>(0)).await? {
             Some(1..) => Err(TransportError::permanent(doing, "live members use them; stop those consumers first")),
             found => Ok(found.is_some()),
         }
@@ -85,8 +85,8 @@ impl Log {
     /// Closes or opens the log. A closed log takes no records.
     #[doc(hidden)]
     pub async fn set_closed(&self, closed: bool) -> Result<(), TransportError> {
-        let query = self.0.database.sql.set_closed.query().bind(closed);
-        self.0.database.query("closing or opening the log", query, |_| Ok(())).await.map(drop)
+        let update = self.0.database.sql.set_closed.with(&[("{closed}", &closed.to_string())]);
+        self.0.database.run("closing or opening the log", self.0.database.execute(&update)).await
     }
 
     /// Reads the state of the log, and checks it.
@@ -111,14 +111,13 @@ impl Log {
         let topics = database.query(doing, database.sql.status_topics.query(), topic).await?;
         let groups = database.query(doing, database.sql.status_groups.query(), group).await?;
         let (bytes, expired_for, forbidden): (i64, Option<f64>, Vec<String>) =
-            database.query_one(doing, database.sql.status_tables.query(), tables).await?;
+            database.query_one(doing, database.sql.status_tables.query().bind(OVERDUE_SECONDS), tables).await?;
 
         let finding = |grade, what: &str, says: String| Finding { grade, what: what.into(), says };
-        let mut findings = vec![match expired_for.filter(|seconds| *seconds > OVERDUE_SECONDS) {
+        let mut findings = vec![match expired_for {
             _ if !state.blocking.is_empty() => finding(Severity::Warning, "log retention", blocked_by(&state.blocking)),
             Some(seconds) => {
-                let causes =
-                    "no service is running, its role may not TRUNCATE, or a transaction such as pg_dump's holds a lock";
+                let causes = "no service is running, its role may not DELETE, or deletion has fallen behind";
                 let says = format!("expired records have been kept for {:.0} minutes: {causes}", seconds / 60.0);
                 finding(Severity::Warning, "log retention", says)
             }
@@ -133,7 +132,7 @@ impl Log {
                 finding(Severity::Fine, "log privileges", "this role can publish, consume and apply retention".into())
             }
             false => {
-                let grant = "GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON ALL TABLES IN SCHEMA";
+                let grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA";
                 let says =
                     format!("a service cannot run with this role; it needs {grant} {}", database.schema().quoted());
                 finding(Severity::Warning, "log privileges", says)

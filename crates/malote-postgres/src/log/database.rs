@@ -18,7 +18,7 @@ use std::{
 
 /// The limit of one operation.
 const TIMEOUT: Duration = Duration::from_secs(20);
-/// A frozen process keeps the lock of a topic or a group for this long at most.
+/// A frozen process keeps a transaction open for this long at most.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 statements!(LogStatements in "log/": append,
@@ -26,25 +26,21 @@ statements!(LogStatements in "log/": append,
     check_receipts,
     compact,
     create_topics,
-    find_group,
     forget_group,
     has_migrations,
     inspect_partitions,
     join_group,
     list_backlog,
-    list_members,
     list_migrations,
     list_owners,
-    list_shares,
     list_topics,
+    load_group,
     load_settings,
-    lock_group,
     poll,
     read,
-    remove_members,
     retain,
     save_checkpoint,
-    save_shares,
+    save_group,
     set_closed,
     set_retention,
     status_groups,

@@ -1,6 +1,8 @@
-//! Consumer groups: membership, assignments and lag. [`Group`] decides, under the lock of the group's row.
+//! Consumer groups: membership, assignments and lag. [`Group`] decides; the result is saved unless the group has
+//! changed meanwhile.
 
-use super::{LogInner, topics::Catalog};
+use super::{LogInner, call::array, topics::Catalog};
+use crate::sql::Query;
 use malote_core::{
     PartitionBacklog, PartitionLag, TransportError,
     internal::{
@@ -8,8 +10,26 @@ use malote_core::{
         log::{Assignment, Group, MemberId, Share},
     },
 };
-use sqlx::{PgConnection, Row, postgres::PgRow};
+use serde::Deserialize;
+use sqlx::{Row, postgres::PgRow};
 use std::time::Duration;
+
+/// The result of the SQL function `group_state`.
+#[derive(Deserialize)]
+struct GroupState {
+    members: Vec<GroupMember>,
+    shares: Vec<ShareRow>,
+}
+
+#[derive(Deserialize)]
+struct GroupMember {
+    id: i64,
+    topics: Vec<i64>,
+    is_alive: bool,
+}
+
+/// Partition, topic, target, owner and epoch.
+type ShareRow = (i64, i64, Option<i64>, Option<i64>, i64);
 
 impl LogInner {
     /// Adds a member to a group, in place of an earlier membership of the same subscription.
@@ -20,78 +40,75 @@ impl LogInner {
         member: i64,
         earlier: Option<i64>,
     ) -> Result<MemberId, TransportError> {
-        let sql = &self.database.sql;
+        let (database, doing) = (&self.database, format!("joining group {name:?}"));
         let topics: Vec<i64> = catalog.topics.values().map(|topic| topic.id).collect();
-        let joining = async {
-            let mut tx = self.database.begin().await?;
-            sql.lock_group.query().bind(name).execute(&mut *tx).await?;
-            let join = sql.join_group.query().bind(name).bind(member).bind(topics).bind(self.settings.lease_millis());
-            let group = join.bind(&catalog.incarnation).fetch_one(&mut *tx).await?.try_get(0)?;
-            sql.remove_members.query().bind(group).bind(earlier).execute(&mut *tx).await?;
-            self.change(&mut tx, group, Group::rebalance).await?;
-            tx.commit().await.map(|()| MemberId { group, member })
-        };
-        self.database.run(&format!("joining group {name:?}"), joining).await
+        let lease = self.settings.lease_millis();
+        let bind = |query: Query| query.bind(&catalog.incarnation).bind(name).bind(member).bind(topics).bind(lease);
+        let group = database.call(&doing, &database.sql.join_group, bind, |row| row.try_get(0)).await?;
+        // if this fails, the member expires
+        self.rebalance(&doing, member, earlier).await?;
+        Ok(MemberId { group, member })
     }
 
     /// Removes the expired members of a member's group, and the member itself if it `leaves`.
     pub(super) async fn remove_members(&self, member: i64, leaves: bool) -> Result<(), TransportError> {
-        let removing = async {
-            let Some((mut tx, group)) = self.lock_group_of(member).await? else { return Ok(()) };
-            let remove = self.database.sql.remove_members.query().bind(group).bind(leaves.then_some(member));
-            remove.execute(&mut *tx).await?;
-            self.change(&mut tx, group, Group::rebalance).await?;
-            tx.commit().await
-        };
-        self.database.run("removing members from a group", removing).await
+        self.rebalance("removing members from a group", member, leaves.then_some(member)).await
     }
 
     /// Transfers partitions to their target members.
     pub(super) async fn hand_over(&self, member: i64, held: &[Assignment]) -> Result<(), TransportError> {
-        let transferring = async {
-            let Some((mut tx, group)) = self.lock_group_of(member).await? else { return Ok(()) };
-            self.change(&mut tx, group, |group| group.hand_over(member, held)).await?;
-            tx.commit().await
-        };
-        self.database.run("handing partitions over", transferring).await
+        self.change("handing partitions over", member, |_| true, |group| group.hand_over(member, held)).await
     }
 
-    async fn lock_group_of(&self, member: i64) -> Result<Option<(crate::pool::Session, i64)>, sqlx::Error> {
-        let mut tx = self.database.begin().await?;
-        let found = self.database.sql.find_group.query().bind(member).fetch_optional(&mut *tx).await?;
-        found.map(|row| Ok((tx, row.try_get(0)?))).transpose()
+    async fn rebalance(&self, doing: &str, member: i64, leaving: Option<i64>) -> Result<(), TransportError> {
+        self.change(doing, member, |other| other.is_alive && Some(other.id) != leaving, Group::rebalance).await
     }
 
-    /// Reads a group, and stores the shares that `decide` changes.
+    /// Reads the group of a member, removes those that do not stay, and stores the shares that `decide` changes.
     async fn change(
         &self,
-        tx: &mut PgConnection,
-        id: i64,
-        decide: impl FnOnce(&Group) -> Vec<Share>,
-    ) -> Result<(), sqlx::Error> {
-        let (sql, mut group) = (&self.database.sql, Group::default());
-        for row in sql.list_members.query().bind(id).fetch_all(&mut *tx).await? {
-            group.readers.push((row.try_get(0)?, row.try_get(1)?));
-        }
-        for row in sql.list_shares.query().bind(id).fetch_all(&mut *tx).await? {
-            let (target, owner, epoch) = (row.try_get("target")?, row.try_get("owner")?, row.try_get("epoch")?);
-            group.shares.push(Share {
-                partition: row.try_get("partition")?,
-                topic: row.try_get("topic")?,
-                target,
-                owner,
-                epoch,
+        doing: &str,
+        member: i64,
+        stays: impl Fn(&GroupMember) -> bool,
+        decide: impl Fn(&Group) -> Vec<Share>,
+    ) -> Result<(), TransportError> {
+        let (database, sql) = (&self.database, &self.database.sql);
+        let read = |row: &PgRow| {
+            let text: String = row.try_get(1)?;
+            let state: GroupState = serde_json::from_str(&text).map_err(|error| sqlx::Error::Decode(error.into()))?;
+            Ok((row.try_get::<i64, _>(0)?, text, state, row.try_get(2)?))
+        };
+        while let Some((id, expected, state, now)) =
+            database.control_query(doing, sql.load_group.query().bind(member), read).await?.pop()
+        {
+            let (staying, removed): (Vec<_>, Vec<_>) = state.members.into_iter().partition(&stays);
+            let share = |(partition, topic, target, owner, epoch)| Share { partition, topic, target, owner, epoch };
+            let changed = decide(&Group {
+                readers: staying.iter().flat_map(|one| one.topics.iter().map(|topic| (one.id, *topic))).collect(),
+                shares: state.shares.into_iter().map(share).collect(),
+                least_epoch: now,
             });
-            group.least_epoch = row.try_get("now")?;
+            if removed.is_empty() && changed.is_empty() {
+                break;
+            }
+            let column = |of: fn(&Share) -> Option<i64>| array(changed.iter().map(of));
+            let arrays = [
+                array(removed.iter().map(|one| Some(one.id))),
+                column(|share| Some(share.partition)),
+                column(|share| share.target),
+                column(|share| share.owner),
+                column(|share| Some(share.epoch)),
+            ];
+            // the state has only numbers, booleans and fixed keys
+            let save = sql.save_group.with(&[("{arguments}", &format!("{id}, '{expected}', {}", arrays.join(", ")))]);
+            let saving = async {
+                database.simple_query(save).await?.pop().ok_or(sqlx::Error::RowNotFound)?.try_get::<bool, _>(0)
+            };
+            if database.run(doing, saving).await? {
+                break;
+            }
         }
-        let changed = decide(&group);
-        let column = |of: fn(&Share) -> Option<i64>| changed.iter().map(of).collect::<Vec<_>>();
-        let save = (sql.save_shares.query().bind(id))
-            .bind(column(|share| Some(share.partition)))
-            .bind(column(|share| share.target))
-            .bind(column(|share| share.owner))
-            .bind(column(|share| Some(share.epoch)));
-        save.execute(tx).await.map(drop)
+        Ok(())
     }
 
     pub(super) async fn backlog(

@@ -10,23 +10,39 @@ use crate::{
     url::invalid,
 };
 use malote_core::{Store, TransportError};
-use sqlx::{Executor, Row};
+use sqlx::Row;
+use std::time::Duration;
 
 /// In order; a migration that was released is never changed. No name is that of a store's migration.
-const MIGRATIONS: &[(&str, &[&str])] = &[(
-    "log",
-    &[
-        include_str!("../../sql/log/0001_tables.sql"),
-        include_str!("../../sql/log/0001_functions.sql"),
-        include_str!("../../sql/log/0001_retention.sql"),
-    ],
-)];
+const MIGRATIONS: &[(&str, &[&str])] = &[
+    (
+        "log",
+        &[
+            include_str!("../../sql/log/0001_tables.sql"),
+            include_str!("../../sql/log/0001_functions.sql"),
+            include_str!("../../sql/log/0001_retention.sql"),
+        ],
+    ),
+    (
+        "log_deletes",
+        &[
+            include_str!("../../sql/log/0002_tables.sql"),
+            include_str!("../../sql/log/0002_functions.sql"),
+            include_str!("../../sql/log/0002_groups.sql"),
+            include_str!("../../sql/log/0002_retention.sql"),
+            include_str!("../../sql/log/0002_privileges.sql"),
+        ],
+    ),
+];
+
+/// The delay before a migration that could not lock a table is retried.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 impl Log {
     /// Creates or upgrades the log's tables, and returns the number of migrations that were missing.
     ///
     /// Idempotent, and safe to run from several processes at once. If there is nothing to apply it only reads, and needs
-    /// no DDL privileges.
+    /// no DDL privileges. An upgrade waits for transactions that use the tables, such as a dump.
     ///
     /// # Errors
     /// Fails if the server is a standby, the schema holds a store's tables, or the role may not create the tables.
@@ -47,21 +63,41 @@ impl Log {
         if missing == 0 {
             return Ok(0);
         }
-        let apply = async {
-            let mut tx = database.server().begin().await?;
-            database.server().lock_migrations(&mut tx).await?;
-            match tx.execute(sqlx::AssertSqlSafe(script(schema))).await {
-                Err(error) if sqlstate(&error).as_deref() == Some("42501") => Ok(Err(error)),
-                applied => applied.and(tx.commit().await).map(Ok),
+        // the script takes this lock only after it has created the schema
+        let lock =
+            format!("SELECT pg_advisory_xact_lock(hashtextextended('malote migration {}', 0));", schema.as_str());
+        let statements = Statement::of(&format!("{lock}\n{}", script(schema)), &[]);
+        loop {
+            let apply = async {
+                let Err(error) = database.execute(&statements).await else { return Ok(Ok(true)) };
+                let advice = match sqlstate(&error).as_deref() {
+                    // lock timeout, deadlock
+                    Some("55P03" | "40P01") => return Ok(Ok(false)),
+                    Some("42501") => MISSING_PRIVILEGE.to_owned(),
+                    // duplicate table
+                    Some("42P07") if applied.is_empty() => schema_only_copy(schema),
+                    _ => return Err(error),
+                };
+                Ok(Err(TransportError::permanent(format!("{doing} {advice}"), crate::Problem::from(error))))
+            };
+            if database.run(doing, apply).await?? {
+                return Ok(missing as u32);
             }
-        };
-        database.run(doing, apply).await?.map_err(|error| {
-            let fix =
-                "run `malote log migrate` as a role that may create the schema, or apply `malote log migrate --sql`";
-            TransportError::permanent(format!("{doing} without the privilege ({fix})"), crate::Problem::from(error))
-        })?;
-        Ok(missing as u32)
+            tracing::info!("{doing} waits for transactions that use its tables");
+            tokio::time::sleep(RETRY_DELAY).await;
+        }
     }
+}
+
+const MISSING_PRIVILEGE: &str = "without the privilege (run `malote log migrate` as a role that owns the schema or may \
+                                 create it, or apply `malote log migrate --sql`)";
+
+fn schema_only_copy(schema: &Identifier) -> String {
+    let schema = schema.quoted();
+    format!(
+        "(its tables exist, but {schema}.migration is empty, as after a schema-only dump; restore the data of {schema} too, \
+         or drop it if it has none, and migrate again)"
+    )
 }
 
 pub(super) fn script(schema: &Identifier) -> String {

@@ -1,15 +1,16 @@
 //! A log with consumer groups in PostgreSQL: a transport for services on any number of machines, without a broker.
 //!
 //! ```text
-//!   publisher.rs ── append ──▶ batch (a ring of tables) ◀── read ─── member/ ──▶ next()
+//!   publisher.rs ── append ──▶ batch ◀───────────────────── read ─── member/ ──▶ next()
 //!        └─ after the commit: NOTIFY with the new end offsets ──────────▲ │
 //!   producer.rs ──▶ checkpoint        heartbeat, group_offset ◀── poll ───┘      groups.rs ──▶ assignment
 //! ```
 //!
-//! `sql/log/0001_tables.sql` explains the tables, and docs/decisions/0050-the-postgresql-log.md the design.
+//! `sql/log/*_tables.sql` explain the tables, and docs/decisions/0050-the-postgresql-log.md the design.
 
 mod admin;
 mod builder;
+mod call;
 mod database;
 mod groups;
 mod member;
@@ -101,7 +102,7 @@ impl Transport for Log {
     }
 
     fn keeps<'a>(&'a self, _topics: &'a [String]) -> BoxFuture<'a, Result<TopicRetention, TransportError>> {
-        // a segment is open for half the retention
+        // with a margin, because deletion can fall behind
         Box::pin(async move { Ok(TopicRetention::For(self.0.retention_state().await?.retention.mul_f64(1.5))) })
     }
 

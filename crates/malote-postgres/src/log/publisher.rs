@@ -6,6 +6,7 @@ use super::{
     member::notification,
     topics::{Catalog, Topic},
 };
+use crate::sql::Query;
 use bytes::Bytes;
 use malote_core::{
     BoxFuture, Envelope, Publisher, Report, Reports, TransportError, chain,
@@ -142,16 +143,19 @@ impl Appender {
         let topics: BTreeSet<i64> = batches.iter().map(|batch| batch.topic.id).collect();
         let all = || batches.iter().flat_map(|batch| &batch.records);
         let database = &self.log.database;
-        let query = (database.sql.append.query().bind(&self.catalog.incarnation))
-            .bind(Vec::from_iter(topics))
-            .bind(Vec::from_iter(batches.iter().map(|batch| batch.partition)))
-            .bind(Vec::from_iter(batches.iter().map(|batch| batch.records.len() as i32)))
-            .bind(Vec::from_iter(batches.iter().map(|batch| batch.bytes as i32)))
-            .bind(Vec::from_iter(all().map(|record| record.key.as_deref())))
-            .bind(Vec::from_iter(all().map(|record| &record.headers[..])))
-            .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())));
+        let bind = |query: Query| {
+            query
+                .bind(&self.catalog.incarnation)
+                .bind(Vec::from_iter(topics))
+                .bind(Vec::from_iter(batches.iter().map(|batch| batch.partition)))
+                .bind(Vec::from_iter(batches.iter().map(|batch| batch.records.len() as i32)))
+                .bind(Vec::from_iter(batches.iter().map(|batch| batch.bytes as i32)))
+                .bind(Vec::from_iter(all().map(|record| record.key.as_deref())))
+                .bind(Vec::from_iter(all().map(|record| &record.headers[..])))
+                .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())))
+        };
         let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get::<Vec<i64>, _>(0)?, row.try_get(1)?));
-        let (reached, written_at) = database.query_one("appending to the log", query, read).await?;
+        let (reached, written_at) = database.call("appending to the log", &database.sql.append, bind, read).await?;
         for (batch, end) in batches.iter().zip(reached) {
             ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
             // a session has its checkpoints

@@ -1,15 +1,13 @@
-//! Runs retention and compaction in the background; `sql/log/0001_retention.sql` has the rules.
+//! Runs retention and compaction in the background; `sql/log/0002_retention.sql` has the rules.
 
 use super::{Log, LogInner};
 use malote_core::{TransportError, chain};
 use sqlx::{Row, postgres::PgRow};
-use std::{sync::Weak, time::Duration};
+use std::{convert::identity, sync::Weak, time::Duration};
 
 /// The bounds of the interval, which is otherwise a tenth of the retention.
 const SHORTEST_INTERVAL: Duration = Duration::from_secs(1);
 const LONGEST_INTERVAL: Duration = Duration::from_secs(60);
-/// Tables of offsets, heartbeats and checkpoints are compacted above this size.
-const COMPACT_ABOVE: i64 = 1 << 20;
 
 pub(super) struct RetentionState {
     pub(super) retention: Duration,
@@ -19,8 +17,8 @@ pub(super) struct RetentionState {
 }
 
 impl Log {
-    /// Truncates expired segments that no group needs, and returns their number. Every process that publishes or
-    /// consumes also does this periodically.
+    /// Deletes expired records that no group needs, and returns the number of transactions that this took. Every process
+    /// that publishes or consumes also does this periodically.
     ///
     /// # Errors
     /// Fails if the server is unavailable, or the role lacks a privilege.
@@ -31,16 +29,15 @@ impl Log {
 
 impl LogInner {
     async fn retain(&self) -> Result<u32, TransportError> {
-        let (database, mut truncated) = (&self.database, 0);
-        let again = |query| database.query_one("applying the log's retention", query, |row| row.try_get::<bool, _>(0));
-        // each call holds one exclusive lock at most; with a retention of zero there is always another segment
-        while truncated < 3 && again(database.sql.retain.query()).await? {
-            truncated += 1;
+        let (database, mut steps) = (&self.database, 0);
+        let step = |statement| {
+            database.call("applying the log's retention", statement, identity, |row| row.try_get::<bool, _>(0))
+        };
+        while step(&database.sql.compact).await? {}
+        while step(&database.sql.retain).await? {
+            steps += 1;
         }
-        for table in ["heartbeat", "group_offset", "checkpoint"] {
-            again(database.sql.compact.query().bind(table).bind(COMPACT_ABOVE)).await?;
-        }
-        Ok(truncated)
+        Ok(steps)
     }
 
     pub(super) async fn retention_state(&self) -> Result<RetentionState, TransportError> {

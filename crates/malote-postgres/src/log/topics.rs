@@ -1,6 +1,7 @@
 //! Creates topics, and looks up their numbers.
 
 use super::LogInner;
+use crate::sql::Query;
 use malote_core::TransportError;
 use sqlx::{Row, postgres::PgRow};
 use std::{
@@ -47,8 +48,8 @@ impl LogInner {
         if missing.is_empty() {
             return Ok(catalog);
         }
-        let create = self.database.sql.create_topics.query().bind(&missing).bind(self.settings.partitions as i32);
-        self.database.query("creating topics", create, |_| Ok(())).await?;
+        let bind = |query: Query| query.bind(&missing).bind(self.settings.partitions as i32);
+        self.database.call("creating topics", &self.database.sql.create_topics, bind, |_| Ok(())).await?;
         let catalog = self.list_topics(names).await?;
         match missing.iter().find(|name| !catalog.topics.contains_key(*name)) {
             Some(name) => Err(TransportError::transient(format!("creating topic {name:?}"), "it is gone again")),

@@ -67,9 +67,9 @@ impl Driver {
 
     /// Does what is due, or waits.
     async fn step(&mut self) -> Result<(), TransportError> {
-        let Some(session) = &self.session else { return self.join().await };
         let (now, lease) = (Instant::now(), self.member.log.settings.lease);
         let (heartbeat, next_poll) = (self.renewed + lease / 3, self.next_poll());
+        let Some(session) = &mut self.session else { return self.join().await };
         // a statement that hangs must not hide for long that the lease has expired
         let deadline = now + lease.max(Duration::from_secs(1));
         let work = async {

@@ -1,7 +1,7 @@
 //! One membership in a group, and its statements. All of them are bound to one incarnation of the log.
 
 use super::{Member, notification};
-use crate::log::database::Outdated;
+use crate::log::{call, database::Outdated};
 use bytes::Bytes;
 use malote_core::{
     RawRecord, TransportError,
@@ -11,18 +11,39 @@ use malote_core::{
     },
 };
 use sqlx::{Row, postgres::PgRow};
-use std::{collections::HashMap, iter, sync::Arc};
+use std::{
+    collections::{HashMap, HashSet},
+    iter,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::task::JoinHandle;
 
 /// The limits of one read.
 const READ_PARTITIONS: usize = 16;
 const READ_BYTES: usize = 4 << 20;
+/// A server that recovers from a crash can reuse transaction IDs, and a pooler can hide the crash. A complete poll finds
+/// what the others have missed then.
+const COMPLETE_POLL_INTERVAL: Duration = Duration::from_secs(60);
 
 pub(super) struct Session {
     member: Arc<Member>,
     id: i64,
     incarnation: String,
     listener: Option<JoinHandle<()>>,
+    /// The snapshot of the last poll. Without it, the next one is complete.
+    snapshot: Option<String>,
+    last_complete_poll: Instant,
+}
+
+/// The result of a poll.
+struct Polled {
+    snapshot: Option<String>,
+    /// Whether `owned` has all the member's partitions, or only those with new records.
+    is_complete: bool,
+    has_expired_member: bool,
+    /// Each with its end offset.
+    owned: Vec<(Assigned, i64)>,
 }
 
 impl Session {
@@ -37,12 +58,19 @@ impl Session {
         let channels = catalog.topics.values().map(|topic| topic.channel.clone()).collect();
         let listens = log.database.server().listening().is_some() && !member.topics.is_empty();
         let listener = listens.then(|| tokio::spawn(notification::listen(member.clone(), id, channels)));
-        Ok(Self { member: member.clone(), id, incarnation: catalog.incarnation, listener })
+        Ok(Self {
+            member: member.clone(),
+            id,
+            incarnation: catalog.incarnation,
+            listener,
+            snapshot: None,
+            last_complete_poll: Instant::now(),
+        })
     }
 
     /// Commits offsets, renews the lease if `renews`, and takes in assignments and end offsets. Returns whether there
     /// are new records.
-    pub(super) async fn poll(&self, renews: bool) -> Result<bool, TransportError> {
+    pub(super) async fn poll(&mut self, renews: bool) -> Result<bool, TransportError> {
         let (member, log) = (&self.member, &self.member.log);
         let (commits, tracked) = {
             let mut shared = member.shared();
@@ -50,38 +78,39 @@ impl Session {
             let pending = shared.offsets.iter().filter(|(_, offset)| !offset.is_committed);
             (pending.map(|(held, offset)| (*held, offset.next)).collect::<Vec<_>>(), shared.state.tracked)
         };
-        let array = |of: fn(&(Assignment, i64)) -> i64| {
-            format!("'{{{}}}'", commits.iter().map(|commit| of(commit).to_string()).collect::<Vec<_>>().join(","))
-        };
+        let array = |of: fn(&(Assignment, i64)) -> i64| call::array(commits.iter().map(of).map(Some));
         let lease = if renews { log.settings.lease_millis().to_string() } else { "NULL".into() };
         let (partitions, epochs, offsets) = (array(|c| c.0.partition), array(|c| c.0.epoch), array(|c| c.1));
-        // the incarnation is a number and a relative path
-        let arguments =
-            format!("'{}', {}, {lease}, {partitions}, {epochs}, {offsets}, {tracked}", self.incarnation, self.id);
+        let since = self.snapshot.take().filter(|_| self.last_complete_poll.elapsed() < COMPLETE_POLL_INTERVAL);
+        let since = since.map_or("NULL".into(), |snapshot| format!("'{snapshot}'"));
+        // a snapshot is a list of numbers; the incarnation is a number and a relative path
+        let arguments = format!(
+            "{since}, '{}', {}, {lease}, {partitions}, {epochs}, {offsets}, {tracked}",
+            self.incarnation, self.id
+        );
         let polling = async {
             let rows = log.database.simple_query(log.database.sql.poll.with(&[("{arguments}", &arguments)])).await?;
-            let has_expired_member =
-                rows.first().map(|row| row.try_get::<bool, _>("has_expired_member")).transpose()?;
-            Ok((
-                has_expired_member,
-                rows.iter().filter_map(|row| assigned(row).transpose()).collect::<Result<Vec<_>, _>>()?,
-            ))
+            polled(&rows)
         };
         let doing = format!("polling the log for group {:?}", member.group);
-        let (Some(has_expired_member), owned) = log.database.run(&doing, polling).await? else {
+        let Some(Polled { snapshot, is_complete, has_expired_member, owned }) =
+            log.database.run(&doing, polling).await?
+        else {
             return Err(TransportError::transient(doing, Outdated("this member's session has expired".into())));
         };
+        self.snapshot = snapshot;
         let has_news = {
             let mut shared = member.shared();
-            let held = |(a, _): &(Assigned, i64)| Assignment { partition: a.partition, epoch: a.epoch };
-            let (held, commits): (Vec<_>, HashMap<_, _>) =
-                (owned.iter().map(held).collect(), commits.into_iter().collect());
-            shared.offsets.retain(|at, offset| {
-                offset.is_committed |= commits.get(at) == Some(&offset.next);
-                held.contains(at)
-            });
+            for (held, next) in commits {
+                shared.offsets.entry(held).and_modify(|offset| offset.is_committed |= offset.next == next);
+            }
             let ends: Vec<_> = owned.iter().map(|(a, end)| (a.partition, *end)).collect();
-            shared.state.assign(owned.into_iter().map(|(assigned, _)| assigned).collect());
+            if is_complete {
+                self.last_complete_poll = Instant::now();
+                let held: HashSet<_> = owned.iter().map(|(a, _)| (a.partition, a.epoch)).collect();
+                shared.offsets.retain(|at, _| held.contains(&(at.partition, at.epoch)));
+                shared.state.assign(owned.into_iter().map(|(assigned, _)| assigned).collect());
+            }
             let was_joined = std::mem::replace(&mut shared.membership, Membership::Joined) == Membership::Joined;
             if !was_joined || !shared.state.unstarted().is_empty() {
                 member.changed.notify_one();
@@ -96,8 +125,8 @@ impl Session {
     }
 
     /// Gives up the partitions that are ready for it, after committing their offsets.
-    pub(super) async fn hand_over(&self) -> Result<(), TransportError> {
-        let log = &self.member.log;
+    pub(super) async fn hand_over(&mut self) -> Result<(), TransportError> {
+        let log = self.member.log.clone();
         let free = self.member.shared().state.ready_to_transfer(log.settings.handover);
         if !free.is_empty() {
             self.poll(false).await?;
@@ -108,7 +137,7 @@ impl Session {
     }
 
     /// Reads ahead in partitions that have new records. Returns whether there was any such partition.
-    pub(super) async fn read(&self) -> Result<bool, TransportError> {
+    pub(super) async fn read(&mut self) -> Result<bool, TransportError> {
         let (member, database) = (&self.member, &self.member.log.database);
         // each with the end that was known before the read
         let ranges: Vec<(ReadRange, i64)> = {
@@ -136,7 +165,8 @@ impl Session {
         for (range, _) in ranges {
             let rows = by_partition.remove(&range.partition).unwrap_or_default();
             if rows.is_empty() {
-                // the end may have been wrong; the next poll tells
+                // the end may have been wrong; a complete poll tells
+                self.snapshot = None;
                 shared.ends.remove(&range.partition);
                 if shared.state.tracked {
                     shared.state.removed(range);
@@ -159,7 +189,7 @@ impl Session {
     }
 
     /// Commits the last offsets, and leaves the group.
-    pub(super) async fn leave(self) -> Result<(), TransportError> {
+    pub(super) async fn leave(mut self) -> Result<(), TransportError> {
         if self.member.shared().has_uncommitted() {
             self.poll(false).await?;
         }
@@ -177,6 +207,17 @@ impl Drop for Session {
         shared.offsets.clear();
         shared.ends.clear();
     }
+}
+
+/// Decodes the rows of `poll`. There are none if the membership has ended.
+fn polled(rows: &[PgRow]) -> Result<Option<Polled>, sqlx::Error> {
+    let Some(first) = rows.first() else { return Ok(None) };
+    Ok(Some(Polled {
+        snapshot: first.try_get("snapshot")?,
+        is_complete: first.try_get("is_complete")?,
+        has_expired_member: first.try_get("has_expired_member")?,
+        owned: rows.iter().filter_map(|row| assigned(row).transpose()).collect::<Result<_, _>>()?,
+    }))
 }
 
 /// Decodes a row of `poll`: a partition, and its end offset.

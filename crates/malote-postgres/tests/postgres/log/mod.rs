@@ -1,8 +1,12 @@
 //! The PostgreSQL log.
 
+mod copies;
+mod locks;
 mod members;
+mod polls;
 mod retention;
 mod setup;
+mod upgrade;
 
 use crate::common::LEASE;
 use malote_core::{Subscription, Transport};

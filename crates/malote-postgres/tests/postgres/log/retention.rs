@@ -2,46 +2,40 @@
 
 use super::{Fixture, TOPIC};
 use malote_core::{Transport, inspect::Severity, relay::Cursor};
-use malote_testkit::{conformance::transport::*, wait::wait_until};
+use malote_testkit::{conformance::transport::*, servers, wait::wait_until};
 
 impl Fixture {
-    /// Lets days pass for the segments, and applies retention until nothing is due.
-    async fn pass_days(&self, days: u32) {
-        let earlier = |column| format!("{column} = {column} - interval '{days} days'");
-        self.execute(&format!("UPDATE log.segment SET {}, {}", earlier("opened_at"), earlier("sealed_at"))).await;
-        let due = "SELECT count(*) FROM log.segment s WHERE sealed_at < now() - interval '7 days' \
-                   AND NOT EXISTS (SELECT FROM log.blocking_group) OR sealed_at IS NULL AND opened_at < now() - interval '3.5 days' \
-                   AND EXISTS (SELECT FROM log.segment WHERE opened_at IS NULL)";
+    /// Makes the records older, and applies retention until `left` of them remain.
+    pub(super) async fn pass_days(&self, days: u32, left: i64) {
+        self.execute(&format!("UPDATE log.batch SET written_at = written_at - interval '{days} days'")).await;
         // the log's own task may be at it, too
         let retain = async || {
             self.log.retain().await.unwrap();
-            self.count(due).await
+            self.records().await
         };
-        wait_until("retention has run", retain, |due| *due == 0).await;
+        wait_until("retention has run", retain, |records| *records == left).await;
     }
 
-    async fn records(&self) -> i64 {
+    pub(super) async fn records(&self) -> i64 {
         self.count("SELECT count(*) FROM log.record").await
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_ring_turns_beside_an_old_snapshot_and_offsets_continue() {
+async fn records_expire_beside_an_old_snapshot_and_offsets_continue() {
     let Some(fixture) = Fixture::new().await else { return };
     let mut snapshot = fixture.admin.begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ").await.unwrap();
     sqlx::query("SELECT pg_current_xact_id()").execute(&mut *snapshot).await.unwrap();
     let mut member = join(&fixture.log, "g", &[TOPIC]).await;
-    for round in 0..9 {
+    for round in 0..4 {
         fixture.publish(round * 10..round * 10 + 10).await;
         fixture.drain("g", member.as_mut(), 10).await;
-        fixture.pass_days(4).await;
-        assert_eq!(fixture.records().await, (round as i64 + 1).min(2) * 10, "round {round}");
+        fixture.pass_days(4, 10).await;
     }
-    fixture.pass_days(8).await;
-    assert_eq!(fixture.count("SELECT sum(pg_relation_size(relid))::int8 FROM pg_partition_tree('log.batch')").await, 0);
-    fixture.publish(90..91).await;
+    fixture.pass_days(4, 0).await;
+    fixture.publish(40..41).await;
     for member in [&mut member, &mut join(&fixture.log, "new", &[TOPIC]).await] {
-        assert_eq!(take(member.as_mut(), 1, &Features::default()).await[0].place.offset, 90);
+        assert_eq!(take(member.as_mut(), 1, &Features::default()).await[0].place.offset, 40);
     }
 }
 
@@ -53,9 +47,10 @@ async fn a_group_with_a_backlog_blocks_retention_and_is_named() {
     for round in 0..6 {
         fixture.publish(round..round + 1).await;
         fixture.drain("live", member.as_mut(), 1).await;
-        fixture.pass_days(8).await;
     }
-    assert_eq!(fixture.records().await, 6);
+    ensure(&fixture.log, &["unread"]).await;
+    publish(&fixture.log, numbers("unread", 0..3)).await;
+    fixture.pass_days(8, 6).await;
     let findings = fixture.log.doctor("live", &[], &[]).await.unwrap();
     let warnings: Vec<_> = findings.iter().filter(|finding| finding.grade > Severity::Fine).map(|f| &f.says).collect();
     assert!(
@@ -66,24 +61,21 @@ async fn a_group_with_a_backlog_blocks_retention_and_is_named() {
     assert!(fixture.log.forget_group("live").await.unwrap_err().to_string().contains("live members"));
     assert!(fixture.log.forget_group("retired").await.unwrap());
     assert!(!fixture.log.forget_group("retired").await.unwrap());
-    fixture.pass_days(0).await;
-    assert_eq!(fixture.records().await, 3, "those of the last segment");
+    fixture.pass_days(0, 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_dump_postpones_retention_and_blocks_no_append() {
+async fn overdue_records_are_reported_and_deleted_in_steps_up_to_the_first_recent_one() {
     let Some(fixture) = Fixture::new().await else { return };
-    fixture.publish(0..1).await;
-    fixture.pass_days(4).await;
-    let mut dump = fixture.admin.begin().await.unwrap();
-    sqlx::query("LOCK malote_log.batch IN ACCESS SHARE MODE").execute(&mut *dump).await.unwrap();
-    fixture.execute("UPDATE log.segment SET sealed_at = sealed_at - interval '8 days'").await;
-    assert_eq!(fixture.log.retain().await.unwrap(), 0);
-    fixture.publish(1..2).await;
-    assert!(fixture.log.status().await.unwrap().findings[0].says.contains("pg_dump"));
-    dump.rollback().await.unwrap();
-    fixture.pass_days(0).await;
-    assert_eq!(fixture.records().await, 1);
+    // 10,000 rows or 32 MiB make a step; the clock went back after offset 10,100
+    let fill = "INSERT INTO log.batch
+        SELECT 1, n, n + 1, now() - (n <> 10100)::int * interval '8 days', (n >= 10000)::int << 20, '{k}', '{h}', '{p}'
+          FROM generate_series(0, 10109) n";
+    fixture.execute(fill).await;
+    let finding = async || fixture.log.status().await.unwrap().findings.remove(0);
+    assert!(finding().await.says.contains("expired records have been kept"));
+    assert_eq!((fixture.log.retain().await.unwrap(), fixture.records().await), (5, 10));
+    assert_eq!(finding().await.grade, Severity::Fine);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -116,6 +108,23 @@ async fn compaction_keeps_offsets_leases_and_checkpoints() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn compaction_pauses_while_an_old_snapshot_lasts() {
+    let Some(server) = servers::Postgres::builder().setting("autovacuum", "off").start_or_skip() else { return };
+    let fixture = Fixture::at(server.url("postgres")).await;
+    let mut snapshot = fixture.admin.begin_with("BEGIN ISOLATION LEVEL REPEATABLE READ").await.unwrap();
+    sqlx::query("SELECT 1").execute(&mut *snapshot).await.unwrap();
+    fixture.execute("DO 'BEGIN FOR i IN 0..100001 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END'").await;
+    let compact = async || {
+        fixture.execute("INSERT INTO log.checkpoint (outbox, session) VALUES (1, 1), (1, 1)").await;
+        fixture.log.retain().await.unwrap();
+        fixture.count("SELECT count(*) FROM log.checkpoint").await
+    };
+    assert_eq!((compact().await, compact().await), (1, 3));
+    snapshot.commit().await.unwrap();
+    assert_eq!(compact().await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn publishing_and_consuming_update_no_row() {
     let Some(fixture) = Fixture::new().await else { return };
     let (mut member, producer) = (join(&fixture.log, "g", &[TOPIC]).await, fixture.log.producer(1).await.unwrap());
@@ -139,22 +148,10 @@ async fn a_topic_that_a_running_group_no_longer_reads_can_be_forgotten() {
     join(&fixture.log, "g", &[TOPIC, "kept"]).await.close().await;
     let _member = join(&fixture.log, "g", &["kept"]).await;
     fixture.publish(0..1).await;
-    for _ in 0..2 {
-        fixture.pass_days(8).await;
-    }
+    fixture.pass_days(8, 1).await;
     assert!(fixture.log.status().await.unwrap().findings[0].says.contains("\"g\" in things"));
     assert!(fixture.log.forget_topic("g", "kept").await.is_err());
     assert!(fixture.log.forget_topic("g", TOPIC).await.unwrap());
-    fixture.pass_days(0).await;
+    fixture.pass_days(0, 0).await;
     assert_eq!((fixture.records().await, fixture.count("SELECT count(*) FROM log.assignment").await), (0, 4));
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn offsets_continue_after_a_dump_that_lacks_a_sealed_segment() {
-    let Some(fixture) = Fixture::new().await else { return };
-    fixture.publish(0..3).await;
-    fixture.pass_days(4).await;
-    fixture.execute("TRUNCATE log.batch_0").await;
-    fixture.publish(3..4).await;
-    assert_eq!(fixture.count("SELECT min(first) FROM log.batch").await, 3);
 }

@@ -25,7 +25,7 @@ async fn a_role_without_ddl_publishes_consumes_and_applies_retention() {
     execute(format!("GRANT USAGE ON SCHEMA malote_log TO {role}; {}", grant("SELECT"))).await;
     let warnings = async || log.status().await.unwrap().findings.iter().filter(|f| f.grade > Severity::Fine).count();
     assert_eq!(warnings().await, 1);
-    execute(grant("INSERT, UPDATE, DELETE, TRUNCATE")).await;
+    execute(grant("INSERT, UPDATE, DELETE")).await;
     assert_eq!((warnings().await, log.migrate().await.unwrap()), (0, 0));
 
     let fixture = Fixture::at(limited).await;
@@ -51,7 +51,7 @@ async fn logs_and_a_store_share_a_database_by_schema() {
     let (usual, other) = (open("").await.unwrap(), open("partitions=7&log_schema=Other").await.unwrap());
     assert!(chain(&other.ensure(&[]).await.unwrap_err()).contains("malote log migrate"));
     let (first, again, _) = tokio::try_join!(usual.migrate(), usual.migrate(), other.migrate()).unwrap();
-    assert_eq!(first.max(again), 1);
+    assert_eq!(first.max(again), 2);
     ensure(&other, &[TOPIC]).await;
     assert!(usual.status().await.unwrap().topics.is_empty());
     assert_eq!(other.status().await.unwrap().topics[0].partitions, 7);

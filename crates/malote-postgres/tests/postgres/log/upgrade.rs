@@ -1,0 +1,58 @@
+//! The migration from the ring of tables of 0.3.0.
+
+use super::{Fixture, TOPIC, builder};
+use malote_postgres::Log;
+use malote_testkit::{conformance::transport::*, servers, wait::wait_until};
+use sqlx::PgPool;
+
+const APPEND: &str = "SELECT log.append(log.incarnation(), '{1}', '{1}', '{1}', '{1}', '{k}', '{\"\"}', '{p}')";
+
+/// A log of version 1, with a record in each of three segments.
+async fn ring() -> Option<Fixture> {
+    let url = servers::fresh_database("log")?;
+    let fixture =
+        Fixture { log: builder(&url).connect().await.unwrap(), admin: PgPool::connect_lazy(&url).unwrap(), url };
+    let script = Log::builder("").migration_sql().unwrap();
+    fixture.execute("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC").await;
+    fixture.execute(script.split_once("\n-- 2: ").unwrap().0).await;
+    let topic = format!(
+        "INSERT INTO log.topic (name) VALUES ('{TOPIC}'); INSERT INTO log.partition (topic, number) VALUES (1, 0)"
+    );
+    let turn = "UPDATE log.segment SET opened_at = opened_at - interval '4 days'; SELECT log.retain()";
+    fixture.execute(&[&topic, APPEND, turn, APPEND, turn, APPEND].join(";")).await;
+    Some(fixture)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upgrade_keeps_records_files_and_privileges_and_can_be_restored() {
+    let (Some(mut fixture), role) = (ring().await, servers::unique("service")) else { return };
+    let grant = |what| format!("GRANT {what} SCHEMA malote_log TO {role};");
+    let grants = ["USAGE ON", "ALL ON ALL TABLES IN", "EXECUTE ON ALL FUNCTIONS IN"].map(grant).concat();
+    fixture.execute(&format!("CREATE ROLE {role} LOGIN; {grants}")).await;
+    let files = "SELECT sum(pg_relation_filenode(tableoid)::int8)::int8 FROM log.batch";
+    let before = fixture.count(files).await;
+    assert_eq!((fixture.log.migrate().await.unwrap(), fixture.count(files).await), (1, before));
+    fixture.dump_and_restore(&[]);
+
+    fixture.log = builder(&format!("{}?user={role}", fixture.url)).connect().await.unwrap();
+    let mut member = join(&fixture.log, "g", &[TOPIC, "new"]).await;
+    fixture.publish(3..4).await;
+    fixture.drain("g", member.as_mut(), 4).await;
+    fixture.pass_days(8, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upgrade_waits_for_a_dump_and_lets_appends_pass() {
+    let Some(fixture) = ring().await else { return };
+    let mut dump = fixture.admin.begin().await.unwrap();
+    sqlx::query("LOCK malote_log.batch IN ACCESS SHARE MODE").execute(&mut *dump).await.unwrap();
+    let meanwhile = async {
+        let waiting =
+            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'relation'";
+        wait_until("the migration waits", async || fixture.count(waiting).await, |count| *count > 0).await;
+        fixture.execute(APPEND).await;
+        dump.commit().await.unwrap();
+    };
+    let (applied, ()) = tokio::join!(fixture.log.migrate(), meanwhile);
+    assert_eq!((applied.unwrap(), fixture.records().await), (1, 4));
+}
