@@ -233,7 +233,10 @@ fn log_statements() -> BTreeMap<String, String> {
     let mut all = statements("malote-postgres/sql/log");
     all.retain(|name, _| !name.starts_with('0'));
     for sql in all.values_mut() {
-        *sql = sql.replace("malote.", "malote_log.").replace("{arguments}", "$1");
+        *sql = sql.replace("malote.", "malote_log.");
+        for literal in ["{arguments}", "{closed}", "{microseconds}"] {
+            *sql = sql.replace(literal, "$1");
+        }
     }
     all
 }
