@@ -5,20 +5,7 @@ DECLARE
     total constant bigint := current_setting('bench.rows');
     since constant timestamptz := now() - interval '1 hour';
     step constant float8 := 3600.0 / total;
-    width bigint;
-    next_first bigint;
 BEGIN
-    -- Outbox partitions as malote makes them: of one size, and four ahead of the last position.
-    SELECT max(bounds[2]::bigint - bounds[1]::bigint), max(bounds[2]::bigint) INTO width, next_first
-      FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid,
-           regexp_match(pg_get_expr(c.relpartbound, c.oid), '''(\d+)''.*''(\d+)''') AS bounds
-     WHERE inhparent = 'malote.outbox'::regclass;
-    WHILE next_first <= total + 4 * width LOOP
-        EXECUTE format('CREATE TABLE malote.outbox_%1$s PARTITION OF malote.outbox FOR VALUES FROM (%1$s) TO (%2$s)',
-                       next_first, next_first + width);
-        next_first := next_first + width;
-    END LOOP;
-
     INSERT INTO malote.outbox (id, type, key, payload, created_at)
     SELECT lpad(to_hex(n), 32, '0')::uuid, 'filler.v1', n::text, convert_to('"' || repeat('x', 98) || '"', 'UTF8'),
            since + make_interval(secs => n * step)
@@ -34,8 +21,4 @@ BEGIN
            (lpad(to_hex((date_part('epoch', at) * 1000)::bigint), 12, '0') || '70008' || lpad(to_hex(n), 15, '0'))::uuid,
            (at AT TIME ZONE 'UTC')::date, at
       FROM (SELECT generate_series(1, total) AS n) AS numbers, LATERAL (SELECT since + make_interval(secs => n * step) AS at) AS t;
-
-    IF EXISTS (SELECT FROM malote.outbox_rest) OR EXISTS (SELECT FROM malote.inbox_rest) THEN
-        RAISE EXCEPTION 'rows went to a DEFAULT partition';
-    END IF;
 END $$

@@ -1,3 +1,3 @@
--- Publications that send the partitions in schema $1 under their own names. A subscriber lacks each new one.
+-- Publications that send partitions of earlier releases in schema $1 under their own names.
 SELECT DISTINCT pubname::text AS name FROM pg_publication_tables
  WHERE schemaname = $1 AND tablename ~ '^(outbox|inbox)_[0-9]+$' ORDER BY 1

@@ -12,5 +12,13 @@ WITH old AS MATERIALIZED (
     UPDATE malote.lane l SET dead = l.dead - less.letters
       FROM (SELECT consumer, topic, key, count(*)::int AS letters FROM old GROUP BY 1, 2, 3) AS less
      WHERE l.consumer = less.consumer AND l.topic = less.topic AND l.key = less.key
+), gone AS (
+    DELETE FROM malote.dead d USING old WHERE d.id = old.id
+    RETURNING 1
 )
-DELETE FROM malote.dead d USING old WHERE d.id = old.id
+SELECT count(*) AS rows, NULL AS last FROM gone;
+-- Removes lanes of which nothing is parked, held or dead any more, and which are not claimed.
+DELETE FROM malote.lane l
+ USING (SELECT consumer, topic, key FROM malote.lane WHERE due_at IS NULL AND NOT held AND dead <= 0
+         LIMIT 10000 FOR UPDATE SKIP LOCKED) AS free
+ WHERE l.consumer = free.consumer AND l.topic = free.topic AND l.key = free.key

@@ -3,12 +3,11 @@
 -- every gap that they showed.
 -- A relay of an earlier release asks for the lease of its own name only. Where one is at work, this one makes way.
 -- {anchor} is check_anchor.sql for $8 to $10, {strays} is check_strays.sql. saved_at is never before the time of a row that
--- was read, even if the clock is set back. It stays while the cursor does.
+-- was read, even if the clock is set back. It stays while the cursor does. {ends} is read_published_ends.sql for $4 and $11.
 UPDATE malote.relay AS r
    SET high = $4, saved_high = $4,
        saved_at = CASE WHEN saved_high = $4 AND isempty(gaps) THEN saved_at
-                       ELSE greatest(saved_at, malote.clock(), (SELECT created_at FROM malote.outbox WHERE seq = $4),
-                                     (SELECT created_at FROM malote.outbox WHERE seq <= $4 ORDER BY seq LIMIT 1)) END,
+                       ELSE greatest(saved_at, malote.clock(), (SELECT max(created_at) FROM ({ends}) AS o)) END,
        gaps = (SELECT coalesce(range_agg(int8range(gap.first, gap.last, '[]')), '{}')
                  FROM unnest($5::int8[], $6::int8[]) AS gap (first, last)),
        expires_at = malote.clock() + $7 * interval '1 microsecond'

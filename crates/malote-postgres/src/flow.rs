@@ -17,18 +17,14 @@ use uuid::Uuid;
 pub(crate) type NewFlows = BTreeMap<FlowKey, (Uuid, Duration)>;
 
 impl Inner {
-    /// Records the flows that scheduled events begin and end when they reach the outbox; takes their ids, types and keys.
-    pub(crate) async fn note_flows(
-        &self,
-        connection: &mut PgConnection,
-        published: &[(Uuid, String, String)],
-    ) -> Result<(), sqlx::Error> {
-        let flows = self.expectations.changes(published.iter().map(|(id, kind, key)| (*id, &**kind, &**key)));
-        self.end_flows(connection, &flows.ended, &[]).await?;
-        if !flows.begun.is_empty() {
-            self.sql.begin_flows.query().bind(begun_rows(&flows.begun)).execute(connection).await?;
-        }
-        Ok(())
+    /// The argument of `fire_scheduled.sql`: the flows that each event (id, type, key) ends and begins.
+    pub(crate) fn flow_changes(&self, events: &[(Uuid, &str, &str)]) -> String {
+        let changes = events.iter().flat_map(|&event| {
+            let flows = self.expectations.changes([event].into_iter());
+            let ended = flows.ended.into_iter().map(move |flow| flow_row(&flow, event.0, None));
+            ended.chain(flows.begun.into_iter().map(|(flow, (id, within))| flow_row(&flow, id, Some(within))))
+        });
+        Value::from_iter(changes).to_string()
     }
 
     /// Ends these flows, except those begun by one of the events `but`.
@@ -48,16 +44,18 @@ impl Inner {
     }
 }
 
-/// The argument of `begin_flows.sql`. Keys are shortened like those of lanes, so that they fit an index.
+/// The argument of `begin_flows.sql`.
 pub(crate) fn begun_rows(begun: &NewFlows) -> String {
-    let each = begun.iter().map(|(flow, (event, within))| {
-        json!({
-            "consumer": text(&flow.consumer),
-            "type": text(&flow.begins),
-            "key": record::key(&flow.key),
-            "event_id": event,
-            "within": micros(*within),
-        })
-    });
-    Value::from_iter(each).to_string()
+    Value::from_iter(begun.iter().map(|(flow, (event, within))| flow_row(flow, *event, Some(*within)))).to_string()
+}
+
+/// Keys are shortened like those of lanes, so that they fit an index.
+fn flow_row(flow: &FlowKey, event: Uuid, within: Option<Duration>) -> Value {
+    json!({
+        "consumer": text(&flow.consumer),
+        "type": text(&flow.begins),
+        "key": record::key(&flow.key),
+        "event_id": event,
+        "within": within.map(micros),
+    })
 }

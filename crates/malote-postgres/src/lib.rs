@@ -27,6 +27,7 @@
 //! ```
 
 mod adopted;
+mod atomic;
 mod caller_tx;
 mod claim;
 mod connect;
@@ -51,7 +52,6 @@ mod log;
 mod migrate;
 mod outbox;
 mod parking;
-mod partitions;
 mod pool;
 mod record;
 mod relay;
@@ -66,6 +66,7 @@ mod tls;
 #[doc(hidden)]
 pub mod tokens;
 mod tx;
+mod upkeep;
 mod url;
 mod wake;
 

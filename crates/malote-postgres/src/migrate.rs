@@ -2,7 +2,6 @@
 
 use crate::{
     Postgres,
-    connect::PARTITION_ROWS,
     error::{class_of, sqlstate},
     identifier::Identifier,
     sql::Statement,
@@ -32,6 +31,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (15, "partitions", include_str!("../sql/migrations/0015_partitions.sql")),
     (16, "publish", include_str!("../sql/migrations/0016_publish.sql")),
     (17, "admit", include_str!("../sql/migrations/0017_admit.sql")),
+    (18, "upkeep", include_str!("../sql/migrations/0018_upkeep.sql")),
 ];
 
 /// The version of the tables that this library knows.
@@ -87,7 +87,7 @@ impl Postgres {
     /// Returns the migrations after version `from` as a script, for `psql` or a migration tool. Version 0 is a database
     /// without malote's tables. `malote migrate --sql` prints the same.
     ///
-    /// The script has the effect of [`migrate`](Self::migrate) with the default partition size. It skips migrations
+    /// The script has the effect of [`migrate`](Self::migrate). It skips migrations
     /// that were applied, and has no `BEGIN` or `COMMIT`: each migration is one atomic statement.
     ///
     /// # Errors
@@ -104,7 +104,7 @@ impl Postgres {
             script += &format!("\n{}\n", create_migration_table(&schema).text().0);
         }
         for (version, name, sql) in MIGRATIONS.iter().filter(|(version, ..)| version.unsigned_abs() > from) {
-            script += &script_step(&schema, *version, name, &statements(*version, sql, &schema, PARTITION_ROWS));
+            script += &script_step(&schema, *version, name, &Statement::new(sql, &schema));
         }
         Ok(script)
     }
@@ -124,14 +124,6 @@ fn keeping_readers(schema: &Identifier, statements: &Statement) -> Statement {
 
 pub(crate) fn create_migration_table(schema: &Identifier) -> Statement {
     Statement::new(include_str!("../sql/create_migration_table.sql"), schema).with(&[("{schema}", schema.as_str())])
-}
-
-/// The statements of a migration. The first one includes the first partitions.
-fn statements(version: i32, sql: &str, schema: &Identifier, partition_rows: i64) -> Statement {
-    let partitions = if version == 1 { include_str!("../sql/create_first_partitions.sql") } else { "" };
-    // four partitions have to fit into a bigint
-    let rows = partition_rows.min(i64::MAX / 8).to_string();
-    Statement::new(&format!("{sql}{}", partitions.replace("{rows}", &rows)), schema)
 }
 
 impl Inner {
@@ -159,14 +151,11 @@ impl Inner {
         let mut tx = self.begin().await?;
         self.lock_migrations(&mut tx).await?;
         // all that use a table queue behind who waits to change it
-        tx.execute("SET LOCAL lock_timeout = '200ms'").await?;
+        tx.execute("SET LOCAL lock_timeout = '200ms'; SET LOCAL idle_in_transaction_session_timeout = '5s'").await?;
         let schema = self.schema.quoted();
         let new = !self.is_applied(&mut tx, version).await?;
         if new {
-            tx.execute(
-                keeping_readers(&self.schema, &statements(version, sql, &self.schema, self.partition_rows)).text(),
-            )
-            .await?;
+            tx.execute(keeping_readers(&self.schema, &Statement::new(sql, &self.schema)).text()).await?;
             // version and name are this file's own
             let note = format!("INSERT INTO {schema}.migration (version, name) VALUES ({version}, '{name}')");
             tx.execute(AssertSqlSafe(note)).await?;

@@ -7,7 +7,7 @@ use crate::{
 };
 use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, internal::Anchor, relay::Cursor};
 use sqlx::{Row, postgres::PgRow};
-use std::time::Duration;
+use std::{sync::atomic::Ordering, time::Duration};
 
 impl Inner {
     pub(crate) async fn take_lease(
@@ -19,6 +19,10 @@ impl Inner {
         let taken = self.acquire_lease(name, who, lasts).await;
         let taken = taken.map_err(|error| self.failed(format!("acquiring the lease of relay {name}"), error))?;
         self.leads(name, matches!(taken, LeaseOutcome::Mine { .. }).then_some(lasts));
+        if !name.starts_with("janitor ") {
+            // a restore may have brought deleted rows back
+            self.pruned.outbox.store(0, Ordering::Relaxed);
+        }
         Ok(taken)
     }
 
@@ -69,7 +73,8 @@ impl Inner {
         let (first, last) = bounds(&cursor.gaps);
         let query = self.anchored.save.query().bind(&lease.name).bind(lease.who.0).bind(lease.epoch);
         let query = query.bind(cursor.high).bind(first).bind(last).bind(micros(lasts));
-        let kept = self.control_query(bind_anchor(query, anchor)).await?.pop();
+        let query = bind_anchor(query, anchor).bind(self.pruned.outbox.load(Ordering::Relaxed));
+        let kept = self.control_query(query).await?.pop();
         Ok(match kept {
             Some(row) => {
                 let bound = row.try_get::<i64, _>("bound")?.cast_unsigned();

@@ -1,20 +1,49 @@
-//! Deletes expired rows.
+//! Deletes expired rows, one batch per statement.
 //!
-//! An inbox partition holds one day, and is emptied and dropped once all its rows are done. If some are parked or dead,
-//! the others are deleted in batches. Both the event's day and its handling time must be old enough, because an event
-//! may arrive late, and its duplicate later still.
+//! In the inbox, both the event's day and its handling time must be old enough, because an event may arrive late, and its
+//! duplicate later still.
 
 use crate::{
     Postgres,
-    partitions::{DdlOutcome, Partition},
+    atomic::{SHORT_LOCK_WAIT, is_lock_timeout, literal},
     record::text,
     sql::Statement,
     store::{Inner, micros, seconds},
 };
-use chrono::NaiveDate;
 use malote_core::{Prune, Pruned, RetentionStore, StoreError};
-use sqlx::{PgConnection, Row};
-use std::time::Duration;
+use sqlx::{Row, postgres::PgRow};
+use std::{
+    collections::HashMap,
+    sync::{Mutex, MutexGuard, PoisonError, atomic::AtomicI64},
+    time::Duration,
+};
+
+/// Stale statistics could otherwise make each batch read and sort all expired rows.
+const INDEX_ORDER: &str = "SELECT set_config('enable_sort', 'off', true), set_config('jit', 'off', true);";
+const EARLIEST: &str = "'-infinity'";
+
+/// Where deletion continues. Starting each batch from the beginning would reread all rows that vacuum has not yet removed.
+#[derive(Default)]
+pub(crate) struct PruneProgress {
+    /// The position through which the outbox is empty.
+    pub(crate) outbox: AtomicI64,
+    /// The last key of a full batch as SQL, by kind of row or inbox partition.
+    keys: Mutex<HashMap<String, String>>,
+}
+
+impl PruneProgress {
+    fn keys(&self) -> MutexGuard<'_, HashMap<String, String>> {
+        self.keys.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A statement that deletes a batch. It takes the retention, the row limit and a key, and returns `rows` and the `last` key.
+struct Deletion {
+    name: String,
+    settings: &'static str,
+    statement: Statement,
+    first_key: &'static str,
+}
 
 impl RetentionStore for Postgres {
     async fn prune(&self, what: Prune, most: u32, dry: bool) -> Result<Pruned, StoreError> {
@@ -39,37 +68,39 @@ impl Inner {
         if dry {
             return self.count_old(what, most).await;
         }
-        match what {
-            Prune::Inbox(keep) => {
-                let pruned = self.prune_inbox(keep, most).await?;
-                if pruned.rows > 0 {
-                    self.execute(self.sql.save_inbox_pruned.query().bind(micros(keep))).await?;
-                }
-                Ok(pruned)
-            }
-            Prune::Dead(keep) => {
-                let mut tx = self.begin().await?;
-                let gone = self.sql.prune_dead.query().bind(micros(keep)).bind(i64::from(most));
-                let rows = gone.execute(&mut *tx).await?.rows_affected();
-                self.sql.prune_lanes.query().execute(&mut *tx).await?;
-                tx.commit().await?;
-                Ok(batch(rows, most))
-            }
-            Prune::Answers(_) => self.prune_by(&self.sql.prune_responses, what, most).await,
-            Prune::Audit(_) => self.prune_by(&self.sql.prune_audit, what, most).await,
-            Prune::Sagas(_) => self.prune_by(&self.sql.prune_sagas, what, most).await,
-            Prune::Tombstones(_) => self.prune_by(&self.sql.prune_tombstones, what, most).await,
-            Prune::Operations(_) => self.prune_by(&self.sql.prune_operations, what, most).await,
-            Prune::Flows(_) => self.prune_by(&self.sql.prune_flows, what, most).await,
-            Prune::Recovered(_) => self.prune_by(&self.sql.prune_recovered, what, most).await,
-            _ => Ok(Pruned::default()),
+        let (settings, statement) = match what {
+            Prune::Inbox(keep) => return self.prune_inbox(keep, most).await,
+            Prune::Dead(_) => (SHORT_LOCK_WAIT, &self.sql.prune_dead),
+            Prune::Answers(_) => (INDEX_ORDER, &self.sql.prune_responses),
+            Prune::Audit(_) => ("", &self.sql.prune_audit),
+            Prune::Sagas(_) => (INDEX_ORDER, &self.sql.prune_sagas),
+            Prune::Tombstones(_) => (INDEX_ORDER, &self.sql.prune_tombstones),
+            Prune::Operations(_) => (INDEX_ORDER, &self.sql.prune_operations),
+            Prune::Flows(_) => ("", &self.sql.prune_flows),
+            Prune::Recovered(_) => ("", &self.sql.prune_recovered),
+            _ => return Ok(Pruned::default()),
+        };
+        let deletion =
+            Deletion { name: what.name().into(), settings, statement: statement.clone(), first_key: EARLIEST };
+        match self.delete_batch(&deletion, what.keep(), most).await {
+            Err(error) if settings == SHORT_LOCK_WAIT && is_lock_timeout(&error) => Ok(Pruned { rows: 0, more: true }),
+            deleted => deleted.map(|rows| batch(rows, most)),
         }
     }
 
-    /// Prunes with a statement whose arguments are the retention in microseconds and the row limit.
-    async fn prune_by(&self, statement: &Statement, what: Prune, most: u32) -> Result<Pruned, sqlx::Error> {
-        let rows = self.execute(statement.query().bind(micros(what.keep())).bind(i64::from(most))).await?;
-        Ok(batch(rows, most))
+    /// A batch that is not full ends the pass. The next one starts at the beginning, and finds rows that were locked.
+    async fn delete_batch(&self, deletion: &Deletion, keep: Duration, most: u32) -> Result<u32, sqlx::Error> {
+        let key = self.pruned.keys().remove(&deletion.name).unwrap_or_else(|| deletion.first_key.to_owned());
+        let arguments = [micros(keep).to_string(), most.to_string(), key];
+        let deleted = self.run_atomically(deletion.settings, &deletion.statement, &arguments).await?;
+        let rows = u32::try_from(deleted.try_get::<i64, _>("rows")?).unwrap_or(most);
+        let last: Option<&str> = deleted.try_get_unchecked("last")?;
+        if let Some(last) = last.filter(|_| batch(rows, most).more) {
+            let last: Vec<String> = serde_json::from_str(last).map_err(|error| sqlx::Error::Decode(error.into()))?;
+            let key: Vec<_> = last.iter().map(|column| literal(column)).collect();
+            self.pruned.keys().insert(deletion.name.clone(), key.join(", "));
+        }
+        Ok(rows)
     }
 
     /// Counts what is due, up to `most`. One further row shows whether there is more.
@@ -81,76 +112,40 @@ impl Inner {
     }
 
     async fn prune_inbox(&self, keep: Duration, most: u32) -> Result<Pruned, sqlx::Error> {
-        let mut session = self.session().await?;
-        let cutoff = self.sql.prune_cutoff.query().bind(micros(keep)).fetch_one(&mut *session).await?;
-        let cutoff: NaiveDate = cutoff.try_get("day")?;
-        let partitions = self.partitions(&mut session, "inbox").await?;
-        session.done().await?;
-        let ended = |partition: &&Partition| partition.beyond.parse::<NaiveDate>().is_ok_and(|beyond| beyond <= cutoff);
-        let old: Vec<&Partition> = partitions.iter().filter(ended).collect();
-        self.drop_empty("inbox", &old, &mut Vec::new()).await?;
-        for partition in old.iter().filter(|partition| partition.has_rows) {
-            let pruned = self.prune_day(partition, keep, most, cutoff).await?;
-            if pruned.rows > 0 {
-                return Ok(Pruned { more: true, ..pruned });
+        let partitions = self.fetch_all(self.sql.list_inbox_partitions.query().bind(micros(keep))).await?;
+        let deletions = partitions.iter().map(|row| self.inbox_deletion(row)).collect::<Result<Vec<_>, _>>()?;
+        let current = deletions.iter().position(|deletion| self.pruned.keys().contains_key(&deletion.name));
+        let mut rows = 0;
+        for deletion in deletions.iter().skip(current.unwrap_or(0)) {
+            rows += self.delete_batch(deletion, keep, most - rows).await?;
+            if rows >= most {
+                break;
             }
         }
-        let mut session = self.session().await?;
-        let mut rows = 0;
-        for name in ["inbox_undated", "inbox_rest"] {
-            let left = most.saturating_sub(u32::try_from(rows).unwrap_or(u32::MAX));
-            let words = [("{table}", name), ("{range}", "true")];
-            rows += self.prune_rows(&mut session, &words, keep, left, cutoff).await?;
-        }
-        session.done().await?;
         Ok(batch(rows, most))
     }
 
-    /// Empties a day's partition, or deletes its expired rows if others must stay.
-    async fn prune_day(
-        &self,
-        day: &Partition,
-        keep: Duration,
-        most: u32,
-        cutoff: NaiveDate,
-    ) -> Result<Pruned, sqlx::Error> {
-        let word = day.bounds();
-        let mut session = self.session().await?;
-        let look = self.sql.prune_inbox_check.with(&word);
-        let look = look.query().bind(micros(keep)).fetch_one(&mut *session).await?;
-        let open = look.try_get::<bool, _>("open")?;
-        if open || look.try_get("young")? {
-            let range = format!("day >= '{}' AND day < '{}'", day.first, day.beyond);
-            let words = [("{table}", "inbox"), ("{range}", &range)];
-            let rows = self.prune_rows(&mut session, &words, keep, most, cutoff).await?;
-            session.done().await?;
-            return Ok(batch(rows, most));
-        }
-        let rows = self.sql.prune_inbox_count.with(&word).query().fetch_one(&mut *session).await?;
-        let rows: i64 = rows.try_get("rows")?;
-        session.done().await?;
-        let keep = format!("{:.0}", micros(keep));
-        let emptied = self.sql.prune_inbox_day.with(&word).with(&[("{keep}", &keep)]);
-        match self.step(&emptied).await? {
-            DdlOutcome::Done => Ok(Pruned { rows: rows.max(1).cast_unsigned(), more: true }),
-            DdlOutcome::Later | DdlOutcome::TimedOut => Ok(Pruned::default()),
-        }
-    }
-
-    async fn prune_rows(
-        &self,
-        connection: &mut PgConnection,
-        words: &[(&str, &str)],
-        keep: Duration,
-        most: u32,
-        cutoff: NaiveDate,
-    ) -> Result<u64, sqlx::Error> {
-        let statement = self.sql.prune_inbox_rows.with(words);
-        let query = statement.query().bind(micros(keep)).bind(i64::from(most)).bind(cutoff);
-        Ok(query.execute(connection).await?.rows_affected())
+    /// Each partition is read in the order of an index that it has.
+    fn inbox_deletion(&self, partition: &PgRow) -> Result<Deletion, sqlx::Error> {
+        let (name, range): (&str, Option<&str>) = (partition.try_get("name")?, partition.try_get("range")?);
+        let (table, order, first_key) = match name {
+            // a day of an earlier release, on which the service's role has no privileges
+            _ if range.is_some() => ("inbox", "consumer, event_id", "'', '00000000-0000-0000-0000-000000000000'"),
+            // unordered, until finish_upgrade() has run
+            _ if partition.try_get("lacks_age_index")? => (name, "''::text", "''"),
+            "inbox_undated" => (name, "at", EARLIEST),
+            _ => (name, "day, at", "'-infinity', '-infinity'"),
+        };
+        let words = [("{table}", table), ("{range}", range.unwrap_or("true")), ("{order}", order)];
+        Ok(Deletion {
+            name: format!("{name} by {order}"),
+            settings: INDEX_ORDER,
+            statement: self.sql.prune_inbox.with(&words),
+            first_key,
+        })
     }
 }
 
-fn batch(rows: u64, most: u32) -> Pruned {
-    Pruned { rows, more: rows > 0 && rows >= u64::from(most) }
+fn batch(rows: u32, most: u32) -> Pruned {
+    Pruned { rows: rows.into(), more: rows > 0 && rows >= most }
 }

@@ -2,6 +2,7 @@
 
 use crate::{
     Postgres,
+    atomic::{SHORT_LOCK_WAIT, is_lock_timeout, literal},
     error::unwritable,
     record::column,
     store::{Inner, micros},
@@ -9,9 +10,12 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote_core::{Envelope, Fired, Schedule, StoreError, TimerStore, When, rows::Attributes};
-use sqlx::{PgConnection, Row};
+use sqlx::{FromRow, PgConnection, Row};
 use std::{sync::Arc, time::Duration};
 use uuid::Uuid;
+
+/// Due messages that are read beyond a batch, to replace those that a cancelling transaction has locked.
+const SPARE_CANDIDATES: i64 = 500;
 
 impl TimerStore for Postgres {
     async fn fire(&self, most: u32) -> Result<Fired, StoreError> {
@@ -82,21 +86,29 @@ impl Inner {
         if most == 0 || next.is_none_or(|next| !next.is_zero()) {
             return Ok(Fired { moved: 0, next });
         }
-        let mut tx = self.begin().await?;
-        let ours: bool = self.sql.lock_scheduled.query().fetch_one(&mut *tx).await?.try_get("ours")?;
-        let moved = if ours {
-            let fired = self.sql.fire_scheduled.query().bind(i64::from(most)).bind(until).fetch_all(&mut *tx).await?;
-            let published = fired.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?, row.try_get(2)?)));
-            self.note_flows(&mut tx, &published.collect::<Result<Vec<_>, sqlx::Error>>()?).await?;
-            fired.len()
-        } else {
-            0
-        };
-        let next = self.next_scheduled(&mut tx).await?;
-        tx.commit().await?;
+        let moved = self.move_due(until, most).await?;
+        let mut session = self.session().await?;
+        let next = self.next_scheduled(&mut session).await?;
+        session.done().await?;
         // another process is firing them, so do not poll again at once
         let pause = if moved == 0 { Duration::from_millis(10) } else { Duration::ZERO };
         Ok(Fired { moved: moved.try_into().unwrap_or(u32::MAX), next: next.map(|next| next.max(pause)) })
+    }
+
+    /// Reads the due messages without a lock to work out their flows, then moves them in one statement.
+    async fn move_due(&self, until: Option<DateTime<Utc>>, most: u32) -> Result<i64, sqlx::Error> {
+        let list = self.sql.list_scheduled_due.query().bind(i64::from(most) + SPARE_CANDIDATES).bind(until);
+        let rows = self.fetch_all(list).await?;
+        let due = rows.iter().map(FromRow::from_row).collect::<Result<Vec<(Uuid, &str, &str)>, _>>()?;
+        if due.is_empty() {
+            return Ok(0);
+        }
+        let ids = format!("'{{{}}}'", column(&due, |(id, ..)| id.to_string()).join(","));
+        let arguments = [most.to_string(), ids, literal(&self.flow_changes(&due))];
+        match self.run_atomically(SHORT_LOCK_WAIT, &self.sql.fire_scheduled, &arguments).await {
+            Err(error) if is_lock_timeout(&error) => Ok(0),
+            fired => fired?.try_get("moved"),
+        }
     }
 
     async fn next_scheduled(&self, connection: &mut PgConnection) -> Result<Option<Duration>, sqlx::Error> {

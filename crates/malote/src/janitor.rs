@@ -5,11 +5,10 @@
 //! ```
 //!
 //! The janitor has its own schedule and budget. One process at a time runs it, fenced by a lease that is renewed
-//! between steps. The relay deletes published outbox rows and creates upcoming partitions; the janitor creates
-//! partitions only for a service whose relay runs elsewhere and so does not know about the inbox's.
+//! between steps. The relay deletes published outbox rows.
 
 use crate::{service::Service, supervise::sleep_in_steps};
-use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, Pruned, ServiceStore, StoreError, chain, relay::Cursor};
+use malote_core::{Lease, LeaseOutcome, ProcessId, Prune, Pruned, ServiceStore, StoreError, chain};
 use std::{ops::ControlFlow, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -33,6 +32,8 @@ pub(crate) struct Janitor<S: ServiceStore> {
 #[derive(Default)]
 struct Round {
     removed: u64,
+    /// Whether some kind had more rows than one round deletes.
+    is_behind: bool,
     /// One message per kind of clean-up that failed.
     failures: Vec<String>,
 }
@@ -64,7 +65,7 @@ impl<S: ServiceStore> Janitor<S> {
             let is_idle = round.removed == 0 && round.failures.is_empty();
             interval = if is_idle { (interval * 2).min(shortest * MAX_SLOWDOWN) } else { shortest };
             // jitter, so that the processes of a service do not all come at once
-            let wait = interval.mul_f64(0.75 + fastrand::f64() / 2.0);
+            let wait = if round.is_behind { PAUSE } else { interval.mul_f64(0.75 + fastrand::f64() / 2.0) };
             self.stop.run_until_cancelled(sleep_in_steps(wait, Duration::from_secs(1), &heartbeat)).await;
         }
         Ok(())
@@ -100,13 +101,6 @@ impl<S: ServiceStore> Janitor<S> {
                 return Ok(());
             }
         }
-        if !self.service.settings.relay {
-            // with an empty cursor, no outbox row is deleted
-            match store.upkeep(&Cursor::default()).await {
-                Ok(summary) => tracing::debug!(service = %self.service.name, "upkeep: {summary}"),
-                Err(error) => self.record_failure(round, "partitions", &error),
-            }
-        }
         // an alarm fires when no round succeeds
         let succeeded = u64::from(round.failures.len() == failures_before);
         metrics::counter!("malote_janitor_rounds_total", "service" => self.service.name.to_string())
@@ -122,11 +116,8 @@ impl<S: ServiceStore> Janitor<S> {
         round: &mut Round,
         heartbeat: &impl Fn(),
     ) -> Result<ControlFlow<()>, StoreError> {
-        for _ in 0..MAX_STEPS {
+        for step in 1..=MAX_STEPS {
             heartbeat();
-            if !self.renew(lease).await? {
-                return Ok(ControlFlow::Break(()));
-            }
             let pruned = self.service.store.prune(kind, ROWS_PER_STEP, false).await.unwrap_or_else(|error| {
                 self.record_failure(round, kind.name(), &error);
                 Pruned::default()
@@ -137,6 +128,11 @@ impl<S: ServiceStore> Janitor<S> {
             }
             metrics::counter!("malote_janitor_removed_total", "service" => self.service.name.to_string(), "kind" => kind.name())
                 .increment(pruned.rows);
+            // a step that finds nothing is too short to need a renewal
+            if (pruned.rows > 0 || pruned.more) && !self.renew(lease).await? {
+                return Ok(ControlFlow::Break(()));
+            }
+            round.is_behind |= step == MAX_STEPS && pruned.rows > 0;
             if !pruned.more || self.stop.is_cancelled() {
                 break;
             }

@@ -9,9 +9,6 @@ use malote_core::StoreError;
 use sqlx::PgPool;
 use std::{error::Error, sync::Arc, time::Duration};
 
-/// The default number of positions in an outbox partition.
-pub(crate) const PARTITION_ROWS: i64 = 250_000;
-
 /// Where connections come from.
 #[derive(Clone)]
 pub(super) enum Source {
@@ -34,7 +31,6 @@ pub struct Builder {
     pub(super) behind_pooler: bool,
     /// Whether only the log's statements run on the pool.
     pub(super) is_log: bool,
-    pub(super) partition_rows: i64,
     pub(super) keep_outbox: Duration,
 }
 
@@ -75,7 +71,6 @@ impl Builder {
             at_once: false,
             behind_pooler: false,
             is_log: false,
-            partition_rows: PARTITION_ROWS,
             keep_outbox: Duration::from_secs(24 * 3600),
         }
     }
@@ -187,16 +182,14 @@ impl Builder {
         self
     }
 
-    /// Sets the number of positions per outbox partition, the unit in which rows are deleted. It should exceed a few
-    /// seconds of writes. Defaults to 250,000.
+    /// Has no effect: published rows are deleted in batches.
+    #[deprecated(note = "has no effect: the outbox no longer rotates partitions")]
     #[must_use]
-    pub fn partition_rows(mut self, rows: i64) -> Self {
-        self.partition_rows = rows.max(1);
+    pub fn partition_rows(self, _rows: i64) -> Self {
         self
     }
 
-    /// Sets how long published rows are kept for replay. Defaults to a day; zero keeps none. This is a minimum, because
-    /// rows are deleted by partition.
+    /// Sets how long published rows are kept for replay. Defaults to a day; zero keeps none.
     #[must_use]
     pub fn keep_outbox(mut self, long: Duration) -> Self {
         self.keep_outbox = long;

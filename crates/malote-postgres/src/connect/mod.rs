@@ -8,7 +8,6 @@ mod pools;
 
 pub(crate) use budget::{DEFAULT_BUDGET, parse_budget};
 pub use builder::Builder;
-pub(crate) use builder::PARTITION_ROWS;
 pub(crate) use cutoff::{ConnectionCutoff, is_refused_login};
 pub(crate) use pooler::shares_backend;
 
@@ -173,8 +172,7 @@ impl Builder {
             set_local_path: None,
             set_local_role: None,
             url_warnings: Vec::new(),
-            partition_rows: self.partition_rows,
-            attaching: Default::default(),
+            pruned: Default::default(),
             keep_outbox: self.keep_outbox,
             replanned: Instant::now().into(),
             connect_failure: Default::default(),

@@ -130,56 +130,42 @@ impl Inner {
                 format!("version {version}, but this release knows only {known}: a newer release has migrated them"),
             ),
         };
-        Ok(vec![tables, fine("rights", "this role may read and write the tables, and maintain their partitions")])
+        Ok(vec![tables, fine("rights", "this role may read and write the tables")])
     }
 
     pub(super) async fn check_publications(&self) -> Result<Vec<Finding>, sqlx::Error> {
         let rows = self.fetch_all(self.sql.doctor_publications.query().bind(self.schema.as_str())).await?;
         let names = rows.iter().map(|row| row.try_get("name")).collect::<Result<Vec<String>, _>>()?.join(", ");
         Ok(vec![if names.is_empty() {
-            fine("publications", "none replicates single partitions")
-        } else if self.is_frozen().await? {
-            fine("publications", format!("{names}: safe while partitions are frozen"))
+            fine("publications", "none replicates partitions of an earlier release")
         } else {
-            let says = "subscribers will stop at the next new partition. Set publish_via_partition_root = true on the publication, or freeze the partitions";
+            let says = "subscribers need the same partitions as this database. Run finish_upgrade() on both sides together, or set publish_via_partition_root = true";
             warning("publications", format!("{names}: {says}"))
         }])
     }
 
     pub(super) async fn check_partitions(&self) -> Result<Vec<Finding>, sqlx::Error> {
-        if self.is_frozen().await? {
-            let says = "frozen: none is created or dropped. To resume, delete the row 'partitions-frozen' from the table setting";
-            return Ok(vec![warning("partitions", says)]);
-        }
-        let mut session = self.session().await?;
-        let rest = self.sql.doctor_default_partitions.query().fetch_one(&mut *session).await?;
-        let last: i64 = self.sql.last_position.query().fetch_one(&mut *session).await?.try_get("last")?;
-        let outbox = self.partitions(&mut session, "outbox").await?;
-        let inbox = self.partitions(&mut session, "inbox").await?;
-        let days = self.days(&mut session, 0, 1).await?;
-        session.done().await?;
-        let end = outbox.iter().filter_map(|p| p.beyond.parse::<i64>().ok()).max().unwrap_or(1);
-        let lacking: Vec<&str> = days
-            .iter()
-            .filter(|day| !inbox.iter().any(|p| p.first.replace('-', "") == day.0))
-            .map(|day| day.0.as_str())
-            .collect();
-        let says = "is a relay running? Rows go to the DEFAULT partition, which is slower to prune";
+        let state = self.fetch_one(self.sql.doctor_partitions.query()).await?;
+        let fix =
+            format!("run `SELECT {}.finish_upgrade() \\gexec` in psql, as the tables' owner", self.schema.quoted());
         let mut found = Vec::new();
-        if end <= last.saturating_add(1) {
-            found.push(warning("partitions", format!("the outbox has none ahead of position {last}: {says}")));
-        }
-        if !lacking.is_empty() {
-            found.push(warning("partitions", format!("the inbox has none for {}: {says}", lacking.join(" and "))));
-        }
-        for table in ["outbox", "inbox"] {
-            if rest.try_get(table)? {
-                found.push(fine("partitions", format!("the {table} has rows in its DEFAULT partition")));
+        for (column, says) in [
+            ("lacks_age_index", "the inbox lacks an index, so pruning is slow"),
+            ("has_primary_key", "pg_restore --clean fails on the partitions' primary keys"),
+            ("lacks_settings", "a partition lacks its settings for vacuum and replication"),
+        ] {
+            if state.try_get(column)? {
+                found.push(warning("partitions", format!("{says}: {fix}")));
             }
         }
-        if found.is_empty() {
-            let ahead = end - last - 1;
-            found.push(fine("partitions", format!("ready for the next {ahead} positions and the next days")));
+        let (old, size): (i64, &str) = (state.try_get("old")?, state.try_get("size")?);
+        if old > 0 {
+            found.push(fine(
+                "partitions",
+                format!("{old} of an earlier release, with {size}. To drop the empty ones, {fix}"),
+            ));
+        } else if found.is_empty() {
+            found.push(fine("partitions", "none of an earlier release remains"));
         }
         Ok(found)
     }

@@ -15,8 +15,8 @@ use crate::{
     control::Control,
     hosts::ServerRun,
     identifier::Identifier,
-    partitions::AttachPauses,
     pool::Pool,
+    retention::PruneProgress,
     sql::{AnchoredStatements, Statements},
     wake::Wake,
 };
@@ -71,8 +71,7 @@ pub(crate) struct Inner {
     pub(crate) set_local_role: Option<String>,
     /// What the URL asks for and does not get.
     pub(crate) url_warnings: Vec<String>,
-    pub(crate) partition_rows: i64,
-    pub(crate) attaching: AttachPauses,
+    pub(crate) pruned: PruneProgress,
     pub(crate) keep_outbox: Duration,
     /// When a connection last discarded its plans.
     pub(crate) replanned: Mutex<Instant>,

@@ -31,11 +31,8 @@ const CASES: &[(Cause, Severity, &str, &str)] = &[
     (Sql("REVOKE pg_read_all_stats FROM malote_service"), Warning, "rights", "GRANT pg_read_all_stats"),
     (Sql("REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC"), Warning, "space", "TEMPORARY privilege"),
     (Sql("ALTER ROLE malote_service NOLOGIN"), Fault, "relay", "not permitted to log in"),
-    (Sql("CREATE PUBLICATION warehouse FOR ALL TABLES"), Warning, "publications", "warehouse: subscribers will stop"),
-    (Sql("CREATE PUBLICATION warehouse FOR TABLE malote.inbox"), Warning, "publications", "warehouse: subscribers will stop"),
-    (Sql("CREATE PUBLICATION warehouse FOR ALL TABLES WITH (publish_via_partition_root)"), Fine, "publications", "none"),
-    (Sql("CREATE PUBLICATION warehouse FOR ALL TABLES; INSERT INTO malote.setting VALUES ('partitions-frozen', 1)"), Fine, "publications", "safe while"),
-    (Sql("INSERT INTO malote.setting VALUES ('partitions-frozen', 1)"), Warning, "partitions", "frozen"),
+    (Sql("CREATE PUBLICATION warehouse FOR ALL TABLES"), Fine, "publications", "none"),
+    (Sql("ALTER TABLE malote.outbox_rest RESET (vacuum_truncate)"), Warning, "partitions", "finish_upgrade()"),
     (Url("host=db.invalid&hostaddr=127.0.0.1"), Warning, "tls", "encryption is not enforced"),
     (Url("host=db.invalid&hostaddr=127.0.0.1&sslmode=require"), Warning, "tls", "certificate is not verified"),
     (Url("host=db.invalid&hostaddr=127.0.0.1&sslmode=verify-ca&sslrootcert=@/right.crt"), Warning, "tls", "host name is not verified"),
@@ -51,7 +48,7 @@ const CASES: &[(Cause, Severity, &str, &str)] = &[
 /// With the documented grants, this undoes every cause.
 const REPAIR: &str = "ALTER ROLE malote_service LOGIN; GRANT pg_read_all_stats TO malote_service;
     GRANT TEMPORARY ON DATABASE postgres TO PUBLIC;
-    DROP PUBLICATION IF EXISTS warehouse; DELETE FROM malote.setting WHERE name = 'partitions-frozen'";
+    DROP PUBLICATION IF EXISTS warehouse; ALTER TABLE malote.outbox_rest SET (vacuum_truncate = off)";
 
 /// With one connection, which is open before a cause takes effect.
 async fn connect(url: &str) -> Postgres {

@@ -1,13 +1,11 @@
 //! The application's own pool, a role without DDL privileges, migration scripts and rotating passwords.
 
-use crate::common::{Relay, admission, execute, migrated, pass, publish, scalar, sealer, stop_clock};
-use malote_core::{Prune, RetentionStore, Store};
+use crate::common::{Relay, execute, migrated, publish, scalar, sealer};
+use malote_core::Store;
 use malote_postgres::Postgres;
 use malote_testkit::{servers, wait::wait_until};
 use sqlx::{AssertSqlSafe, Executor, postgres::PgPoolOptions};
-use std::{process::Command, time::Duration};
-
-const DAY: Duration = Duration::from_secs(24 * 3600);
+use std::process::Command;
 
 /// The statements under a heading of "Running in production".
 pub fn documented_sql(heading: &str) -> &'static str {
@@ -38,44 +36,7 @@ async fn an_applications_pool_keeps_its_settings() {
 }
 
 #[tokio::test]
-async fn the_documented_grants_maintain_partitions_and_remove_nothing_live() {
-    let Some(server) = servers::Postgres::start_or_skip() else { return };
-    let owner = migrated(Postgres::builder(server.url("postgres")).partition_rows(10)).await;
-    stop_clock(&owner).await;
-    execute(&owner, documented_sql("PostgreSQL grants")).await;
-    execute(&owner, "GRANT SELECT ON standing TO malote_service").await;
-    let url = server.url("postgres").replace("postgres@", "malote_service@");
-    let store = migrated(Postgres::builder(url).partition_rows(10).keep_outbox(DAY)).await;
-    let mut relay = Relay::start(&store).await;
-    for n in 0..25 {
-        publish(&store, "a", n).await;
-    }
-    for refused in ["empty_outbox_partition(1, 11)", "drop_partition('malote.outbox', '1', '11')"] {
-        let error = store.pool().execute(AssertSqlSafe(format!("SELECT malote.{refused}"))).await.unwrap_err();
-        assert!(error.to_string().contains("the partition"), "{error}");
-    }
-    let today = scalar(&store, "SELECT (malote.clock() AT TIME ZONE 'UTC')::date").await;
-    let mut tx = store.begin(sealer()).await.unwrap();
-    store.admit(&mut tx, "ledger", &[admission(today)]).await.unwrap();
-    tx.commit().await.unwrap();
-    relay.drain().await;
-    let cursor = relay.save().await;
-    // the second time, those go that the role itself has created
-    for _ in 0..2 {
-        pass(&owner, 30 * DAY).await;
-        let state = "SELECT count(*) FILTER (WHERE relname ~ '^inbox_[0-9]+$') || ' ' || count(*) FILTER (WHERE relname = 'outbox_1') \
-                     || ' ' || count(*) FILTER (WHERE relname IN ('outbox_61', to_char(malote.clock() AT TIME ZONE 'UTC' + interval '4 days', '\"inbox_\"YYYYMMDD'))) FROM pg_class";
-        let maintain = async || {
-            store.upkeep(&cursor).await.unwrap();
-            store.prune(Prune::Inbox(21 * DAY), 100, false).await.unwrap();
-            scalar::<String>(&owner, state).await
-        };
-        wait_until("only the coming partitions are left", maintain, |state| state == "3 0 2").await;
-    }
-}
-
-#[tokio::test]
-async fn functions_and_partitions_of_another_role_go_to_the_tables_owner() {
+async fn functions_of_another_role_go_to_the_tables_owner() {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
     let admin = Postgres::connect(&server.url("postgres")).await.unwrap();
     execute(&admin, "CREATE ROLE app LOGIN; GRANT CREATE ON DATABASE postgres TO app").await;
@@ -92,17 +53,6 @@ async fn functions_and_partitions_of_another_role_go_to_the_tables_owner() {
     let as_superuser = "SELECT count(*) FROM pg_proc WHERE prosecdef AND pronamespace = 'malote'::regnamespace \
                         AND proowner <> 'app'::regrole";
     assert_eq!(scalar::<i64>(&admin, as_superuser).await, 0);
-    // as an earlier release that logs in as a superuser creates it
-    execute(
-        &admin,
-        "CREATE TABLE malote.inbox_20200101 PARTITION OF malote.inbox FOR VALUES FROM ('2020-01-01') TO ('2020-01-02')",
-    )
-    .await;
-    let prune = async || {
-        admin.prune(Prune::Inbox(21 * DAY), 100, false).await.unwrap();
-        scalar::<bool>(&admin, "SELECT to_regclass('malote.inbox_20200101') IS NULL").await
-    };
-    wait_until("the old partition is dropped", prune, |is_dropped| *is_dropped).await;
 }
 
 #[tokio::test]
@@ -129,8 +79,7 @@ async fn the_script_has_the_effect_of_migrate() {
     migrated(Postgres::builder(&url).schema("Shop")).await;
     let dump = |url: &str| {
         let dump = Command::new(servers::postgres_program("pg_dump").unwrap()).args(["-s", url]).output().unwrap();
-        // the inbox's days change at midnight
-        let is_stable = |part: &&str| !part.contains("inbox_2") && !part.contains("restrict ");
+        let is_stable = |part: &&str| !part.contains("restrict ");
         String::from_utf8(dump.stdout).unwrap().split("\n\n").filter(is_stable).collect::<String>()
     };
     assert!(dump(&url).contains("drop_partition"));

@@ -64,9 +64,9 @@ async fn a_publication_of_all_tables_refuses_no_change() {
     let Some(store) = open().await else { return };
     let unnamed = "SELECT relname::text FROM pg_class AS c
                     WHERE relnamespace = 'malote'::regnamespace AND relkind IN ('r', 'p')
-                      AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)";
+                      AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident))";
     let unnamed: Vec<String> = sqlx::query_scalar(unnamed).fetch_all(store.pool()).await.unwrap();
-    assert!(unnamed.is_empty(), "tables without a primary key: {unnamed:?}");
+    assert!(unnamed.is_empty(), "tables without a replica identity: {unnamed:?}");
 }
 
 /// Each may be missing, or somebody may lack a right to it.

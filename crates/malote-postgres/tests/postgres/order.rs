@@ -162,10 +162,9 @@ async fn soak_a_hundred_thousand_rows_of_sixteen_writers() {
     rows_of_sixteen_writers(100_000, 60).await;
 }
 
-/// Sixteen writers with holds, rollbacks and savepoints, relays that die, and partition upkeep at work.
+/// Sixteen writers with holds, rollbacks and savepoints, relays that die, and upkeep at work.
 async fn rows_of_sixteen_writers(rows: i64, most_at_once: i64) {
-    let opened =
-        open_alone_with(|builder| builder.connections(24).partition_rows(rows / 5).keep_outbox(Duration::ZERO));
+    let opened = open_alone_with(|builder| builder.connections(24).keep_outbox(Duration::ZERO));
     let Some((_server, store)) = opened.await else { return };
     stop_clock(&store).await;
     execute(&store, "CREATE TABLE aggregate AS SELECT n AS id, 0::int8 AS version FROM generate_series(0, 199) n")
@@ -233,10 +232,6 @@ async fn write(store: Postgres, writer: u64, share: usize, most_at_once: i64) ->
     committed
 }
 
-/// Keeps inserts apart from partition maintenance. These partitions hold milliseconds of writes, where
-/// `partition_rows` asks for seconds, so the positions could reach a partition while it is attached.
-static MAINTENANCE: tokio::sync::RwLock<()> = tokio::sync::RwLock::const_new(());
-
 /// Changes an aggregate a few times under its lock.
 async fn change_aggregate(tx: &mut Tx, aggregate: i32, rows: i64) -> Vec<(Uuid, i64)> {
     let change = "UPDATE aggregate SET version = version + $2 WHERE id = $1 RETURNING version";
@@ -248,7 +243,6 @@ async fn change_aggregate(tx: &mut Tx, aggregate: i32, rows: i64) -> Vec<(Uuid, 
         })
         .collect();
     let written = envelopes.iter().map(|e| (e.id, e.open::<Changed>().unwrap().version)).collect();
-    let _inserting = MAINTENANCE.read().await;
     malote_core::Transaction::append(tx, envelopes).await.unwrap();
     written
 }
@@ -291,9 +285,7 @@ impl DyingRelay {
     /// The next relay takes over when the lease has ended.
     async fn die(&mut self) {
         let store = self.current.store.clone();
-        let maintaining = MAINTENANCE.write().await;
         store.upkeep(&self.stored).await.unwrap();
-        drop(maintaining);
         pass(&store, LEASE).await;
         self.current = Relay::take_up(&store, LEASE, std::mem::take(&mut self.current.sent)).await;
         self.dies_at += self.lifetime;

@@ -71,7 +71,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("save_letter_place", Pool, &["'consumer c'", "'999'", LIMIT]),
     ("next_scheduled", Pool, &[]),
     ("count_scheduled_due", Pool, &[]),
-    ("fire_scheduled", Pool, &[LIMIT, "now()"]),
+    ("list_scheduled_due", Pool, &[LIMIT, "now()"]),
+    ("fire_scheduled", Pool, &[LIMIT, "ARRAY[md5('1'), md5('2')]::uuid[]", "'[]'::json"]),
     ("cancel_scheduled", Pool, &[IDS]),
     ("load_saga", Pool, &[IDS]),
     ("save_saga", Pool, &[IDS, ONES, TEXTS, TEXTS, FLAGS, TEXTS, TEXTS, TEXTS, ONES, TEXTS, FLAGS,
@@ -81,7 +82,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("claim_action", Pool, &["999::int8"]),
     ("list_unhandled", Pool, &[LIMIT]),
     ("read_outbox", Relay, &["999::int8", NUMBERS, NUMBERS, LIMIT, LIMIT, "NULL::timestamptz", "999::int8", ID]),
-    ("save_cursor", Relay, &[TEXT, ID, "0::int8", "999::int8", ONES, ONES, WAIT, "NULL::timestamptz", "999::int8", ID]),
+    ("save_cursor", Relay, &[TEXT, ID, "0::int8", "999::int8", ONES, ONES, WAIT, "NULL::timestamptz", "999::int8", ID, "0::int8"]),
     ("load_outbox_state", Relay, &["999::int8", ID]),
     ("status_outbox", Inspection, &[LIMIT]),
     ("status_consumers", Inspection, &[LIMIT]),
@@ -214,9 +215,15 @@ fn statement(name: &str) -> String {
         ("{anchor}", "check_anchor"),
         ("{kept}", "check_anchor_row"),
         ("{strays}", "check_strays"),
+        ("{ends}", "read_published_ends"),
     ];
     let whole = parts.into_iter().fold(file(name), |text, (word, part)| text.replace(word, &file(part)));
-    whole.replace("{server}", server).replace("{seq}", seq).replace("{id}", id)
+    whole
+        .replace("{server}", server)
+        .replace("{seq}", seq)
+        .replace("{id}", id)
+        .replace("{high}", "r.high")
+        .replace("{pruned}", "0")
 }
 
 async fn rows_read(session: &mut PgConnection, call: &str) -> i64 {

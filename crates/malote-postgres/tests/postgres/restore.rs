@@ -12,7 +12,7 @@ use uuid::Uuid;
 async fn a_restored_dump_goes_on() {
     let Some(old) = servers::Postgres::start_or_skip() else { return };
     let url = old.create_database("store").unwrap();
-    let store = migrated(Postgres::builder(&url).partition_rows(30).keep_outbox(std::time::Duration::ZERO)).await;
+    let store = migrated(Postgres::builder(&url).keep_outbox(std::time::Duration::ZERO)).await;
     let mut relay = Relay::start(&store).await;
     // ids that a new cluster will not have for long
     let burn = "DO $$BEGIN FOR i IN 1..5000 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END$$";
@@ -41,7 +41,7 @@ async fn a_restored_dump_goes_on() {
     };
     assert!(ids(&new) + 1_000 < ids(&old));
 
-    let store = migrated(Postgres::builder(&url).partition_rows(30).keep_outbox(std::time::Duration::ZERO)).await;
+    let store = migrated(Postgres::builder(&url).keep_outbox(std::time::Duration::ZERO)).await;
     // the lease of the old relay is in the dump, too; this one is its heir
     new.psql("store", "UPDATE malote.relay SET expires_at = 'epoch'").unwrap();
     publish(&store, "100", 100).await;
@@ -67,7 +67,7 @@ async fn a_sequence_that_was_set_back_is_told() {
     assert!(matches!(taken, LeaseOutcome::Mine { cursor, last: 1, .. } if cursor.high == 3));
 }
 
-fn run(program: &str, args: &[&str]) {
+pub fn run(program: &str, args: &[&str]) {
     let output = Command::new(servers::postgres_program(program).unwrap()).args(args).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

@@ -12,7 +12,7 @@ pub(crate) struct RelaySettings {
     pub deadline: Duration,
     /// The most rows resent per second.
     pub resend_rate: u32,
-    /// How often published rows are deleted, and upcoming partitions created.
+    /// How often published rows are deleted.
     pub upkeep: Duration,
 }
 
@@ -60,7 +60,7 @@ impl<S: Store> Service<S> {
         self
     }
 
-    /// Sets how often the relay deletes published rows and creates upcoming partitions, regardless of load. Defaults to
+    /// Sets how often the relay deletes published rows, regardless of load. Defaults to
     /// 10 s; the minimum is 100 ms.
     pub fn upkeep_every(mut self, interval: Duration) -> Self {
         self.settings.sending.upkeep = interval.max(Duration::from_millis(100));

@@ -10,6 +10,12 @@ fn statements(text: &str) -> HashMap<&str, &str> {
     text.split("-- ").filter_map(|each| each.trim_end().split_once('\n')).collect()
 }
 
+/// The rows of a result, without the partitions that a migration drops if they are empty.
+fn comparable(rows: &str) -> Vec<&str> {
+    let ahead = ["outbox_250001", "outbox_500001", "outbox_750001", "outbox_1000001"];
+    rows.split(", ").filter(|row| !row.starts_with("inbox_2026") && !ahead.contains(row)).collect()
+}
+
 /// Prepares all statements, then takes the steps: name, columns that are looked at, their rows, and what stands for `$1`, `$2`, ….
 /// Where there are no columns, it counts how many rows were changed.
 macro_rules! works {
@@ -45,7 +51,8 @@ macro_rules! works {
                     rows.collect::<Vec<_>>().join(", ")
                 }),
             };
-            assert_eq!(found.unwrap_or_else(|error| panic!("{step}: {error}")), words[2], "{step}");
+            let found = found.unwrap_or_else(|error| panic!("{step}: {error}"));
+            assert_eq!(comparable(&found), comparable(words[2]), "{step}");
         }
     }};
 }

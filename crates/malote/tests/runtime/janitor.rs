@@ -28,9 +28,9 @@ async fn sqlite() -> Sqlite {
 }
 
 /// Keeps no published rows. In a cluster of its own, because old transactions elsewhere would hold rows back.
-async fn postgres(partition_rows: i64) -> Option<(Postgres, servers::Postgres)> {
-    let server = servers::Postgres::start_or_skip()?;
-    let store = Postgres::builder(server.create_database("asker").unwrap()).partition_rows(partition_rows);
+async fn postgres() -> Option<(Postgres, servers::Postgres)> {
+    let server = servers::Postgres::builder().setting("autovacuum_naptime", "1s").start_or_skip()?;
+    let store = Postgres::builder(server.create_database("asker").unwrap());
     let store = store.keep_outbox(Duration::ZERO).connect().await.unwrap();
     store.migrate().await.unwrap();
     Some((store, server))
@@ -57,7 +57,7 @@ async fn rows_go_under_load_on_sqlite() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rows_go_under_load_on_postgres() {
-    let Some((store, _server)) = postgres(100).await else { return };
+    let Some((store, _server)) = postgres().await else { return };
     deletes_while_writing(store).await;
 }
 
@@ -111,28 +111,10 @@ async fn soak_rows_go_under_load_on_sqlite() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make soak"]
 async fn soak_rows_go_under_load_on_postgres() {
-    let Some((store, _server)) = postgres(2_000).await else { return };
+    let Some((store, _server)) = postgres().await else { return };
     let used = "select sum(pg_total_relation_size(c.oid))::int8 from pg_class c \
                 where c.relnamespace = 'malote'::regnamespace and c.relkind = 'r'";
     stays_bounded(store, used).await;
-}
-
-/// A service that leaves its outbox to others still has an inbox of its own.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_service_without_a_relay_has_partitions_ahead() {
-    let Some(store) = Postgres::fresh("asker").await else { return };
-    let days = "select count(*) from pg_inherits where inhparent = 'malote.inbox'::regclass";
-    let all = store.count(days).await;
-    store
-        .execute(
-            "do $$begin execute (select 'drop table ' || max(inhrelid::regclass::text) from pg_inherits \
-             where inhparent = 'malote.inbox'::regclass and inhrelid::regclass::text ~ '[0-9]$'); end$$",
-        )
-        .await;
-    assert_eq!(store.count(days).await, all - 1);
-    let running = serve(asker(&store, log().await).without_relay()).await;
-    store.until_count(days, all).await;
-    running.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

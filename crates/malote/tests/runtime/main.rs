@@ -15,6 +15,7 @@ mod busy;
 mod claim;
 mod consumer;
 mod crashes;
+mod dumps;
 mod edge;
 mod effects;
 mod encodings;

@@ -11,13 +11,8 @@ use system_tests::{
     payments::{APPROVE_ALL, SERVICES, until_idle},
 };
 
-const FIVE_DAYS: Duration = Duration::from_secs(5 * 24 * 3600);
-/// Inbox rows, and partitions of the first days and positions.
-const OLD: &str = "SELECT (SELECT count(*) FROM malote.inbox) + count(*) FROM pg_class
-                    WHERE relname = to_char(now() AT TIME ZONE 'UTC', '\"inbox_\"YYYYMMDD')
-                       OR relname = 'outbox_1' AND (SELECT is_called FROM malote.outbox_seq_seq)";
-const AHEAD: &str = "SELECT count(*) FROM pg_class
-                      WHERE relname = to_char(malote.clock() AT TIME ZONE 'UTC' + interval '4 days', '\"inbox_\"YYYYMMDD')";
+const MONTH: Duration = Duration::from_secs(30 * 24 * 3600);
+const ROWS: &str = "SELECT (SELECT count(*) FROM malote.inbox) + count(*) FROM malote.outbox";
 
 #[tokio::test]
 async fn a_month_in_session_mode() {
@@ -59,25 +54,15 @@ async fn a_month(mode: &str, parameters: &str) {
         until_idle(&system).await;
     };
     pay().await;
-    // as after a month of traffic; the notification service publishes nothing
-    for (db, _) in databases.iter().zip(SERVICES).filter(|(_, service)| **service != "notification") {
-        db.execute("SELECT setval('malote.outbox_seq_seq', 300000); SELECT malote.publish('filler.v1', '{}', topic => 'payment.failed.v1')")
-            .await
-            .unwrap();
-    }
-    pay().await;
     let while_ready = async |sql: &str| {
         let ready = client.get("/ready").await;
         assert_eq!(ready.status, 200, "{}", ready.text);
         futures::future::join_all(databases.iter().map(|db| db.number(sql))).await
     };
-    for _ in 0..6 {
-        for db in &databases {
-            db.advance_clock(FIVE_DAYS).await;
-        }
-        wait_until("partitions are created", || while_ready(AHEAD), |counts| counts == &[1; 4]).await;
+    for db in &databases {
+        db.advance_clock(MONTH).await;
     }
-    wait_until("the first days are pruned", || while_ready(OLD), |counts| counts == &[0; 4]).await;
+    wait_until("old rows are deleted", || while_ready(ROWS), |counts| counts == &[0; 4]).await;
     pay().await;
     system.stop().await;
 }
