@@ -5,6 +5,8 @@
 mod common;
 
 mod adopted;
+mod application_grants;
+mod backup;
 mod budget;
 mod clock;
 mod conformance;
