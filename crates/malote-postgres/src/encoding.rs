@@ -46,7 +46,11 @@ impl Encoding {
         text.chars().map(|c| if self.has(c) { c.to_string() } else { format!("<U+{:04X}>", u32::from(c)) }).collect()
     }
 
-    /// The same for [`record::key`].
+    pub(crate) fn texts(&self, all: &[String]) -> Vec<String> {
+        record::column(all, |one| self.text(one))
+    }
+
+    /// Like [`record::key`], with the same substitutes.
     pub(crate) fn key(&self, key: &str) -> String {
         self.escaped_key(key).unwrap_or_else(|| record::key(key).into_owned())
     }

@@ -100,7 +100,13 @@ impl Inspect for Postgres {
         beginning: &'a str,
         most: u32,
     ) -> InspectFuture<'a, Vec<String>> {
-        let query = self.inner.sql.complete_names.query().bind(rows.by(named)).bind(text(beginning));
+        let query = self
+            .inner
+            .sql
+            .complete_names
+            .query()
+            .bind(rows.by(named))
+            .bind(self.inner.defaults.encoding.text(beginning));
         self.with_context("looking up a prefix", self.inner.find_column("name", query.bind(i64::from(most))))
     }
     fn dead_letter(&self, id: i64) -> InspectFuture<'_, Option<(DeadRow, DeadLetter)>> {
@@ -113,14 +119,23 @@ impl Inspect for Postgres {
         self.list("listing timers", self.inner.sql.list_scheduled_by_id.query().bind(ids))
     }
     fn scheduled_for<'a>(&'a self, keys: &'a [String], most: u32) -> InspectFuture<'a, Vec<ScheduledRow>> {
-        let query = self.inner.sql.list_scheduled_by_key.query().bind(texts(keys)).bind(i64::from(most));
+        let query = self
+            .inner
+            .sql
+            .list_scheduled_by_key
+            .query()
+            .bind(self.inner.defaults.encoding.texts(keys))
+            .bind(i64::from(most));
         self.list("listing deadlines", query)
     }
     fn handled<'a>(&'a self, events: &'a [Uuid]) -> InspectFuture<'a, Vec<HandledRow>> {
         self.list("reading the inbox", self.inner.sql.list_handled.query().bind(events))
     }
     fn requests<'a>(&'a self, key: &'a str) -> InspectFuture<'a, Vec<RequestRow>> {
-        self.list("looking up a request", self.inner.sql.list_requests.query().bind(text(key)))
+        self.list(
+            "looking up a request",
+            self.inner.sql.list_requests.query().bind(self.inner.defaults.encoding.text(key)),
+        )
     }
     fn failed_attempts<'a>(&'a self, parked: &'a [String]) -> InspectFuture<'a, Vec<FailedAttemptsRow>> {
         self.list("reading failed attempts", self.inner.sql.list_failed_attempts.query().bind(texts(parked)))

@@ -78,6 +78,8 @@ async fn text_outside_the_encoding_makes_a_dead_letter_and_other_text_is_kept() 
         }
         let by_key = Filter { key: Some(CRAB.into()), ..Filter::default() };
         assert_eq!(store.dead(&by_key, 10).await.unwrap().len(), 1);
+        assert!(store.requests(CRAB).await.unwrap().is_empty());
+        assert!(store.scheduled_for(&[CRAB.into()], 10).await.unwrap().is_empty());
         assert_eq!(store.erase(&act(), CRAB, false).await.unwrap().done, 1);
         assert_eq!(store.discard(&act(), &Filter::default(), false).await.unwrap().done, 6);
     }
