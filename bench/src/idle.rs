@@ -1,5 +1,5 @@
-//! The latency from commit to Kafka's acknowledgement after an idle period. The relay finds a `malote.publish()` of another
-//! connection by polling, whereas a commit of its own process wakes it.
+//! The latency from a commit after an idle period until the relay sends the event, and until Kafka acknowledges it. A
+//! `malote.publish()` of another connection notifies the relay, whereas a commit of its own process wakes it directly.
 
 use crate::{
     Fallible,
@@ -18,13 +18,19 @@ use std::{
 /// In milliseconds. They differ modulo the poll interval, so that commits fall on different phases of it.
 const IDLE_PERIODS: [u64; 7] = [103, 211, 318, 526, 1033, 2041, 5048];
 
-/// Returns the latency after each idle period, sorted.
-async fn latencies(server: &servers::Postgres, kafka: &Kafka, through_sql: bool) -> Fallible<Vec<Duration>> {
+/// The latencies after each idle period, sorted.
+#[derive(Default)]
+struct Latencies {
+    sent: Vec<Duration>,
+    acknowledged: Vec<Duration>,
+}
+
+async fn latencies(server: &servers::Postgres, kafka: &Kafka, through_sql: bool) -> Fallible<Latencies> {
     let store = Postgres::fresh(server.at(), "asker").await?;
     let mut other = sqlx::PgConnection::connect_with(&store.pool().connect_options()).await?;
     let (kafka, mut stored) = Observed::new(kafka, |event| event.open::<Ping>().expect("only pings are written").n);
     let running = start(Runtime::new().with(producer(store.clone(), Arc::new(kafka))));
-    let (outbox, mut latencies) = (Outbox::new("asker", store), Vec::new());
+    let (outbox, mut latencies) = (Outbox::new("asker", store), Latencies::default());
     // the first event waits for the relay to start, and does not count
     for (n, idle) in (0..).zip([0].into_iter().chain(IDLE_PERIODS)) {
         tokio::time::sleep(Duration::from_millis(idle)).await;
@@ -42,10 +48,14 @@ async fn latencies(server: &servers::Postgres, kafka: &Kafka, through_sql: bool)
         if batch.numbers != [n] {
             return Err(format!("expected event {n}, but the relay sent {:?}", batch.numbers).into());
         }
-        latencies.extend((n > 0).then(|| batch.at.saturating_duration_since(committed)));
+        if n > 0 {
+            latencies.sent.push(batch.sent.saturating_duration_since(committed));
+            latencies.acknowledged.push(batch.at.saturating_duration_since(committed));
+        }
     }
     running.stop().await?;
-    latencies.sort();
+    latencies.sent.sort();
+    latencies.acknowledged.sort();
     Ok(latencies)
 }
 
@@ -56,9 +66,13 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     for _ in 0..ROUNDS {
         rounds.push((latencies(server, &kafka, true).await?, latencies(server, &kafka, false).await?));
     }
-    let row = |what, rank: usize| {
-        let pairs: Vec<_> = rounds.iter().map(|(sql, own)| (sql[rank], own[rank])).collect();
-        Row::of_times(format!("malote.publish() to Kafka after idling: {what} latency, against Outbox::begin"), &pairs)
+    let row = |what: &str, pick: fn(&Latencies) -> Duration| {
+        let pairs: Vec<_> = rounds.iter().map(|(sql, own)| (pick(sql), pick(own))).collect();
+        Row::of_times(format!("malote.publish() to {what} latency, against Outbox::begin"), &pairs)
     };
-    Ok(vec![row("median", IDLE_PERIODS.len() / 2), row("highest", IDLE_PERIODS.len() - 1)])
+    Ok(vec![
+        row("the relay after idling: median", |all| all.sent[IDLE_PERIODS.len() / 2]),
+        row("Kafka after idling: median", |all| all.acknowledged[IDLE_PERIODS.len() / 2]),
+        row("Kafka after idling: highest", |all| all.acknowledged[IDLE_PERIODS.len() - 1]),
+    ])
 }

@@ -45,7 +45,7 @@ const GROUPS: [(&str, &str); 18] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
-    ("idle", "from the commit of malote.publish() to the acknowledgement after idling, against Outbox::begin"),
+    ("idle", "from the commit of malote.publish() to the relay and to Kafka after idling, against Outbox::begin"),
     ("debezium", "an outbox to Kafka, against Debezium's engine: just started, warm"),
     ("watermill", "an outbox to Kafka, against Watermill's forwarder"),
     ("log", "the PostgreSQL log: rate and latency against pgmq, and the statements of an idle consumer"),

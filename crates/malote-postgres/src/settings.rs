@@ -5,7 +5,7 @@ use malote_core::inspect::{LeaderProcess, TableRelay};
 use sqlx::Row;
 
 /// The prefix for relays of adopted tables: `publishes:SCHEMA.TABLE:PID@HOST`.
-const PUBLISHES: &str = "publishes:";
+pub(crate) const PUBLISHES: &str = "publishes:";
 
 impl Inner {
     pub(crate) async fn keep_settings(&self, prefix: &str, settings: &[(String, i64)]) -> Result<(), sqlx::Error> {
@@ -35,11 +35,14 @@ impl Inner {
         let rows = self.session().await?.finish_with(self.sql.list_table_relays.query().bind(PUBLISHES)).await?;
         let mut relays = Vec::new();
         for row in &rows {
-            let (name, leads): (String, bool) = (row.try_get("name")?, row.try_get("leads")?);
-            let parsed = name.strip_prefix(PUBLISHES).and_then(|parsed| parsed.split_once(':'));
-            let parsed = parsed.and_then(|(table, process)| Some((table, LeaderProcess::read(process)?)));
-            relays.extend(parsed.map(|(table, process)| TableRelay { table: table.to_owned(), process, leads }));
+            relays.extend(table_relay(row.try_get("name")?, row.try_get("leads")?));
         }
         Ok(relays)
     }
+}
+
+/// Parses a row of `list_table_relays.sql`.
+pub(crate) fn table_relay(name: &str, leads: bool) -> Option<TableRelay> {
+    let (table, process) = name.strip_prefix(PUBLISHES)?.split_once(':')?;
+    Some(TableRelay { table: table.to_owned(), process: LeaderProcess::read(process)?, leads })
 }

@@ -43,6 +43,11 @@ impl Statement {
         Self(format!("WITH other AS ({})\n{}", other.0, self.0).into())
     }
 
+    /// Combines the columns of two queries that each return one row.
+    pub(crate) fn cross_join(&self, other: &Self) -> Self {
+        Self(format!("SELECT * FROM ({}) AS one, ({}) AS other", self.0, other.0).into())
+    }
+
     /// For a statement without arguments, or several in one message.
     pub(crate) fn text(&self) -> AssertSqlSafe<Arc<str>> {
         AssertSqlSafe(self.0.clone())
@@ -221,6 +226,7 @@ statements!(Statements in "":
     park_messages,
     pin_lanes,
     poll_open_actions,
+    poll_work,
     postpone_empty_lanes,
     postpone_retries,
     prune_audit,
@@ -257,6 +263,7 @@ statements!(Statements in "":
     remove_receipts,
     renew_inbox,
     request_action,
+    request_notifications,
     reset_relay,
     retry_now,
     save_backlog,

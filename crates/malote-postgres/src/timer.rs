@@ -10,7 +10,7 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote_core::{Envelope, Fired, Schedule, StoreError, TimerStore, When, rows::Attributes};
-use sqlx::{FromRow, PgConnection, Row};
+use sqlx::{FromRow, PgConnection, Row, postgres::PgRow};
 use std::{sync::Arc, time::Duration};
 use uuid::Uuid;
 
@@ -73,10 +73,7 @@ impl Inner {
     }
 
     async fn read_schedule(&self) -> Result<Schedule, sqlx::Error> {
-        let row = self.fetch_one(self.sql.count_scheduled_due.query()).await?;
-        let (due, next): (i64, Option<i64>) = (row.try_get("due")?, row.try_get("next")?);
-        let next = next.map(|next| Duration::from_micros(next.cast_unsigned()));
-        Ok(Schedule { now: row.try_get("now")?, due: due.cast_unsigned(), next })
+        schedule(&self.fetch_one(self.sql.count_scheduled_due.query()).await?)
     }
 
     async fn fire(&self, until: Option<DateTime<Utc>>, most: u32) -> Result<Fired, sqlx::Error> {
@@ -116,4 +113,11 @@ impl Inner {
         let next: Option<i64> = row.map(|row| row.try_get("next")).transpose()?;
         Ok(next.map(|next| Duration::from_micros(next.max(0).cast_unsigned())))
     }
+}
+
+/// Decodes the row of `count_scheduled_due.sql`.
+pub(crate) fn schedule(row: &PgRow) -> Result<Schedule, sqlx::Error> {
+    let (due, next): (i64, Option<i64>) = (row.try_get("due")?, row.try_get("next")?);
+    let next = next.map(|next| Duration::from_micros(next.cast_unsigned()));
+    Ok(Schedule { now: row.try_get("now")?, due: due.cast_unsigned(), next })
 }

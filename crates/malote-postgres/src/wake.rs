@@ -5,6 +5,8 @@
 //! connection, one for many commits: inside the inserting transactions it would serialise their
 //! commits, and a notification can fail, which a payment must not. While the relay at work is in this
 //! very process nobody is notified at all.
+//!
+//! Transactions that malote does not commit notify by themselves, but only an idle relay (migration 19).
 
 use crate::{
     control::{Control, RECONNECT},
@@ -74,6 +76,10 @@ impl Wake {
             leads_until: AtomicU64::new(0),
             unnotified: AtomicU64::new(0),
         }
+    }
+
+    pub(crate) fn is_listening(&self) -> bool {
+        self.state.load(Ordering::Relaxed) == LISTENING
     }
 
     /// Records how long a relay of this process holds the lease, if one does.

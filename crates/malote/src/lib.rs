@@ -215,6 +215,7 @@ mod timeout;
 mod timer;
 mod timing;
 mod transport;
+mod work_poll;
 
 pub use clock::SystemClock;
 pub use health::{Health, State};

@@ -5,7 +5,7 @@
 use crate::{Health, State, service::Service, snapshot, supervise::sleep_in_steps, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
-    inspect::{FlowStatus, Inspect, Status, UnhandledType},
+    inspect::{FlowStatus, Status, UnhandledType},
     internal::diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
     saga::Status as SagaStatus,
 };
@@ -74,11 +74,13 @@ impl<S: ServiceStore> Observer<S> {
         let mut known = BTreeSet::from([self.service.name.to_string()]);
         let (mut sagas, mut types) = (BTreeSet::new(), BTreeSet::new());
         while !self.stop.is_cancelled() {
-            let status = Inspect::status(&self.service.store).await?;
-            heartbeat();
-            let service = snapshot::complete(&self.service.name, &self.service.store, status).await?;
+            let service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
             let status = &service.status;
+            if let Some(sagas) = self.service.sagas.as_ref().filter(|_| !self.service.settings.only_relay) {
+                let state = sagas.coordinator().check_versions(&status.sagas);
+                health.set(&format!("{} saga versions", self.service.name), state);
+            }
             known.extend(status.consumers.iter().map(|consumer| consumer.name.clone()));
             sagas.extend(status.saga_versions.iter().map(|row| row.definition.clone()));
             sagas.extend(status.sagas.iter().map(|row| row.definition.clone()));

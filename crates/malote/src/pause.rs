@@ -78,6 +78,7 @@ impl<S: ServiceStore> PauseGate<S> {
     async fn until_paused(&self) {
         while !matches!(self.is_paused().await, Ok(true)) {
             sleep(self.interval).await;
+            self.service.work.wait_for(self.interval, |work| work.pause).await;
         }
     }
 

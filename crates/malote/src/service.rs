@@ -13,6 +13,7 @@ use crate::{
     decoder::Decoder,
     saga::{self, ReplyTo, Sagas},
     sidecar::Application,
+    work_poll::WorkPoll,
 };
 use convert::PendingConversion;
 use malote_core::{
@@ -46,6 +47,7 @@ pub struct Service<S: Store> {
     decoder: Decoder,
     topology: ServiceTopology,
     pub(crate) contracts: Contracts,
+    pub(crate) work: WorkPoll,
 }
 
 /// Runs before every handler and effect; see [`Service::guard`].
@@ -87,6 +89,7 @@ impl<S: Store> Service<S> {
             decoder: Decoder::default(),
             topology: ServiceTopology { name: name.into(), ..ServiceTopology::default() },
             contracts: Contracts::default(),
+            work: WorkPoll::default(),
         }
     }
 

@@ -77,8 +77,9 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     }
     if let Some(sagas) = &service.sagas {
         let (coordinator, limit) = (sagas.coordinator().clone(), service.settings.retry.deadline);
+        let work = service.work.clone();
         tasks.keep(part("sagas", stall.max(limit.saturating_mul(2))), move |heartbeat| {
-            let worker = ActionWorker::new(coordinator.clone(), limit, timing.saga_poll, heartbeat);
+            let worker = ActionWorker::new(coordinator.clone(), limit, timing.saga_poll, work.clone(), heartbeat);
             async move { Ok(worker.run().await?) }
         });
     }

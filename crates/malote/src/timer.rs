@@ -10,7 +10,7 @@
 
 use crate::{backlog, service::Service, supervise::Heartbeat};
 use malote_core::{
-    Store, StoreError, TimerStore, chain,
+    ServiceStore, Store, StoreError, chain,
     deadlines::{Deadlines, Firing},
 };
 use std::{
@@ -31,7 +31,7 @@ pub(crate) struct TimerTask<S: Store> {
     held_poll: Duration,
 }
 
-impl<S: TimerStore> TimerTask<S> {
+impl<S: ServiceStore> TimerTask<S> {
     pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
         let topics = if service.routes.is_empty() { Vec::new() } else { service.topology().topics() };
         let idle_poll = service.settings.timing.timer_poll;
@@ -61,7 +61,7 @@ impl<S: TimerStore> TimerTask<S> {
 
     /// Fires the envelopes that may fire. Returns the wait until the next poll.
     async fn poll(&self, deadlines: &mut Deadlines) -> Result<Duration, StoreError> {
-        let schedule = self.service.store.due().await?;
+        let schedule = self.service.poll_work().await?;
         self.heartbeat.working();
         let lag_query = async {
             match schedule.due {
@@ -79,7 +79,9 @@ impl<S: TimerStore> TimerTask<S> {
         let at = Instant::now();
         deadlines.look(at, &schedule, unread.is_ok() && self.heartbeat.health().is_ready());
         if schedule.due == 0 {
-            return Ok(schedule.next.unwrap_or(self.idle_poll).clamp(Duration::from_millis(1), self.idle_poll));
+            // a little early, so that the relay reads a row that this poll finds within the interval
+            let longest = self.idle_poll - self.idle_poll / 20;
+            return Ok(schedule.next.unwrap_or(longest).max(Duration::from_millis(1)).min(longest));
         }
         // unknown lag does not delay timers
         let unread = unread.ok().flatten().unwrap_or_default();

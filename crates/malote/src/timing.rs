@@ -29,6 +29,8 @@ pub struct Timing {
     pub lock_poll: Duration,
     /// The longest interval between polls of an idle outbox.
     pub outbox_poll: Duration,
+    /// The same while writers are expected to notify the relay, if it is longer.
+    pub fallback_poll: Duration,
     /// The interval between costly reads of the outbox: while no sender has room, or while there are too many gaps.
     pub outbox_probe: Duration,
     /// The longest interval between a standby relay's attempts to take the lease. At most half of the lease.
@@ -81,6 +83,7 @@ impl Timing {
         retry_poll: Duration::from_millis(200),
         lock_poll: Duration::from_millis(50),
         outbox_poll: Duration::from_millis(200),
+        fallback_poll: Duration::from_millis(200),
         outbox_probe: Duration::from_millis(200),
         standby_poll: Duration::from_millis(100),
         cursor_save: Duration::from_millis(250),
@@ -118,6 +121,7 @@ impl Default for Timing {
             retry_poll: Duration::from_secs(3),
             lock_poll: Duration::from_millis(500),
             outbox_poll: Duration::from_millis(50),
+            fallback_poll: Duration::from_millis(950),
             outbox_probe: Duration::from_millis(500),
             standby_poll: Duration::MAX,
             cursor_save: Duration::from_millis(250),

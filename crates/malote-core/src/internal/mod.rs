@@ -17,6 +17,7 @@ mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;
+mod polls;
 mod receipts;
 mod requests;
 pub mod schemas;
@@ -37,6 +38,7 @@ pub use offsets::*;
 pub use open_flows::*;
 pub use outbox::*;
 pub use pauses::*;
+pub use polls::*;
 pub use receipts::*;
 pub use requests::*;
 pub use start::*;
@@ -48,6 +50,7 @@ pub trait InternalStore:
     + Calls
     + Failovers
     + Deliveries
+    + HasPolls
     + Incidents
     + OpenFlows
     + Offsets
@@ -64,6 +67,7 @@ impl<S> InternalStore for S where
         + Calls
         + Failovers
         + Deliveries
+        + HasPolls
         + Incidents
         + OpenFlows
         + Offsets

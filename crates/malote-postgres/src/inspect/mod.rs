@@ -4,6 +4,7 @@
 //! letter or per lane: a later dead letter of a lane must not look stale because the first was handled meanwhile.
 
 mod acts;
+mod combined;
 mod doctor;
 mod doctor_tables;
 mod headroom;

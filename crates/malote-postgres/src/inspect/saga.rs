@@ -3,16 +3,16 @@
 use crate::{
     Problem,
     error::unwritable,
-    record::{self, text},
+    record::text,
     sql::{Query, Statement},
     store::{Inner, micros},
 };
 use malote_core::{
     StoreError, cut_reason,
     inspect::AuditInfo,
-    saga::{ActionOutcome, Loaded, SagaAction, SagaCount, SagaFilter, SagaVersion, Status, Stored},
+    saga::{ActionOutcome, Loaded, SagaAction, SagaCount, SagaFilter, Status, Stored},
 };
-use sqlx::{PgConnection, Row};
+use sqlx::Row;
 use uuid::Uuid;
 
 /// Binds a filter and a row limit to `list_sagas.sql`.
@@ -50,36 +50,9 @@ impl Inner {
         Ok(self.find(self.sql.load_action_outcome.query().bind(id)).await?.pop())
     }
 
-    /// Counts instances by definition, version and status.
-    pub(super) async fn saga_counts(&self, connection: &mut PgConnection) -> Result<Vec<SagaCount>, sqlx::Error> {
-        let mut all = Vec::new();
-        for (ended, most) in SagaCount::LIMITS {
-            all.extend(self.counted_sagas(connection, ended, most).await?);
-        }
-        all.sort_by(|a, b| (&a.definition, a.version, a.status).cmp(&(&b.definition, b.version, b.status)));
-        Ok(all)
-    }
-
-    async fn counted_sagas(
-        &self,
-        connection: &mut PgConnection,
-        ended: bool,
-        most: i64,
-    ) -> Result<Vec<SagaCount>, sqlx::Error> {
-        let counts = self.sql.status_sagas.query().bind(Status::names(ended)).bind(most);
-        counts.fetch_all(connection).await?.iter().map(record::read).collect()
-    }
-
-    /// When a process last said that it has code for a version.
-    pub(super) async fn saga_versions(&self, connection: &mut PgConnection) -> Result<Vec<SagaVersion>, sqlx::Error> {
-        self.sql.list_saga_versions.query().fetch_all(connection).await?.iter().map(record::read).collect()
-    }
-
     /// Definitions and versions of what has not ended.
     pub(crate) async fn sagas_under_way(&self) -> Result<Vec<(String, u32, u64)>, sqlx::Error> {
-        let mut session = self.inspection_session().await?;
-        let counts = self.counted_sagas(&mut session, false, i64::MAX).await?;
-        session.done().await?;
-        Ok(SagaCount::by_version(counts))
+        let counts = self.sql.status_sagas.query().bind(Status::names(false)).bind(i64::MAX);
+        Ok(SagaCount::by_version(self.find(counts).await?))
     }
 }

@@ -1,41 +1,66 @@
 //! The status queries.
 
-use crate::{migrate, record, store::Inner};
-use malote_core::inspect::{Holder, OutboxStatus, RelayStatus, Status};
-use sqlx::{PgConnection, Row, postgres::PgRow};
+use super::combined::{Combined, Part};
+use crate::{
+    migrate, record,
+    settings::{PUBLISHES, table_relay},
+    sql::Statement,
+    store::Inner,
+};
+use malote_core::{
+    inspect::{Holder, LeaderProcess, OutboxStatus, RelayStatus, Status},
+    internal::Overview,
+    rows::{Columns, Unreadable},
+    saga::{self, SagaCount},
+};
+use sqlx::PgConnection;
+use std::time::Duration;
 
 /// Pending rows of the outbox are estimated by positions above this.
 pub(super) const COUNTED: i64 = Status::COUNTED.cast_signed();
 
 impl Inner {
     pub(super) async fn status(&self) -> Result<Status, sqlx::Error> {
-        let mut session = self.inspection_session().await?;
-        let outbox = self.sql.status_outbox.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
-        let relays = self.sql.status_relays.query().fetch_all(&mut *session).await?;
-        let consumers = self.sql.status_consumers.query().bind(COUNTED + 1).fetch_all(&mut *session).await?;
-        let rest = self.sql.status_counts.query().bind(COUNTED + 1).fetch_one(&mut *session).await?;
-        let sagas = self.saga_counts(&mut session).await?;
-        let saga_versions = self.saga_versions(&mut session).await?;
-        let oldest_transaction = self.oldest_transaction(&mut session).await?;
-        session.done().await?;
-        Ok(Status {
-            outbox: outbox_status(&outbox)?,
-            relays: relays.iter().map(relay).collect::<Result<_, _>>()?,
-            consumers: record::read_all(&consumers)?,
-            relay_dead: number(&rest, "relay_dead")?,
-            sagas,
-            saga_versions,
-            open_acts: number(&rest, "open_acts")?,
-            scheduled: number(&rest, "scheduled")?,
-            scheduled_late_seconds: rest.try_get("late_seconds")?,
-            oldest_transaction,
-            wal_bytes: None,
-            tables: (rest.try_get("tables")?, migrate::KNOWN),
-        })
+        status(&self.fetch_combined(&self.status_parts()).await?).map_err(sqlx::Error::Decode)
+    }
+
+    pub(crate) async fn overview(&self, max_incidents: u32) -> Result<Overview, sqlx::Error> {
+        let (sql, mut parts) = (&self.sql, self.status_parts());
+        let under = |query: &Statement, prefix: &str| query.with(&[("$1", &format!("'{prefix}'"))]);
+        parts.extend([
+            ("unhandled", counted(&sql.list_unhandled)),
+            ("settings", under(&sql.list_settings, LeaderProcess::PREFIX)),
+            ("settings", under(&sql.list_settings, "at-work:")),
+            ("settings", under(&sql.list_settings, "silent:")),
+            ("table_relays", under(&sql.list_table_relays, PUBLISHES)),
+            ("backlogs", sql.status_backlogs.clone()),
+            ("flows", counted(&sql.status_flows)),
+            ("incidents", sql.list_incidents.with(&[("$1", &max_incidents.to_string())])),
+            ("pauses", sql.list_pauses.clone()),
+        ]);
+        overview(&self.fetch_combined(&parts).await?).map_err(sqlx::Error::Decode)
+    }
+
+    fn status_parts(&self) -> Vec<Part> {
+        let sql = &self.sql;
+        let mut parts = vec![
+            ("outbox", counted(&sql.status_outbox)),
+            ("relays", sql.status_relays.clone()),
+            ("consumers", counted(&sql.status_consumers)),
+            ("counts", counted(&sql.status_counts)),
+            ("saga_versions", sql.list_saga_versions.clone()),
+            ("oldest_transaction", sql.oldest_transaction.clone()),
+        ];
+        for (ended, limit) in SagaCount::LIMITS {
+            let statuses = format!("'{{{}}}'", saga::Status::names(ended).join(","));
+            parts.push(("sagas", sql.status_sagas.with(&[("$1", &statuses), ("$2", &limit.to_string())])));
+        }
+        parts
     }
 
     pub(super) async fn relays(&self) -> Result<Vec<RelayStatus>, sqlx::Error> {
-        self.inspection_rows(self.sql.status_relays.query()).await?.iter().map(relay).collect()
+        let rows = self.inspection_rows(self.sql.status_relays.query()).await?;
+        rows.iter().map(|row| relay(&record::Columns(row)).map_err(sqlx::Error::Decode)).collect()
     }
 
     pub(super) async fn oldest_transaction(
@@ -43,36 +68,81 @@ impl Inner {
         connection: &mut PgConnection,
     ) -> Result<Option<Holder>, sqlx::Error> {
         let row = self.sql.oldest_transaction.query().fetch_optional(connection).await?;
-        row.map(|row| Ok(Holder { seconds: row.try_get("seconds")?, who: row.try_get("who")? })).transpose()
+        row.map(|row| holder(&record::Columns(&row))).transpose().map_err(sqlx::Error::Decode)
     }
 }
 
-fn number(row: &PgRow, name: &str) -> Result<u64, sqlx::Error> {
-    Ok(row.try_get::<i64, _>(name)?.max(0).cast_unsigned())
+fn counted(query: &Statement) -> Statement {
+    query.with(&[("$1", &(COUNTED + 1).to_string())])
 }
 
-fn outbox_status(row: &PgRow) -> Result<OutboxStatus, sqlx::Error> {
-    let (counted, high, last): (i64, i64, i64) = (row.try_get("counted")?, row.try_get("high")?, row.try_get("last")?);
-    let gaps = number(row, "gaps")?;
-    let pending =
-        if counted > COUNTED { last.saturating_sub(high).saturating_add(gaps.cast_signed()) } else { counted };
-    let oldest = row.try_get::<Option<String>, _>("type")?.zip(row.try_get::<Option<String>, _>("key")?);
-    Ok(OutboxStatus {
-        pending: pending.max(0).cast_unsigned(),
-        oldest_seconds: row.try_get("oldest_seconds")?,
-        last,
-        gaps,
-        oldest,
+fn overview(parts: &Combined) -> Result<Overview, Unreadable> {
+    let settings = parts.rows("settings").map(|row| Ok((row.get("name")?, row.get("value")?)));
+    let mut table_relays = Vec::new();
+    for row in parts.rows("table_relays") {
+        table_relays.extend(table_relay(&row.get::<String>("name")?, row.get("leads")?));
+    }
+    Ok(Overview {
+        status: status(parts)?,
+        unhandled: parts.all("unhandled")?,
+        settings: settings.collect::<Result<_, Unreadable>>()?,
+        table_relays,
+        backlogs: parts.all("backlogs")?,
+        flows: parts.all("flows")?,
+        incidents: parts.all("incidents")?,
+        pauses: parts.all("pauses")?,
     })
 }
 
-fn relay(row: &PgRow) -> Result<RelayStatus, sqlx::Error> {
+fn status(parts: &Combined) -> Result<Status, Unreadable> {
+    let (counts, mut sagas) = (parts.one("counts")?, parts.all::<SagaCount>("sagas")?);
+    sagas.sort_by(|a, b| (&a.definition, a.version, a.status).cmp(&(&b.definition, b.version, b.status)));
+    Ok(Status {
+        outbox: outbox_status(parts.one("outbox")?)?,
+        relays: parts.rows("relays").map(relay).collect::<Result<_, _>>()?,
+        consumers: parts.all("consumers")?,
+        relay_dead: counts.get("relay_dead")?,
+        sagas,
+        saga_versions: parts.all("saga_versions")?,
+        open_acts: counts.get("open_acts")?,
+        scheduled: counts.get("scheduled")?,
+        scheduled_late_seconds: seconds(counts, "late_seconds")?,
+        oldest_transaction: parts.rows("oldest_transaction").next().map(holder).transpose()?,
+        wal_bytes: None,
+        tables: (counts.get("tables")?, migrate::KNOWN),
+    })
+}
+
+/// Rounds once, where `as_secs_f64` rounds twice and can leave stray digits in JSON.
+fn seconds(row: &dyn Columns, column: &str) -> Result<Option<f64>, Unreadable> {
+    Ok(row.get::<Option<Duration>>(column)?.map(|time| time.as_nanos() as f64 / 1e9))
+}
+
+fn holder(row: &dyn Columns) -> Result<Holder, Unreadable> {
+    Ok(Holder { seconds: seconds(row, "seconds")?.unwrap_or_default(), who: row.get("who")? })
+}
+
+fn outbox_status(row: &dyn Columns) -> Result<OutboxStatus, Unreadable> {
+    let (counted, high, last): (i64, i64, i64) = (row.get("counted")?, row.get("high")?, row.get("last")?);
+    let gaps: u64 = row.get("gaps")?;
+    let pending =
+        if counted > COUNTED { last.saturating_sub(high).saturating_add(gaps.cast_signed()) } else { counted };
+    Ok(OutboxStatus {
+        pending: pending.max(0).cast_unsigned(),
+        oldest_seconds: seconds(row, "oldest_seconds")?,
+        last,
+        gaps,
+        oldest: row.text("type")?.zip(row.text("key")?),
+    })
+}
+
+fn relay(row: &dyn Columns) -> Result<RelayStatus, Unreadable> {
     Ok(RelayStatus {
-        name: row.try_get("name")?,
-        incarnation: row.try_get("incarnation")?,
-        epoch: row.try_get("epoch")?,
-        lease_seconds: row.try_get("lease_seconds")?,
-        high: row.try_get("high")?,
-        gaps: number(row, "gaps")?,
+        name: row.get("name")?,
+        incarnation: row.get("incarnation")?,
+        epoch: row.get("epoch")?,
+        lease_seconds: seconds(row, "lease_seconds")?,
+        high: row.get("high")?,
+        gaps: row.get("gaps")?,
     })
 }

@@ -7,6 +7,7 @@ mod offsets;
 mod open_flows;
 mod outbox;
 mod pauses;
+mod polls;
 mod requests;
 mod stored;
 

@@ -1,6 +1,6 @@
 //! The table `consumer_offset`.
 
-use crate::{Postgres, sql::Query};
+use crate::{Postgres, record, sql::Query};
 use malote_core::{
     inspect::InspectFuture,
     internal::{OffsetClaim, OffsetSave, Offsets, StoredOffset},
@@ -9,7 +9,8 @@ use sqlx::Row;
 
 impl Offsets for Postgres {
     fn offsets<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Vec<StoredOffset>> {
-        self.list("reading the stored offsets", self.inner.sql.list_offsets.query().bind(consumer))
+        let rows = self.inner.poll_rows(self.inner.sql.list_offsets.query().bind(consumer));
+        self.with_context("reading the stored offsets", async { record::read_all(&rows.await?) })
     }
 
     fn claim_offsets<'a>(

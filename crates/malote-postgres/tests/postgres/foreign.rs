@@ -50,7 +50,8 @@ async fn rows_of_other_programs_are_read() {
 /// database, as no gap is closed before it has ended.
 #[tokio::test]
 async fn holders_of_gaps_are_named() {
-    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let server = servers::Postgres::builder().setting("max_prepared_transactions", "1");
+    let Some(server) = server.start_or_skip() else { return };
     let store = migrated(Postgres::builder(server.create_database("store").unwrap())).await;
     let other = migrated(Postgres::builder(server.create_database("other").unwrap())).await;
     let mut holder = publishing(&other, "a", 1).await;

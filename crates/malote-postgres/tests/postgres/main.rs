@@ -23,6 +23,7 @@ mod neighbours;
 mod old_partitions;
 mod order;
 mod plans;
+mod polls;
 mod publish;
 mod replication;
 mod restore;

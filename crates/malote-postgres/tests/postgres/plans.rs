@@ -73,6 +73,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("count_scheduled_due", Pool, &[]),
     ("list_scheduled_due", Pool, &[LIMIT, "now()"]),
     ("fire_scheduled", Pool, &[LIMIT, "ARRAY[md5('1'), md5('2')]::uuid[]", "'[]'::json"]),
+    ("poll_work", Pool, &[CONSUMER, TEXTS, WAIT]),
     ("cancel_scheduled", Pool, &[IDS]),
     ("load_saga", Pool, &[IDS]),
     ("save_saga", Pool, &[IDS, ONES, TEXTS, TEXTS, FLAGS, TEXTS, TEXTS, TEXTS, ONES, TEXTS, FLAGS,
@@ -170,7 +171,8 @@ async fn check(analysed: Option<i64>, planners: &[Planner]) {
     let mut planned = Vec::new();
     for (name, planner, arguments) in STATEMENTS.iter().filter(|(_, planner, _)| planners.contains(planner)) {
         let call = prepare(&mut session, name, arguments).await;
-        let plan = run(&mut session, &format!("BEGIN; {}; EXPLAIN {call}; COMMIT", planner.settings())).await;
+        run(&mut session, &format!("BEGIN; {}", planner.settings())).await;
+        let plan = run(&mut session, &format!("EXPLAIN {call}; COMMIT")).await;
         planned.push((name, call, plan));
     }
     execute(&store, &fill(analysed.unwrap_or(0) + 1, ROWS)).await;

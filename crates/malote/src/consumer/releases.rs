@@ -153,6 +153,12 @@ impl<S: ServiceStore> Consumer<S> {
         })
     }
 
+    /// Whether a claim would find nothing to retry, and have nothing to announce.
+    pub(super) fn can_skip_claim(&self) -> bool {
+        let is_announced = self.releases.known().announced.is_some_and(|at| at.elapsed() < ANNOUNCE_INTERVAL);
+        is_announced && self.service.work.is_idle(self.timing().retry_poll, |work| work.retries)
+    }
+
     /// Every few seconds, claims messages that other processes had no handler for. `None` if there are none.
     pub(super) async fn claim_unhandled(&self, ask: &ClaimDue) -> Result<Option<Due>, ExecutionError> {
         let (claim, announce) = {

@@ -8,8 +8,8 @@ use sqlx::{PgConnection, PgTransaction};
 use uuid::Uuid;
 
 impl Outbox<Postgres> {
-    /// Writes the event to the outbox in your own transaction, and returns its id. The relay finds the commit by
-    /// [polling](crate::Service::idle_poll). The transaction must be on the store's database.
+    /// Writes the event to the outbox in your own transaction, and returns its id. The commit notifies an idle relay; a
+    /// busy one [polls](crate::Service::idle_poll). The transaction must be on the store's database.
     ///
     /// ```no_run
     /// # async fn f(outbox: malote::Outbox<malote::postgres::Postgres>, pool: sqlx::PgPool, event: impl malote::Event) -> anyhow::Result<()> {

@@ -113,6 +113,7 @@ impl<S: Store> Leader<'_, S> {
             }
             self.start_read_and_upkeep(now);
             let timer = self.next_wake_up(now);
+            let poll_needed = self.reads.skipped_poll_needed(&relay.service.work);
             tokio::select! {
                 biased;
                 () = self.relay.stop.cancelled(), if self.shutdown_deadline.is_none() => self.begin_shutdown(),
@@ -123,7 +124,7 @@ impl<S: Store> Leader<'_, S> {
                         return Ok(end);
                     }
                 }
-                (window, read) = self.reads.reading.result() => {
+                (window, read) = self.reads.result() => {
                     let Some(read) = read? else {
                         self.senders.abort().await;
                         return Ok(End::Fenced);
@@ -139,6 +140,7 @@ impl<S: Store> Leader<'_, S> {
                     woken.set(store.woken());
                     self.reads.wake(&self.scheduler);
                 }
+                () = poll_needed => self.reads.poll_now(),
                 () = tokio::time::sleep_until(timer) => {}
             }
         }
@@ -171,6 +173,9 @@ impl<S: Store> Leader<'_, S> {
     fn start_read_and_upkeep(&mut self, now: Instant) {
         let relay = self.relay;
         if self.may_read() && self.shutdown_deadline.is_none() {
+            if self.reads.skip_poll(now, &relay.service.work, &relay.position) {
+                self.senders.report_health();
+            }
             self.reads.read_if_due(now, &self.scheduler, &relay.position);
         }
         if self.upkeep.running.is_none() && now >= self.upkeep.next && self.cursor.is_ours(now) {

@@ -30,6 +30,7 @@ mod counters;
 mod cursor;
 mod dead_letters;
 mod leader;
+mod notifications;
 mod position;
 mod reads;
 mod sender;

@@ -2,9 +2,9 @@
 
 use super::RelayError;
 use malote_core::{
-    Lease, Read, Row, SaveOutcome, Store, StoreError,
+    Lease, Read, Row, SaveOutcome, Store, StoreError, chain,
     inspect::Inspect,
-    internal::{Anchor, Incident, InternalStore, OutboxState},
+    internal::{Anchor, Incident, InternalStore, NotifyRange, OutboxState, Polls},
     relay::{Cursor, Window},
 };
 use std::{
@@ -28,6 +28,16 @@ impl<S: Store> Position<S> {
 
     fn internal(&self) -> Option<&dyn InternalStore> {
         (self.inspect)(&self.store)?.internal()
+    }
+
+    pub(super) fn is_listening(&self) -> bool {
+        self.internal().and_then(|store| store.polls()).is_some_and(Polls::is_listening)
+    }
+
+    /// `None` if the request fails, which must not stop publishing.
+    pub(super) async fn request_notifications(&self) -> Option<NotifyRange> {
+        let range = self.internal()?.polls()?.request_notifications().await;
+        range.inspect_err(|error| tracing::warn!("the relay keeps polling at short intervals: {}", chain(error))).ok()
     }
 
     pub(super) async fn setting(&self, name: &str) -> Result<Option<i64>, StoreError> {

@@ -2,14 +2,17 @@
 
 use super::{
     Position,
+    notifications::Notifications,
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use crate::{
     Timing,
     gathering::{Arrivals, Gathering},
+    work_poll::WorkPoll,
 };
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,
+    internal::{NotifyRange, PendingWork},
     relay::{ResendBudget, SendScheduler, Window},
 };
 use std::time::Duration;
@@ -27,9 +30,18 @@ const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
 /// What a batch costs the relay, the broker and its consumers, in reads.
 const READS_PER_BATCH: f32 = 5.0;
 
+/// `None` if the relay's anchor does not hold.
+type ReadResult = Result<Option<Read>, StoreError>;
+
 /// The reads of one leader, one at a time.
 pub(super) struct Reads {
-    pub(super) reading: StoreTask<(Window, Result<Option<Read>, StoreError>)>,
+    pub(super) reading: StoreTask<(Window, ReadResult, Option<NotifyRange>)>,
+    /// Whether the running read also requests notifications.
+    is_requesting: bool,
+    /// Whether notifications could arrive when the last read began.
+    is_listening: bool,
+    notifications: Notifications,
+    next_poll: NextPoll,
     /// When the tail is read next.
     pub(super) next: Instant,
     /// When the tail was last read.
@@ -43,10 +55,20 @@ pub(super) struct Reads {
     row_bytes: usize,
 }
 
+/// Whether the service's shared poll can replace the next read of the tail.
+#[derive(PartialEq)]
+enum NextPoll {
+    Required,
+    Optional,
+    Skipped,
+}
+
 /// How soon the tail is read again.
 struct PollInterval {
     poll: Duration,
     longest: Duration,
+    /// The interval while commits are expected to notify.
+    fallback: Duration,
     /// The interval between costly reads.
     probe: Duration,
     /// A wake-up came before the last read.
@@ -83,14 +105,20 @@ struct Resends {
 }
 
 impl Reads {
-    /// Polls at least every `idle`, and resends at most `again` rows per second.
-    pub(super) fn new(idle: Duration, again: u32, timing: &Timing) -> Self {
+    /// Polls at least every `idle`, if given, and resends at most `again` rows per second.
+    pub(super) fn new(idle: Option<Duration>, again: u32, timing: &Timing) -> Self {
         let (now, probe) = (Instant::now(), timing.outbox_probe);
+        let longest = idle.unwrap_or(timing.outbox_poll);
+        let fallback = idle.unwrap_or(timing.fallback_poll).max(longest);
         Self {
             reading: StoreTask::none(),
+            is_requesting: false,
+            next_poll: NextPoll::Required,
+            is_listening: false,
+            notifications: Notifications::new(now),
             next: now,
             last: now,
-            pace: PollInterval { poll: SHORTEST_POLL, longest: idle, probe, announced: false, unannounced: None },
+            pace: PollInterval { poll: SHORTEST_POLL, longest, fallback, probe, announced: false, unannounced: None },
             wake_ups: WakeUps { unread: None, gathering: Gathering::default(), max_wait: timing.max_gathering },
             resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
             has_backlog: false,
@@ -117,10 +145,50 @@ impl Reads {
     pub(super) fn wake(&mut self, scheduler: &SendScheduler) {
         let (now, unread) = (Instant::now(), &mut self.wake_ups.unread);
         *unread = Some(unread.map_or(Arrivals::one(now.into()), |unread| unread.and_one(now.into())));
+        self.notifications.woken();
+        self.next_poll = NextPoll::Required;
         // a backlog is read without a pause
         if !is_full(scheduler) && !self.has_backlog {
             self.next = self.wake_ups.due().unwrap_or(now);
         }
+    }
+
+    /// Skips a slow poll that is due, if the shared one has seen no new row. Returns whether it did.
+    pub(super) fn skip_poll<S: Store>(&mut self, now: Instant, work: &WorkPoll, position: &Position<S>) -> bool {
+        if now < self.next || self.next_poll == NextPoll::Required {
+            return false;
+        }
+        let is_idle = position.is_listening() && work.is_idle(self.shared_poll_age(), self.needs_read());
+        (self.next_poll, self.next) =
+            if is_idle { (NextPoll::Skipped, now + self.pace.fallback) } else { (NextPoll::Required, now) };
+        is_idle
+    }
+
+    /// Resolves when a poll that was skipped is needed after all.
+    pub(super) fn skipped_poll_needed<'w>(&self, work: &'w WorkPoll) -> impl Future<Output = ()> + use<'w> {
+        let needed =
+            (self.next_poll == NextPoll::Skipped).then(|| work.wait_for(self.shared_poll_age(), self.needs_read()));
+        async {
+            match needed {
+                Some(needed) => needed.await,
+                None => std::future::pending().await,
+            }
+        }
+    }
+
+    pub(super) fn poll_now(&mut self) {
+        (self.next_poll, self.next) = (NextPoll::Required, Instant::now());
+    }
+
+    /// Its results arrive at the interval of the slow poll, so they must last longer.
+    fn shared_poll_age(&self) -> Duration {
+        self.pace.fallback * 2
+    }
+
+    fn needs_read(&self) -> impl Fn(PendingWork) -> bool + use<> {
+        let high = self.notifications.high();
+        // a pause stops the shared poll
+        move |work| work.pause || work.outbox_top.is_some_and(|top| top != high)
     }
 
     /// Starts a read if there may be rows to send, or if gaps must close before more can be read.
@@ -136,27 +204,59 @@ impl Reads {
         if tail {
             (self.pace.announced, self.last) = (self.wake_ups.unread.take().is_some(), now);
         }
+        self.is_listening = position.is_listening();
+        // a request must not delay the row that has woken the relay
+        let is_requesting = tail && !self.pace.announced && self.is_listening && self.notifications.is_request_due(now);
+        self.is_requesting = is_requesting;
         let (mut window, position) = (scheduler.window(limit, tail, again), position.clone());
         self.reading.begin(async move {
-            let read = with_deadline("reading the outbox", STORE_TIMEOUT, position.read(&window)).await;
+            let mut range = None;
+            let read = async {
+                if is_requesting {
+                    range = position.request_notifications().await;
+                }
+                position.read(&window).await
+            };
+            let read = with_deadline("reading the outbox", STORE_TIMEOUT, read).await;
             // a read cut short by size counts as one that reached its limit
             if let Ok(Some(Read { rows, cut: true, .. })) = &read {
                 window.limit = rows.len();
             }
-            (window, read)
+            (window, read, range)
         });
+    }
+
+    /// Waits for the running read; forever if there is none.
+    pub(super) async fn result(&mut self) -> (Window, ReadResult) {
+        let (window, read, range) = self.reading.result().await;
+        if self.is_requesting {
+            self.notifications.requested(range, Instant::now());
+        }
+        (window, read)
     }
 
     /// Records a read, of which `again` rows are resends, and schedules the next.
     pub(super) fn was_read(&mut self, rows: &[Row], window: &Window, again: usize, scheduler: &SendScheduler) {
         if has_tail(window) || is_full(scheduler) {
             let now = Instant::now();
+            if has_tail(window) {
+                let is_woken = self.pace.announced || self.wake_ups.unread.is_some();
+                let is_poll = self.is_listening && !is_woken && !self.has_backlog;
+                self.notifications.was_read(window.high, rows.iter().map(|row| row.seq), is_poll, now);
+            }
             self.has_backlog = rows.len() >= window.limit;
             if has_tail(window) && self.pace.announced && !self.has_backlog {
                 self.wake_ups.was_read(now - self.last, now);
             }
-            let poll = now + self.pace.after(rows.len(), scheduler);
+            let is_notified = self.is_listening
+                && !is_full(scheduler)
+                && self.notifications.are_expected(scheduler.gap_parts() > 0, now);
+            let poll = now + if is_notified { self.pace.relax() } else { self.pace.after(rows.len(), scheduler) };
             let woken = self.wake_ups.due().filter(|_| has_tail(window));
+            // the shared poll does not look into gaps
+            let is_slow = is_notified && self.pace.fallback > self.pace.longest && scheduler.gap_parts() == 0;
+            self.next_poll =
+                if is_slow && woken.is_none() && !self.has_backlog { NextPoll::Optional } else { NextPoll::Required };
             self.next = if self.has_backlog { now } else { woken.unwrap_or(poll) };
         }
         self.resends.budget.spend(again);
@@ -168,6 +268,12 @@ impl Reads {
 }
 
 impl PollInterval {
+    /// The wait while commits notify. When they cease to, polling resumes at its fastest.
+    fn relax(&mut self) -> Duration {
+        self.poll = SHORTEST_POLL;
+        self.fallback
+    }
+
     /// The wait after a read that found `count` rows. It is short if more rows are likely to come without a wake-up,
     /// from a silent writer or into a gap, and doubles otherwise.
     fn after(&mut self, count: usize, scheduler: &SendScheduler) -> Duration {
@@ -212,13 +318,14 @@ mod tests {
 
     /// A commit at a random time waits half an interval in the median.
     #[test]
-    fn a_commit_without_a_wake_up_waits_at_most_50_ms_however_long_the_relay_was_idle() {
+    fn without_notifications_a_commit_waits_at_most_50_ms_however_long_the_relay_was_idle() {
         let timing = Timing::default();
-        let mut reads = Reads::new(timing.outbox_poll, 1, &timing);
+        let mut reads = Reads::new(None, 1, &timing);
         let scheduler = SendScheduler::resume(Default::default(), 1, READ_ROWS);
         let waits: Vec<_> = (0..10_000).map(|_| reads.pace.after(0, &scheduler).as_millis()).collect();
         assert_eq!(waits[..3], [10, 20, 40]);
         assert!(waits[3..].iter().all(|wait| *wait == 50));
+        assert!(reads.pace.relax() < Duration::from_secs(1));
         assert_eq!(reads.next_probe() - reads.last, Duration::from_millis(500), "costly reads stay rare");
     }
 

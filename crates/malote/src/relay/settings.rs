@@ -39,10 +39,11 @@ impl<S: Store> Service<S> {
     }
 
     /// Sets how often an idle relay polls the outbox, at one query per poll. This bounds the delay of events whose commit
-    /// does not wake it: those of `publish_in`, [`OutboxSql`](crate::OutboxSql) and other programs. Defaults to 50 ms; the
-    /// minimum is 5 ms, the maximum one hour.
+    /// does not wake it. The minimum is 5 ms, the maximum one hour.
+    ///
+    /// By default it polls every 50 ms, or about once a second while PostgreSQL notifies it of commits.
     pub fn idle_poll(mut self, interval: Duration) -> Self {
-        self.settings.idle_poll = interval.clamp(super::reads::SHORTEST_POLL, Duration::from_secs(3600));
+        self.settings.idle_poll = Some(interval.clamp(super::reads::SHORTEST_POLL, Duration::from_secs(3600)));
         self
     }
 

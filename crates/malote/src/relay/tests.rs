@@ -186,7 +186,7 @@ impl Publisher for UnconfirmingTransport {
 fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Supervisor) {
     let service = Service::new("asker", store.clone(), Arc::new(transport.clone()));
     let mut service = service.lease(LEASE).upkeep_every(Duration::ZERO);
-    service.settings.idle_poll = LEASE / 10;
+    service.settings.idle_poll = Some(LEASE / 10);
     let (service, health) = (Arc::new(service), Health::default());
     let mut tasks = Supervisor::new(health.clone(), LEASE);
     let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };

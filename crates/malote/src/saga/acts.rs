@@ -7,7 +7,7 @@ use super::{
     coordinator::{Coordinator, TurnOutput},
     local::LocalMode,
 };
-use crate::{State, supervise::Heartbeat, telemetry, timeout::with_timeout};
+use crate::{supervise::Heartbeat, telemetry, timeout::with_timeout, work_poll::WorkPoll};
 use malote_core::{
     Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
     inspect::AuditInfo,
@@ -20,8 +20,6 @@ use std::{
 };
 use uuid::Uuid;
 
-/// How often unfinished sagas are checked for versions without code, in poll intervals.
-const VERSION_CHECK_POLLS: u32 = 5;
 /// How often this process announces its versions.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
 /// How often an action is tried at once after transaction conflicts.
@@ -122,24 +120,29 @@ pub(crate) struct ActionWorker<S: Store> {
     /// How long an act may take.
     limit: Duration,
     poll: Duration,
+    work: WorkPoll,
     heartbeat: Heartbeat,
 }
 
 impl<S: ServiceStore> ActionWorker<S> {
-    pub(crate) fn new(coordinator: Arc<Coordinator<S>>, limit: Duration, poll: Duration, heartbeat: Heartbeat) -> Self {
-        Self { coordinator, limit, poll, heartbeat }
+    pub(crate) fn new(
+        coordinator: Arc<Coordinator<S>>,
+        limit: Duration,
+        poll: Duration,
+        work: WorkPoll,
+        heartbeat: Heartbeat,
+    ) -> Self {
+        Self { coordinator, limit, poll, work, heartbeat }
     }
 
     /// Runs until stopped; an error of the store ends it, and its supervisor starts it again.
     pub(crate) async fn run(&self) -> Result<(), StoreError> {
-        let Self { coordinator, limit, poll, heartbeat } = self;
+        let Self { coordinator, limit, poll, work, heartbeat } = self;
         let store = coordinator.outbox.store();
-        let part = format!("{} saga versions", coordinator.service);
-        let (mut checked, mut announced): (Option<Instant>, Option<Instant>) = (None, None);
-        let mut last_id = 0;
+        let (mut next_announcement, mut last_id) = (Instant::now(), 0);
         while !heartbeat.stop().is_cancelled() {
-            if announced.is_none_or(|at| at.elapsed() >= ANNOUNCE_INTERVAL) {
-                announced = Some(Instant::now());
+            if Instant::now() >= next_announcement {
+                next_announcement = Instant::now() + ANNOUNCE_INTERVAL;
                 // this shows operators which versions no process has code for
                 store.define_sagas(&coordinator.outlines()).await?;
             }
@@ -155,22 +158,13 @@ impl<S: ServiceStore> ActionWorker<S> {
                 }
                 heartbeat.advanced();
             }
-            if checked.is_none_or(|at| at.elapsed() > *poll * VERSION_CHECK_POLLS) {
-                checked = Some(Instant::now());
-                let (behind, ahead) = coordinator.missing_versions().await?;
-                if !ahead.is_empty() {
-                    tracing::info!(service = %coordinator.service, "left to processes that run these saga versions: {}", ahead.join(", "));
-                }
-                let state = match behind.is_empty() {
-                    true => State::Working,
-                    false => State::Failing(format!(
-                        "missing definitions for active sagas: {}; keep an old definition until its last instance has ended",
-                        behind.join(", ")
-                    )),
-                };
-                heartbeat.health().set(&part, state);
-            }
-            heartbeat.stop().run_until_cancelled(tokio::time::sleep(*poll)).await;
+            let wait = async {
+                tokio::time::sleep(*poll).await;
+                // results arrive at this task's own interval, so they must last longer
+                let pending = work.wait_for(poll.saturating_mul(2), |work| work.saga_actions);
+                tokio::time::timeout_at(next_announcement.into(), pending).await
+            };
+            heartbeat.stop().run_until_cancelled(heartbeat.idle(wait)).await;
         }
         Ok(())
     }

@@ -4,9 +4,10 @@
 //! so nothing is lost.
 
 use super::coordinator::Coordinator;
+use crate::State;
 use malote_core::{
-    ServiceStore, Store, StoreError,
-    saga::{ErasedSaga, Stored},
+    Store,
+    saga::{ErasedSaga, SagaCount, Stored},
 };
 use std::{
     collections::BTreeMap,
@@ -67,14 +68,28 @@ impl<S: Store> Coordinator<S> {
             Ok(()) => Some(machine),
         }
     }
-}
 
-impl<S: ServiceStore> Coordinator<S> {
+    /// Failing if unfinished sagas need a version that this process no longer has.
+    pub(crate) fn check_versions(&self, sagas: &[SagaCount]) -> State {
+        let (behind, ahead) = self.missing_versions(sagas);
+        if !ahead.is_empty() {
+            tracing::info!(service = %self.service, "left to processes that run these saga versions: {}", ahead.join(", "));
+        }
+        match behind.is_empty() {
+            true => State::Working,
+            false => State::Failing(format!(
+                "missing definitions for active sagas: {}; keep an old definition until its last instance has ended",
+                behind.join(", ")
+            )),
+        }
+    }
+
     /// Describes the unfinished versions without code here: older ones, which were removed too early or changed, and
     /// newer ones, which belong to the next release.
-    pub(super) async fn missing_versions(&self) -> Result<(Vec<String>, Vec<String>), StoreError> {
+    fn missing_versions(&self, sagas: &[SagaCount]) -> (Vec<String>, Vec<String>) {
+        let unfinished = sagas.iter().filter(|count| !count.status.is_final()).cloned().collect();
         let (mut behind, mut ahead) = (self.unknown_versions.descriptions(), Vec::new());
-        for (definition, version, count) in self.outbox.store().sagas_under_way().await? {
+        for (definition, version, count) in SagaCount::by_version(unfinished) {
             let Some(newest) = self.newest(&definition) else { continue };
             if self.machine(&definition, version).is_some() {
                 continue;
@@ -82,6 +97,6 @@ impl<S: ServiceStore> Coordinator<S> {
             let missing = if version < newest { &mut behind } else { &mut ahead };
             missing.push(format!("{count} of {definition} version {version}"));
         }
-        Ok((behind, ahead))
+        (behind, ahead)
     }
 }

@@ -16,7 +16,7 @@ pub(crate) struct Settings {
     /// Maximum number of records in one consumer transaction.
     pub batch: usize,
     /// Maximum interval between polls of an idle outbox.
-    pub idle_poll: Duration,
+    pub idle_poll: Option<Duration>,
     /// Backoff while the store or the transport is unavailable.
     pub backoff: Backoff,
     /// Retry policy of handlers that have none of their own.
@@ -45,9 +45,6 @@ impl Settings {
         if self.lease == self.timing.lease {
             self.lease = timing.lease;
         }
-        if self.idle_poll == self.timing.outbox_poll {
-            self.idle_poll = timing.outbox_poll;
-        }
         self.timing = timing;
     }
 }
@@ -58,7 +55,7 @@ impl Default for Settings {
         Self {
             lease: timing.lease,
             batch: 500,
-            idle_poll: timing.outbox_poll,
+            idle_poll: None,
             backoff: Backoff::default(),
             retry: Policy::default(),
             budget: Budget::default(),

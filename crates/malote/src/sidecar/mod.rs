@@ -84,7 +84,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     /// Whether it calls `admit`, so that a repeated request has no effect.
     fn admits(&self) -> bool;
 
-    /// The application may have published. It sends no notification, which would serialise its commits.
+    /// The application may have published. It notifies only an idle relay.
     fn wake_relay(&self);
 
     fn availability(&self) -> &Availability;

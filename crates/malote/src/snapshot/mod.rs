@@ -8,7 +8,7 @@ mod tables;
 pub use broker::BrokerAccess;
 pub(crate) use broker::{Group, read_owners, read_reachability};
 pub use processes::{lease_holders, read_processes};
-pub(crate) use service::complete;
+pub(crate) use service::observe;
 pub use service::read_service;
 
 use futures::future::join;

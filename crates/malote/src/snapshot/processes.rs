@@ -18,17 +18,26 @@ const SILENT_SECONDS: i64 = 120;
 /// # Errors
 /// When the store fails.
 pub async fn read_processes(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Processes, StoreError> {
-    let mut publishers = publishers(relays, &store.settings(LeaderProcess::PREFIX).await?);
+    let mut settings = Vec::new();
+    for prefix in [LeaderProcess::PREFIX, "at-work:", "silent:"] {
+        settings.extend(store.settings(prefix).await?);
+    }
+    Ok(processes(relays, &settings, store.table_relays().await?))
+}
+
+pub(super) fn processes(relays: &[RelayStatus], settings: &[(String, i64)], tables: Vec<TableRelay>) -> Processes {
+    let under = |prefix: &'static str| settings.iter().filter(move |(name, _)| name.starts_with(prefix));
+    let mut publishers = publishers(relays, &under(LeaderProcess::PREFIX).cloned().collect::<Vec<_>>());
     let is_standalone = |relay: &Publisher| relay.process.as_ref().is_some_and(|process| process.only_relay);
     let runs = match publishers.first().filter(|relay| !is_standalone(relay)) {
         Some(relay) if relay.leads => Some(true),
         // whether a consumer has reported since the lease ended
-        Some(_) => Some(!store.settings("at-work:").await?.is_empty()),
-        None => store.settings("silent:").await?.iter().map(|(_, seconds)| *seconds < SILENT_SECONDS).max(),
+        Some(_) => Some(under("at-work:").next().is_some()),
+        None => under("silent:").map(|(_, seconds)| *seconds < SILENT_SECONDS).max(),
     };
     let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
-    publishers.extend(store.table_relays().await?.into_iter().map(table));
-    Ok(Processes { runs, publishers })
+    publishers.extend(tables.into_iter().map(table));
+    Processes { runs, publishers }
 }
 
 /// Returns the paused consumers for which no process reports.

@@ -1,10 +1,17 @@
 //! Reads a service's database.
 
-use super::{lease_holders, processes::silent_consumers, read_processes};
+use super::{
+    lease_holders,
+    processes::{processes, silent_consumers},
+    read_processes,
+};
 use malote_core::{
     StoreError, chain,
     inspect::{Inspect, Status},
-    internal::diagnosis::{Part, ServiceSnapshot, Unknown},
+    internal::{
+        Overview,
+        diagnosis::{Part, ServiceSnapshot, Unknown},
+    },
 };
 use std::collections::BTreeMap;
 
@@ -22,8 +29,32 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     Ok(service)
 }
 
-/// Like [`read_service`], with a status that was just read, and without adopted tables.
-pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<ServiceSnapshot, StoreError> {
+/// Like [`read_service`], without adopted tables, and in one query if possible. Otherwise calls `heartbeat` on the way.
+pub(crate) async fn observe(
+    name: &str,
+    store: &dyn Inspect,
+    heartbeat: impl Fn(),
+) -> Result<ServiceSnapshot, StoreError> {
+    if let Some(polls) = store.internal().and_then(|store| store.polls()) {
+        match polls.overview(MAX_ROWS).await {
+            Ok(overview) => return Ok(with_details(store, from_overview(name, overview)).await),
+            // separate queries show which part is unreadable
+            Err(error) => tracing::debug!(service = name, "the combined status query failed: {}", chain(&error)),
+        }
+    }
+    let status = store.status().await?;
+    heartbeat();
+    complete(name, store, status).await
+}
+
+fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
+    let Overview { status, unhandled, settings, table_relays, backlogs, flows, incidents, pauses } = overview;
+    let (name, processes) = (name.to_owned(), processes(&status.relays, &settings, table_relays));
+    ServiceSnapshot { name, status, processes, backlogs, unhandled, flows, incidents, pauses, ..Default::default() }
+}
+
+/// Reads the other parts, one query at a time.
+async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<ServiceSnapshot, StoreError> {
     let unhandled = store.unhandled().await?;
     let mut service = ServiceSnapshot { name: name.to_owned(), status, unhandled, ..ServiceSnapshot::default() };
     if service.cursor_ahead().is_some() {
@@ -35,9 +66,6 @@ pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) ->
     service.processes = processes.unwrap_or_else(|| lease_holders(relays));
     service.backlogs = known(unknown, Part::Backlogs, store.backlogs().await).unwrap_or_default();
     service.flows = known(unknown, Part::Flows, store.flows().await).unwrap_or_default();
-    if service.flows.iter().any(|of| of.stuck > 0) {
-        service.stuck_flows = known(unknown, Part::Flows, store.stuck_flows(MAX_ROWS).await).unwrap_or_default();
-    }
     match store.internal() {
         Some(store) => {
             service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS).await).unwrap_or_default();
@@ -48,11 +76,20 @@ pub(crate) async fn complete(name: &str, store: &dyn Inspect, status: Status) ->
             unknown.extend([Part::Incidents, Part::Pauses].map(unsupported));
         }
     }
+    Ok(with_details(store, service).await)
+}
+
+/// Adds what is read only if a flow is stuck or a consumer paused.
+async fn with_details(store: &dyn Inspect, mut service: ServiceSnapshot) -> ServiceSnapshot {
+    let unknown = &mut service.unknown;
+    if service.flows.iter().any(|of| of.stuck > 0) {
+        service.stuck_flows = known(unknown, Part::Flows, store.stuck_flows(MAX_ROWS).await).unwrap_or_default();
+    }
     if !service.pauses.is_empty() && service.processes.runs == Some(true) {
         let silent = silent_consumers(store, &service.pauses).await;
         service.ineffective_pauses = known(unknown, Part::Processes, silent).unwrap_or_default();
     }
-    Ok(service)
+    service
 }
 
 fn known<T>(unknown: &mut BTreeMap<Part, Unknown>, part: Part, read: Result<T, StoreError>) -> Option<T> {

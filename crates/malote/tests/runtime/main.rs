@@ -24,6 +24,7 @@ mod first_service;
 mod flows;
 mod frozen;
 mod identity;
+mod idle;
 mod janitor;
 mod lanes;
 mod late_failures;

@@ -10,7 +10,7 @@ use chrono::{DateTime, Utc};
 use malote_core::{
     BoxFuture, Lease, Read, SaveOutcome, Store, StoreError,
     inspect::{AuditInfo, InspectFuture},
-    internal::{Anchor, AnchoredOutbox, Failovers, OutboxState, ResetRefusal},
+    internal::{Anchor, AnchoredOutbox, Failovers, HasPolls, OutboxState, Polls, ResetRefusal},
     relay::{Cursor, Window},
 };
 use sqlx::{SqliteConnection, query, query_as};
@@ -55,6 +55,12 @@ impl AnchoredOutbox for Sqlite {
         dry: bool,
     ) -> InspectFuture<'a, Result<u64, ResetRefusal>> {
         Box::pin(reset(self, audit, since, dry))
+    }
+}
+
+impl HasPolls for Sqlite {
+    fn polls(&self) -> Option<&dyn Polls> {
+        None
     }
 }
 

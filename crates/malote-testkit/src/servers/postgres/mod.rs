@@ -213,7 +213,6 @@ impl Postgres {
         set("fsync", on_off(self.options.fsync));
         set("full_page_writes", on_off(self.options.fsync));
         set("max_connections", "300");
-        set("max_prepared_transactions", "10");
         for (name, value) in &self.options.settings {
             set(name, value);
         }

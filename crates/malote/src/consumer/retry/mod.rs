@@ -83,12 +83,17 @@ impl<S: ServiceStore> Retrier<S> {
         };
         // the lanes that share the next transaction, and when to claim more
         let (mut lanes, mut next_claim) = (Vec::new(), Instant::now());
+        // idle: nothing was due soon at the last claim, and this process has parked nothing since
+        let (retry_poll, mut is_idle) = (service.settings.timing.retry_poll, false);
         while !stop.is_cancelled() {
             heartbeat.advanced();
             // even at the smallest size there is room for one new lane
             let size = self.consumer.transaction_size().0.max(lanes.len() + 1);
             let most = capacity.saturating_sub(tasks.0.len()).min(size).saturating_sub(lanes.len());
             let begun = Instant::now();
+            if is_idle && begun >= next_claim && self.consumer.can_skip_claim() {
+                next_claim = begun + retry_poll.min(HEARTBEAT);
+            }
             if most > 0 && begun >= next_claim {
                 let mut alone = suspect_permit.try_acquire().ok();
                 let ask =
@@ -98,12 +103,13 @@ impl<S: ServiceStore> Retrier<S> {
                     break;
                 };
                 heartbeat.working();
+                is_idle = due.heads.is_empty() && lanes.is_empty() && due.next.is_none_or(|next| next > retry_poll);
                 next_claim = begun
                     + match due.heads.len() {
                         // what is due may be suspects that wait for the end of another
                         0 if lanes.is_empty() => {
                             let least = if alone.is_some() { CLAIM_LINGER } else { SUSPECT_LINGER };
-                            due.next.unwrap_or(Duration::MAX).max(least).min(service.settings.timing.retry_poll)
+                            due.next.unwrap_or(Duration::MAX).max(least).min(retry_poll)
                         }
                         claimed if claimed == most => Duration::ZERO,
                         _ => CLAIM_LINGER,
@@ -118,7 +124,7 @@ impl<S: ServiceStore> Retrier<S> {
             } else {
                 let idle = async {
                     tokio::select! {
-                        () = parked.notified() => next_claim = Instant::now(),
+                        () = parked.notified() => (next_claim, is_idle) = (Instant::now(), false),
                         () = tokio::time::sleep_until(next_claim.min(Instant::now() + HEARTBEAT).into()) => {}
                     }
                 };

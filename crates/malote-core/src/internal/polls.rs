@@ -1,0 +1,74 @@
+//! Queries that keep an idle process quiet on a database server.
+
+use super::{IncidentRow, Pause};
+use crate::{
+    Schedule,
+    inspect::{Backlog, FlowStatus, InspectFuture, Status, TableRelay, UnhandledType},
+};
+use std::time::Duration;
+
+/// Replaces frequent polls by combined queries and notifications.
+pub trait Polls: Send + Sync {
+    /// Finds the work of a service that handles `types`, including retries that are due within `horizon`.
+    fn pending_work<'a>(
+        &'a self,
+        service: &'a str,
+        types: &'a [String],
+        horizon: Duration,
+    ) -> InspectFuture<'a, (Schedule, PendingWork)>;
+    /// Reads the overview, with at most `max_incidents` incidents. Fails if any part cannot be read.
+    fn overview(&self, max_incidents: u32) -> InspectFuture<'_, Overview>;
+    /// Whether notifications currently reach [`Store::woken`](crate::Store::woken).
+    fn is_listening(&self) -> bool;
+    /// Asks the writers of the outbox's next positions to notify the relay when they commit.
+    fn request_notifications(&self) -> InspectFuture<'_, NotifyRange>;
+}
+
+/// Gives access to [`Polls`], which an embedded database does not need.
+pub trait HasPolls {
+    /// `None` if each task is to poll by itself.
+    fn polls(&self) -> Option<&dyn Polls>;
+}
+
+/// Which background tasks have something to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct PendingWork {
+    /// A parked message is due soon, or waits for a handler that this process has.
+    pub retries: bool,
+    /// An operator's action on a saga is open.
+    pub saga_actions: bool,
+    /// The consumer is paused.
+    pub pause: bool,
+    /// The position of the outbox's highest row.
+    pub outbox_top: Option<i64>,
+}
+
+/// The results of the [`Inspect`](crate::inspect::Inspect) queries behind a service's metrics.
+#[derive(Debug)]
+pub struct Overview {
+    /// The status.
+    pub status: Status,
+    /// Parked messages without a handler.
+    pub unhandled: Vec<UnhandledType>,
+    /// The settings under the prefixes of the relay's leader, `at-work:` and `silent:`.
+    pub settings: Vec<(String, i64)>,
+    /// The relays of adopted tables.
+    pub table_relays: Vec<TableRelay>,
+    /// The consumers' backlogs.
+    pub backlogs: Vec<Backlog>,
+    /// Overdue and late flows.
+    pub flows: Vec<FlowStatus>,
+    /// Open incidents.
+    pub incidents: Vec<IncidentRow>,
+    /// Paused consumers.
+    pub pauses: Vec<Pause>,
+}
+
+/// The outbox positions whose writers were asked to notify the relay. Empty if writers have taken them all already.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NotifyRange {
+    /// The last position whose writer may have missed the request.
+    pub after: i64,
+    /// The last position of the range.
+    pub until: i64,
+}

@@ -1,0 +1,71 @@
+//! One query polls for scheduled messages, retries, saga actions, a pause and new outbox rows.
+//!
+//! The timer task runs it, because it polls most often. The other tasks skip their own queries while a recent result shows no
+//! work for them. Without such a result they poll by themselves, so none depends on the timer task.
+
+use crate::service::Service;
+use malote_core::{Schedule, ServiceStore, StoreError, internal::PendingWork};
+use std::time::Duration;
+use tokio::{
+    sync::watch,
+    time::{Instant, timeout_at},
+};
+
+/// The latest result, and when its query began.
+#[derive(Clone, Default)]
+pub(crate) struct WorkPoll(watch::Sender<Option<(Instant, PendingWork)>>);
+
+impl WorkPoll {
+    /// Whether a result younger than `max_age` shows no work.
+    pub(crate) fn is_idle(&self, max_age: Duration, has_work: impl Fn(PendingWork) -> bool) -> bool {
+        self.idle_until(max_age, has_work).is_some()
+    }
+
+    /// Waits while [`is_idle`](Self::is_idle) holds.
+    pub(crate) async fn wait_for(&self, max_age: Duration, has_work: impl Fn(PendingWork) -> bool) {
+        let mut results = self.0.subscribe();
+        while let Some(expiry) = self.idle_until(max_age, &has_work) {
+            let _ = timeout_at(expiry, results.changed()).await;
+        }
+    }
+
+    fn idle_until(&self, max_age: Duration, has_work: impl Fn(PendingWork) -> bool) -> Option<Instant> {
+        let (asked, work) = (*self.0.borrow())?;
+        asked.checked_add(max_age).filter(|expiry| !has_work(work) && Instant::now() < *expiry)
+    }
+}
+
+impl<S: ServiceStore> Service<S> {
+    /// Returns the state of the scheduled messages, and shares what else is pending.
+    pub(crate) async fn poll_work(&self) -> Result<Schedule, StoreError> {
+        let Some(polls) = self.store.internal().and_then(|store| store.polls()) else { return self.store.due().await };
+        // the retrier relies on a result for one interval, and must then still be ahead of the retry
+        let (asked, horizon) = (Instant::now(), self.settings.timing.retry_poll.saturating_mul(2));
+        let (schedule, work) = polls.pending_work(&self.name, &self.types(), horizon).await?;
+        self.work.0.send_replace(Some((asked, work)));
+        Ok(schedule)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    const HOUR: Duration = Duration::from_secs(3600);
+
+    #[tokio::test]
+    async fn a_task_waits_only_while_a_recent_result_shows_no_work_for_it() {
+        let poll = WorkPoll::default();
+        let report = |pause| poll.0.send_replace(Some((Instant::now(), PendingWork { pause, ..Default::default() })));
+        assert!(!poll.is_idle(HOUR, |work| work.pause), "there is no result");
+        report(false);
+        let mut waiting = Box::pin(poll.wait_for(HOUR, |work| work.pause));
+        assert_eq!((&mut waiting).now_or_never(), None);
+        report(true);
+        assert_eq!(waiting.now_or_never(), Some(()));
+        assert!(poll.is_idle(HOUR, |work| work.retries));
+        // ends when the result is too old
+        poll.wait_for(Duration::from_millis(1), |work| work.retries).await;
+    }
+}
