@@ -8,7 +8,7 @@ BEGIN
 END $$;
 CREATE TRIGGER record_reassignment AFTER UPDATE OR DELETE ON malote.assignment EXECUTE FUNCTION malote.record_reassignment();
 
--- Adds a member without partitions to a group, which is created if it is new. Returns the group.
+-- Adds a member without partitions to a group, which is created if it is new. Returns the group. It may be repeated.
 CREATE FUNCTION malote.join_group(incarnation text, group_name text, member_id bigint, topics bigint[], lease_ms bigint) RETURNS bigint
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -23,7 +23,8 @@ BEGIN
     INSERT INTO malote.assignment (consumer_group, partition)
     SELECT group_id, p.id FROM malote.partition p WHERE p.topic = ANY (topics) ON CONFLICT DO NOTHING;
     INSERT INTO malote.heartbeat (member, expires_at) VALUES (member_id, malote.clock() + lease_ms * interval '1 millisecond');
-    INSERT INTO malote.member VALUES (member_id, group_id, topics, malote.clock(), incarnation);
+    INSERT INTO malote.member VALUES (member_id, group_id, topics, malote.clock(), incarnation)
+        ON CONFLICT (id) DO UPDATE SET topics = excluded.topics, incarnation = excluded.incarnation;
     RETURN group_id;
 END $$;
 

@@ -45,7 +45,7 @@ impl LogInner {
         let lease = self.settings.lease_millis();
         let bind = |query: Query| query.bind(&catalog.incarnation).bind(name).bind(member).bind(topics).bind(lease);
         let group = database.call(&doing, &database.sql.join_group, bind, |row| row.try_get(0)).await?;
-        // if this fails, the member expires
+        // if this fails, the member joins again or expires
         self.rebalance(&doing, member, earlier).await?;
         Ok(MemberId { group, member })
     }

@@ -45,6 +45,8 @@ struct Driver {
     session: Option<Session>,
     /// The last membership that may be in the log.
     id: Option<i64>,
+    /// Stays until a join succeeds, because one that fails may have added the member.
+    next_id: i64,
     /// When the last successful heartbeat was sent, and the last poll.
     renewed: Instant,
     polled: Instant,
@@ -54,13 +56,21 @@ struct Driver {
 impl Driver {
     fn new(member: Arc<Member>) -> Self {
         let now = Instant::now();
-        Self { member, session: None, id: None, renewed: now, polled: now, poll_interval: SHORTEST_POLL }
+        Self {
+            member,
+            session: None,
+            id: None,
+            next_id: fastrand::i64(1..),
+            renewed: now,
+            polled: now,
+            poll_interval: SHORTEST_POLL,
+        }
     }
 
     async fn join(&mut self) -> Result<(), TransportError> {
-        let (id, asked) = (fastrand::i64(1..), Instant::now());
+        let (id, asked) = (self.next_id, Instant::now());
         self.session = Some(Session::join(&self.member, id, self.id).await?);
-        (self.id, self.renewed) = (Some(id), asked);
+        (self.id, self.next_id, self.renewed) = (Some(id), fastrand::i64(1..), asked);
         self.member.shared().needs_poll = true;
         Ok(())
     }

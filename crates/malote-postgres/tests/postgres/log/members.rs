@@ -132,3 +132,17 @@ async fn corrupt_and_missing_batches_stop_no_partition() {
     assert_eq!((records[0].place.offset, &*records[0].record.headers[0].0), (1, malote_core::wire::DAMAGED));
     assert_eq!(texts(&records[1..]), ["2"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_join_that_fails_halfway_leaves_no_second_member() {
+    let Some(fixture) = Fixture::new().await else { return };
+    let mut member = join(&fixture.log, "g", &[TOPIC]).await;
+    let fail_once = "CREATE SEQUENCE calls MINVALUE 0;
+        CREATE FUNCTION fail_once() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM 1 / nextval('calls'); RETURN NULL; END$$;
+        CREATE TRIGGER fail_once BEFORE UPDATE ON log.assignment EXECUTE FUNCTION fail_once()";
+    fixture.execute(fail_once).await;
+    fixture.execute("REINDEX TABLE log.topic").await;
+    publish(&fixture.log, (0..40).map(|n| envelope(TOPIC, &n.to_string(), "")).collect()).await;
+    take(member.as_mut(), 1, &Features::default()).await;
+    assert_eq!(fixture.count("SELECT count(*) FROM log.member").await, 1);
+}
