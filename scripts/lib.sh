@@ -61,7 +61,10 @@ prebuilt_tool() {
 
 # install_tool NAME VERSION: the same for a Rust program, which is compiled if necessary.
 install_tool() {
-  prebuilt_tool "$@" || cargo install --locked --debug --root "$(target_dir)/tools/$1-$2" "$1@$2"
+  # Its manifest may optimise the dependencies even with --debug, which takes several times as long.
+  prebuilt_tool "$@" || cargo install --locked --debug --root "$(target_dir)/tools/$1-$2" "$1@$2" \
+    --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=0' \
+    --config 'profile.dev.package."*".debug-assertions=false'
 }
 
 # The folder of PostgreSQL's server programs, version 15 or later; fails if there is none.
