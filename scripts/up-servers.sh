@@ -35,7 +35,7 @@ up_postgres() {
     "${as_user[@]}" "$bin/initdb" -D "$data" -U postgres -A trust -E UTF8 --locale=C --lc-ctype=$ctype >"$UP_DATA/initdb.log"
   fi
   start postgres "${as_user[@]}" "$bin/postgres" -D "$data" -p "$UP_POSTGRES" \
-    -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=300
+    -c listen_addresses=127.0.0.1 -c unix_socket_directories=
   wait_for postgres "$bin/pg_isready" -q -U postgres -h 127.0.0.1 -p "$UP_POSTGRES"
 }
 
