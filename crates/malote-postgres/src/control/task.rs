@@ -9,19 +9,24 @@ use sqlx::{
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::{
     sync::mpsc::{UnboundedReceiver, UnboundedSender},
-    time::{sleep, timeout, timeout_at},
+    time::{Instant, sleep, timeout, timeout_at},
 };
 
 /// After this much silence, a connection without listeners is closed, and one with listeners is tested.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How often the slots are replaced if abandoned connections, which may never answer, hold all of them.
+const ABANDON_INTERVAL: Duration = Duration::from_secs(120);
 const PING_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Connects whenever there is a request, and serves requests until that connection ends.
 pub(super) async fn run(connector: Arc<Connector>, mut requests: UnboundedReceiver<Request>) {
-    let slots = connector.slots();
+    let (mut slots, mut created) = (connector.slots(), Instant::now());
     while let Some(request) = requests.recv().await {
         if request.reply.is_closed() {
             continue;
+        }
+        if slots.size() == slots.options().get_max_connections() && created.elapsed() > ABANDON_INTERVAL {
+            (slots, created) = (connector.slots(), Instant::now());
         }
         let connecting = timeout_at(request.queued + connector.timeout, Box::pin(connector.connect(&slots)));
         match connecting.await.unwrap_or(Err(sqlx::Error::PoolTimedOut)) {

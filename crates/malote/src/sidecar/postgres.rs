@@ -129,6 +129,10 @@ impl PostgresApplication {
                 }
             }
         };
+        // the application would not get its whole timeout
+        if Instant::now() + self.timeout > deadline {
+            return Ok(Err(STORE_TIMED_OUT.into()));
+        }
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
             None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
