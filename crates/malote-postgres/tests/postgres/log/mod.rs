@@ -30,10 +30,7 @@ struct Fixture {
 
 impl Fixture {
     async fn new() -> Option<Self> {
-        let migrate = async |url: String| {
-            Log::connect(&url).await.unwrap().migrate().await.unwrap();
-        };
-        Some(Self::at(servers::migrated_database("log", migrate).await?).await)
+        Some(Self::at(servers::fresh_database("log")?).await)
     }
 
     async fn at(url: String) -> Self {
