@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{CommandError, Exit, database::DatabaseArgs, settings, store::Url};
 use futures::future::join_all;
-use malote::{Health, Runtime, edge, shutdown_signal, telemetry};
+use malote::{Health, Runtime, State, edge, shutdown_signal, telemetry};
 use std::io::ErrorKind;
 use tokio::{net::TcpListener, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
@@ -55,6 +55,10 @@ impl Args {
         tokio::spawn(stop_on_signals(stop.clone()));
         let health = Health::default();
         let serving = serve(process.http.as_deref().unwrap_or(HTTP), health.clone(), &stop).await?;
+        // otherwise the process is ready between opening the transport and the databases
+        for service in &services {
+            health.set(&open::database(&service.name), State::Starting);
+        }
         let transport = stop.run_until_cancelled(open::reach(&process, &health)).await.transpose()?;
         let relays = services.iter().map(async |service| {
             let Some(transport) = &transport else { return Ok(()) };

@@ -13,7 +13,7 @@ use crate::{
     store::{Server, Url},
 };
 use malote::{
-    Health, Runtime, Service,
+    Health, Runtime, Service, State,
     postgres::Postgres,
     retry::Policy,
     sidecar::{self, Subscriptions},
@@ -65,6 +65,8 @@ impl Args {
         let (stop, health) = (CancellationToken::new(), Health::default());
         tokio::spawn(process::stop_on_signals(stop.clone()));
         let serving = process::serve(config.http.as_deref().unwrap_or(process::HTTP), health.clone(), &stop).await?;
+        // otherwise the process is ready between opening the transport and the database
+        health.set(&open::database(&name), State::Starting);
         let opening = async {
             let transport = open::reach(&config, &health).await?;
             let store = open_store(&name, &server, &settings, &transport, &health).await?;
