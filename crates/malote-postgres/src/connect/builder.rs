@@ -34,6 +34,10 @@ pub struct Builder {
     pub(super) keep_outbox: Duration,
 }
 
+// 0.1.0 and 0.2.0 have these auto traits, which a pool or a callback would remove.
+impl std::panic::UnwindSafe for Builder {}
+impl std::panic::RefUnwindSafe for Builder {}
+
 impl Builder {
     /// Creates a builder for `postgres://user:password@host:port/database`. With several comma-separated hosts and
     /// `?target_session_attrs=read-write`, it finds the primary, also after a failover.
