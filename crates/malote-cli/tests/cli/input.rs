@@ -142,7 +142,7 @@ fn a_slip_is_led_to_the_right_word_and_never_to_one_that_destroys() {
         ("[services.a]\nstore = 'a.db'\nshema = 'x'", "did you mean `schema`?"),
         (
             "[services.a]\nstore = 'a.db'\npassword = 'canary'",
-            "unknown setting `password`; expected one of: store, schema, relay",
+            "unknown setting `password`; expected one of: store, schema, connections, relay",
         ),
     ] {
         Cli::new(&[("malote.toml", settings)]).rejects("status", meant);
