@@ -18,6 +18,9 @@ use tokio::{task::block_in_place, time::sleep};
 const SETTINGS: &[(&str, &str)] =
     &[("MALOTE_LEASE_MS", "2000"), ("MALOTE_KAFKA_SESSION_MS", "6000"), ("MALOTE_REQUEST_MS", "5000")];
 
+/// With it, sixteen services and the operator's commands fit into a default server.
+const CONNECTION_BUDGET: u32 = 5;
+
 const PAYMENTS_PER_BURST: usize = 15;
 const ORDERS_PER_BURST: usize = 4;
 /// The operator looks once the services have been idle, or have stood still, for this long.
@@ -58,7 +61,9 @@ impl Gate {
         let replicas = if matches!(setup, Setup::Kafka | Setup::Polyglot) { 1 } else { 2 };
         let processes =
             Vec::from_iter(services().into_iter().filter(|service| !foreign.contains(service))).repeat(replicas);
-        let settings = [SETTINGS, &[("MALOTE_BATCHES", if seed % 2 == 1 { "true" } else { "false" })]].concat();
+        let store = format!("{}?connections={CONNECTION_BUDGET}", backend.databases());
+        let batches = if seed % 2 == 1 { "true" } else { "false" };
+        let settings = [SETTINGS, &[("MALOTE_STORE", &store), ("MALOTE_BATCHES", batches)]].concat();
         let mut system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
         system.add_polyglot(foreign, sidecars::OPTIONS).await;
         postgres.replicate();

@@ -2,7 +2,7 @@
 
 use malote_testkit::{
     proxy::Proxy,
-    servers::{Postgres, postgres_program},
+    servers::{Postgres, PostgresBuilder, postgres_program},
     wait::wait_until,
 };
 use std::{
@@ -23,9 +23,14 @@ fn at(server: &Postgres) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, server.port()).into()
 }
 
+/// A server with PostgreSQL's default connection limit.
+fn default_server() -> PostgresBuilder {
+    Postgres::builder().setting("max_connections", "100")
+}
+
 impl Cluster {
     pub async fn start() -> Option<Self> {
-        let primary = Postgres::start_or_skip()?;
+        let primary = default_server().start_or_skip()?;
         let address = Proxy::before(at(&primary), Duration::ZERO).await.expect("a port");
         Some(Self { primary, replica: None, address })
     }
@@ -50,7 +55,7 @@ impl Cluster {
     /// Starts a replica if there is none, as after a failover.
     pub fn replicate(&mut self) {
         if self.replica.is_none() {
-            self.replica = Some(Postgres::builder().standby_of(&self.primary).expect("a replica"));
+            self.replica = Some(default_server().standby_of(&self.primary).expect("a replica"));
         }
     }
 

@@ -3,6 +3,7 @@
 
 mod commands;
 mod concurrency;
+mod connections;
 mod deliveries;
 mod redrives;
 mod saga;
