@@ -67,13 +67,18 @@ impl ConnectFailure {
 /// Whether a driver error, or one that it caused, shows that the server is unavailable.
 #[doc(hidden)]
 pub fn is_unavailable(error: &(dyn Error + 'static)) -> bool {
-    let is_timeout = |error: &(dyn Error + 'static)| matches!(error.downcast_ref(), Some(sqlx::Error::PoolTimedOut));
-    invalidates_connection(error) || successors(Some(error), |&error| error.source()).any(is_timeout)
+    invalidates_connection(error) || is_pool_timeout(error)
 }
 
-/// Whether the store could not get a connection, so that nothing was attempted.
+fn is_pool_timeout(error: &(dyn Error + 'static)) -> bool {
+    let mut causes = successors(Some(error), |&error| error.source());
+    causes.any(|error| matches!(error.downcast_ref(), Some(sqlx::Error::PoolTimedOut)))
+}
+
+/// Whether the store or a pool could not get a connection, so that nothing was attempted.
 #[doc(hidden)]
 pub fn lacks_connection(error: &(dyn Error + 'static)) -> bool {
     let mut problems = successors(Some(error), |&error| error.source()).filter_map(|error| error.downcast_ref());
-    problems.any(|problem: &Problem| matches!(problem, Problem::NoConnection(_)) || problem.refuses_login())
+    is_pool_timeout(error)
+        || problems.any(|problem: &Problem| matches!(problem, Problem::NoConnection(_)) || problem.refuses_login())
 }

@@ -12,7 +12,7 @@ use malote_core::{
     BatchHandler, BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Events, Failure, Handler,
     IdempotencyKey, Message, Outcome, Store, Transaction,
 };
-use std::{fmt::Display, marker::PhantomData, sync::Arc};
+use std::{fmt::Display, marker::PhantomData, sync::Arc, time::Duration};
 
 /// A handler or an effect.
 pub(crate) enum AnyHandler<S: Store> {
@@ -77,7 +77,13 @@ pub(crate) enum CallResult<S: Store> {
 
 /// Opens an envelope and calls an external service with it.
 pub(crate) trait Call<S: Store>: Send + Sync {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>>;
+    /// The caller enforces `deadline`.
+    fn call<'t>(
+        &'t self,
+        envelope: &Envelope,
+        key: IdempotencyKey,
+        deadline: Duration,
+    ) -> BoxFuture<'t, Outcome<CallResult<S>>>;
 
     /// What records its results, if they are recorded in batches.
     fn batch(&self) -> Option<&dyn RecordBatch<S>> {
@@ -148,7 +154,12 @@ where
     R: EffectResultHandler<S, E::Yields, O>,
     O: Events,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
+    fn call<'t>(
+        &'t self,
+        envelope: &Envelope,
+        key: IdempotencyKey,
+        _: Duration,
+    ) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let event = self.1.decode::<E::Consumes>(envelope);
         let (effect, record) = &self.0;
         Box::pin(async move {

@@ -5,7 +5,7 @@ use crate::{
     decoder::Decoder,
 };
 use malote_core::{BatchResultHandler, BoxFuture, Effect, Envelope, ForEach, IdempotencyKey, Outcome, Store};
-use std::{any::Any, marker::PhantomData, sync::Arc};
+use std::{any::Any, marker::PhantomData, sync::Arc, time::Duration};
 
 /// What such an effect has returned.
 pub(crate) type AnyResult = Box<dyn Any + Send>;
@@ -46,7 +46,12 @@ where
     R: BatchResultHandler<S, E::Yields, O>,
     O: ForEach,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
+    fn call<'t>(
+        &'t self,
+        envelope: &Envelope,
+        key: IdempotencyKey,
+        _: Duration,
+    ) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let event = self.decoder.decode::<E::Consumes>(envelope);
         Box::pin(async move { Ok(CallResult::Batched(Box::new(self.effect.call(event?, key).await?))) })
     }

@@ -195,6 +195,7 @@ mod flow_rules;
 mod gathering;
 mod health;
 mod janitor;
+mod no_connection;
 mod observer;
 mod outbox;
 mod pause;

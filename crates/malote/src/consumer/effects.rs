@@ -54,7 +54,8 @@ impl<S: ServiceStore> Consumer<S> {
         let called = match &message.target {
             Target::Effect(_, effect) => {
                 let key = self.idempotency_key(envelope).await?;
-                self.instrumented(envelope, &[], effect.call(envelope, key)).await
+                let deadline = self.service.policy(Some(&envelope.kind)).deadline;
+                self.instrumented(envelope, &[], effect.call(envelope, key, deadline)).await
             }
             Target::Push(_, application) => {
                 message.push.begin();

@@ -7,7 +7,7 @@
 //! ```
 
 use super::{Consumer, encoding::storable_notice, releases, route::RoutedMessage, route::Target};
-use crate::any_handler::cause_of;
+use crate::{any_handler::cause_of, no_connection};
 use malote_core::{
     Admitted, BoxFuture, Class, DeadLetter, Envelope, Failure, FailureRecord, RetryState, ServiceStore, Store,
     StoreError, Transaction, cut_reason,
@@ -110,9 +110,8 @@ impl HandlerError {
         let (class, defer) = match failure {
             Failure::Reject(_) => (Class::Final, None),
             Failure::Defer { after, .. } | Failure::Lacking { after, .. } => (Class::Transient, Some(after)),
-            #[cfg(feature = "postgres")]
-            Failure::Error(error) if malote_postgres::lacks_connection(&*error) => {
-                (Class::Transient, Some(Duration::from_secs(1)))
+            Failure::Error(error) if no_connection::caused(&*error) => {
+                (Class::Transient, Some(no_connection::RETRY_AFTER))
             }
             Failure::Error(error) => (store.classify(&*error), None),
             _ => (Class::Transient, None),

@@ -5,8 +5,8 @@ use super::{
     sender::{refusal, unreadable},
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
-use crate::saga;
-use malote_core::{Causation, DeadLetter, Store, StoreError, Transaction, relay::Window};
+use crate::{no_connection, saga};
+use malote_core::{Causation, DeadLetter, Sealer, Store, StoreError, Transaction, chain, relay::Window};
 use std::collections::BTreeMap;
 
 /// The most rows in one transaction.
@@ -38,24 +38,44 @@ impl DeadLetters {
         let sealer = relay.outbox.sealer(Causation::default());
         // a standalone relay cannot know whether its service has sagas
         let has_sagas = relay.service.sagas.is_some() || relay.service.settings.only_relay;
-        self.writing.begin(with_deadline("dead-lettering outbox rows", STORE_TIMEOUT, async move {
-            let rows = letters(&store, &service, rows).await?;
-            let mut tx = store.begin_bounded(sealer, STORE_TIMEOUT).await?;
-            for (seq, dead) in &rows {
-                tracing::error!(%service, seq, "a row cannot be published and is now a dead letter: {}", dead.reason);
-                store.set_aside(&mut tx, dead).await?;
-                // otherwise the saga that sent it would wait for an answer
-                if has_sagas
-                    && let Some((message, attributes)) = saga::refused(dead)
-                    && let Ok(notice) = saga::seal(&mut tx, message, attributes)
-                {
-                    tx.append(vec![notice]).await?;
+        self.writing.begin(async move {
+            loop {
+                let write = write_batch(&store, &service, sealer.clone(), has_sagas, rows.clone());
+                match with_deadline("dead-lettering outbox rows", STORE_TIMEOUT, write).await {
+                    // an error would end the lease
+                    Err(error) if no_connection::caused(&error) => {
+                        tracing::warn!(%service, "dead letters wait for a connection: {}", chain(&error));
+                        tokio::time::sleep(no_connection::RETRY_AFTER).await;
+                    }
+                    written => return written,
                 }
             }
-            tx.commit().await?;
-            Ok(rows.into_keys().collect())
-        }));
+        });
     }
+}
+
+async fn write_batch<S: Store>(
+    store: &S,
+    service: &str,
+    sealer: Sealer,
+    has_sagas: bool,
+    rows: BTreeMap<i64, String>,
+) -> Result<Vec<i64>, StoreError> {
+    let rows = letters(store, service, rows).await?;
+    let mut tx = store.begin_bounded(sealer, STORE_TIMEOUT).await?;
+    for (seq, dead) in &rows {
+        tracing::error!(%service, seq, "a row cannot be published and is now a dead letter: {}", dead.reason);
+        store.set_aside(&mut tx, dead).await?;
+        // otherwise the saga that sent it would wait for an answer
+        if has_sagas
+            && let Some((message, attributes)) = saga::refused(dead)
+            && let Ok(notice) = saga::seal(&mut tx, message, attributes)
+        {
+            tx.append(vec![notice]).await?;
+        }
+    }
+    tx.commit().await?;
+    Ok(rows.into_keys().collect())
 }
 
 /// Builds the dead letters of these rows. For an unreadable or deleted row, it holds only the reason.

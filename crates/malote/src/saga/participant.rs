@@ -12,6 +12,7 @@ use crate::{
     Outbox,
     any_handler::{Call, CallResult, Handle, RecordResult, rejected},
     decoder::Decoder,
+    no_connection,
 };
 use malote_core::{
     BoxFuture, Causation, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message, Outcome,
@@ -20,6 +21,7 @@ use malote_core::{
     saga::{Address, Answer, Command, OperationState},
 };
 use std::{marker::PhantomData, sync::Arc, time::Duration};
+use tokio::time::timeout;
 
 /// Opens a command, handles it in a transaction, and gives the answer.
 pub(crate) trait HandleCommand<S: Store>: Send + Sync {
@@ -157,13 +159,21 @@ where
     E::Consumes: Command,
     R: EffectResultHandler<S, E::Yields, Answer<E::Consumes>>,
 {
-    fn call<'t>(&'t self, envelope: &Envelope, mut key: IdempotencyKey) -> BoxFuture<'t, Outcome<CallResult<S>>> {
+    fn call<'t>(
+        &'t self,
+        envelope: &Envelope,
+        mut key: IdempotencyKey,
+        deadline: Duration,
+    ) -> BoxFuture<'t, Outcome<CallResult<S>>> {
         let envelope = envelope.clone();
         Box::pin(async move {
             let command = self.decoder.decode::<E::Consumes>(&envelope)?;
             let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
-                if let Err(instead) = begin_external(&self.outbox, &self.service, &envelope, address).await? {
+                // the call's deadline would count an attempt that was never made
+                let begun = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
+                let late = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
+                if let Err(instead) = begun.await.map_err(late)?? {
                     return Ok(CallResult::Single(instead));
                 }
                 key = address.operation.idempotency_key();

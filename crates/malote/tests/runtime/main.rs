@@ -11,6 +11,7 @@ mod pages;
 mod adopted;
 mod bad_keys;
 mod batches;
+mod budget;
 mod busy;
 mod claim;
 mod consumer;
