@@ -1,7 +1,8 @@
 //! Tracks expected flows: events insert and delete their rows.
 
 use crate::{
-    record::{self, text},
+    encoding::Encoding,
+    record::text,
     store::{Inner, micros},
 };
 use malote_core::FlowKey;
@@ -19,10 +20,11 @@ pub(crate) type NewFlows = BTreeMap<FlowKey, (Uuid, Duration)>;
 impl Inner {
     /// The argument of `fire_scheduled.sql`: the flows that each event (id, type, key) ends and begins.
     pub(crate) fn flow_changes(&self, events: &[(Uuid, &str, &str)]) -> String {
+        let encoding = &self.defaults.encoding;
         let changes = events.iter().flat_map(|&event| {
             let flows = self.expectations.changes([event].into_iter());
-            let ended = flows.ended.into_iter().map(move |flow| flow_row(&flow, event.0, None));
-            ended.chain(flows.begun.into_iter().map(|(flow, (id, within))| flow_row(&flow, id, Some(within))))
+            let ended = flows.ended.into_iter().map(move |flow| flow_row(encoding, &flow, event.0, None));
+            ended.chain(flows.begun.into_iter().map(|(flow, (id, within))| flow_row(encoding, &flow, id, Some(within))))
         });
         Value::from_iter(changes).to_string()
     }
@@ -37,24 +39,26 @@ impl Inner {
         if flows.is_empty() {
             return Ok(());
         }
-        let column = |of: fn(&FlowKey) -> String| flows.iter().map(of).collect::<Vec<_>>();
-        let query = self.sql.end_flows.query().bind(column(|flow| text(&flow.consumer)));
-        let query = query.bind(column(|flow| text(&flow.begins))).bind(column(|flow| record::key(&flow.key).into()));
+        let column = |of: &dyn Fn(&FlowKey) -> String| flows.iter().map(of).collect::<Vec<_>>();
+        let query = self.sql.end_flows.query().bind(column(&|flow| text(&flow.consumer)));
+        let query = query.bind(column(&|flow| text(&flow.begins)));
+        let query = query.bind(column(&|flow| self.defaults.encoding.key(&flow.key)));
         query.bind(but).execute(connection).await.map(drop)
     }
 }
 
 /// The argument of `begin_flows.sql`.
-pub(crate) fn begun_rows(begun: &NewFlows) -> String {
-    Value::from_iter(begun.iter().map(|(flow, (event, within))| flow_row(flow, *event, Some(*within)))).to_string()
+pub(crate) fn begun_rows(encoding: &Encoding, begun: &NewFlows) -> String {
+    Value::from_iter(begun.iter().map(|(flow, (event, within))| flow_row(encoding, flow, *event, Some(*within))))
+        .to_string()
 }
 
 /// Keys are shortened like those of lanes, so that they fit an index.
-fn flow_row(flow: &FlowKey, event: Uuid, within: Option<Duration>) -> Value {
+fn flow_row(encoding: &Encoding, flow: &FlowKey, event: Uuid, within: Option<Duration>) -> Value {
     json!({
         "consumer": text(&flow.consumer),
         "type": text(&flow.begins),
-        "key": record::key(&flow.key),
+        "key": encoding.key(&flow.key),
         "event_id": event,
         "within": within.map(micros),
     })

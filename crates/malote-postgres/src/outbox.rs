@@ -37,7 +37,12 @@ impl Inner {
         // the outbox's own parameters are $1 to $6
         let begin = self.sql.begin_flows.with(&[("$1", "$7")]);
         let query = bind_all(&self.sql.append_outbox.with_cte(&begin), envelopes);
-        self.append_by(query.map(|query| query.bind(flow::begun_rows(&flows.begun))), connection, envelopes).await?;
+        self.append_by(
+            query.map(|query| query.bind(flow::begun_rows(&self.defaults.encoding, &flows.begun))),
+            connection,
+            envelopes,
+        )
+        .await?;
         Ok(flows.begun.into_values().map(|(event, _)| event).collect())
     }
 

@@ -7,6 +7,7 @@ use malote::{
     postgres::{Postgres, Tx},
     retry::Policy,
     saga::{Answer, Never},
+    with,
 };
 use malote_core::saga::{Address, Direction, LegId, OperationId};
 use malote_testkit::conformance::messages::{AT_ONCE, act};
@@ -128,4 +129,18 @@ async fn an_encoding_without_a_conversion_is_refused_with_the_reason() {
     let Some(url) = database("MULE_INTERNAL") else { return };
     let error = Postgres::connect(&url).await.err().unwrap();
     assert!(error.class == Class::Final && chain(&error).contains("cannot use this encoding"), "{error:?}");
+}
+
+/// A shortened key has an ellipsis, which LATIN1 lacks.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_long_key_begins_a_flow() {
+    let (Some(store), log) = (open("LATIN1").await, log().await) else { return };
+    let service = asker(&store, &log).on(with(Log::default(), hear::<Tx>)).must_lead_to::<Ping, Pong>(HOUR);
+    let (outbox, running) = (service.outbox(), serve(service).await);
+    let mut tx = outbox.begin().await.unwrap();
+    tx.publish(ping(&"a".repeat(2_000), 0)).await.unwrap();
+    tx.schedule(ping(&"b".repeat(2_000), 1), Duration::ZERO).await.unwrap();
+    tx.commit().await.unwrap();
+    store.until_count("select count(*) from malote.flow", 2).await;
+    running.stop().await;
 }
