@@ -136,6 +136,7 @@ statements!(Statements in "":
     discard_lane,
     doctor_partitions,
     doctor_publications,
+    doctor_filtered_publications,
     doctor_headroom,
     doctor_server,
     doctor_slots,

@@ -1,5 +1,10 @@
 -- Replaces the ring of truncated tables by one table from which rows are deleted. No row is copied.
 
+-- PostgreSQL interrupts an autovacuum only for a lock that has been awaited for deadlock_timeout. This one blocks no reader or writer.
+SELECT set_config('lock_timeout', (extract(epoch FROM current_setting('deadlock_timeout')::interval)::int + 2) || 's', true);
+LOCK malote.log, malote.topic, malote.partition, malote.segment, malote.batch, malote.consumer_group, malote.member,
+     malote.assignment, malote.heartbeat, malote.group_offset, malote.checkpoint IN SHARE UPDATE EXCLUSIVE MODE;
+
 -- Readers and writers queue behind a statement that waits for an exclusive lock.
 SET LOCAL lock_timeout = '200ms';
 

@@ -2,7 +2,10 @@
 -- batches. The parents stay partitioned, so no row moves and earlier releases keep working.
 -- See docs/decisions/0053-upkeep-takes-no-table-locks.md.
 
-LOCK TABLE malote.outbox, malote.inbox IN ACCESS EXCLUSIVE MODE;
+-- PostgreSQL interrupts an autovacuum only for a lock that has been awaited for deadlock_timeout. So the locks that block no
+-- reader or writer come first, with that much patience.
+SELECT set_config('lock_timeout', (extract(epoch FROM current_setting('deadlock_timeout')::interval)::int + 2) || 's', true);
+LOCK TABLE malote.outbox, malote.inbox IN SHARE UPDATE EXCLUSIVE MODE;
 
 -- Vacuum takes an ACCESS EXCLUSIVE lock to shorten a file, and standbys replay that lock.
 DO $$
@@ -20,6 +23,10 @@ BEGIN
         END;
     END LOOP;
 END $$;
+
+-- Readers and writers queue behind a statement that waits for an exclusive lock.
+SET LOCAL lock_timeout = '200ms';
+LOCK TABLE malote.outbox, malote.inbox IN ACCESS EXCLUSIVE MODE;
 
 -- The partitions of outbox and inbox. `key_index` is a unique index on the key that belongs to no constraint.
 CREATE FUNCTION malote.list_partitions()
@@ -116,6 +123,10 @@ DECLARE
     old record;
     has_rows boolean;
 BEGIN
+    -- interrupts autovacuum, and blocks no reader or writer
+    PERFORM set_config('lock_timeout', (extract(epoch FROM current_setting('deadlock_timeout')::interval)::int + 2) || 's', true);
+    LOCK TABLE malote.outbox, malote.inbox IN SHARE UPDATE EXCLUSIVE MODE;
+    SET LOCAL lock_timeout = '200ms';
     LOCK TABLE malote.outbox, malote.inbox IN ACCESS EXCLUSIVE MODE;
     FOR old IN SELECT * FROM malote.list_partitions() WHERE NOT is_fixed LOOP
         has_rows := pg_relation_size(old.part) > 0;

@@ -134,14 +134,25 @@ impl Inner {
     }
 
     pub(super) async fn check_publications(&self) -> Result<Vec<Finding>, sqlx::Error> {
-        let rows = self.fetch_all(self.sql.doctor_publications.query().bind(self.schema.as_str())).await?;
-        let names = rows.iter().map(|row| row.try_get("name")).collect::<Result<Vec<String>, _>>()?.join(", ");
-        Ok(vec![if names.is_empty() {
-            fine("publications", "none replicates partitions of an earlier release")
-        } else {
-            let says = "subscribers need the same partitions as this database. Run finish_upgrade() on both sides together, or set publish_via_partition_root = true";
-            warning("publications", format!("{names}: {says}"))
-        }])
+        let mut found = Vec::new();
+        for (statement, says) in [
+            (
+                &self.sql.doctor_publications,
+                "subscribers need the same partitions as this database. Run finish_upgrade() on both sides together, or set publish_via_partition_root = true",
+            ),
+            (
+                &self.sql.doctor_filtered_publications,
+                "its row filter or column list makes deletes fail, so the outbox is never pruned. Set publish = 'insert'",
+            ),
+        ] {
+            let rows = self.fetch_all(statement.query().bind(self.schema.as_str())).await?;
+            let names = rows.iter().map(|row| row.try_get("name")).collect::<Result<Vec<String>, _>>()?.join(", ");
+            found.extend((!names.is_empty()).then(|| warning("publications", format!("{names}: {says}"))));
+        }
+        if found.is_empty() {
+            found.push(fine("publications", "none replicates old partitions or prevents pruning the outbox"));
+        }
+        Ok(found)
     }
 
     pub(super) async fn check_partitions(&self) -> Result<Vec<Finding>, sqlx::Error> {

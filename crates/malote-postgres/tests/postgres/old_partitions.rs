@@ -11,7 +11,11 @@ use malote_core::{
     inspect::{Inspect, Severity},
 };
 use malote_postgres::Postgres;
-use malote_testkit::servers;
+use malote_testkit::{
+    servers,
+    wait::{STALL_LIMIT, wait_until},
+};
+use sqlx::{AssertSqlSafe, PgPool};
 use std::time::Duration;
 
 const OLD: &str = "list_partitions() WHERE NOT is_fixed";
@@ -82,6 +86,58 @@ async fn a_large_table_is_indexed_concurrently_and_pruned_meanwhile() {
     assert_eq!(warnings(&store, "partitions").await, 0);
     restore_with_clean(&url);
     assert_eq!(count(&store, "inbox").await, 4_200);
+}
+
+/// Starts an autovacuum of a large table that would take minutes.
+pub async fn start_slow_vacuum(pool: &PgPool, table: &str) {
+    let slow = format!(
+        "ALTER TABLE {table} SET (autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1, autovacuum_enabled = on,
+             autovacuum_vacuum_insert_threshold = 0, autovacuum_vacuum_insert_scale_factor = 0);
+         SELECT pg_stat_force_next_flush()"
+    );
+    sqlx::raw_sql(AssertSqlSafe(slow)).execute(pool).await.unwrap();
+    let running = "SELECT count(*) FROM pg_stat_progress_vacuum WHERE relid = $1::regclass";
+    let running = async || sqlx::query_scalar::<_, i64>(running).bind(table).fetch_one(pool).await.unwrap();
+    wait_until("autovacuum runs", running, |count| *count == 1).await;
+}
+
+/// PostgreSQL cancels an autovacuum only for a lock that has been awaited for `deadlock_timeout`.
+#[tokio::test]
+async fn an_upgrade_interrupts_autovacuum() {
+    let Some(server) = servers::Postgres::builder().setting("autovacuum_naptime", "1s").start_or_skip() else { return };
+    let store = rotated(&server.url("postgres")).await;
+    let fill = "ALTER TABLE malote.inbox_undated SET (fillfactor = 10, autovacuum_enabled = off);
+        INSERT INTO malote.inbox (consumer, event_id, day, source)
+        SELECT 'c', gen_random_uuid(), 'epoch', repeat('x', 500) FROM generate_series(1, 2000);
+        SELECT pg_stat_force_next_flush()";
+    execute(&store, fill).await;
+    start_slow_vacuum(store.pool(), "malote.inbox_undated").await;
+    tokio::time::timeout(STALL_LIMIT, store.migrate()).await.expect("the migration ends").unwrap();
+    start_slow_vacuum(store.pool(), "malote.inbox_undated").await;
+    finish_upgrade(&store).await;
+}
+
+#[tokio::test]
+async fn doctor_reports_a_publication_that_forbids_deletes() {
+    let Some(url) = servers::fresh_database("store") else { return };
+    let store = migrated(Postgres::builder(url).keep_outbox(Duration::ZERO)).await;
+    fill(&store, 10).await;
+    for (table, publish, is_refused) in [
+        ("malote.outbox WHERE (type = 'x')", "insert, delete", true),
+        ("malote.outbox (type, payload)", "insert, delete", true),
+        ("malote.outbox WHERE (type = 'x')", "insert", false),
+        ("malote.outbox", "insert, delete", false),
+    ] {
+        let options = format!("publish_via_partition_root, publish = '{publish}'");
+        execute(&store, &format!("CREATE PUBLICATION capture FOR TABLE {table} WITH ({options})")).await;
+        let delete = sqlx::raw_sql("DELETE FROM malote.outbox").execute(store.pool()).await;
+        assert_eq!(
+            (delete.is_err(), warnings(&store, "publications").await),
+            (is_refused, is_refused.into()),
+            "{table}"
+        );
+        execute(&store, "DROP PUBLICATION capture").await;
+    }
 }
 
 #[tokio::test]

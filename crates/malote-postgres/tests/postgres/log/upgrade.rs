@@ -1,15 +1,23 @@
 //! The migration from the ring of tables of 0.3.0.
 
 use super::{Fixture, TOPIC, builder};
+use crate::old_partitions::start_slow_vacuum;
 use malote_postgres::Log;
-use malote_testkit::{conformance::transport::*, servers, wait::wait_until};
+use malote_testkit::{
+    conformance::transport::*,
+    servers,
+    wait::{STALL_LIMIT, wait_until},
+};
 use sqlx::PgPool;
 
 const APPEND: &str = "SELECT log.append(log.incarnation(), '{1}', '{1}', '{1}', '{1}', '{k}', '{\"\"}', '{p}')";
 
 /// A log of version 1, with a record in each of three segments.
 async fn ring() -> Option<Fixture> {
-    let url = servers::fresh_database("log")?;
+    Some(ring_at(servers::fresh_database("log")?).await)
+}
+
+async fn ring_at(url: String) -> Fixture {
     let fixture =
         Fixture { log: builder(&url).connect().await.unwrap(), admin: PgPool::connect_lazy(&url).unwrap(), url };
     let script = Log::builder("").migration_sql().unwrap();
@@ -20,7 +28,7 @@ async fn ring() -> Option<Fixture> {
     );
     let turn = "UPDATE log.segment SET opened_at = opened_at - interval '4 days'; SELECT log.retain()";
     fixture.execute(&[&topic, APPEND, turn, APPEND, turn, APPEND].join(";")).await;
-    Some(fixture)
+    fixture
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -55,4 +63,16 @@ async fn an_upgrade_waits_for_a_dump_and_lets_appends_pass() {
     };
     let (applied, ()) = tokio::join!(fixture.log.migrate(), meanwhile);
     assert_eq!((applied.unwrap(), fixture.records().await), (1, 4));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upgrade_interrupts_autovacuum() {
+    let Some(server) = servers::Postgres::builder().setting("autovacuum_naptime", "1s").start_or_skip() else { return };
+    let fixture = ring_at(server.url("postgres")).await;
+    let fill = "ALTER TABLE log.topic SET (fillfactor = 10, autovacuum_enabled = off);
+        INSERT INTO log.topic (name) SELECT n || repeat('x', 500) FROM generate_series(1, 1000) n;
+        SELECT pg_stat_force_next_flush()";
+    fixture.execute(fill).await;
+    start_slow_vacuum(&fixture.admin, "malote_log.topic").await;
+    tokio::time::timeout(STALL_LIMIT, fixture.log.migrate()).await.expect("the migration ends").unwrap();
 }
