@@ -24,7 +24,7 @@ impl Builder {
     /// Returns the pool size, and the log if it is to use that pool too.
     pub(super) fn divide_budget(&self, url: &Url, options: &PgConnectOptions) -> Result<(u32, Option<&Log>), Problem> {
         let log = self.log.as_ref().map(Log::server);
-        let budget = url.budget.or(self.log.as_ref().and_then(Log::budget)).or(self.budget).unwrap_or(DEFAULT_BUDGET);
+        let budget = url.budget.or(self.budget).or(self.log.as_ref().and_then(Log::budget)).unwrap_or(DEFAULT_BUDGET);
         let has_direct = self.behind_pooler && url.listen_url.is_some();
         let control = 1 + u32::from(has_direct);
         let can_serve = |log: &Inner| {

@@ -117,7 +117,8 @@ impl Builder {
     /// Sets how many connections this store and its PostgreSQL log may open together. The URL parameter `connections`
     /// takes precedence. Defaults to 13; the minimum is 5, or 3 if both [share a database](Self::log).
     ///
-    /// One connection serves leases and notifications. A fifth of the budget, and at least two, is reserved for the log.
+    /// One connection serves leases and notifications. A [named log](Self::log) takes what it uses: two connections by
+    /// default. Otherwise a fifth of the budget, and at least two, is reserved for one.
     /// The rest is the pool, which shrinks to one connection while the process is idle.
     #[must_use]
     pub fn connection_budget(mut self, connections: u32) -> Self {

@@ -274,7 +274,7 @@ fn describe_hosts(hosts: &[PgConnectOptions]) -> String {
 }
 
 /// The error that prevents a connection.
-async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
+pub(crate) async fn connect_error(options: &PgConnectOptions) -> sqlx::Error {
     match tokio::time::timeout(PROBE_TIMEOUT, options.connect()).await {
         Ok(Err(error)) => error,
         _ => sqlx::Error::PoolTimedOut,

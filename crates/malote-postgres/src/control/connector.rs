@@ -46,7 +46,7 @@ impl Connector {
         Ok(connection)
     }
 
-    async fn options(&self) -> Result<PgConnectOptions, sqlx::Error> {
+    pub(super) async fn options(&self) -> Result<PgConnectOptions, sqlx::Error> {
         match &self.target {
             Target::Pool(pool) if pool.is_closed() => Err(sqlx::Error::PoolClosed),
             Target::Pool(pool) => Ok((*pool.connect_options()).clone()),

@@ -1,7 +1,11 @@
 //! The task that owns a control connection.
 
 use super::{Connector, Operation, Request};
-use crate::{connect::PROBE_TIMEOUT, error::invalidates_connection, sql::Query};
+use crate::{
+    connect::{PROBE_TIMEOUT, connect_error},
+    error::invalidates_connection,
+    sql::Query,
+};
 use sqlx::{
     Acquire, AssertSqlSafe, Connection, Executor, Row,
     postgres::{PgListener, PgNotification, PgRow},
@@ -21,6 +25,7 @@ const PING_TIMEOUT: Duration = Duration::from_secs(5);
 /// Connects whenever there is a request, and serves requests until that connection ends.
 pub(super) async fn run(connector: Arc<Connector>, mut requests: UnboundedReceiver<Request>) {
     let (mut slots, mut created) = (connector.slots(), Instant::now());
+    let mut is_reported = false;
     while let Some(request) = requests.recv().await {
         if request.reply.is_closed() {
             continue;
@@ -30,9 +35,27 @@ pub(super) async fn run(connector: Arc<Connector>, mut requests: UnboundedReceiv
         }
         let connecting = timeout_at(request.queued + connector.timeout, Box::pin(connector.connect(&slots)));
         match connecting.await.unwrap_or(Err(sqlx::Error::PoolTimedOut)) {
-            Ok(connection) => Link { connection, listeners: HashMap::new() }.serve(request, &mut requests).await,
-            Err(error) => drop(request.reply.send(Err(error))),
+            Ok(connection) => {
+                is_reported = false;
+                Link { connection, listeners: HashMap::new() }.serve(request, &mut requests).await;
+            }
+            Err(error) => {
+                let is_timeout = matches!(error, sqlx::Error::PoolTimedOut);
+                let _ = request.reply.send(Err(error));
+                if is_timeout && !std::mem::replace(&mut is_reported, true) {
+                    tokio::spawn(report_refusal(connector.clone()));
+                }
+            }
         }
+    }
+}
+
+/// Logs the cause of a timeout. The driver hides it, and the callers have usually given up by then.
+async fn report_refusal(connector: Arc<Connector>) {
+    if let Ok(options) = connector.options().await
+        && let sqlx::Error::Database(error) = connect_error(&options).await
+    {
+        tracing::warn!("the server refuses the connection for leases and notifications: {error}");
     }
 }
 

@@ -43,7 +43,8 @@ async fn a_pool_size_overrides_the_url_which_overrides_the_builder() {
         (Postgres::builder(&url).connection_budget(8), 5),
         (Postgres::builder(&limited).connection_budget(8), 3),
         (Postgres::builder(&limited).connections(20).log(&log), 20),
-        (Postgres::builder(&url).connection_budget(8).log(&log), 5),
+        (Postgres::builder(&url).log(&log), 5),
+        (Postgres::builder(&url).connection_budget(4).log(&log), 3),
     ] {
         assert_eq!(pool_size(&builder.connect().await.unwrap()), size);
     }
@@ -127,6 +128,18 @@ async fn doctor_judges_the_tightest_limit_by_its_free_connections() {
     expect(Severity::Warning, "raise max_connections").await;
     admin.execute("ALTER ROLE tenant CONNECTION LIMIT 8").await.unwrap();
     expect(Severity::Warning, "raise the role's CONNECTION LIMIT").await;
+}
+
+#[tokio::test]
+async fn doctor_expects_idle_processes_to_grow_to_their_budget() {
+    let Some(server) = servers::Postgres::builder().setting("max_connections", "60").start_or_skip() else { return };
+    let url = server.url("postgres") + "?application_name=malote";
+    let _idle = try_join_all((0..32).map(|_| PgConnection::connect(&url))).await.unwrap();
+    for (budget, grade) in [(5, Severity::Fine), (8, Severity::Warning)] {
+        let store = Postgres::builder(&url).connection_budget(budget).connect().await.unwrap();
+        let finding = store.doctor().await.unwrap().into_iter().find(|finding| finding.what == "connections").unwrap();
+        assert_eq!(finding.grade, grade, "{finding:?}");
+    }
 }
 
 #[tokio::test]
