@@ -6,7 +6,7 @@
 use crate::{
     error::class_of_commit,
     record::{Columns, texts},
-    store::{Inner, Session, micros},
+    store::{Inner, Session, TxTimeouts, micros},
 };
 use malote_core::{ClaimDue, Class, Due, Parked};
 use sqlx::{PgConnection, Row, postgres::PgRow};
@@ -16,6 +16,8 @@ use std::time::Duration;
 const SCAN_LIMIT: i64 = 2_000;
 /// The delay before a due lane that is in use is tried again.
 pub(crate) const BUSY_LANE_DELAY: Duration = Duration::from_millis(100);
+/// A claim locks the retry budget, so a process that freezes in it stops the retries of all others for this long.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Inner {
     pub(crate) async fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> Result<Due, sqlx::Error> {
@@ -25,7 +27,7 @@ impl Inner {
         if !overdue || ask.most == 0 {
             return Ok(Due { next: if overdue { Some(Duration::ZERO) } else { next }, ..Due::default() });
         }
-        let mut tx = self.begin().await?;
+        let mut tx = self.begin_claim().await?;
         let tokens = self.tokens(&mut tx, consumer, ask).await?;
         let lanes = self.lanes_due(&mut tx, consumer, ask, tokens).await?;
         let heads = self.claim_heads(&mut tx, consumer, ask, tokens, &lanes).await?;
@@ -50,7 +52,7 @@ impl Inner {
         types: &[String],
         ask: &ClaimDue,
     ) -> Result<Due, sqlx::Error> {
-        let mut tx = self.begin().await?;
+        let mut tx = self.begin_claim().await?;
         let lanes = self.sql.claim_unhandled_lanes.query().bind(consumer).bind(texts(types)).bind(i64::from(ask.most));
         let lanes = lanes.fetch_all(&mut *tx).await?;
         if lanes.is_empty() {
@@ -60,6 +62,10 @@ impl Inner {
         let tokens = self.tokens(&mut tx, consumer, ask).await?;
         let heads = self.claim_heads(&mut tx, consumer, ask, tokens, &lanes).await?;
         Self::claimed(tx, heads, None).await
+    }
+
+    async fn begin_claim(&self) -> Result<Session, sqlx::Error> {
+        self.begin_within(TxTimeouts { idle: Some(IDLE_TIMEOUT), ..TxTimeouts::default() }).await
     }
 
     /// Commits a claim. If the outcome is unknown, the caller must release it.

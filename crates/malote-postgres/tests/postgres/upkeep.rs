@@ -4,7 +4,10 @@ use crate::common::{
     LEASE, Relay, changed, execute, migrated, open, open_alone_with, open_with, pass, scalar, sealer, stop_clock,
     until_blocked,
 };
-use malote_core::{Expectation, Prune, RetentionStore, SaveOutcome, Store, TimerStore, When, relay::Cursor};
+use malote_core::{
+    Budget, ClaimDue, Expectation, ParkingStore, Prune, RetentionStore, SaveOutcome, Store, TimerStore, When,
+    relay::Cursor,
+};
 use malote_postgres::Postgres;
 use malote_testkit::{
     servers,
@@ -230,4 +233,21 @@ async fn firing_gives_way_to_an_application_and_tracks_flows_in_order() {
     assert_eq!(store.fire(10).await.unwrap().moved, 2);
     let flows: Vec<String> = scalar(&store, "SELECT array_agg(key || event_id) FROM malote.flow").await;
     assert_eq!(flows, [format!("{key}{}", ids[1])]);
+}
+
+/// The trigger runs while the budget's row is locked.
+#[tokio::test]
+async fn the_server_soon_ends_the_claim_of_a_frozen_process() {
+    let Some(store) = open().await else { return };
+    let record = "CREATE TABLE public.seen (timeout interval);
+        CREATE FUNCTION public.record() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+            INSERT INTO public.seen VALUES (current_setting('idle_in_transaction_session_timeout')::interval);
+            RETURN NULL;
+        END$$;
+        CREATE TRIGGER record AFTER INSERT ON malote.budget EXECUTE FUNCTION public.record();
+        INSERT INTO malote.lane (consumer, topic, key, due_at) VALUES ('c', 't', 'k', 'epoch')";
+    execute(&store, record).await;
+    let claim = ClaimDue { most: 1, suspect: false, holds: LEASE, budget: Budget { per_second: 1.0, burst: 1.0 } };
+    store.claim_due("c", &claim).await.unwrap();
+    assert!(scalar::<bool>(&store, "SELECT timeout BETWEEN '1 ms' AND '5 s' FROM public.seen").await);
 }
