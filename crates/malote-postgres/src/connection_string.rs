@@ -16,6 +16,20 @@ pub(crate) fn to_url(text: &str) -> Result<String, Problem> {
     }
 }
 
+/// Gives a URL without a host the list in `PGHOST`, which the driver would take for one name.
+pub(crate) fn with_inherited_hosts(url: String, variable: &dyn Fn(&str) -> Option<String>) -> Result<String, Problem> {
+    let (place, query) = url.split_once('?').unwrap_or((&url, ""));
+    let names = Vec::from_iter(query.split('&').filter_map(|pair| pair.split('=').next()));
+    let lacks_host = place.split('/').nth(2) == Some("") && !names.contains(&"host") && !names.contains(&"hostaddr");
+    if !(lacks_host && variable("PGHOST").is_some_and(|hosts| hosts.contains(','))) {
+        return Ok(url);
+    }
+    let inherited = [("host", "PGHOST"), ("port", "PGPORT"), ("target_session_attrs", "PGTARGETSESSIONATTRS")];
+    let inherited = inherited.into_iter().filter(|(name, _)| !names.contains(name));
+    let inherited = Vec::from_iter(inherited.filter_map(|(name, key)| Some((name, variable(key)?))));
+    to_url(&format!("{place}?{query}&{}", serde_urlencoded::to_string(inherited).map_err(|_| Problem::Url)?))
+}
+
 /// Rewrites a list of hosts among the parameters, and a user or port without a host. `None` if there is neither.
 fn with_driver_hosts(rest: &str) -> Option<String> {
     let (place, query) = rest.split_once('?').unwrap_or((rest, ""));

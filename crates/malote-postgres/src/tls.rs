@@ -111,7 +111,9 @@ impl Tls {
     }
 
     pub(crate) fn apply(&self, options: PgConnectOptions) -> PgConnectOptions {
-        let options = options.ssl_mode(self.mode);
+        // as in libpq, the mode does not apply to a Unix socket
+        let mode = if options.get_socket().is_some() { PgSslMode::Disable } else { self.mode };
+        let options = options.ssl_mode(mode);
         match &self.root {
             Some(Root::File(path)) => options.ssl_root_cert(path),
             Some(Root::BuiltIn) => options.ssl_root_cert_from_pem(Vec::new()),

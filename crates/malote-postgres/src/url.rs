@@ -1,6 +1,11 @@
 //! Parses a connection URL: the parameters that malote handles itself, and those that it passes to the driver.
 
-use crate::{Problem, connect::parse_budget, tls::Tls};
+use crate::{
+    Problem,
+    connect::parse_budget,
+    connection_string::{to_url, with_inherited_hosts},
+    tls::Tls,
+};
 use sqlx::{ConnectOptions, postgres::PgConnectOptions};
 use std::{path::PathBuf, str::FromStr};
 
@@ -40,7 +45,7 @@ pub(crate) struct Url {
 impl Url {
     /// Parses `text`; `variable` reads the environment.
     pub(crate) fn parse(text: &str, variable: &dyn Fn(&str) -> Option<String>) -> Result<Self, Problem> {
-        let text = &crate::connection_string::to_url(text)?;
+        let text = &with_inherited_hosts(to_url(text)?, variable)?;
         let (place, query) = text.split_once('?').unwrap_or((text, ""));
         let parameters: Vec<(String, String)> = serde_urlencoded::from_str(query).map_err(|_| Problem::Url)?;
         let (mut url, mut passed_on, mut tls, mut ignored) = (Self::default(), Vec::new(), Vec::new(), Vec::new());
@@ -70,6 +75,13 @@ impl Url {
         }
         if !ignored.is_empty() && place.matches('/').count() > 2 {
             url.warnings.push(format!("unsupported URL parameters are ignored: {}", ignored.join(", ")));
+        }
+        if variable("PGSERVICE").is_some_and(|service| !service.is_empty()) {
+            url.warnings.push("PGSERVICE is ignored; put the service's host, database and sslmode into the URL".into());
+        }
+        let wanted = passed_on.iter().rfind(|(name, _)| name == "target_session_attrs");
+        if wanted.is_some_and(|(_, wanted)| !["any", "read-write", "primary"].contains(&wanted.as_str())) {
+            url.warnings.push("target_session_attrs is ignored unless it is any, read-write or primary".into());
         }
         url.tls = Tls::new(&tls, variable, &mut url.warnings)?;
         url.plain = format!("{place}?{}", serde_urlencoded::to_string(passed_on).map_err(|_| Problem::Url)?);
@@ -149,6 +161,36 @@ mod tests {
             parse("connect_timeout=canary").unwrap().warnings,
             ["unsupported URL parameters are ignored: connect_timeout"]
         );
+    }
+
+    fn parse_with(text: &str, variables: &[(&str, &str)]) -> Url {
+        let variable = |name: &str| variables.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).into());
+        Url::parse(text, &variable).unwrap()
+    }
+
+    #[test]
+    fn a_list_in_pghost_applies_unless_the_url_has_a_host() {
+        let variables = [("PGHOST", "a,b"), ("PGPORT", "1,2"), ("PGTARGETSESSIONATTRS", "read-write")];
+        for (text, hosts) in [
+            ("postgres:///d", "a:1 b:2"),
+            ("postgres://", "a:1 b:2"),
+            ("user=u dbname=d", "a:1 b:2"),
+            ("port=7 dbname=d", "a:7 b:7"),
+            ("postgres://h:3/d", "h:3"),
+            ("postgres:///d?host=h&port=3", "h:3"),
+        ] {
+            let url = parse_with(text, &variables);
+            let all = crate::hosts::Hosts::of(&url.plain, |host| url.options(host)).unwrap().all();
+            let found = Vec::from_iter(all.iter().map(|host| format!("{}:{}", host.get_host(), host.get_port())));
+            assert_eq!((found.join(" "), url.plain.contains("read-write")), (hosts.into(), all.len() > 1), "{text}");
+        }
+    }
+
+    #[test]
+    fn ignored_settings_of_libpq_cause_a_warning() {
+        assert!(parse_with("postgres://h/d", &[("PGSERVICE", "x")]).warnings[0].starts_with("PGSERVICE"));
+        assert!(parse("target_session_attrs=standby").unwrap().warnings[0].starts_with("target_session_attrs"));
+        assert!(parse("target_session_attrs=primary").unwrap().warnings.is_empty());
     }
 
     #[test]

@@ -53,6 +53,7 @@ async fn urls_and_keywords_mean_what_they_mean_to_libpq() {
         "SERVER host='' hostaddr=127.0.0.1",
         "SERVER hostaddr='' password='' sslcert='' sslkey=''",
         "SERVER host=SOCKETS",
+        "SERVER host=SOCKETS sslmode=require",
         "SERVER host=SOCKETS/missing,127.0.0.1 target_session_attrs=read-write",
         "postgres://postgres@/shop?host=SOCKETS&port=PORT",
         "postgres://postgres:a+b&c@:PORT/shop?host=127.0.0.1",
