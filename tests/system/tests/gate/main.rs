@@ -20,7 +20,7 @@ mod own_broker {
 
     /// Runs a round for each fault, and fails on a violation.
     async fn run(setup: Setup, seed: u64, mut next: impl FnMut(&mut fastrand::Rng) -> Option<Kind>) {
-        let Some(mut gate) = Gate::start(setup, seed).await else { return };
+        let Some(mut gate) = Box::pin(Gate::start(setup, seed)).await else { return };
         while let Some(kind) = next(&mut gate.dice) {
             if !Box::pin(gate.round(kind)).await {
                 break;
