@@ -7,7 +7,7 @@
 SLOW_ON_POSTGRES=(
   sagas::{acts,backlog,deadlines,failures,operations,versions}::postgres::
   {batches,crashes,dead_letters,effects,fairness,late_failures,relay_faults,releases,savepoints}::postgres::
-  {offsets,readiness,restore,retries}::postgres::
+  {breaker,offsets,readiness,restore,retries,scheduling}::postgres::
   sagas::outcomes::postgres::a_{command,compensation,definition,late,restored,second}
   {messages,on_call,sagas,verify}::postgres::
 )

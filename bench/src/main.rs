@@ -16,6 +16,7 @@
 
 mod bad_keys;
 mod charts;
+mod concurrency;
 mod console;
 mod consuming;
 mod end_to_end;
@@ -41,7 +42,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 18] = [
+const GROUPS: [(&str, &str); 19] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -51,6 +52,7 @@ const GROUPS: [(&str, &str); 18] = [
     ("log", "the PostgreSQL log: rate and latency against pgmq, and the statements of an idle consumer"),
     ("log-snapshot", "the PostgreSQL log after MINUTES (30) under a held snapshot, against its start"),
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
+    ("concurrency", "a handler of 10 ms, against what its configured concurrency allows"),
     ("sidecar", "a Go handler behind the sidecar, against a hand-written Go consumer: rate, latency; its memory"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
@@ -87,6 +89,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "log" => log::measure(&server).await?,
         "log-snapshot" => log::under_snapshot(&server).await?,
         "consuming" => consuming::measure(&server, files).await?,
+        "concurrency" => concurrency::measure(&server, files).await?,
         "sidecar" => sidecar::measure(&server).await?,
         "sagas" => sagas::measure(&server).await?,
         "end-to-end" => {

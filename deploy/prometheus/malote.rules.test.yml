@@ -217,6 +217,21 @@ tests:
               summary: 'Messages of ledger have waited for 12m 0s for a process that handles payment.refunded.v1.'
               runbook: docs/operating/alarms.md#maloteunhandled
 
+  - name: a circuit breaker that stays open, and one that closes within a minute
+    interval: 1m
+    input_series:
+      - { series: 'malote_suspended_keys{consumer="ledger", type="payment.approved.v1"}', values: '0 200x10' }
+      - { series: 'malote_suspended_keys{consumer="ledger", type="payment.refunded.v1"}', values: '0 0 0 30 0x10' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: MaloteCircuitBreaker, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: MaloteCircuitBreaker
+        exp_alerts:
+          - exp_labels: { severity: critical, consumer: ledger, type: payment.approved.v1 }
+            exp_annotations:
+              summary: 'The handler of payment.approved.v1 in ledger fails for all keys; 200 are suspended.'
+              runbook: docs/operating/alarms.md#malotecircuitbreaker
+
   - name: what is parked for long, held, or dead
     interval: 1m
     input_series:

@@ -147,6 +147,15 @@ groups:
           summary: 'A message of {{ $labels.consumer }} has been parked for {{ $value | humanizeDuration }}.'
           runbook: docs/operating/alarms.md#maloteparkedold
 
+      - alert: MaloteCircuitBreaker
+        expr: max by (consumer, type) (malote_suspended_keys) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The handler of {{ $labels.type }} in {{ $labels.consumer }} fails for all keys; {{ $value }} are suspended.'
+          runbook: docs/operating/alarms.md#malotecircuitbreaker
+
       - alert: MaloteUnhandled
         expr: max by (consumer, type) (malote_unhandled_oldest_age_seconds) > 300
         for: 5m

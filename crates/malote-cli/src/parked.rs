@@ -78,8 +78,9 @@ async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec
     let each = rows.into_iter().map(|(row, behind)| {
         let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
         let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));
-        // what waits for a process that can handle it does so for as long as it takes
-        let limits = limits.filter(|_| row.attempts > 0 && row.class.as_deref() != Some("unhandled"));
+        // no limit applies while it waits for a handler, or for its circuit breaker
+        let limits =
+            limits.filter(|_| row.attempts > 0 && !matches!(row.class.as_deref(), Some("unhandled" | "suspended")));
         let end = limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
         ParkedEntry {
             first_at: first.map(|(at, _)| at),

@@ -193,6 +193,8 @@ pub enum Class {
     Final,
     /// Only another release of the service has a handler for it: it waits for a process of that release.
     Unhandled,
+    /// Its handler's circuit breaker has opened: it waits until the handler works again.
+    Suspended,
 }
 
 impl Class {
@@ -204,6 +206,7 @@ impl Class {
             Self::Unknown => "unknown",
             Self::Final => "final",
             Self::Unhandled => "unhandled",
+            Self::Suspended => "suspended",
         }
     }
 }
@@ -211,11 +214,13 @@ impl Class {
 impl std::str::FromStr for Class {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        [Self::Conflict, Self::Transient, Self::Unknown, Self::Final, Self::Unhandled]
+        [Self::Conflict, Self::Transient, Self::Unknown, Self::Final, Self::Unhandled, Self::Suspended]
             .into_iter()
             .find(|class| class.as_str() == text)
             .ok_or_else(|| {
-                format!("{text:?} is no class of failure: use conflict, transient, unknown, final or unhandled")
+                format!(
+                    "{text:?} is no class of failure: use conflict, transient, unknown, final, unhandled or suspended"
+                )
             })
     }
 }

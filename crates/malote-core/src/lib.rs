@@ -15,7 +15,7 @@
 //! | [`relay`] | which rows of the outbox may be sent now, and how far the cursor is |
 //! | [`wire`], [`partition`] | how an envelope becomes a record and is read again; in which partition its key lies |
 //! | [`inbox`] | whether an event has come before |
-//! | [`isolation`], [`parallel`] | how many messages share a transaction, and what is run again after a failure |
+//! | [`isolation`] | how many messages share a transaction, and what is run again after a failure |
 //! | [`retry`] | when a message that failed is tried again, and when it is given up |
 //! | [`deadlines`] | when scheduled messages may be sent after an outage |
 //! | [`saga`] | what a saga does next |
@@ -41,6 +41,8 @@ pub mod isolation;
 mod macros;
 #[doc(hidden)]
 pub mod outage;
+#[deprecated(note = "the runtime no longer uses it; see `Service::handlers_at_once`")]
+#[allow(deprecated, reason = "its own items")]
 pub mod parallel;
 pub mod partition;
 pub mod planted;

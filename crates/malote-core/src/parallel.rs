@@ -40,27 +40,3 @@ impl Default for Parallel {
         Self { limit: 1, clean_batches: 0, grow_after: 1 }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_backlog_is_handled_by_several_unless_they_meet() {
-        let (mut parallel, mut many) = (Parallel::default(), 0);
-        for _ in 0..100 {
-            parallel = parallel.after(500, false);
-        }
-        assert_eq!(
-            (parallel.transactions(500, 4), parallel.transactions(5, 4), parallel.transactions(500, 1)),
-            (4, 1, 1)
-        );
-        // if concurrency always conflicts, it is hardly ever tried
-        for _ in 0..10_000 {
-            let limit = parallel.transactions(500, 4);
-            many += u32::from(limit > 1);
-            parallel = parallel.after(500, limit > 1);
-        }
-        assert!((1..=6).contains(&many), "{many}");
-    }
-}

@@ -2,7 +2,7 @@
 -- each begins: one that kills the process has been counted. A statement of its own, so that it sees what was at
 -- the head when the lock was had. Second attempts take a token each; $4 are left. Of those of which a run has
 -- begun and not ended only the first is claimed, and none where $6 is false. What waited for a handler waits no more, and
--- has not failed while it did. `asked`: as in pin_lanes.sql.
+-- has not failed while it did. A suspension restarts the time limit too. `asked`: as in pin_lanes.sql.
 WITH lane AS MATERIALIZED (
     SELECT l.consumer, l.topic, l.key, l.due_at, head.n, head.attempts, head.begun,
            count(*) FILTER (WHERE head.attempts > 0) OVER line AS retries,
@@ -26,8 +26,9 @@ WITH lane AS MATERIALIZED (
     UPDATE malote.budget SET tokens = tokens - (SELECT count(*) FROM taken WHERE attempts > 0) WHERE consumer = $1
 ), head AS (
     UPDATE malote.parked p
-       SET class = nullif(p.class, 'unhandled'), first_at = CASE p.class WHEN 'unhandled' THEN NULL ELSE p.first_at END,
-           begun = p.begun + 1 FROM taken
+       SET class = nullif(p.class, 'unhandled'), begun = p.begun + 1,
+           first_at = CASE WHEN p.class IN ('unhandled', 'suspended') THEN NULL ELSE p.first_at END
+      FROM taken
      WHERE p.n = taken.n
     RETURNING p.*
 )

@@ -1,3 +1,19 @@
 -- The first $1 messages that are due by $2, in the order of fire_scheduled.sql. It locks nothing.
-SELECT id, type, key FROM malote.scheduled
- WHERE due_at <= (SELECT least(malote.clock(), $2::timestamptz)) ORDER BY due_at, created_at, id LIMIT $1
+-- A parked message with the same key may cancel one, and delays it by up to 10 minutes. A saga's coordinator checks its own timers.
+WITH RECURSIVE source AS (
+    (SELECT consumer, topic FROM malote.parked ORDER BY consumer, topic LIMIT 1)
+    UNION ALL
+    SELECT next.consumer, next.topic
+      FROM source
+     CROSS JOIN LATERAL (SELECT p.consumer, p.topic FROM malote.parked p
+                          WHERE (p.consumer, p.topic) > (source.consumer, source.topic)
+                          ORDER BY p.consumer, p.topic LIMIT 1) AS next
+)
+SELECT id, type, key FROM malote.scheduled s
+ WHERE due_at <= (SELECT least(malote.clock(), $2::timestamptz))
+   AND (due_at <= (SELECT malote.clock() - interval '10 minutes') OR type LIKE '%.saga-timer.v1'
+        OR NOT EXISTS (SELECT FROM source
+                        WHERE (SELECT p.n FROM malote.parked p
+                                WHERE p.consumer = source.consumer AND p.topic = source.topic AND p.key = s.key
+                                ORDER BY p.n LIMIT 1) IS NOT NULL))
+ ORDER BY due_at, created_at, id LIMIT $1

@@ -6,6 +6,7 @@
 use crate::{
     error::class_of_commit,
     record::{Columns, texts},
+    sql::Query,
     store::{Inner, Session, TxTimeouts, micros},
 };
 use malote_core::{ClaimDue, Class, Due, Parked};
@@ -52,8 +53,18 @@ impl Inner {
         types: &[String],
         ask: &ClaimDue,
     ) -> Result<Due, sqlx::Error> {
-        let mut tx = self.begin_claim().await?;
         let lanes = self.sql.claim_unhandled_lanes.query().bind(consumer).bind(texts(types)).bind(i64::from(ask.most));
+        self.claim_selected(consumer, lanes, ask).await
+    }
+
+    /// Claims the lanes that a query selects and locks.
+    pub(crate) async fn claim_selected(
+        &self,
+        consumer: &str,
+        lanes: Query,
+        ask: &ClaimDue,
+    ) -> Result<Due, sqlx::Error> {
+        let mut tx = self.begin_claim().await?;
         let lanes = lanes.fetch_all(&mut *tx).await?;
         if lanes.is_empty() {
             tx.rollback().await?;

@@ -190,7 +190,7 @@ impl Inner {
 }
 
 /// Topics and keys of the distinct lanes, sorted so that all transactions lock them in one order.
-fn names(lanes: &[Lane]) -> (Vec<String>, Vec<String>) {
+pub(crate) fn names(lanes: &[Lane]) -> (Vec<String>, Vec<String>) {
     let once: BTreeSet<(String, String)> =
         lanes.iter().map(|lane| (text(&lane.topic), record::key(&lane.key).into_owned())).collect();
     once.into_iter().unzip()

@@ -236,7 +236,7 @@ pub use outbox::{Outbox, OutboxSql, Statement};
 pub use relay::AdoptedRelay;
 pub use retention::Retention;
 pub use runtime::{Runtime, RuntimeError};
-pub use service::Service;
+pub use service::{HandlerLimits, Service};
 pub use shutdown::shutdown_signal;
 #[doc(hidden)]
 pub use timing::Timing;

@@ -6,7 +6,10 @@ use crate::{Health, State, service::Service, snapshot, supervise::sleep_in_steps
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{FlowStatus, Status, UnhandledType},
-    internal::diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
+    internal::{
+        SuspendedType,
+        diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
+    },
     saga::Status as SagaStatus,
 };
 use std::{
@@ -72,7 +75,7 @@ impl<S: ServiceStore> Observer<S> {
         telemetry::metrics::begin(&self.service.name);
         self.service.store_flow_rules().await?;
         let mut known = BTreeSet::from([self.service.name.to_string()]);
-        let (mut sagas, mut types) = (BTreeSet::new(), BTreeSet::new());
+        let (mut sagas, mut types, mut suspended) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         while !self.stop.is_cancelled() {
             let service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
@@ -86,6 +89,9 @@ impl<S: ServiceStore> Observer<S> {
             sagas.extend(status.sagas.iter().map(|row| row.definition.clone()));
             self.record_status(status, &known);
             record_unhandled(&service.unhandled, &mut types);
+            if service.knows(Part::Suspended) {
+                record_suspended(&service.suspended, &mut suspended);
+            }
             self.record_sagas(status, &sagas);
             if service.knows(Part::Flows) {
                 self.record_flows(&service.flows);
@@ -210,5 +216,16 @@ fn record_unhandled(unhandled: &[UnhandledType], known: &mut BTreeSet<(String, S
         let age = found.map_or(0.0, |row| row.oldest_seconds);
         let labels = [("consumer", consumer.clone()), ("type", kind.clone())];
         metrics::gauge!("malote_unhandled_oldest_age_seconds", &labels).set(age);
+    }
+}
+
+/// Records every type that was ever suspended, with zero once it no longer is.
+fn record_suspended(suspended: &[SuspendedType], known: &mut BTreeSet<(String, String)>) {
+    known.extend(suspended.iter().map(|row| (row.consumer.clone(), row.kind.clone())));
+    for (consumer, kind) in known.iter() {
+        let keys =
+            suspended.iter().find(|row| row.consumer == *consumer && row.kind == *kind).map_or(0, |row| row.keys);
+        metrics::gauge!("malote_suspended_keys", "consumer" => consumer.clone(), "type" => kind.clone())
+            .set(keys as f64);
     }
 }

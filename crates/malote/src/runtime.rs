@@ -3,7 +3,7 @@
 use crate::{
     AdoptedRelay, Health, Timing,
     service::Service,
-    supervise::Supervisor,
+    supervise::{Grace, Supervisor},
     tasks::{TaskContext, start, start_claims},
 };
 use futures::{StreamExt, stream::FuturesUnordered};
@@ -26,6 +26,10 @@ type ReadOnlyCheck = Box<dyn FnOnce(Duration) -> BoxFuture<'static, RuntimeError
 
 /// A task without a heartbeat for this long is restarted.
 const DEFAULT_STALL: Duration = Duration::from_secs(30);
+/// The longest that a shutdown waits by default for a handler or call without a shorter deadline.
+const MAX_DRAIN: Duration = Duration::from_secs(3600);
+/// The part of a configured grace period that is not spent waiting for handlers and calls.
+const MAX_FINISH: Duration = Duration::from_secs(10);
 
 /// Runs any number of services in one process. They may use different stores.
 ///
@@ -100,10 +104,11 @@ impl Runtime {
         self
     }
 
-    /// Sets the time allowed for a graceful shutdown. Defaults to 5 s.
+    /// Limits the time of a graceful shutdown. By default, running handlers and effects may finish within their
+    /// [deadlines](crate::retry::Policy::deadline), up to an hour, and the shutdown takes at most 5 s more.
     ///
-    /// Handlers and effects get half of it. Work that is unfinished by then is cancelled, released, and repeated at the
-    /// next start.
+    /// With a limit, they get all but 5 s of it, and at least half. Work that is unfinished by then is cancelled, released, and
+    /// repeated at the next start.
     pub fn grace(mut self, grace: Duration) -> Self {
         self.grace = Some(grace);
         self
@@ -182,7 +187,10 @@ impl Runtime {
                 Java will reject its events");
         }
         let (timing, stall) = (self.timing, self.stall.unwrap_or(DEFAULT_STALL));
-        let grace = self.grace.unwrap_or(timing.grace);
+        let grace = match self.grace {
+            Some(total) => Grace::new(total.saturating_sub(MAX_FINISH), total.min(MAX_FINISH)),
+            None => Grace::new(MAX_DRAIN.min(timing.handler_grace), timing.grace),
+        };
         let context = TaskContext { process_id: ProcessId(Uuid::now_v7()), stall, timing };
         let mut tasks = Supervisor::new(self.health, grace);
         for start in self.starts {
@@ -195,9 +203,7 @@ impl Runtime {
             Some(error) = read_only_checks.next() => Err(error),
         };
         if !tasks.stop().await {
-            tracing::warn!(
-                "graceful shutdown timed out after {grace:?}; unfinished work is repeated at the next start"
-            );
+            tracing::warn!("graceful shutdown timed out; unfinished work is repeated at the next start");
         }
         ended
     }

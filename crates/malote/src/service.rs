@@ -1,9 +1,11 @@
 //! The builder of a [`Service`]: its handlers, its declarations and its settings. It only describes; a runtime runs it.
 
 mod convert;
+mod limits;
 mod sagas;
 mod settings;
 
+pub use limits::HandlerLimits;
 pub(crate) use settings::Settings;
 
 use crate::{
@@ -23,7 +25,11 @@ use malote_core::{
     retry::{OnDeadLetter, Policy},
     topology::{Contract, Contracts, Reaction, Route, ServiceTopology},
 };
-use std::{collections::HashMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+    time::Duration,
+};
 
 /// A service: its database, its transport, and the handlers of its messages.
 ///
@@ -34,6 +40,7 @@ pub struct Service<S: Store> {
     pub(crate) store: S,
     pub(crate) transport: Arc<dyn Transport>,
     pub(crate) routes: HashMap<String, Registration<S>>,
+    pub(crate) limits: BTreeMap<String, HandlerLimits>,
     pub(crate) guard: Option<GuardFn>,
     pub(crate) settings: Settings,
     pub(crate) faults: Vec<String>,
@@ -61,6 +68,13 @@ pub(crate) struct Registration<S: Store> {
     pub reply_to: Option<Box<ReplyTo>>,
 }
 
+impl<S: Store> Registration<S> {
+    /// Whether its messages are the commands of sagas.
+    pub(crate) fn is_command(&self) -> bool {
+        matches!(self.reply_to.as_deref(), Some(ReplyTo::Requester(_) | ReplyTo::Source))
+    }
+}
+
 impl<S: Store> Service<S> {
     /// Creates a service without handlers.
     ///
@@ -79,6 +93,7 @@ impl<S: Store> Service<S> {
             store,
             transport,
             routes: HashMap::new(),
+            limits: BTreeMap::new(),
             guard: None,
             settings: Settings::default(),
             faults: Vec::new(),
@@ -319,7 +334,13 @@ impl<S: Store> Service<S> {
         let unnoticed = unnoticed.filter(|(_, end)| !detects(end)).map(|(begins, end)| {
             format!("service {} cannot detect that {begins} has led to {end}; add a handler for {end}", self.name)
         });
-        self.faults.iter().cloned().chain(unnoticed).chain(self.unused_conversions()).collect()
+        self.faults
+            .iter()
+            .cloned()
+            .chain(unnoticed)
+            .chain(self.unused_conversions())
+            .chain(self.unused_limits())
+            .collect()
     }
 
     /// Returns the flows that handling this event ends.

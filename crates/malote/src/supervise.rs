@@ -21,7 +21,10 @@ use tokio::{
     task::{JoinError, JoinSet},
     time::{Instant, sleep, sleep_until},
 };
-use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
+use tokio_util::{
+    sync::CancellationToken,
+    task::{AbortOnDropHandle, TaskTracker, task_tracker::TaskTrackerToken},
+};
 
 /// Longer limits mean no limit, and could overflow the clock.
 const NO_LIMIT: Duration = Duration::from_secs(365 * 24 * 3600);
@@ -60,12 +63,32 @@ pub(crate) struct Supervisor {
     tasks: JoinSet<()>,
     health: Health,
     stop: CancellationToken,
-    grace: Duration,
+    grace: Grace,
+}
+
+/// The two phases of a shutdown.
+#[derive(Clone)]
+pub(crate) struct Grace {
+    /// The longest wait for the handlers and calls that are running.
+    drain: Duration,
+    /// The time that tasks have after that.
+    finish: Duration,
+    user_code: TaskTracker,
+}
+
+impl Grace {
+    pub(crate) fn new(drain: Duration, finish: Duration) -> Self {
+        Self { drain, finish, user_code: TaskTracker::new() }
+    }
+
+    async fn drained(&self) {
+        let _ = tokio::time::timeout(self.drain, self.user_code.wait()).await;
+    }
 }
 
 impl Supervisor {
-    /// Creates a supervisor without tasks. Stopping takes at most `grace`.
-    pub(crate) fn new(health: Health, grace: Duration) -> Self {
+    /// Creates a supervisor without tasks.
+    pub(crate) fn new(health: Health, grace: Grace) -> Self {
         Self { tasks: JoinSet::new(), health, stop: CancellationToken::new(), grace }
     }
 
@@ -74,7 +97,8 @@ impl Supervisor {
     where
         F: Future<Output = Ended> + Send + 'static,
     {
-        let monitor = TaskMonitor { health: self.health.clone(), stop: self.stop.clone(), grace: self.grace, part };
+        let monitor =
+            TaskMonitor { health: self.health.clone(), stop: self.stop.clone(), grace: self.grace.clone(), part };
         monitor.heartbeat().report(State::Starting);
         // boxed, or tokio's task and the monitor would be compiled once for each kind of task
         self.tasks.spawn(monitor.run(Box::new(move |heartbeat| Box::pin(start(heartbeat)))));
@@ -87,9 +111,11 @@ impl Supervisor {
 
     /// Stops all tasks, and waits for at most the grace period. False if some had to be aborted.
     pub(crate) async fn stop(mut self) -> bool {
+        self.grace.user_code.close();
         self.stop.cancel();
+        self.grace.drained().await;
         let ended = async { while self.tasks.join_next().await.is_some() {} };
-        tokio::time::timeout(self.grace, ended).await.is_ok()
+        tokio::time::timeout(self.grace.finish, ended).await.is_ok()
     }
 }
 
@@ -98,7 +124,7 @@ struct TaskMonitor {
     part: Part,
     health: Health,
     stop: CancellationToken,
-    grace: Duration,
+    grace: Grace,
 }
 
 impl TaskMonitor {
@@ -108,7 +134,7 @@ impl TaskMonitor {
             part: self.part.clone(),
             health: self.health.clone(),
             stop: self.stop.clone(),
-            grace: self.grace,
+            grace: self.grace.clone(),
             last: Mutex::new(LastHeartbeat { heartbeat: Instant::now(), idle: 0 }),
         });
         Heartbeat(state, self.stop.clone())
@@ -198,7 +224,7 @@ struct HeartbeatState {
     name: String,
     health: Health,
     stop: CancellationToken,
-    grace: Duration,
+    grace: Grace,
     last: Mutex<LastHeartbeat>,
 }
 
@@ -258,7 +284,8 @@ impl Heartbeat {
     #[cfg(all(test, feature = "sqlite"))]
     pub(crate) fn detached() -> Self {
         let part = Part { service: "test".into(), task: "task", limit: NO_LIMIT, backoff: Backoff::default() };
-        TaskMonitor { part, health: Health::default(), stop: CancellationToken::new(), grace: NO_LIMIT }.heartbeat()
+        let grace = Grace::new(Duration::ZERO, NO_LIMIT);
+        TaskMonitor { part, health: Health::default(), stop: CancellationToken::new(), grace }.heartbeat()
     }
 
     /// The time of the last heartbeat; `None` while none is expected.
@@ -283,10 +310,21 @@ impl Heartbeat {
         Self(self.0.clone(), stop)
     }
 
-    /// How long a task may take to finish after the shutdown begins: half of the grace period, which leaves time to
-    /// release unfinished work.
+    /// How long a task may take to finish its work at a shutdown. As much is left to release unfinished work.
     pub(crate) fn time_to_finish(&self) -> Duration {
-        self.0.grace / 2
+        self.0.grace.finish / 2
+    }
+
+    /// A shutdown waits for the handler or call that holds this token.
+    pub(crate) fn user_code(&self) -> TaskTrackerToken {
+        self.0.grace.user_code.token()
+    }
+
+    /// During a shutdown, waits for the running handlers and calls.
+    pub(crate) async fn drained(&self) {
+        if self.0.stop.is_cancelled() {
+            self.0.grace.drained().await;
+        }
     }
 
     /// Resolves when the heartbeat is overdue. Checks twice, so that the task gets to run after the whole process was
@@ -346,7 +384,7 @@ mod tests {
         F: Future<Output = Ended> + Send + 'static,
     {
         let (health, runs) = (Health::default(), Runs::default());
-        let mut supervisor = Supervisor::new(health.clone(), STALL_LIMIT);
+        let mut supervisor = Supervisor::new(health.clone(), Grace::new(Duration::ZERO, STALL_LIMIT));
         let backoff = Backoff { first: Duration::from_millis(2), most: Duration::from_millis(8) };
         let all = runs.clone();
         supervisor.keep(Part { service: "test".into(), task: "task", limit, backoff }, move |heartbeat| {

@@ -4,7 +4,7 @@
 use crate::{
     AdoptedRelay, Timing,
     backlog::BacklogMonitor,
-    consumer::{Consumer, Retrier},
+    consumer::{Consumer, Engine},
     janitor::Janitor,
     observer::Observer,
     pause::{PauseGate, StartTask},
@@ -15,9 +15,8 @@ use crate::{
     supervise::{Ended, Heartbeat, Part, Supervisor},
     timer::TimerTask,
 };
-use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, retry::Backoff};
+use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, internal::delivery::Origin, retry::Backoff};
 use std::{sync::Arc, time::Duration};
-use tokio::sync::Notify;
 
 /// What the tasks of all services share.
 #[derive(Clone, Copy)]
@@ -63,15 +62,12 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
                 application.clone().monitor(name.clone(), heartbeat)
             });
         }
-        let parked = Arc::new(Notify::new());
-        let (service, on_parked) = (shared_service(), parked.clone());
+        let engine = Engine::new(shared_service(), process_id);
+        let shared_engine = engine.clone();
         tasks.keep_delivering(part("consumer", attempt), application.clone(), move |heartbeat| {
-            consume(service.clone(), process_id, heartbeat, on_parked.clone())
+            consume(shared_engine.clone(), heartbeat)
         });
-        let service = shared_service();
-        tasks.keep_delivering(part("retries", attempt), application, move |heartbeat| {
-            retry(service.clone(), process_id, heartbeat, parked.clone())
-        });
+        tasks.keep_delivering(part("retries", attempt), application, move |heartbeat| retry(engine.clone(), heartbeat));
         let service = shared_service();
         tasks.keep_unless_paused(part("backlog", stall), move |heartbeat| monitor_backlog(service.clone(), heartbeat));
     }
@@ -182,23 +178,13 @@ async fn relay<S: Store>(
     Ok(Relay::new(service, position, process_id, heartbeat).run().await?)
 }
 
-async fn consume<S: ServiceStore>(
-    service: Arc<Service<S>>,
-    process_id: ProcessId,
-    heartbeat: Heartbeat,
-    parked: Arc<Notify>,
-) -> Ended {
-    ensure(&service, service.topology().topics(), &heartbeat).await?;
-    Ok(Consumer::new(service, process_id, heartbeat, parked).run().await?)
+async fn consume<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {
+    ensure(engine.service(), engine.service().topology().topics(), &heartbeat).await?;
+    Ok(Consumer::new(engine, Origin::Transport, heartbeat).consume().await?)
 }
 
-async fn retry<S: ServiceStore>(
-    service: Arc<Service<S>>,
-    process_id: ProcessId,
-    heartbeat: Heartbeat,
-    parked: Arc<Notify>,
-) -> Ended {
-    Retrier::new(service, process_id, heartbeat, parked).run().await;
+async fn retry<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {
+    Consumer::new(engine, Origin::Parked, heartbeat).retry().await;
     Ok(())
 }
 

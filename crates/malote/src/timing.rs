@@ -23,7 +23,7 @@ pub struct Timing {
     pub saga_poll: Duration,
     /// The interval between polls for an operator's pause.
     pub pause_poll: Duration,
-    /// The longest interval between claims of parked messages. Parking in this process wakes the retrier sooner.
+    /// The longest interval between claims of parked messages. Parking in this process wakes the retry task sooner.
     pub retry_poll: Duration,
     /// The interval between checks of a record that another transaction has locked.
     pub lock_poll: Duration,
@@ -41,6 +41,12 @@ pub struct Timing {
     pub ack_interval: Duration,
     /// The longest that a busy consumer or relay waits for more work before it begins a batch.
     pub max_gathering: Duration,
+    /// How long a message waits for a running transaction before another one starts.
+    pub handler_wait: Duration,
+    /// How long a message that holds up its partition waits in memory before it is parked.
+    pub spill_after: Duration,
+    /// The interval between the probes of an open circuit breaker, and between the stages of its recovery.
+    pub probe_interval: Duration,
     /// How long the checks or the results of effects wait for the group before them.
     pub effect_group_wait: Duration,
     /// How long a consumer begins transactions without checking that its database has not gone back. No failover is
@@ -56,9 +62,10 @@ pub struct Timing {
     pub release_cache: Duration,
     /// The default of [`Service::lease`](crate::Service::lease).
     pub lease: Duration,
-    /// The default of [`Runtime::grace`](crate::Runtime::grace).
+    /// How long tasks have to stop once running handlers and calls have ended, unless [`Runtime::grace`](crate::Runtime::grace)
+    /// is set.
     pub grace: Duration,
-    /// How long handlers, effects and unconfirmed sends may go on after a shutdown begins. At most half of the grace period.
+    /// How long handlers, effects and unconfirmed sends may go on after a shutdown begins, within the grace period.
     pub handler_grace: Duration,
     /// The timeout of a transaction that several messages share. It holds its locks until it ends, on SQLite the whole
     /// store.
@@ -89,6 +96,9 @@ impl Timing {
         cursor_save: Duration::from_millis(250),
         ack_interval: Duration::from_millis(100),
         max_gathering: Duration::from_millis(2),
+        handler_wait: HOUR,
+        spill_after: HOUR,
+        probe_interval: Duration::from_millis(50),
         effect_group_wait: Duration::from_millis(50),
         offset_check: Duration::from_secs(1),
         startup_retry: Duration::from_millis(50),
@@ -127,6 +137,9 @@ impl Default for Timing {
             cursor_save: Duration::from_millis(250),
             ack_interval: Duration::from_millis(100),
             max_gathering: Duration::from_millis(50),
+            handler_wait: Duration::from_millis(50),
+            spill_after: Duration::from_secs(1),
+            probe_interval: Duration::from_secs(1),
             effect_group_wait: Duration::from_millis(50),
             offset_check: Duration::from_secs(1),
             startup_retry: Duration::from_secs(1),

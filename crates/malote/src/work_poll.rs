@@ -39,7 +39,7 @@ impl<S: ServiceStore> Service<S> {
     /// Returns the state of the scheduled messages, and shares what else is pending.
     pub(crate) async fn poll_work(&self) -> Result<Schedule, StoreError> {
         let Some(polls) = self.store.internal().and_then(|store| store.polls()) else { return self.store.due().await };
-        // the retrier relies on a result for one interval, and must then still be ahead of the retry
+        // the retry task relies on a result for one interval, and must then still be ahead of the retry
         let (asked, horizon) = (Instant::now(), self.settings.timing.retry_poll.saturating_mul(2));
         let (schedule, work) = polls.pending_work(&self.name, &self.types(), horizon).await?;
         self.work.0.send_replace(Some((asked, work)));

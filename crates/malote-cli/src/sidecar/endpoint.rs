@@ -3,12 +3,12 @@
 use super::{cloud_event, signature::Signer};
 use malote::{
     Failure, chain,
-    sidecar::{Endpoint, Request, Response},
+    sidecar::{Endpoint, FailedProbe, Request, Response},
 };
 use malote_core::BoxFuture;
 use reqwest::{
     Certificate, Client, RequestBuilder, StatusCode, Url,
-    header::{CONTENT_TYPE, HeaderMap, HeaderValue, RETRY_AFTER},
+    header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
     redirect,
 };
 use std::time::{Duration, SystemTime};
@@ -26,11 +26,10 @@ pub struct HttpEndpoint {
     client: Client,
     url: Url,
     signer: Option<Signer>,
-    timeout: Duration,
 }
 
 impl HttpEndpoint {
-    /// No error quotes the URL, which may hold a password.
+    /// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
     pub fn new(url: &str, signer: Option<Signer>, timeout: Duration) -> Result<Self, String> {
         let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
         let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
@@ -41,14 +40,13 @@ impl HttpEndpoint {
             .http1_title_case_headers()
             .pool_idle_timeout(IDLE_TIMEOUT)
             // before the request's timeout, so that it counts as not sent
-            .connect_timeout((timeout / 2).min(PROBE_TIMEOUT))
-            .timeout(timeout);
+            .connect_timeout((timeout / 2).min(PROBE_TIMEOUT));
         if url.scheme() == "https" {
             let roots = rustls_native_certs::load_native_certs().certs;
             let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
             client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
         }
-        Ok(Self { client: client.build().map_err(|error| chain(&error))?, url, signer, timeout })
+        Ok(Self { client: client.build().map_err(|error| chain(&error))?, url, signer })
     }
 
     /// The scheme, host and port.
@@ -57,7 +55,7 @@ impl HttpEndpoint {
     }
 
     fn build(&self, request: Request<'_>) -> serde_json::Result<RequestBuilder> {
-        let Request { event, idempotency_key: id, token, trace } = request;
+        let Request { event, idempotency_key: id, token, trace, timeout } = request;
         let body = cloud_event::write(event)?;
         let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
         let headers = [
@@ -71,11 +69,13 @@ impl HttpEndpoint {
         ];
         // a producer's trace may hold any characters
         let headers = headers.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)));
-        let post = self.client.post(self.url.clone()).header(CONTENT_TYPE, cloud_event::MEDIA_TYPE).body(body);
+        let post = self.client.post(self.url.clone()).timeout(timeout);
+        let post = post.header(CONTENT_TYPE, cloud_event::MEDIA_TYPE).body(body);
         Ok(headers.fold(post, |post, (name, value)| post.header(name, value)))
     }
 
     async fn post(&self, request: Request<'_>) -> Response {
+        let timeout = request.timeout;
         let sent = match self.build(request) {
             Ok(post) => post.send().await,
             Err(error) => return Response::Failure(Failure::reject(format!("it cannot be written as JSON: {error}"))),
@@ -88,17 +88,30 @@ impl HttpEndpoint {
                 {
                     bytes += chunk.len();
                 }
-                // a proxy without a backend, or a maintenance page
-                if response.status() == StatusCode::SERVICE_UNAVAILABLE
-                    && let Err(why) = self.probe().await
+                // a proxy without a backend, a maintenance page, or a wrong URL
+                if (response.status() == StatusCode::SERVICE_UNAVAILABLE || response.status().is_redirection())
+                    && let Err(FailedProbe { why, .. }) = self.probe().await
                 {
                     return Response::Unreachable(why);
                 }
                 interpret(response.status(), response.headers(), SystemTime::now())
             }
-            Err(error) if error.is_connect() => Response::Unreachable(self.describe(error, self.timeout)),
-            Err(error) => Response::Lost(self.describe(error, self.timeout)),
+            Err(error) if error.is_connect() => Response::Unreachable(self.describe(error, timeout)),
+            Err(error) if error.is_timeout() => Response::TimedOut(self.describe(error, timeout)),
+            Err(error) => Response::Lost(self.describe(error, timeout)),
         }
+    }
+
+    /// Returns why the endpoint cannot take events, if the probe shows that.
+    async fn try_probe(&self) -> reqwest::Result<Option<String>> {
+        let status = self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await?.status();
+        if !status.is_redirection() {
+            return Ok(is_gateway_error(status).then(|| format!("{} answers {status}", self.origin())));
+        }
+        // some applications redirect only the methods that browsers use
+        let response = self.client.post(self.url.clone()).timeout(PROBE_TIMEOUT).body("").send().await?;
+        let why = || format!("{} answers {}{}", self.origin(), response.status(), redirect_advice(response.headers()));
+        Ok(response.status().is_redirection().then(why))
     }
 
     fn describe(&self, error: reqwest::Error, timeout: Duration) -> String {
@@ -114,15 +127,15 @@ impl Endpoint for HttpEndpoint {
         Box::pin(self.post(request))
     }
 
-    /// Any response will do, such as 405, unless it is that of a proxy whose application is down.
-    fn probe(&self) -> BoxFuture<'_, Result<(), String>> {
+    /// Any response will do, such as 405, unless it is a redirect or that of a proxy whose application is down.
+    fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>> {
         Box::pin(async {
-            match self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await {
-                Ok(response) if is_gateway_error(response.status()) => {
-                    Err(format!("{} answers {}", self.origin(), response.status()))
+            match self.try_probe().await {
+                Ok(failure) => failure.map_or(Ok(()), |why| Err(FailedProbe { why, is_timeout: false })),
+                Err(error) => {
+                    let is_timeout = error.is_timeout();
+                    Err(FailedProbe { why: self.describe(error, PROBE_TIMEOUT), is_timeout })
                 }
-                Ok(_) => Ok(()),
-                Err(error) => Err(self.describe(error, PROBE_TIMEOUT)),
             }
         })
     }
@@ -151,14 +164,36 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
             Response::Failure(Failure::reject(format!("the application rejected it: {reason}")))
         }
         _ if status.is_success() => Response::Success,
+        (_, Some(delay)) if matches!(status.as_u16(), 429 | 503) => {
+            Response::Overloaded(delay, format!("{why} with Retry-After"))
+        }
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
         // a 503 is the application's own, since it has passed the probe
         _ if matches!(status.as_u16(), 502 | 504) => Response::Lost(why),
-        _ if status.is_redirection() => Response::Failure(Failure::retry(format!(
-            "{why}; redirects are not followed; check --to, and that it needs no login"
-        ))),
-        _ => Response::Failure(Failure::retry(why)),
+        _ if status.is_redirection() => Response::Refused(why + &redirect_advice(headers)),
+        _ => match refusal_advice(status) {
+            Some(advice) => Response::Refused(format!("{why}; if this happens to all events, {advice}")),
+            None => Response::Failure(Failure::retry(why)),
+        },
     }
+}
+
+/// The likely cause of a status that every event gets.
+fn refusal_advice(status: StatusCode) -> Option<&'static str> {
+    match status.as_u16() {
+        400 => Some("check that the application allows the host name in --to"),
+        401 | 403 => Some("check --secrets, and that the endpoint needs no login or CSRF token"),
+        404 | 405 => Some("check the path in --to, and that it accepts POST"),
+        415 => Some("make the application accept application/cloudevents+json"),
+        _ => None,
+    }
+}
+
+/// Names the target without its query and user, which may hold secrets.
+fn redirect_advice(headers: &HeaderMap) -> String {
+    let location = headers.get(LOCATION).and_then(|location| location.to_str().ok()?.split(['?', '#']).next());
+    let location = location.filter(|location| !location.contains('@')).map(|location| format!(" to {location:.200}"));
+    format!("{}; redirects are not followed; check --to, and that it needs no login", location.unwrap_or_default())
 }
 
 /// Reads seconds, or an HTTP date.
@@ -194,7 +229,8 @@ mod tests {
             match interpret(status, &HeaderMap::new(), SystemTime::UNIX_EPOCH) {
                 Response::Success => assert!(status.is_success()),
                 Response::Failure(failure) => assert!(!matches!(failure, Failure::Reject(_)), "{status}"),
-                Response::Lost(_) | Response::Unreachable(_) => assert!(status.is_server_error()),
+                Response::Refused(_) => assert!(status.is_redirection() || status.is_client_error()),
+                _ => assert!(status.is_server_error()),
             }
         }
     }

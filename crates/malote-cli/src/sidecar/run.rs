@@ -2,6 +2,7 @@
 
 use super::{
     endpoint::HttpEndpoint,
+    limits::TypeLimits,
     settings::{Settings, event_type},
     signature::Signer,
 };
@@ -13,13 +14,13 @@ use crate::{
     store::{Server, Url},
 };
 use malote::{
-    Health, Runtime, Service, State,
+    HandlerLimits, Health, Runtime, Service, State,
     postgres::Postgres,
-    retry::Policy,
-    sidecar::{self, Subscriptions},
+    retry::{OnDeadLetter, Policy},
+    sidecar::{self, Subscriptions, TypeSettings},
     telemetry,
 };
-use std::{sync::Arc, time::Duration};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -73,9 +74,7 @@ impl Args {
             Ok(Service::new(&name, store, transport.transport))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {
-            let service = service.retry(policy(&settings, subscriptions.timeout));
-            let service =
-                settings.concurrency.into_iter().fold(service, |service, max| service.effects_at_once(max.into()));
+            let service = configure(service.retry(policy(&settings, subscriptions.timeout)), &settings);
             let service = match endpoint {
                 Some(endpoint) => {
                     let (types, commands) = (&settings.types, &settings.commands);
@@ -87,7 +86,8 @@ impl Args {
                     sidecar::mount_publisher(service)
                 }
             };
-            let ended = Runtime::new().with_health(health).with(service).run_until(stop.cancelled()).await;
+            let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
+            let ended = runtime.with_health(health).with(service).run_until(stop.cancelled()).await;
             ended.map_err(|error| CommandError::new("sidecar", error))?;
         }
         if let Some(serving) = serving {
@@ -118,14 +118,49 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
             "a reply needs the database, so it cannot be used with --at-least-once",
         ));
     }
-    let timeout = settings.timeout.unwrap_or(TIMEOUT);
-    if timeout.is_zero() || timeout > LONGEST_TIMEOUT {
-        return Err(CommandError::new("--timeout", "expected more than 0, and at most 1h"));
-    }
+    let timeout = checked_timeout("--timeout", settings.timeout.unwrap_or(TIMEOUT))?;
     if settings.concurrency == Some(0) || settings.attempts == Some(0) {
         return Err(CommandError::new("--concurrency and --attempts", "expected at least 1"));
     }
-    Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout })
+    let mut by_type = HashMap::new();
+    for (kind, limits) in &settings.limits {
+        let section = format!("sidecar.limits.{kind:?}");
+        if !names.contains(&kind) {
+            return Err(CommandError::new(section, "this type is not listed in `types` or `commands`"));
+        }
+        let timeout = checked_timeout(&format!("{section}.timeout"), limits.timeout.unwrap_or(timeout))?;
+        by_type.insert(kind.clone(), type_settings(limits, policy(settings, timeout), timeout));
+    }
+    Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout, by_type })
+}
+
+fn checked_timeout(setting: &str, timeout: Duration) -> Result<Duration, CommandError> {
+    match timeout.is_zero() || timeout > LONGEST_TIMEOUT {
+        true => Err(CommandError::new(setting, "expected more than 0, and at most 1h")),
+        false => Ok(timeout),
+    }
+}
+
+fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> TypeSettings {
+    policy.attempts = own.attempts.map_or(policy.attempts, Into::into);
+    policy.within = own.within.unwrap_or(policy.within);
+    policy.backoff.first = own.first_backoff.unwrap_or(policy.backoff.first);
+    policy.backoff.most = own.max_backoff.unwrap_or(policy.backoff.most);
+    policy.then = own.hold.map_or(policy.then, |hold| if hold { OnDeadLetter::Hold } else { OnDeadLetter::GoOn });
+    let limits =
+        own.rate.into_iter().fold(HandlerLimits::default(), |limits, (count, period)| limits.rate(count, period));
+    let limits = own.concurrency.into_iter().fold(limits, |limits, max| limits.concurrency(max.get().into()));
+    TypeSettings { timeout, policy, limits }
+}
+
+fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Postgres> {
+    if let Some(max) = settings.concurrency {
+        service = service.effects_at_once(max.into());
+    }
+    if let Some(mib) = settings.buffer_mib {
+        service = service.buffer_bytes(usize::from(mib) << 20);
+    }
+    if settings.no_circuit_breaker { service.without_circuit_breaker() } else { service }
 }
 
 /// `None` for a service that only publishes.
@@ -139,7 +174,8 @@ fn endpoint(settings: &Settings, subscriptions: &Subscriptions) -> Result<Option
     };
     let signer = settings.secrets.as_deref().map(Signer::new).transpose();
     let signer = signer.map_err(|why| CommandError::new("--secrets (or MALOTE_WEBHOOK_SECRETS)", why))?;
-    HttpEndpoint::new(url, signer, subscriptions.timeout).map(Some).map_err(|why| CommandError::new("--to", why))
+    let shortest = subscriptions.by_type.values().map(|own| own.timeout).fold(subscriptions.timeout, Duration::min);
+    HttpEndpoint::new(url, signer, shortest).map(Some).map_err(|why| CommandError::new("--to", why))
 }
 
 fn policy(settings: &Settings, timeout: Duration) -> Policy {

@@ -1,10 +1,11 @@
 //! A sidecar's settings, from options, the environment and `malote.toml`.
 
+use super::limits::TypeLimits;
 use crate::when;
 use malote::EventType;
 use malote_core::wire::verbatim::is_topic;
 use serde::Deserialize;
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 /// The section `[services.NAME.sidecar]`. Not `Debug`: it holds secrets.
 #[derive(Clone, Default, Deserialize, clap::Args)]
@@ -29,7 +30,7 @@ pub struct Settings {
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "crate::relay::age")]
     pub timeout: Option<Duration>,
-    /// Maximum concurrent requests; up to 16 retries may run in addition [default: 16]
+    /// Maximum concurrent requests, including retries [default: 16]
     #[arg(long, value_name = "COUNT")]
     pub concurrency: Option<u16>,
     /// Attempts before an event becomes a dead letter [default: 20]
@@ -38,6 +39,19 @@ pub struct Settings {
     /// After a dead letter, hold back later events with its key until an operator decides
     #[arg(long)]
     pub hold: bool,
+    /// Count every failure as an attempt, even while the application fails for all keys
+    #[arg(long)]
+    pub no_circuit_breaker: bool,
+    /// Memory for events, in MiB, for each of deliveries, retries and publishing [default: 32]
+    #[arg(long, value_name = "MIB")]
+    pub buffer_mib: Option<u16>,
+    /// Time limit of a shutdown [default: until running requests end, plus 5s]
+    #[arg(long, value_name = "AGE", value_parser = when::age)]
+    #[serde(deserialize_with = "crate::relay::age")]
+    pub grace: Option<Duration>,
+    /// Settings for single types, which only the file has.
+    #[arg(skip)]
+    pub limits: BTreeMap<String, TypeLimits>,
     /// Retention of published rows in the outbox, such as 7d [default: 1d]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "crate::relay::age")]
@@ -61,6 +75,10 @@ impl Settings {
             concurrency: self.concurrency.or(file.concurrency),
             attempts: self.attempts.or(file.attempts),
             hold: self.hold || file.hold,
+            no_circuit_breaker: self.no_circuit_breaker || file.no_circuit_breaker,
+            buffer_mib: self.buffer_mib.or(file.buffer_mib),
+            grace: self.grace.or(file.grace),
+            limits: file.limits,
             http: file.http,
             keep: self.keep.or(file.keep),
         }

@@ -32,6 +32,7 @@ fn state(service: &ServiceSnapshot) -> Value {
         ("processes", json!(service.processes)),
         ("backlogs", json!(service.backlogs)),
         ("unhandled", json!(service.unhandled)),
+        ("suspended", json!(service.knows(Part::Suspended).then_some(&service.suspended))),
         ("flows", json!(service.flows)),
         ("stuck_flows", json!(service.stuck_flows)),
         ("incidents", json!(service.knows(Part::Incidents).then_some(&service.incidents))),

@@ -1,4 +1,4 @@
-//! The check before an effect's call, for many calls at once.
+//! What the scheduler asks a store before it runs user code.
 
 use crate::{
     Envelope, Lane,
@@ -10,6 +10,8 @@ use crate::{
 pub trait Calls {
     /// Returns for each call whether its event is new to `consumer` and its lane is not busy. Only reads.
     fn due_calls<'a>(&'a self, consumer: &'a str, calls: &'a [PendingCall]) -> InspectFuture<'a, Vec<bool>>;
+    /// The most handler transactions that the connection budget allows at once.
+    fn max_transactions(&self) -> usize;
 }
 
 /// A call that has not been made.

@@ -7,11 +7,13 @@ mod adopted;
 mod calls;
 mod checkpoint;
 mod deliveries;
+pub mod delivery;
 pub mod diagnosis;
 mod encoding;
 mod failover;
 mod group;
 mod incidents;
+mod lanes;
 pub mod log;
 mod offsets;
 mod open_flows;
@@ -34,6 +36,7 @@ pub use encoding::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
+pub use lanes::*;
 pub use offsets::*;
 pub use open_flows::*;
 pub use outbox::*;
@@ -52,6 +55,7 @@ pub trait InternalStore:
     + Deliveries
     + HasPolls
     + Incidents
+    + Lanes
     + OpenFlows
     + Offsets
     + Pauses
@@ -69,6 +73,7 @@ impl<S> InternalStore for S where
         + Deliveries
         + HasPolls
         + Incidents
+        + Lanes
         + OpenFlows
         + Offsets
         + Pauses

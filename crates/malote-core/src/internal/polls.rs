@@ -1,6 +1,6 @@
 //! Queries that keep an idle process quiet on a database server.
 
-use super::{IncidentRow, Pause};
+use super::{IncidentRow, Pause, SuspendedType};
 use crate::{
     Schedule,
     inspect::{Backlog, FlowStatus, InspectFuture, Status, TableRelay, UnhandledType},
@@ -33,7 +33,7 @@ pub trait HasPolls {
 /// Which background tasks have something to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PendingWork {
-    /// A parked message is due soon, or waits for a handler that this process has.
+    /// A parked message is due soon, is suspended, or waits for a handler that this process has.
     pub retries: bool,
     /// An operator's action on a saga is open.
     pub saga_actions: bool,
@@ -50,6 +50,8 @@ pub struct Overview {
     pub status: Status,
     /// Parked messages without a handler.
     pub unhandled: Vec<UnhandledType>,
+    /// Messages that circuit breakers have suspended.
+    pub suspended: Vec<SuspendedType>,
     /// The settings under the prefixes of the relay's leader, `at-work:` and `silent:`.
     pub settings: Vec<(String, i64)>,
     /// The relays of adopted tables.

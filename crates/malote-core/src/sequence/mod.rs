@@ -24,7 +24,7 @@ pub struct Message<'m> {
     pub lane: &'m Lane,
     /// Whether something waited in that lane before this transaction.
     pub is_lane_busy: bool,
-    /// Whether it comes from the retrier.
+    /// Whether it comes from a claimed lane.
     pub is_parked: bool,
     /// Whether it is an effect. Its result can be recorded only once, so no other message's failure may undo that.
     pub is_effect: bool,
@@ -32,13 +32,6 @@ pub struct Message<'m> {
     pub has_failed: bool,
     /// Its type, if a batch handler takes it.
     pub batch: Option<&'m str>,
-}
-
-impl Message<'_> {
-    /// A retried effect has the transaction to itself, and needs no savepoint.
-    fn is_alone(&self) -> bool {
-        self.is_effect && self.is_parked
-    }
 }
 
 /// The outcome of a message that is not run.
@@ -138,8 +131,7 @@ impl<'m, O, E: Clone> Sequencer<'m, O, E> {
     /// Records that the last [`Step::Run`] failed. After a conflict, only a new transaction helps.
     pub fn failed(&mut self, error: E, is_conflict: bool) {
         let Range { start, end } = self.running;
-        let can_roll_back = !is_conflict && self.messages.get(start).is_some_and(|message| !message.is_alone());
-        let Some(savepoints) = self.savepoints.as_mut().filter(|_| can_roll_back) else {
+        let Some(savepoints) = self.savepoints.as_mut().filter(|_| !is_conflict) else {
             self.queued = Some(Step::Abort(error));
             return;
         };
@@ -175,8 +167,7 @@ impl<'m, O, E: Clone> Sequencer<'m, O, E> {
     fn start(&mut self, first: Message<'_>, run: Range<usize>) -> Step<E> {
         self.running = run.clone();
         let apart = (first.has_failed || first.is_effect || first.batch.is_some()).then_some(run.len());
-        let savepoints = self.savepoints.as_mut().filter(|_| !first.is_alone());
-        if savepoints.is_some_and(|savepoints| savepoints.set_if_due(run.start, apart)) {
+        if self.savepoints.as_mut().is_some_and(|savepoints| savepoints.set_if_due(run.start, apart)) {
             self.queued = Some(Step::Run(run));
             return Step::SetSavepoint;
         }

@@ -172,7 +172,7 @@ impl<'a> Attempts<'a> {
     }
 }
 
-/// A rate limit on a consumer's retries, shared by all of its processes.
+/// A rate limit on a consumer's failing retries, shared by all of its processes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Budget {
     /// Retries per second.

@@ -29,6 +29,7 @@ impl Inner {
         let under = |query: &Statement, prefix: &str| query.with(&[("$1", &format!("'{prefix}'"))]);
         parts.extend([
             ("unhandled", counted(&sql.list_unhandled)),
+            ("suspended", counted(&sql.list_suspended)),
             ("settings", under(&sql.list_settings, LeaderProcess::PREFIX)),
             ("settings", under(&sql.list_settings, "at-work:")),
             ("settings", under(&sql.list_settings, "silent:")),
@@ -85,6 +86,7 @@ fn overview(parts: &Combined) -> Result<Overview, Unreadable> {
     Ok(Overview {
         status: status(parts)?,
         unhandled: parts.all("unhandled")?,
+        suspended: parts.all("suspended")?,
         settings: settings.collect::<Result<_, Unreadable>>()?,
         table_relays,
         backlogs: parts.all("backlogs")?,

@@ -13,7 +13,14 @@ use malote_core::{
 use sqlx::Row;
 use std::collections::HashSet;
 
+/// Connections of the pool that handlers leave to the relay and the other tasks.
+const RESERVED_CONNECTIONS: usize = 2;
+
 impl Calls for Postgres {
+    fn max_transactions(&self) -> usize {
+        (self.inner.sessions.limit() as usize).saturating_sub(RESERVED_CONNECTIONS).max(1)
+    }
+
     fn due_calls<'a>(&'a self, consumer: &'a str, calls: &'a [PendingCall]) -> InspectFuture<'a, Vec<bool>> {
         let (ids, days) = columns(calls.iter().flat_map(|call| call.event.places()));
         let query = self.inner.sql.check_calls.query().bind(consumer).bind(ids).bind(days);

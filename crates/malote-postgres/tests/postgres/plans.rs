@@ -55,6 +55,10 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("next_due_lane", Pool, &[CONSUMER]),
     ("claim_due_lanes", Pool, &[CONSUMER, LIMIT, "true", LIMIT, "true"]),
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),
+    ("claim_suspended_lanes", Pool, &[CONSUMER, TEXT, LIMIT, "0.5::float8"]),
+    ("list_suspended", Pool, &[LIMIT]),
+    ("merge_repeats", Pool, &[CONSUMER, TOPICS, KEYS]),
+    ("list_lane_letters", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("claim_heads", Pool, &[CONSUMER, TOPICS, KEYS, LIMIT, WAIT, "true"]),
     ("claim_next_messages", Pool, &[CONSUMER, TOPICS, KEYS, WAIT, ONES, FLAGS, LIMIT]),
     ("remove_parked", Pool, &[CONSUMER, TOPICS, KEYS, ONES, NUMBERS, "'done'::text"]),
@@ -102,8 +106,8 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     INSERT INTO malote.lane (consumer, topic, key, due_at, epoch, dead) SELECT 'c', 't', key, due, 1, 1 FROM numbers;
     INSERT INTO malote.parked (n, consumer, topic, key, what, event_id, day, type, class, header_names, header_values)
     SELECT n, 'c', 't', key, key, id, current_date, 't', 'unhandled', '{}', '{}' FROM numbers;
-    INSERT INTO malote.dead (by, what, topic, reason, attempts, header_names, header_values)
-    SELECT 'consumer c', key, 't', '', 1, '{}', '{}' FROM numbers;
+    INSERT INTO malote.dead (by, what, topic, key, reason, attempts, header_names, header_values)
+    SELECT 'consumer c', key, 't', key, '', 1, '{}', '{}' FROM numbers;
     INSERT INTO malote.run (consumer, what, begun) SELECT 'c', key, 1 FROM numbers;
     INSERT INTO malote.flow (consumer, type, key, event_id, due_at) SELECT 'c', 't', key, id, due FROM numbers;
     INSERT INTO malote.idempotency (request, caller, scope, key, fingerprint, owner, lease_until)

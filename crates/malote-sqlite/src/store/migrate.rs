@@ -23,6 +23,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (12, "incidents", include_str!("../../sql/migrations/0012_incidents.sql")),
     (13, "offsets", include_str!("../../sql/migrations/0013_offsets.sql")),
     (14, "pauses", include_str!("../../sql/migrations/0014_pauses.sql")),
+    (15, "suspended", include_str!("../../sql/migrations/0015_suspended.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -48,6 +48,7 @@ pub(super) struct PollCache {
     pub(super) schedule: Cached<Schedule>,
     pub(super) lanes: Cached<Option<Duration>>,
     pub(super) unhandled: Cached<()>,
+    pub(super) suspended: Cached<()>,
     pub(super) acts: Cached<()>,
     pub(super) status: Cached<Status>,
     pub(super) types: Cached<()>,

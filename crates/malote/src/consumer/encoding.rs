@@ -3,7 +3,7 @@
 //! Inbox and lanes need an event's source and key. If either cannot be stored, the event gets a substitute for it, and becomes a
 //! dead letter in the usual way. The record is stored as bytes, so a redrive sees the original.
 
-use super::route::{RoutedMessage, Target};
+use super::message::{Content, RoutedMessage};
 use crate::service::Service;
 use malote_core::{Envelope, Identity, ServiceStore};
 
@@ -21,11 +21,11 @@ impl<S: ServiceStore> RoutedMessage<'_, S> {
         };
         let event = event.clone();
         let event = Envelope { key: key.unwrap_or(event.key), source: source.unwrap_or(event.source), ..event };
-        if !self.is_parked() {
+        if self.claim().is_none() {
             self.lane.key = service.lane_key(&event);
         }
         let why = format!("the database's encoding cannot store the event's {attribute}; use a database in UTF8");
-        self.target = Target::Unstorable(event, why);
+        (self.content, self.route) = (Content::Invalid(Some(event), why), None);
     }
 }
 

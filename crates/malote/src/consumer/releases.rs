@@ -13,8 +13,8 @@
 
 use super::{
     Consumer,
-    failure::{ExecutionError, HandlerError},
-    route::RoutedMessage,
+    execute::{ExecutionError, HandlerError},
+    message::RoutedMessage,
 };
 use crate::relay::this_process;
 use malote_core::{

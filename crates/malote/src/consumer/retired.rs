@@ -3,7 +3,7 @@
 //! Other skipped types are meant for other consumers of the topic. Releases are forgotten after a week, so each type is
 //! also stored as a setting, which stays.
 
-use super::{Consumer, route::RoutedMessage};
+use super::{Consumer, message::RoutedMessage};
 use malote_core::{Release, ServiceStore, StoreError};
 use std::{
     collections::{BTreeSet, HashMap},

@@ -1,8 +1,8 @@
 //! Tests: a message that takes its time is no standstill, nor are many of them, nor is waiting for the write lock.
 
-use super::{Consumer, crash_tracking::OwnedPartitions};
+use super::{Consumer, Engine, source::OwnedPartitions};
 use crate::{IdempotencyKey, Message, Outcome, Service, SystemClock, supervise::Heartbeat, tasks::attempt_limit, with};
-use malote_core::{Delivery, Envelope, ProcessId, RecordOffset, Sealer, wire};
+use malote_core::{Delivery, Envelope, ProcessId, RecordOffset, Sealer, internal::delivery::Origin, wire};
 use malote_sqlite::{Embedded, Sqlite, Tx};
 use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
@@ -15,16 +15,16 @@ use tokio::time::Instant;
 use uuid::Uuid;
 
 #[derive(Serialize, Deserialize)]
-struct Job {
+pub(super) struct Job {
     key: String,
 }
 crate::event!(Job = "job.v1"; key = |job| job.key);
 
-fn job() -> Envelope {
+pub(super) fn job() -> Envelope {
     Sealer::new("maker", Arc::new(SystemClock)).seal(Message::of(&Job { key: "k".into() }).unwrap()).unwrap()
 }
 
-async fn consumer(
+pub(super) async fn consumer(
     folder: &tempfile::TempDir,
     heartbeat: Heartbeat,
     define: impl FnOnce(Service<Sqlite>) -> Service<Sqlite>,
@@ -33,7 +33,7 @@ async fn consumer(
     store.migrate().await.unwrap();
     let log = Embedded::builder().lease(Duration::from_secs(3600)).open(folder.path().join("log.db")).await.unwrap();
     let service = define(Service::new("worker", store, Arc::new(log)));
-    Consumer::new(Arc::new(service), ProcessId(Uuid::now_v7()), heartbeat, Arc::default())
+    Consumer::new(Engine::new(Arc::new(service), ProcessId(Uuid::now_v7())), Origin::Transport, heartbeat)
 }
 
 /// For each run: its time, and that of the last heartbeat before it.
@@ -48,7 +48,7 @@ async fn handle(job: Job, _: &mut Tx, runs: &Runs) -> Outcome {
     call(job, IdempotencyKey(String::new()), runs).await
 }
 
-async fn record((): (), _: &mut Tx) -> Outcome {
+pub(super) async fn record((): (), _: &mut Tx) -> Outcome {
     Ok(())
 }
 
@@ -60,7 +60,7 @@ async fn a_heartbeat_follows_each_message(define: impl FnOnce(Service<Sqlite>, R
     log.ensure(&[job().topic]).await.unwrap();
     log.publisher().await.unwrap().send((0..8).map(|_| job()).collect()).await.unwrap().await;
     let all = wait_until("all have run", async || runs.1.lock().unwrap().clone(), |all| all.len() == 8);
-    let all = tokio::select! { all = all => all, ended = consumer.run() => panic!("{ended:?}") };
+    let all = tokio::select! { all = all => all, ended = consumer.consume() => panic!("{ended:?}") };
     assert!(all.windows(2).all(|pair| pair[1].1 >= Some(pair[0].0)), "{all:?}");
 }
 

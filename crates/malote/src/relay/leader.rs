@@ -242,6 +242,7 @@ impl<S: Store> Leader<'_, S> {
         let decision = self.scheduler.observe(read.ended_below, &senders, window);
         self.cursor.dirty |= !read.rows.is_empty() || self.scheduler.gaps() != gaps;
         self.reads.was_read(&read.rows, window, decision.again, &self.scheduler);
+        self.reads.max_bytes = self.relay.service.settings.buffer / (READS * self.senders.count().max(1));
         self.scheduler.resize(READS * self.reads.limit());
         self.relay.counters.resent(decision.again);
         if has_tail(window) && read.rows.is_empty() {

@@ -18,7 +18,7 @@ use malote_core::{
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The target size of a read. The row count follows from the average row size so far.
+/// The largest target size of a read. The row count follows from the average row size so far.
 const READ_BYTES: usize = 4 << 20;
 pub(super) const READ_ROWS: usize = 4_000;
 /// With this many ranges of gaps, only the gaps are read until some close.
@@ -53,6 +53,8 @@ pub(super) struct Reads {
     has_backlog: bool,
     /// Average size of a row.
     row_bytes: usize,
+    /// The size of a read that the service's buffer allows.
+    pub(super) max_bytes: usize,
 }
 
 /// Whether the service's shared poll can replace the next read of the tail.
@@ -123,12 +125,13 @@ impl Reads {
             resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
             has_backlog: false,
             row_bytes: 1024,
+            max_bytes: READ_BYTES,
         }
     }
 
     /// Rows of one read.
     pub(super) fn limit(&self) -> usize {
-        (READ_BYTES / self.row_bytes.max(1)).clamp(16, READ_ROWS)
+        (self.max_bytes.min(READ_BYTES) / self.row_bytes.max(1)).clamp(2, READ_ROWS)
     }
 
     /// When to read the tail even though no sender has room: it may hold a new topic.
@@ -262,7 +265,7 @@ impl Reads {
         self.resends.budget.spend(again);
         let bytes: usize = rows.iter().filter_map(|row| row.envelope.as_ref().ok()).map(Envelope::size).sum();
         if let Some(average) = bytes.checked_div(rows.len()) {
-            self.row_bytes = usize::midpoint(self.row_bytes, average);
+            self.row_bytes = usize::midpoint(self.row_bytes, average).max(average);
         }
     }
 }

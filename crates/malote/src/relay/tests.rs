@@ -188,7 +188,7 @@ fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Sup
     let mut service = service.lease(LEASE).upkeep_every(Duration::ZERO);
     service.settings.idle_poll = Some(LEASE / 10);
     let (service, health) = (Arc::new(service), Health::default());
-    let mut tasks = Supervisor::new(health.clone(), LEASE);
+    let mut tasks = Supervisor::new(health.clone(), crate::supervise::Grace::new(Duration::ZERO, LEASE));
     let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };
     tasks.keep(part, move |heartbeat| {
         let position = super::Position::new(service.store.clone(), |_| None);

@@ -54,6 +54,11 @@ struct TopicSender {
 }
 
 impl<'b> TopicSenders<'b> {
+    /// How many senders have had rows.
+    pub(super) fn count(&self) -> usize {
+        self.senders.len()
+    }
+
     pub(super) fn new(
         context: SendContext,
         heartbeat: &'b Heartbeat,

@@ -27,6 +27,12 @@ pub(crate) struct Settings {
     pub retention: Retention,
     /// Maximum number of concurrent effects.
     pub effects: usize,
+    /// Maximum number of concurrent transactions for first attempts; `None` for the store's default.
+    pub handlers: Option<usize>,
+    /// The bytes of messages that each of consumer, retries and relay may hold.
+    pub buffer: usize,
+    /// Whether handlers have circuit breakers.
+    pub circuit_breaker: bool,
     /// Whether this process runs a relay.
     pub relay: bool,
     /// Whether this process runs only the relay.
@@ -61,6 +67,9 @@ impl Default for Settings {
             budget: Budget::default(),
             retention: Retention::default(),
             effects: 16,
+            handlers: None,
+            buffer: 32 << 20,
+            circuit_breaker: true,
             relay: true,
             only_relay: false,
             declares_topics: true,
@@ -87,9 +96,31 @@ impl<S: Store> Service<S> {
 
     /// Sets how many effects a process runs concurrently; further ones queue in order. Defaults to 16.
     ///
-    /// The same number of effect retries, up to 16, may run in addition.
+    /// Retries count against it, and use at most three quarters of it.
     pub fn effects_at_once(mut self, max: usize) -> Self {
         self.settings.effects = max.max(1);
+        self
+    }
+
+    /// Sets how many transactions may run handlers concurrently, each with its own keys. Further ones start only when messages
+    /// would otherwise wait for 50 ms, or a backlog fills them. Retries have up to five transactions of their own.
+    ///
+    /// On PostgreSQL it defaults to a third of the pool, at most 4, and is capped at the pool's size less two. SQLite has one.
+    pub fn handlers_at_once(mut self, max: usize) -> Self {
+        self.settings.handlers = Some(max.max(1));
+        self
+    }
+
+    /// Sets how many bytes of messages the process holds for each of first attempts, retries and the relay. Defaults to 32 MiB;
+    /// the minimum is 1 MiB. One read from the transport or the database may exceed it.
+    pub fn buffer_bytes(mut self, max: usize) -> Self {
+        self.settings.buffer = max.max(1 << 20);
+        self
+    }
+
+    /// Switches the circuit breakers off. Every failure then uses an attempt, even if a handler fails for all keys.
+    pub fn without_circuit_breaker(mut self) -> Self {
+        self.settings.circuit_breaker = false;
         self
     }
 
@@ -113,7 +144,7 @@ impl<S: Store> Service<S> {
     }
 
     /// Limits the rate of retries across all processes of the service, so that an outage does not end in a retry storm.
-    /// Defaults to 100 per second.
+    /// Defaults to 100 per second. Retries that succeed do not count.
     pub fn retry_budget(mut self, budget: Budget) -> Self {
         self.settings.budget = budget;
         self

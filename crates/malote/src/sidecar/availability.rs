@@ -1,11 +1,14 @@
 //! Whether the application is up. While it is down the consumer leaves its group, so another replica takes its partitions.
 
-use super::Endpoint;
+use super::{Endpoint, FailedProbe};
 use crate::{
     pause::StartTask,
     supervise::{Ended, Heartbeat},
 };
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::sync::{Notify, watch};
 
 const PROBE_INTERVAL: Duration = Duration::from_millis(250);
@@ -16,11 +19,29 @@ pub(crate) struct Availability {
     endpoint: Arc<dyn Endpoint>,
     is_up: watch::Sender<bool>,
     doubt: Arc<Notify>,
+    /// When the application last handled an event.
+    last_success: watch::Sender<Option<Instant>>,
+    request_timeout: Duration,
 }
 
 impl Availability {
-    pub(super) fn new(endpoint: Arc<dyn Endpoint>) -> Self {
-        Self { endpoint, is_up: watch::Sender::new(false), doubt: Arc::default() }
+    pub(super) fn new(endpoint: Arc<dyn Endpoint>, request_timeout: Duration) -> Self {
+        let (is_up, doubt, last_success) = Default::default();
+        Self { endpoint, is_up, doubt, last_success, request_timeout }
+    }
+
+    /// The application has handled an event.
+    pub(super) fn alive(&self) {
+        self.last_success.send_replace(Some(Instant::now()));
+    }
+
+    /// Returns why the application is down. One that keeps handling events is only busy if the probe times out.
+    async fn probe(&self) -> Option<String> {
+        let begun = Instant::now();
+        let FailedProbe { why, is_timeout } = self.endpoint.probe().await.err()?;
+        // a frozen application's last success is a whole timeout before its requests time out
+        let is_alive = self.last_success.borrow().is_some_and(|success| success + self.request_timeout / 2 > begun);
+        (!(is_timeout && is_alive)).then_some(why)
     }
 
     /// Asks for a probe. There is none while requests get their responses.
@@ -49,7 +70,7 @@ impl Availability {
         let probes = async {
             let mut was_down = false;
             loop {
-                let failure = heartbeat.idle(self.endpoint.probe()).await.err();
+                let failure = heartbeat.idle(self.probe()).await;
                 self.is_up.send_replace(failure.is_none());
                 match (std::mem::replace(&mut was_down, failure.is_some()), &failure) {
                     (false, Some(why)) => {

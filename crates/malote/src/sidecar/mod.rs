@@ -7,7 +7,7 @@
 //!                  application: BEGIN · admit · its work · publish, reply · COMMIT
 //! ```
 //!
-//! A push takes the path of an effect (`consumer/effects.rs`). `postgres.rs` makes the request, and `availability.rs` stops
+//! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres.rs` makes the request, and `availability.rs` stops
 //! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons.
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
@@ -15,24 +15,33 @@
 mod availability;
 #[cfg(feature = "postgres")]
 mod postgres;
-mod push_state;
 
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
-pub use postgres::{Subscriptions, mount, mount_publisher};
-pub(crate) use push_state::PushState;
+pub use postgres::{Subscriptions, TypeSettings, mount, mount_publisher};
 
 use crate::any_handler::CallResult;
-use malote_core::{Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext};
+use malote_core::{
+    Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext, internal::delivery::Load,
+};
+use std::time::Duration;
 
 /// The connection to an application.
 pub trait Endpoint: Send + Sync + 'static {
-    /// Sends one request, within the timeout.
+    /// Sends one request, within its timeout.
     fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response>;
     /// Returns why the application is down, if it is.
-    fn probe(&self) -> BoxFuture<'_, Result<(), String>>;
+    fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>>;
     /// Whether a connection fails. Unlike a probe, this leaves no line in the application's access log.
     fn refuses_connections(&self) -> BoxFuture<'_, bool>;
+}
+
+/// Why a probe has failed.
+pub struct FailedProbe {
+    /// The cause.
+    pub why: String,
+    /// Whether it has only timed out, as it does behind the requests of a busy application.
+    pub is_timeout: bool,
 }
 
 /// One attempt at an event.
@@ -45,6 +54,8 @@ pub struct Request<'a> {
     pub token: Option<String>,
     /// The trace that the application continues.
     pub trace: Option<TraceContext>,
+    /// The time limit.
+    pub timeout: Duration,
 }
 
 /// How a request has ended.
@@ -53,10 +64,26 @@ pub enum Response {
     Success,
     /// The application has failed, rejected or deferred the event.
     Failure(Failure),
+    /// It has failed with a status that suggests a wrong URL, or a missing login or header.
+    Refused(String),
+    /// It is overloaded, and asks for this delay.
+    Overloaded(Duration, String),
+    /// It has not responded in time.
+    TimedOut(String),
     /// It may have got the request, and may be down now.
     Lost(String),
     /// It has not got the request.
     Unreachable(String),
+}
+
+/// What a push has learned besides its outcome.
+#[derive(Default)]
+pub(crate) struct PushReport {
+    /// The number of the request, if the application has answered it with a failure.
+    pub(crate) failed_request: Option<i64>,
+    /// Whether the response suggests a misconfigured endpoint.
+    pub(crate) is_refusal: bool,
+    pub(crate) load: Option<Load>,
 }
 
 /// An application, as the consumer sees it.
@@ -67,7 +94,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
         event: &'a Envelope,
         lane: &'a Lane,
         parked: Option<Admission>,
-        push: &'a PushState,
+        report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
 
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
@@ -84,8 +111,8 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     /// Whether it calls `admit`, so that a repeated request has no effect.
     fn admits(&self) -> bool;
 
-    /// The application may have published. It notifies only an idle relay.
-    fn wake_relay(&self);
+    /// It has committed an event, so it is alive and may have published.
+    fn committed(&self);
 
     fn availability(&self) -> &Availability;
 }

@@ -1,20 +1,27 @@
 //! Pushes events to an application that shares the service's PostgreSQL database.
 
-use super::{Application, Availability, Endpoint, PushState, Request, Response};
+use super::{Application, Availability, Endpoint, PushReport, Request, Response};
 use crate::{
-    Outbox, Service,
+    HandlerLimits, Outbox, Service,
     any_handler::{CallResult, cause_of, rejected},
     saga::begin_external,
 };
 use malote_core::{
-    Admission, BoxFuture, Envelope, EventType, Failure, Lane, Outcome, StoreError, chain, internal::Incident,
+    Admission, BoxFuture, Envelope, EventType, Failure, Lane, Outcome, StoreError, chain,
+    internal::{Incident, delivery::Load},
+    retry::Policy,
     saga::Address,
 };
 use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
 };
-use std::{collections::HashSet, error::Error, sync::Arc, time::Duration};
+use std::{
+    collections::{HashMap, HashSet},
+    error::Error,
+    sync::Arc,
+    time::Duration,
+};
 use tokio::{
     sync::Mutex,
     time::{Instant, timeout_at},
@@ -36,8 +43,20 @@ pub struct Subscriptions {
     pub commands: Vec<EventType>,
     /// Whether a successful response suffices, without an inbox row.
     pub at_least_once: bool,
-    /// The endpoint's timeout.
+    /// The time limit of a request.
     pub timeout: Duration,
+    /// The types that have settings of their own.
+    pub by_type: HashMap<String, TypeSettings>,
+}
+
+/// How a sidecar delivers one type.
+pub struct TypeSettings {
+    /// The time limit of a request.
+    pub timeout: Duration,
+    /// The retry policy.
+    pub policy: Policy,
+    /// The concurrency and rate limits.
+    pub limits: HandlerLimits,
 }
 
 /// Makes `service` the sidecar of the application at `endpoint`.
@@ -46,18 +65,24 @@ pub fn mount(
     endpoint: Arc<dyn Endpoint>,
     subscriptions: Subscriptions,
 ) -> Service<Postgres> {
-    let Subscriptions { events, commands, at_least_once, timeout } = subscriptions;
+    let Subscriptions { events, commands, at_least_once, timeout, by_type } = subscriptions;
     let application = PostgresApplication {
         service: service.name.clone(),
         outbox: service.outbox(),
-        availability: Availability::new(endpoint.clone()),
+        availability: Availability::new(endpoint.clone(), timeout),
         endpoint,
         commands: commands.iter().map(|command| command.name.clone()).collect(),
         at_least_once,
         timeout,
+        timeouts: by_type.iter().map(|(kind, settings)| (kind.clone(), settings.timeout)).collect(),
         key: Mutex::default(),
     };
-    mount_publisher(service).push_to(Arc::new(application), events, commands)
+    let mut service = mount_publisher(service).push_to(Arc::new(application), events, commands);
+    for (kind, TypeSettings { policy, limits, .. }) in by_type {
+        service.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
+        service.limits.insert(kind, limits);
+    }
+    service
 }
 
 /// Makes `service` the sidecar of an application that only publishes.
@@ -74,6 +99,8 @@ struct PostgresApplication {
     commands: HashSet<String>,
     at_least_once: bool,
     timeout: Duration,
+    /// Those of single types.
+    timeouts: HashMap<String, Duration>,
     key: Mutex<Option<TokenKey>>,
 }
 
@@ -104,12 +131,13 @@ impl PostgresApplication {
         event: &Envelope,
         lane: &Lane,
         parked: Option<Admission>,
-        push: &PushState,
+        report: &mut PushReport,
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
         let is_command = self.commands.contains(&event.kind);
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
-        let deadline = Instant::now() + self.timeout + STORE_MARGIN;
+        let timeout = self.timeouts.get(&event.kind).copied().unwrap_or(self.timeout);
+        let deadline = Instant::now() + timeout + STORE_MARGIN;
         let Ok(settled) = timeout_at(deadline, self.settled(event, address)).await else {
             return Ok(Err(STORE_TIMED_OUT.into()));
         };
@@ -117,8 +145,7 @@ impl PostgresApplication {
             return Ok(Ok(result));
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
-        let attempt =
-            Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout: self.timeout };
+        let attempt = Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout };
         let token = match self.at_least_once {
             true => None,
             false => {
@@ -130,37 +157,52 @@ impl PostgresApplication {
             }
         };
         // the application would not get its whole timeout
-        if Instant::now() + self.timeout > deadline {
+        if Instant::now() + timeout > deadline {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
             None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
         };
-        match self.endpoint.send(Request { event, idempotency_key, token, trace }).await {
-            // `admit` refuses a command that another delivery has answered meanwhile
+        let sent = Instant::now();
+        let failure = match self.endpoint.send(Request { event, idempotency_key, token, trace, timeout }).await {
             Response::Success => {
+                self.committed();
+                report.load = (sent.elapsed() < timeout / 2).then_some(Load::Light);
+                // `admit` refuses a command that another delivery has answered meanwhile
                 let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
-                match timeout_at(deadline, self.settled(event, address)).await {
+                return match timeout_at(deadline, self.settled(event, address)).await {
                     Ok(settled) => Ok(Ok(settled?.unwrap_or(accepted))),
                     Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
-                }
+                };
             }
-            Response::Failure(failure) => {
-                // a restore may have replaced it
-                *self.key.lock().await = None;
-                push.mark_failed(request);
-                Err(failure)
+            Response::Failure(failure) => failure,
+            Response::Refused(why) => {
+                report.is_refusal = true;
+                Failure::retry(why)
+            }
+            Response::Overloaded(delay, why) => {
+                report.load = Some(Load::RetryAfter(delay));
+                Failure::defer(delay, why)
+            }
+            Response::TimedOut(why) => {
+                report.load = Some(Load::TimedOut);
+                self.availability.doubt();
+                return Err(Failure::retry(why));
             }
             Response::Lost(why) => {
                 self.availability.doubt();
-                Err(Failure::retry(why))
+                return Err(Failure::retry(why));
             }
             Response::Unreachable(why) => {
                 self.availability.doubt();
-                Ok(Err(why))
+                return Ok(Err(why));
             }
-        }
+        };
+        // a restore may have replaced it
+        *self.key.lock().await = None;
+        report.failed_request = Some(request);
+        Err(failure)
     }
 }
 
@@ -170,9 +212,9 @@ impl Application<Postgres> for PostgresApplication {
         event: &'a Envelope,
         lane: &'a Lane,
         parked: Option<Admission>,
-        push: &'a PushState,
+        report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, lane, parked, push))
+        Box::pin(self.request(event, lane, parked, report))
     }
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {
@@ -200,7 +242,9 @@ impl Application<Postgres> for PostgresApplication {
         !self.at_least_once
     }
 
-    fn wake_relay(&self) {
+    fn committed(&self) {
+        self.availability.alive();
+        // `publish` notifies only an idle relay
         if self.admits() {
             tokens::wake_relay(self.outbox.store());
         }

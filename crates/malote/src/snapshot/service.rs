@@ -48,9 +48,21 @@ pub(crate) async fn observe(
 }
 
 fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
-    let Overview { status, unhandled, settings, table_relays, backlogs, flows, incidents, pauses } = overview;
+    let Overview { status, unhandled, suspended, settings, table_relays, backlogs, flows, incidents, pauses } =
+        overview;
     let (name, processes) = (name.to_owned(), processes(&status.relays, &settings, table_relays));
-    ServiceSnapshot { name, status, processes, backlogs, unhandled, flows, incidents, pauses, ..Default::default() }
+    ServiceSnapshot {
+        name,
+        status,
+        processes,
+        backlogs,
+        unhandled,
+        suspended,
+        flows,
+        incidents,
+        pauses,
+        ..Default::default()
+    }
 }
 
 /// Reads the other parts, one query at a time.
@@ -70,6 +82,8 @@ async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<Ser
         Some(store) => {
             service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS).await).unwrap_or_default();
             service.pauses = known(unknown, Part::Pauses, store.pauses().await).unwrap_or_default();
+            let suspended = store.suspended(Status::COUNTED as u32 + 1).await;
+            service.suspended = known(unknown, Part::Suspended, suspended).unwrap_or_default();
         }
         None => {
             let unsupported = |part| (part, Unknown::Unavailable("not supported by its store"));

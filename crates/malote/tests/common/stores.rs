@@ -22,6 +22,8 @@ impl RawSql for malote::postgres::Tx {
 /// A store that a test can create and query.
 #[allow(async_fn_in_trait)]
 pub trait TestStore: ServiceStore<Tx: RawSql> {
+    /// The database's clock, in SQL.
+    const NOW: &str;
     /// With its URL, for other processes. None where its server cannot be had, which is then counted as skipped.
     async fn shared(name: &str) -> Option<(Self, String)>;
     async fn fresh(name: &str) -> Option<Self> {
@@ -39,6 +41,7 @@ pub trait TestStore: ServiceStore<Tx: RawSql> {
 }
 
 impl TestStore for Sqlite {
+    const NOW: &str = "(SELECT now FROM malote_clock)";
     async fn shared(name: &str) -> Option<(Self, String)> {
         let path = temp_path(&format!("{name}.db"));
         let store = Sqlite::open(&path).await.unwrap();
@@ -66,6 +69,7 @@ impl TestStore for Sqlite {
 }
 
 impl TestStore for malote::postgres::Postgres {
+    const NOW: &str = "malote.clock()";
     async fn shared(name: &str) -> Option<(Self, String)> {
         let migrate = async |url: String| {
             let store = Box::pin(Self::connect(&url)).await.unwrap();

@@ -57,7 +57,7 @@ impl Endpoint for Application {
         })
     }
 
-    fn probe(&self) -> BoxFuture<'_, Result<(), String>> {
+    fn probe(&self) -> BoxFuture<'_, Result<(), sidecar::FailedProbe>> {
         Box::pin(async { Ok(()) })
     }
 
@@ -78,7 +78,13 @@ fn runtime(store: &Postgres, log: &Arc<postgres::Log>, application: Application)
     let policy = Policy::default().within(YEARS).backoff(HOUR, HOUR);
     let service = Service::new("depot", store.clone(), log.clone()).retry(policy).retention(long_retention());
     let events = vec![EventType::of::<Parcel>()];
-    let subscriptions = Subscriptions { events, commands: Vec::new(), at_least_once: false, timeout: HOUR };
+    let subscriptions = Subscriptions {
+        events,
+        commands: Vec::new(),
+        at_least_once: false,
+        timeout: HOUR,
+        by_type: Default::default(),
+    };
     Runtime::new().with(sidecar::mount(service, Arc::new(application), subscriptions))
 }
 

@@ -34,7 +34,7 @@ impl Endpoint for Application {
     fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Response> {
         Box::pin(async { Response::Success })
     }
-    fn probe(&self) -> BoxFuture<'_, Result<(), String>> {
+    fn probe(&self) -> BoxFuture<'_, Result<(), sidecar::FailedProbe>> {
         Box::pin(async { Ok(()) })
     }
     fn refuses_connections(&self) -> BoxFuture<'_, bool> {
@@ -63,7 +63,13 @@ async fn start_process(server: &servers::Postgres, kind: &str) -> Running {
     let service = Service::new("shop", store.clone(), Arc::new(log));
     let service = if kind == "sidecar" {
         let events = vec![EventType::of::<Ping>()];
-        let subscriptions = Subscriptions { events, commands: Vec::new(), at_least_once: false, timeout: HOUR };
+        let subscriptions = Subscriptions {
+            events,
+            commands: Vec::new(),
+            at_least_once: false,
+            timeout: HOUR,
+            by_type: Default::default(),
+        };
         sidecar::mount(service, Arc::new(Application), subscriptions)
     } else {
         let reserve = step("reserve", |key: &String| Reserve(key.clone())).within(HOUR).nothing_to_undo();

@@ -28,6 +28,8 @@ const LOGGED_AHEAD: i64 = 32;
 pub enum Kind {
     KillProcess,
     FreezeProcess,
+    HandlerOutage,
+    BadEvents,
     CutConnections,
     KillPostgres,
     FullDisk,
@@ -59,6 +61,8 @@ impl Kind {
         let everywhere = [
             KillProcess,
             FreezeProcess,
+            HandlerOutage,
+            BadEvents,
             CutConnections,
             KillPostgres,
             FullDisk,
@@ -95,6 +99,8 @@ impl Gate {
         match kind {
             Kind::KillProcess => return self.stop_process(Fault::Kill(service)).await,
             Kind::FreezeProcess => return self.stop_process(Fault::Freeze(service)).await,
+            Kind::HandlerOutage => return self.fail_handler().await,
+            Kind::BadEvents => return self.send_bad_events().await,
             Kind::FullDisk => return self.fill_disk(service).await,
             Kind::LostSequence => return self.lose_sequence(reader).await,
             Kind::Restore => return self.restore(reader).await,

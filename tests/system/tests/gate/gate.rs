@@ -137,6 +137,10 @@ impl Gate {
         self.wait_up_to(1_000).await;
     }
 
+    pub fn payments_sent(&self) -> i64 {
+        self.payments.sent() as i64
+    }
+
     pub async fn until_served(&mut self) {
         self.payments.until_served(self.payments.sent()).await;
         self.orders.until_served(self.orders.sent()).await;

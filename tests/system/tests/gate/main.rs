@@ -4,6 +4,7 @@
 
 mod faults;
 mod gate;
+mod handlers;
 mod kafka;
 mod operator;
 mod postgres;
@@ -37,13 +38,13 @@ mod own_broker {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_short_gate_on_the_log_finds_no_violation() {
-        let mut kinds = [Kind::LogFailover, Kind::RestoreLog].into_iter();
+        let mut kinds = [Kind::LogFailover, Kind::RestoreLog, Kind::BadEvents].into_iter();
         Box::pin(run(Setup::SeparateLog, 2, |_| kinds.next())).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_short_gate_in_other_languages_finds_no_violation() {
-        let mut kinds = [Kind::FreezeAdmitted, Kind::LateCommit, Kind::KillSidecar].into_iter();
+        let mut kinds = [Kind::FreezeAdmitted, Kind::LateCommit, Kind::KillSidecar, Kind::HandlerOutage].into_iter();
         Box::pin(run(Setup::Polyglot, 3, |_| kinds.next())).await;
     }
 

@@ -5,6 +5,7 @@ mod commands;
 mod concurrency;
 mod connections;
 mod deliveries;
+mod endpoint;
 mod redrives;
 mod saga;
 mod scene;

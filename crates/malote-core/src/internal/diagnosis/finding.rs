@@ -102,6 +102,8 @@ kinds! {
     OutboxLag = "outbox_lag", Critical;
     /// Scheduled messages are not sent in time.
     ScheduledLate = "scheduled_late", Critical;
+    /// A circuit breaker has suspended messages.
+    CircuitBreaker = "circuit_breaker", Critical;
     /// There are dead letters.
     DeadLetters = "dead_letters", Critical;
     /// There are stuck sagas.

@@ -55,6 +55,7 @@ pub(super) fn service(service: &ServiceSnapshot, Snapshot { broker, limits, .. }
     let findings = findings
         .chain(service.incidents.iter().filter(|row| !row.incident.needs_reset()).map(incident))
         .chain(service.pauses.iter().map(|pause| paused(service, pause)))
+        .chain(circuit_breakers(service, limits))
         .chain(backlogs(service, broker))
         .chain(no_handler(service))
         .chain(no_saga_code(service))
@@ -248,8 +249,20 @@ fn backlogs(service: &ServiceSnapshot, broker: &Broker) -> Vec<Finding> {
 fn parked(service: &ServiceSnapshot) -> Option<Finding> {
     let parked = service.sum(|consumer| consumer.parked_messages);
     let oldest = service.status.consumers.iter().filter_map(|of| of.oldest_parked_seconds).fold(0.0, f64::max);
-    let summary = format!("{} parked after a failure, the oldest for {}", count(parked, "message"), age(oldest));
+    let summary = format!("{} parked for a later attempt, the oldest for {}", count(parked, "message"), age(oldest));
     (parked > 0).then(|| Finding::new(Kind::Parked, summary).command(&["parked"]))
+}
+
+fn circuit_breakers(service: &ServiceSnapshot, limits: &Limits) -> impl Iterator<Item = Finding> {
+    service.suspended.iter().map(|of| {
+        let (keys, oldest) = (count(of.keys, "key"), age(of.oldest_seconds));
+        let summary =
+            format!("the circuit breaker of {} has suspended {keys}, the oldest for {oldest}: {}", of.kind, of.cause);
+        Finding::new(Kind::CircuitBreaker, summary)
+            .advice("Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.")
+            .command(&["parked", "--class", "suspended"])
+            .warning_if(of.oldest_seconds <= limits.age.as_secs_f64())
+    })
 }
 
 fn no_handler(service: &ServiceSnapshot) -> impl Iterator<Item = Finding> {

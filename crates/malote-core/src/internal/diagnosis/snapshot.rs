@@ -2,7 +2,7 @@
 
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
-    internal::{IncidentRow, PartitionOwner, Pause},
+    internal::{IncidentRow, PartitionOwner, Pause, SuspendedType},
     saga,
 };
 use serde::Serialize;
@@ -66,6 +66,8 @@ pub struct ServiceSnapshot {
     pub is_backlog_live: bool,
     /// Parked messages that no process has a handler for.
     pub unhandled: Vec<UnhandledType>,
+    /// Messages that circuit breakers have suspended.
+    pub suspended: Vec<SuspendedType>,
     /// Overdue and late flows, counted by type.
     pub flows: Vec<FlowStatus>,
     /// The flows that are overdue for longest.
@@ -89,6 +91,8 @@ pub enum Part {
     Incidents,
     /// [`ServiceSnapshot::pauses`].
     Pauses,
+    /// [`ServiceSnapshot::suspended`].
+    Suspended,
     /// [`ServiceSnapshot::processes`], except for the relays' leases.
     Processes,
     /// The backlogs that the service has reported.
@@ -109,6 +113,7 @@ impl Part {
         match self {
             Self::Incidents => "incidents",
             Self::Pauses => "paused consumers",
+            Self::Suspended => "circuit breakers",
             Self::Processes => "processes",
             Self::Backlogs => "reported backlogs",
             Self::Flows => "overdue flows",

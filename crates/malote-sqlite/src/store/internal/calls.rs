@@ -8,6 +8,10 @@ use malote_core::{
 };
 
 impl Calls for Sqlite {
+    fn max_transactions(&self) -> usize {
+        1
+    }
+
     fn due_calls<'a>(&'a self, consumer: &'a str, calls: &'a [PendingCall]) -> InspectFuture<'a, Vec<bool>> {
         const CHECKING: &str = "checking whether calls are due";
         Box::pin(async move {

@@ -3,6 +3,7 @@
 mod calls;
 mod deliveries;
 mod incidents;
+mod lanes;
 mod offsets;
 mod open_flows;
 mod outbox;

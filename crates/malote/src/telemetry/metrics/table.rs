@@ -206,6 +206,12 @@ pub const ALL: &[Metric] = &[
         "Time since the oldest parked message was parked; 0 when there is none.",
     ),
     gauge(
+        "malote_suspended_keys",
+        Unit::Count,
+        &["consumer", "type"],
+        "Keys whose next message a circuit breaker has suspended; 0 once all have resumed.",
+    ),
+    gauge(
         "malote_unhandled_oldest_age_seconds",
         Unit::Seconds,
         &["consumer", "type"],

@@ -108,11 +108,11 @@ async fn a_retry_that_hangs_holds_up_its_own_key_only<S: TestStore>(scene: Scene
 async fn no_more_retries_are_under_way_than_may_be<S: TestStore>(scene: Scene<S>) {
     let provider = Provider::default();
     provider.fail(0..4);
-    let running = scene.start(scene.caller(&provider).effects_at_once(1)).await;
+    let running = scene.start(scene.caller(&provider).effects_at_once(2)).await;
     scene.ask([ping("hangs", 0)]).await;
     provider.until_begun(0).await;
     scene.caller.until_count("select count(*) from malote.parked where attempts > 0", 1).await;
-    // its next attempt hangs, in the only place that there is for one
+    // its next attempt hangs in the one slot that retries may use
     provider.hold([0]);
     provider.until_blocked(0).await;
     scene.ask((1..4).map(|n| ping(&format!("k{n}"), n))).await;

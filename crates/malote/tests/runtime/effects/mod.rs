@@ -2,7 +2,7 @@
 
 mod batch;
 mod fairness;
-mod fixture;
+pub mod fixture;
 mod killed;
 mod outage;
 mod rebalance;

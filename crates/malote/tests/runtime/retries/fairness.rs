@@ -15,7 +15,8 @@ async fn bad_rows_do_not_starve_fresh_ones<S: TestStore>(scene: Scene<S>) {
     // more than a batch, and more than one claim takes
     const BAD: i64 = 140;
     let policy = Policy::default().attempts(u32::MAX).backoff(Duration::from_millis(1), Duration::from_millis(50));
-    let worker = scene.worker(policy).batch(50).retry_budget(Budget { per_second: 1e6, burst: 1e6 });
+    let worker =
+        scene.worker(policy).without_circuit_breaker().batch(50).retry_budget(Budget { per_second: 1e6, burst: 1e6 });
     let running = scene.start(worker, 0..BAD).await;
     ask(&scene.asker, (0..BAD).map(|n| ping(&format!("bad{n}"), n))).await;
     scene.store.until_count("select count(*) from malote.parked", BAD).await;
@@ -111,7 +112,7 @@ async fn a_budget_is_shared_by_all_processes<S: TestStore>(scene: Scene<S>) {
     // four of them, as four processes would be
     let mut workers = Vec::new();
     for _ in 0..4 {
-        workers.push(serve(scene.worker(policy).retry_budget(budget)).await);
+        workers.push(serve(scene.worker(policy).without_circuit_breaker().retry_budget(budget)).await);
     }
     deliver(&scene.log, (0..KEYS).map(|n| ping(&format!("k{n}"), n))).await;
     scene.store.until_count("select count(*) from malote.parked", KEYS).await;

@@ -5,6 +5,7 @@ mod backlog;
 mod deadlines;
 mod failures;
 mod operations;
+mod outages;
 mod outcomes;
 pub mod shop;
 mod versions;

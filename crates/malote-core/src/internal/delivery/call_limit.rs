@@ -1,0 +1,105 @@
+//! Adapts the number of concurrent calls to an endpoint: it halves on overload, and grows by one after a round of successes.
+
+use std::time::{Duration, Instant};
+
+/// The pause after a first `Retry-After`. It doubles up to the requested delay while the next call gets one too.
+const FIRST_PAUSE: Duration = Duration::from_millis(100);
+/// A call that begins later than this after a pause shows that no calls were waiting.
+const PROMPT: Duration = Duration::from_secs(1);
+
+/// What the end of a call says about its endpoint's load.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Load {
+    /// It succeeded well within its timeout.
+    Light,
+    /// It timed out.
+    TimedOut,
+    /// The endpoint is overloaded, and asks for this delay.
+    RetryAfter(Duration),
+}
+
+/// How many calls may run at once, and when.
+#[derive(Clone, Copy, Debug)]
+pub struct CallLimit {
+    max: usize,
+    limit: usize,
+    successes: usize,
+    /// When the last overload was counted. Calls that began earlier report the same one.
+    reduced: Option<Instant>,
+    pause: Duration,
+    paused_until: Option<Instant>,
+}
+
+impl CallLimit {
+    /// Starts at the configured maximum.
+    pub fn new(max: usize) -> Self {
+        Self { max, limit: max, successes: 0, reduced: None, pause: Duration::ZERO, paused_until: None }
+    }
+
+    /// How many calls may run at once.
+    pub fn limit(&self) -> usize {
+        self.limit
+    }
+
+    /// The end of the current pause, in which no call may begin.
+    pub fn paused_until(&self, now: Instant) -> Option<Instant> {
+        self.paused_until.filter(|until| now < *until)
+    }
+
+    /// Records the end of a call.
+    pub fn report(&mut self, begun: Instant, now: Instant, load: Load) {
+        if self.reduced.is_some_and(|reduced| begun <= reduced) {
+            return;
+        }
+        if load == Load::Light {
+            (self.successes, self.pause) = (self.successes + 1, Duration::ZERO);
+            if self.successes >= self.limit {
+                (self.limit, self.successes) = (self.max.min(self.limit.saturating_add(1)), 0);
+            }
+            return;
+        }
+        (self.limit, self.successes, self.reduced) = ((self.limit / 2).max(1), 0, Some(now));
+        if let Load::RetryAfter(delay) = load {
+            let was_waiting = self.paused_until.is_some_and(|until| begun < until + PROMPT);
+            self.pause = FIRST_PAUSE.max(self.pause * 2 * u32::from(was_waiting)).min(delay);
+            self.paused_until = Some(now + self.pause);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MS: Duration = Duration::from_millis(1);
+    const MINUTE: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn a_round_of_timeouts_halves_the_limit_once_and_successes_restore_it() {
+        let (mut calls, now) = (CallLimit::new(16), Instant::now());
+        (0..16).for_each(|_| calls.report(now, now + MS, Load::TimedOut));
+        assert_eq!((calls.limit(), calls.paused_until(now)), (8, None));
+        (0..8).for_each(|_| calls.report(now + MS * 2, now + MS * 3, Load::Light));
+        assert_eq!(calls.limit(), 9);
+        (0..1_000).for_each(|_| calls.report(now + MS * 2, now + MS * 3, Load::Light));
+        assert_eq!(calls.limit(), 16);
+    }
+
+    /// The pauses after calls that each get `Retry-After`, and begin `idle` after the previous pause.
+    fn pauses(idle: Duration) -> Vec<u128> {
+        let (mut calls, mut now) = (CallLimit::new(16), Instant::now());
+        let pauses = (0..12).map(|_| {
+            calls.report(now, now, Load::RetryAfter(MINUTE));
+            let pause = calls.paused_until(now).unwrap() - now;
+            now += pause + idle;
+            pause.as_millis()
+        });
+        pauses.collect()
+    }
+
+    #[test]
+    fn pauses_grow_to_the_requested_delay_only_while_calls_are_waiting() {
+        assert_eq!(pauses(MS), [100, 200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000]);
+        assert_eq!(pauses(MINUTE), [100; 12]);
+    }
+}

@@ -1,0 +1,102 @@
+//! Decides how many transactions handle messages at once, each with its own keys.
+//!
+//! A further transaction is worth its cost when messages would otherwise wait too long, or when a backlog fills it. But messages
+//! of different keys may update the same rows, and PostgreSQL takes a second to detect a deadlock. So after a conflict,
+//! transactions take turns, for longer each time.
+
+use std::time::Duration;
+
+/// The fewest quick messages that are worth a transaction of their own.
+const MIN_MESSAGES: usize = 32;
+/// For how many messages transactions take turns after a first conflict.
+const FIRST_PENALTY: usize = 1_000;
+const PENALTY_GROWTH: usize = 8;
+/// A conflict after this many times the last penalty without one counts as a first conflict.
+const FORGIVEN_AFTER: usize = 16;
+
+/// The recent behaviour of a consumer's handlers.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Concurrency {
+    /// A moving average of a handler's time for one message.
+    per_message: Duration,
+    penalty: usize,
+    since_conflict: usize,
+}
+
+impl Concurrency {
+    /// How many transactions should share `messages`, so that none waits longer than `max_wait`.
+    pub fn transactions(&self, messages: usize, max_wait: Duration) -> usize {
+        let by_time = (self.per_message.div_duration_f64(max_wait) * messages as f64).ceil() as usize;
+        if self.is_serial() { 1 } else { by_time.max(messages / MIN_MESSAGES).min(messages).max(1) }
+    }
+
+    /// Whether transactions take turns because of a conflict.
+    pub fn is_serial(&self) -> bool {
+        self.since_conflict < self.penalty
+    }
+
+    /// A handler's recent time for one message.
+    pub fn per_message(&self) -> Duration {
+        self.per_message
+    }
+
+    /// Records that handlers took this long for so many messages.
+    pub fn measured(&mut self, messages: usize, took: Duration) {
+        if let Some(each) = took.checked_div(u32::try_from(messages).unwrap_or(u32::MAX)) {
+            self.per_message = self.per_message / 2 + each / 2;
+        }
+    }
+
+    /// Records the end of a transaction, and whether it had a conflict while others were running.
+    pub fn ended(&mut self, messages: usize, had_conflict: bool) {
+        self.since_conflict = self.since_conflict.saturating_add(messages);
+        if had_conflict && !self.is_serial() {
+            let is_repeated = self.since_conflict / FORGIVEN_AFTER < self.penalty;
+            self.penalty = if is_repeated { self.penalty.saturating_mul(PENALTY_GROWTH) } else { FIRST_PENALTY };
+            self.since_conflict = 0;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WAIT: Duration = Duration::from_millis(50);
+
+    fn with_handler(micros: u64) -> Concurrency {
+        let mut concurrency = Concurrency::default();
+        (0..40).for_each(|_| concurrency.measured(10, Duration::from_micros(micros * 10)));
+        concurrency
+    }
+
+    #[test]
+    fn transactions_follow_the_waiting_time_or_the_backlog() {
+        let transactions = |micros| [1, 4, 16, 128].map(|messages| with_handler(micros).transactions(messages, WAIT));
+        assert_eq!(transactions(100), [1, 1, 1, 4]);
+        assert_eq!(transactions(10_000), [1, 1, 4, 26]);
+        assert_eq!(transactions(100_000), [1, 4, 16, 128]);
+    }
+
+    #[test]
+    fn concurrency_that_always_conflicts_is_rarely_tried() {
+        let (mut concurrency, mut tried) = (with_handler(100), 0);
+        for _ in 0..10_000 {
+            let is_concurrent = concurrency.transactions(500, WAIT) > 1;
+            tried += u32::from(is_concurrent);
+            concurrency.ended(500, is_concurrent);
+        }
+        assert_eq!(tried, 6);
+    }
+
+    #[test]
+    fn rare_conflicts_do_not_add_up() {
+        let mut concurrency = with_handler(100);
+        for _ in 0..20 {
+            concurrency.ended(100_000, true);
+            assert!(concurrency.is_serial());
+            concurrency.ended(FIRST_PENALTY, false);
+            assert!(!concurrency.is_serial());
+        }
+    }
+}

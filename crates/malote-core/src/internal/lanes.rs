@@ -1,0 +1,59 @@
+//! Operations on lanes beyond [`ParkingStore`](crate::ParkingStore): for circuit breakers, the retry budget and sagas.
+
+use super::{StoredRecord, delivery::Pick};
+use crate::{
+    ClaimDue, Due, Lane,
+    inspect::InspectFuture,
+    rows::{Columns, FromRow, Unreadable},
+};
+use serde::Serialize;
+use std::time::Duration;
+
+/// Each operation is a transaction of its own.
+pub trait Lanes {
+    /// Returns the types that have suspended messages. Their keys are counted up to `limit`.
+    fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>>;
+    /// Claims lanes whose head is a suspended message of this type, whether they are due or not.
+    fn claim_suspended<'a>(
+        &'a self,
+        consumer: &'a str,
+        kind: &'a str,
+        pick: Pick,
+        request: &'a ClaimDue,
+    ) -> InspectFuture<'a, Due>;
+    /// Returns tokens to the retry budget.
+    fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
+    /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,
+    /// redriven and attempted commands stay.
+    fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()>;
+    /// Returns the dead letters of these lanes.
+    fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>>;
+}
+
+/// The messages of one type that a circuit breaker has suspended.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct SuspendedType {
+    /// The consumer.
+    pub consumer: String,
+    /// The type.
+    #[serde(rename = "type")]
+    pub kind: String,
+    /// The number of keys.
+    pub keys: u64,
+    /// How long the oldest has been parked.
+    pub oldest_seconds: f64,
+    /// The error of the newest.
+    pub cause: String,
+}
+
+impl FromRow for SuspendedType {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            consumer: row.get("consumer")?,
+            kind: row.get("type")?,
+            keys: row.get("keys")?,
+            oldest_seconds: row.get::<Option<Duration>>("age")?.unwrap_or_default().as_secs_f64(),
+            cause: row.get::<Option<String>>("cause")?.unwrap_or_default(),
+        })
+    }
+}

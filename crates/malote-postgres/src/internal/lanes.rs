@@ -1,0 +1,50 @@
+//! Suspended messages, refunds to the retry budget, and the commands and dead letters of sagas.
+
+use crate::{
+    Postgres,
+    parking::names,
+    record::{self, text},
+};
+use malote_core::{
+    ClaimDue, Due, Lane,
+    inspect::InspectFuture,
+    internal::{Lanes, StoredRecord, SuspendedType, delivery::Pick},
+};
+
+impl Lanes for Postgres {
+    fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>> {
+        let rows = self.inner.fetch_all(self.inner.sql.list_suspended.query().bind(i64::from(limit)));
+        self.with_context("listing suspended messages", async { record::read_all(&rows.await?) })
+    }
+
+    fn claim_suspended<'a>(
+        &'a self,
+        consumer: &'a str,
+        kind: &'a str,
+        pick: Pick,
+        request: &'a ClaimDue,
+    ) -> InspectFuture<'a, Due> {
+        let position = if let Pick::From(position) = pick { Some(position) } else { None };
+        let lanes = self.inner.sql.claim_suspended_lanes.query().bind(consumer).bind(text(kind));
+        let lanes = lanes.bind(i64::from(request.most)).bind(position);
+        self.with_context("claiming suspended messages", self.inner.claim_selected(consumer, lanes, request))
+    }
+
+    fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()> {
+        let refund = self.inner.sql.refund_retry_budget.query().bind(consumer).bind(f64::from(tokens));
+        self.with_context("refunding the retry budget", async { self.inner.execute(refund).await.map(drop) })
+    }
+
+    fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()> {
+        let (topics, keys) = names(lanes);
+        let merge = self.inner.sql.merge_repeats.query().bind(consumer).bind(topics).bind(keys);
+        self.with_context("merging repeated commands", async { self.inner.execute(merge).await.map(drop) })
+    }
+
+    fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
+        let (topics, keys) = names(lanes);
+        let rows =
+            self.inner.fetch_all(self.inner.sql.list_lane_letters.query().bind(consumer).bind(topics).bind(keys));
+        self.with_context("listing the dead letters of lanes", async { record::read_all(&rows.await?) })
+    }
+}

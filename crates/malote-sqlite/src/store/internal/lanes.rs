@@ -1,0 +1,68 @@
+//! Suspended messages, refunds to the retry budget, and the commands and dead letters of sagas.
+
+use crate::store::{
+    Sqlite, WriterKind, claim, failed, inbox,
+    record::{self, Query},
+};
+use malote_core::{
+    Admission, ClaimDue, Due, Lane,
+    inspect::InspectFuture,
+    internal::{Lanes, StoredRecord, SuspendedType, delivery::Pick},
+    rows::Columns,
+};
+use serde_json::{Value, json};
+use sqlx::{query, sqlite::SqliteRow};
+
+impl Lanes for Sqlite {
+    fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>> {
+        let rows = query(include_str!("../../../sql/list_suspended.sql")).bind(limit);
+        let rows = self.find("listing suspended messages", rows);
+        Box::pin(self.cached_if_empty(&self.0.poll_cache.suspended, String::new(), rows))
+    }
+
+    fn claim_suspended<'a>(
+        &'a self,
+        consumer: &'a str,
+        kind: &'a str,
+        pick: Pick,
+        request: &'a ClaimDue,
+    ) -> InspectFuture<'a, Due> {
+        Box::pin(claim::claim_suspended(self, consumer, kind, pick, request))
+    }
+
+    fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()> {
+        const DOING: &str = "refunding the retry budget";
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let refund = query(include_str!("../../../sql/spend_retry_budget.sql")).bind(record::text(consumer));
+            refund.bind(-f64::from(tokens)).execute(&mut *tx).await.map_err(failed(DOING))?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
+    fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()> {
+        const DOING: &str = "merging repeated commands";
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let merge = for_lanes(include_str!("../../../sql/merge_repeats.sql"), consumer, lanes);
+            let merged = merge.fetch_all(&mut *tx).await.map_err(failed(DOING))?;
+            inbox::mark(&mut tx, consumer, &Vec::from_iter(merged.iter().filter_map(admission)), inbox::DONE).await?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
+    fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
+        let letters = for_lanes(include_str!("../../../sql/list_lane_letters.sql"), consumer, lanes);
+        Box::pin(self.find("listing the dead letters of lanes", letters))
+    }
+}
+
+fn for_lanes(statement: &'static str, consumer: &str, lanes: &[Lane]) -> Query<'static> {
+    let lanes = Value::from_iter(lanes.iter().map(|lane| json!([lane.topic, lane.key])));
+    query(statement).bind(record::text(consumer)).bind(lanes.to_string())
+}
+
+fn admission(row: &SqliteRow) -> Option<Admission> {
+    let row = record::Columns(row);
+    Some(Admission { event_id: row.uuid("event_id").ok()??, day: row.day("day").ok()?? })
+}

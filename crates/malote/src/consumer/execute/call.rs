@@ -1,0 +1,91 @@
+//! The call of an effect or a push, with no transaction open.
+//!
+//! ```text
+//!   an effect   [ check · call · record ]     holds its slot throughout, so that a crash repeats few calls
+//!   a push        check [ call ] record       holds it for the call only, if `admit` makes a repeat harmless
+//! ```
+
+use super::{Consumer, ExecutionError, RoutedMessage};
+use crate::{
+    combiner::{Combiner, GroupLimits},
+    consumer::schedule::CallSlot,
+};
+use malote_core::{
+    ServiceStore,
+    internal::{InternalStore, PendingCall, delivery::State},
+};
+use std::time::{Duration, Instant};
+
+/// The calls that wait to learn whether they are due.
+pub(in crate::consumer) type CallChecks = Combiner<PendingCall, Result<bool, ExecutionError>>;
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Makes a message's call, unless it is a duplicate, its lane is blocked or its circuit breaker is open. The outcome stays in
+    /// its state until a transaction takes it, so an unavailable store costs no second call.
+    pub(super) async fn call<'c>(
+        &'c self,
+        message: &RoutedMessage<'_, S>,
+        slot: &mut Option<CallSlot<'c>>,
+    ) -> Result<(), ExecutionError> {
+        let (Some(route), Some(event)) = (message.route, message.envelope()) else { return Ok(()) };
+        let is_pending = message.state().is_pending();
+        if !route.traits.has_call || !is_pending || self.obstacle(message).is_some() {
+            return Ok(());
+        }
+        let checked = Instant::now();
+        if !self.is_call_due(message, event).await? {
+            return Ok(());
+        }
+        if slot.is_none() {
+            *slot = self.stop.run_until_cancelled(self.call_slot()).await;
+            // a long wait could span a failover, or an operator's redrive
+            if slot.is_some()
+                && checked.elapsed() > self.timing().offset_check
+                && !self.is_call_due(message, event).await?
+            {
+                return Ok(());
+            }
+        }
+        if self.stop.is_cancelled() {
+            return Err(ExecutionError::Stopped);
+        }
+        if !route.gate.permit(&mut message.state()) {
+            return Ok(());
+        }
+        *message.state() = State::Calling;
+        let called = route.target.call(self, message, event).await;
+        slot.take_if(|_| route.traits.is_idempotent);
+        *message.state() = match called {
+            Ok(result) => State::Called(result),
+            Err(ExecutionError::Handler(error)) => State::Failed(error.without_conflict()),
+            Err(unavailable) => return Err(unavailable),
+        };
+        Ok(())
+    }
+
+    /// Asks the store whether a call is due, together with the other calls that are about to be made.
+    pub(in crate::consumer) async fn check_call(
+        &self,
+        store: &dyn InternalStore,
+        call: PendingCall,
+    ) -> Result<bool, ExecutionError> {
+        let check = |calls: Vec<PendingCall>| async move {
+            let due = async {
+                self.check_offsets_if_due().await?;
+                // waiting for a connection is no stall
+                self.heartbeat.idle(store.due_calls(&self.service.name, &calls)).await
+            };
+            match due.await {
+                Ok(due) => due.into_iter().map(Ok).collect(),
+                Err(error) => vec![Err(error.into()); calls.len()],
+            }
+        };
+        let limits = GroupLimits {
+            size: self.service.settings.batch,
+            wait: self.timing().effect_group_wait,
+            gather: Duration::ZERO,
+        };
+        let due = self.call_checks.run(call, limits, check).await;
+        due.unwrap_or_else(|| Err(ExecutionError::Unavailable("its check was cancelled".into())))
+    }
+}

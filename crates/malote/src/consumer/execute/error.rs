@@ -1,0 +1,152 @@
+//! Why a transaction did not commit, and how an attempt failed.
+
+use crate::{consumer::releases, no_connection};
+use malote_core::{Class, Failure, Store, StoreError, cut_reason, internal::delivery::Fault};
+use std::time::Duration;
+
+/// How many crashes a message may cause before it becomes a dead letter.
+const MAX_CRASHES: u32 = 3;
+
+/// Why a transaction did not commit.
+#[derive(Clone)]
+pub(in crate::consumer) enum ExecutionError {
+    /// The store, or a sidecar's application, is unavailable. No attempt is counted.
+    Unavailable(String),
+    /// One of malote's statements conflicted with another transaction.
+    Conflict(String),
+    /// The transaction was lost after a handler had run in it: the store is unavailable, or the message kills its
+    /// connection. If it recurs while the store takes other writes, the message is blamed.
+    Lost(HandlerError),
+    /// A message's handler failed, or what it returned cannot be written.
+    Handler(HandlerError),
+    /// It exceeded the time limit of a shared transaction.
+    TimedOut,
+    /// The claim on a lane has expired, or a claimed message is gone.
+    Fenced,
+    /// A shutdown began before the call.
+    Stopped,
+}
+
+/// How an attempt at a message failed.
+#[derive(Clone, Debug)]
+pub(in crate::consumer) struct HandlerError {
+    pub fault: Fault,
+    pub why: String,
+    /// The number of the request that a sidecar's application answered with this failure.
+    pub failed_request: Option<i64>,
+    /// Whether the response suggests a misconfigured endpoint.
+    pub is_refusal: bool,
+}
+
+impl From<StoreError> for ExecutionError {
+    fn from(error: StoreError) -> Self {
+        // a commit of unknown outcome is safe to repeat: the inbox row is its operation id
+        let variant = if error.class == Class::Conflict { Self::Conflict } else { Self::Unavailable };
+        variant(Failure::from(error).to_string())
+    }
+}
+
+impl ExecutionError {
+    /// An error of the store after a handler has run. The message may be to blame: for an event that cannot be
+    /// written, or an error that its handler swallowed.
+    pub fn after_handler(error: StoreError) -> Self {
+        match error.class {
+            Class::Final => Self::Handler(error.into()),
+            _ => Self::Lost(error.into()),
+        }
+    }
+
+    /// An error of COMMIT. The message may be to blame: for a constraint that is checked late.
+    pub fn at_commit<S: Store>(store: &S, error: StoreError) -> Self {
+        match store.blames_rows(&error) {
+            true => Self::Handler(error.into()),
+            false => Self::Lost(error.into()),
+        }
+    }
+
+    pub fn is_conflict(&self) -> bool {
+        match self {
+            Self::Lost(error) | Self::Handler(error) => error.is_conflict(),
+            _ => matches!(self, Self::Conflict(_)),
+        }
+    }
+
+    pub fn why(&self) -> &str {
+        match self {
+            Self::Unavailable(why) | Self::Conflict(why) => why,
+            Self::Lost(error) | Self::Handler(error) => &error.why,
+            Self::TimedOut => "a shared transaction timed out",
+            Self::Fenced => "a claim has expired",
+            Self::Stopped => "the process is stopping",
+        }
+    }
+}
+
+impl From<StoreError> for HandlerError {
+    fn from(error: StoreError) -> Self {
+        Self::new(error.class, &Failure::from(error).to_string())
+    }
+}
+
+impl HandlerError {
+    pub fn new(class: Class, why: &str) -> Self {
+        let fault = Fault { class, defer: None, is_lacking: false };
+        Self { fault, why: cut_reason(why), failed_request: None, is_refusal: false }
+    }
+
+    /// Classifies the failure that a handler returned.
+    pub fn from_failure<S: Store>(store: &S, failure: Failure) -> Self {
+        let (class, defer) = match &failure {
+            Failure::Reject(_) => (Class::Final, None),
+            Failure::Defer { after, .. } | Failure::Lacking { after, .. } => (Class::Transient, Some(*after)),
+            Failure::Error(error) if no_connection::caused(&**error) => {
+                (Class::Transient, Some(no_connection::RETRY_AFTER))
+            }
+            Failure::Error(error) => (store.classify(&**error), None),
+            _ => (Class::Transient, None),
+        };
+        let fault = Fault { class, defer, is_lacking: matches!(failure, Failure::Lacking { .. }) };
+        Self { fault, ..Self::new(class, &failure.to_string()) }
+    }
+
+    /// For a call, which is never repeated at once: a conflict counts as a transient failure.
+    pub fn without_conflict(self) -> Self {
+        let class = if self.is_conflict() { Class::Transient } else { self.fault.class };
+        Self { fault: Fault { class, ..self.fault }, ..self }
+    }
+
+    /// For a conflict that cannot be resolved by a new transaction: the message is retried at once, and no attempt is counted.
+    pub fn deferred(self) -> Self {
+        Self { fault: Fault { class: Class::Transient, defer: Some(Duration::ZERO), ..self.fault }, ..self }
+    }
+
+    /// This process has no handler for the message, and another one of the service has.
+    pub fn unhandled(kind: &str) -> Self {
+        let fault = Fault { class: Class::Unhandled, defer: Some(releases::RECHECK_AFTER), is_lacking: true };
+        Self { fault, ..Self::new(fault.class, &format!("waits for a process that handles {kind}")) }
+    }
+
+    /// The error for a message past the crash limit. `runs` counts its unfinished runs, including the next one.
+    pub fn after_crashes(runs: u32) -> Option<Self> {
+        let why = || format!("the process crashed or hung {} times while handling this message", runs - 1);
+        (runs > MAX_CRASHES).then(|| Self::new(Class::Final, &why()))
+    }
+
+    pub fn is_conflict(&self) -> bool {
+        self.fault.class == Class::Conflict
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_permanent_error_after_a_handler_is_blamed_on_the_message() {
+        let after = |class| {
+            ExecutionError::after_handler(StoreError { doing: "appending an event".into(), class, source: "no".into() })
+        };
+        assert!(matches!(after(Class::Final), ExecutionError::Handler(_)));
+        assert!(matches!(after(Class::Transient), ExecutionError::Lost(_)));
+    }
+}

@@ -1,0 +1,131 @@
+//! The statements of a transaction for records from the transport: admit all, read the lanes, and write the outcomes.
+
+use super::{
+    Consumer, ExecutionError, RoutedMessage,
+    report::Report,
+    reused_ids,
+    transaction::{Emitted, Member, Plan},
+};
+use malote_core::{
+    AttemptOutcome, DeadLetter, Envelope, Lane, LaneState, ServiceStore, ToPark, internal::delivery::Inbox,
+};
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+/// The changes to lanes and dead letters.
+#[derive(Default)]
+struct Writes {
+    park: Vec<ToPark>,
+    /// Each with whether it holds its key.
+    dead: Vec<(DeadLetter, bool)>,
+    /// Lanes with a dead letter in which something newer was handled.
+    passing: Vec<Lane>,
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    pub(super) async fn run_first_attempts(
+        &self,
+        tx: &mut S::Tx,
+        messages: &[RoutedMessage<'_, S>],
+        plan: Plan,
+        report: &mut Report,
+    ) -> Result<(), ExecutionError> {
+        let mut members = self.admit(tx, messages).await?;
+        report.reused_ids = reused_ids::suspects(&members);
+        members.retain(|member| member.inbox != Inbox::Duplicate);
+        report.duplicates = (messages.len() - members.len()) as u64;
+        // also for a known failure: a message that is parked in a lane which is just ending would never be retried
+        self.read_lanes(tx, &mut members).await?;
+        let outcomes = self.run_targets(tx, &members, plan, None, report).await?;
+        let (mut writes, mut emitted, mut dead_lanes) = (Writes::default(), Emitted::default(), HashSet::new());
+        for (member, outcome) in members.iter().zip(outcomes) {
+            let Member { message, admitted, inbox, lane } = *member;
+            match self.settlement(tx, member, outcome, &mut emitted, report) {
+                // `admit` counts its own
+                Some(AttemptOutcome::Done) if inbox == Inbox::Committed => {}
+                Some(AttemptOutcome::Done) => {
+                    let is_passing = lane == LaneState::Passing || dead_lanes.contains(&message.lane);
+                    writes.passing.extend(is_passing.then(|| message.lane.clone()));
+                }
+                Some(AttemptOutcome::Again(retry)) => writes.park.push(message.park(admitted, Some(retry))),
+                Some(AttemptOutcome::Dead { dead, hold }) => {
+                    writes.dead.push((*dead, hold));
+                    dead_lanes.insert(&message.lane);
+                }
+                None => writes.park.push(message.park(admitted, None)),
+            }
+        }
+        self.write(tx, &writes).await?;
+        self.publish(tx, emitted).await?;
+        self.record_run_ends(tx, messages).await
+    }
+
+    /// Admits messages to the inbox.
+    async fn admit<'m, 'e>(
+        &self,
+        tx: &mut S::Tx,
+        messages: &'m [RoutedMessage<'e, S>],
+    ) -> Result<Vec<Member<'m, 'e, S>>, ExecutionError> {
+        let events: Vec<&Envelope> = messages.iter().filter_map(RoutedMessage::envelope).collect();
+        let mut admitted = match events.is_empty() {
+            true => Vec::new(),
+            false => self.service.store.admit_events(tx, &self.service.name, &events).await?,
+        }
+        .into_iter();
+        let members = messages.iter().map(|message| {
+            let admitted = message.envelope().and_then(|_| admitted.next());
+            let inbox = match admitted.is_none_or(|row| row.new) {
+                true => Inbox::New,
+                false if message.traits().commits_itself && message.state().has_begun() => Inbox::Committed,
+                false => Inbox::Duplicate,
+            };
+            Member { message, inbox, admitted, lane: LaneState::Free }
+        });
+        Ok(members.collect())
+    }
+
+    async fn read_lanes(&self, tx: &mut S::Tx, members: &mut [Member<'_, '_, S>]) -> Result<(), ExecutionError> {
+        let messages = members.iter().map(|member| member.message).filter(|message| message.envelope().is_some());
+        let lanes: BTreeSet<&Lane> = messages.map(|message| &message.lane).collect();
+        if lanes.is_empty() {
+            return Ok(());
+        }
+        let lanes: Vec<Lane> = lanes.into_iter().cloned().collect();
+        let states = self.service.store.lanes(tx, &self.service.name, &lanes).await?;
+        let states: HashMap<_, _> = lanes.iter().zip(states).filter(|(_, state)| *state != LaneState::Free).collect();
+        for member in members {
+            member.lane = states.get(&member.message.lane).copied().unwrap_or(LaneState::Free);
+        }
+        Ok(())
+    }
+
+    /// Writes all of it, with a statement for each kind.
+    async fn write(&self, tx: &mut S::Tx, writes: &Writes) -> Result<(), ExecutionError> {
+        self.lock_lanes(tx, writes).await?;
+        let (store, name) = (&self.service.store, &*self.service.name);
+        if !writes.park.is_empty() {
+            store.park(tx, name, &writes.park).await.map_err(ExecutionError::after_handler)?;
+        }
+        for (dead, hold) in &writes.dead {
+            let written = if *hold { store.hold(tx, dead).await } else { store.set_aside(tx, dead).await };
+            written.map_err(ExecutionError::after_handler)?;
+        }
+        if !writes.passing.is_empty() {
+            store.pass(tx, name, &writes.passing).await.map_err(ExecutionError::after_handler)?;
+        }
+        Ok(())
+    }
+
+    /// Locks all lanes that are about to change in one order, because separate statements could deadlock. Appending a
+    /// message to a lane does not change it.
+    async fn lock_lanes(&self, tx: &mut S::Tx, Writes { park, dead, passing }: &Writes) -> Result<(), ExecutionError> {
+        let parked = park.iter().filter(|message| message.setback.is_some()).map(|message| message.lane.clone());
+        let dead = dead.iter().filter_map(|(dead, _)| Some(Lane { topic: dead.topic.clone(), key: dead.key.clone()? }));
+        let lanes: BTreeSet<Lane> = parked.chain(dead).chain(passing.iter().cloned()).collect();
+        if lanes.len() < 2 {
+            return Ok(());
+        }
+        let lanes: Vec<Lane> = lanes.into_iter().collect();
+        let locked = self.service.store.lock_lanes(tx, &self.service.name, &lanes).await;
+        locked.map_err(ExecutionError::after_handler)
+    }
+}

@@ -1,0 +1,30 @@
+//! What the executor has observed, from which the scheduler sizes its steps.
+
+use crate::gathering::Gathering;
+use malote_core::{internal::delivery::Concurrency, isolation::TransactionSize};
+use std::time::Duration;
+
+#[derive(Default)]
+pub(in crate::consumer) struct Measurements {
+    pub size: TransactionSize,
+    pub concurrency: Concurrency,
+    pub gathering: Gathering,
+    /// Whether a transaction has had a conflict since a step last ended.
+    pub has_conflict: bool,
+    /// A moving average of the time that recording a call's result takes.
+    pub record_time: Duration,
+    /// Whether each such result needs a transaction of its own.
+    pub records_alone: bool,
+}
+
+impl Measurements {
+    pub fn recorded(&mut self, took: Duration) {
+        self.record_time = (self.record_time * 7 + took) / 8;
+    }
+
+    /// Any of the transaction's messages may be the slow one.
+    pub(super) fn timed_out(&mut self, timeout: Duration) {
+        self.size = TransactionSize(1);
+        self.concurrency.measured(1, timeout);
+    }
+}

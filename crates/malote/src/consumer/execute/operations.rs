@@ -1,0 +1,58 @@
+//! Keeps a saga from multiplying an outage: repeats of a waiting command merge, and the dead letter of a settled operation closes.
+//!
+//! Both run after the commit that makes them possible. If they fail, a repeat is answered from the stored reply, and a dead letter
+//! waits for an operator.
+
+use super::Consumer;
+use malote_core::{
+    Lane, ServiceStore, StoreError, Transaction, chain,
+    inspect::{AuditInfo, Filter, ONLY_FOR},
+    internal::{InternalStore, StoredRecord},
+    saga::{Address, OperationId, OperationState},
+    wire,
+};
+use std::collections::BTreeSet;
+
+impl<S: ServiceStore> Consumer<S> {
+    /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.
+    pub(super) async fn tidy_commands(&self, repeated: BTreeSet<Lane>, answered: BTreeSet<Lane>) {
+        let (Some(store), service) = (self.service.store.internal(), &self.service.name) else { return };
+        if !repeated.is_empty()
+            && let Err(error) = store.merge_repeats(service, &Vec::from_iter(repeated)).await
+        {
+            tracing::debug!(%service, "could not merge repeated commands: {}", chain(&error));
+        }
+        if !answered.is_empty()
+            && let Err(error) = Box::pin(self.close_dead_letters(store, &Vec::from_iter(answered))).await
+        {
+            tracing::warn!(%service, "could not close the dead letters of settled operations: {}", chain(&error));
+        }
+    }
+
+    async fn close_dead_letters(&self, internal: &dyn InternalStore, lanes: &[Lane]) -> Result<(), StoreError> {
+        let (store, service) = (&self.service.store, &self.service.name);
+        for letter in internal.dead_in_lanes(service, lanes).await? {
+            let Some(operation) = self.operation_of(&letter) else { continue };
+            let mut tx = self.begin().await?;
+            let state = store.recall(&mut tx, service, &operation).await?;
+            tx.rollback().await?;
+            let reason = match state {
+                OperationState::Answered(_) => "its operation has a stored reply",
+                OperationState::CalledOff => "its operation is skipped, because its compensation was handled",
+                OperationState::Unknown => continue,
+            };
+            let audit = AuditInfo { actor: format!("consumer {service}"), reason: reason.into() };
+            store.discard(&audit, &Filter { ids: Some(vec![letter.n]), ..Filter::default() }, false).await?;
+            tracing::info!(%service, event = letter.what, "closed a dead letter: {reason}");
+        }
+        Ok(())
+    }
+
+    /// `None` unless it is a command. A replayed one may report a conflict after a restore, which an operator must resolve.
+    fn operation_of(&self, letter: &StoredRecord) -> Option<OperationId> {
+        let event = wire::decode(&letter.topic, &letter.record).ok()?;
+        let is_replayed = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
+        self.engine.route(&event.kind).filter(|route| route.is_command && !is_replayed)?;
+        Some(Address::of(&event).ok()??.operation)
+    }
+}

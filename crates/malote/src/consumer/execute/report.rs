@@ -1,0 +1,96 @@
+//! What a transaction has done, and what follows from its commit.
+
+use super::{Consumer, RoutedMessage, retries::SettledClaim, settlement::Outcome, transaction::Member};
+use chrono::{DateTime, Utc};
+use malote_core::{
+    Envelope, Lane, LaneState, ServiceStore, Store,
+    internal::delivery::{FailedAttempt, Origin, State, Verdict},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashSet},
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    sync::atomic::Ordering::Relaxed,
+    time::Duration,
+};
+
+#[derive(Default)]
+pub(super) struct Report {
+    pub(super) in_targets: Duration,
+    pub(super) duplicates: u64,
+    /// Duplicates whose id may have been reused.
+    pub(super) reused_ids: Vec<Envelope>,
+    pub(super) claims: Vec<SettledClaim>,
+    handled: u64,
+    /// The lanes in which a message was parked or held.
+    blocked: HashSet<Lane>,
+    /// Retries that took a token of the retry budget, and did not fail.
+    refunds: u32,
+    /// By the index of the route.
+    routes: BTreeMap<usize, RouteReport>,
+    /// Lanes in which a saga's command has queued.
+    repeated: BTreeSet<Lane>,
+    /// Lanes in which a saga's command was handled, and which may have dead letters.
+    answered: BTreeSet<Lane>,
+}
+
+#[derive(Default)]
+struct RouteReport {
+    has_succeeded: bool,
+    has_suspended: bool,
+    failures: Vec<(FailedAttempt, String)>,
+}
+
+impl Report {
+    pub(super) fn add<S: Store>(&mut self, member: &Member<'_, '_, S>, outcome: &Outcome, now: DateTime<Utc>) {
+        let (message, verdict) = (member.message, outcome.verdict);
+        let (is_handled, is_parked) = (verdict == Verdict::Handled, message.origin() == Origin::Parked);
+        self.handled += u64::from(is_handled);
+        self.refunds += u32::from(message.attempt().0 > 1 && (is_handled || outcome.error.is_none()));
+        if verdict.blocks_lane() && !self.blocked.contains(&message.lane) {
+            self.blocked.insert(message.lane.clone());
+        }
+        let Some(route) = message.route else { return };
+        if route.is_command && is_handled && (is_parked || member.lane != LaneState::Free) {
+            self.answered.insert(message.lane.clone());
+        } else if route.is_command && verdict == Verdict::Queue {
+            self.repeated.insert(message.lane.clone());
+        }
+        let report = self.routes.entry(route.index).or_default();
+        report.has_succeeded |= is_handled;
+        report.has_suspended |= matches!(verdict, Verdict::Suspend { .. });
+        if let Some(error) = outcome.error.as_ref().filter(|error| !is_handled && error.fault.is_retryable()) {
+            let first = message.history().and_then(|history| history.entries().first());
+            let failing_for = first.map(|first| (now - first.at).to_std().unwrap_or_default());
+            let key = BuildHasherDefault::<DefaultHasher>::default().hash_one(&message.lane);
+            report.failures.push((FailedAttempt { key, failing_for, is_refusal: error.is_refusal }, error.why.clone()));
+        }
+    }
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    pub(super) async fn after_commit(&self, messages: &[RoutedMessage<'_, S>], report: Report) {
+        let (engine, name) = (&self.engine, self.service.name.to_string());
+        if self.origin == Origin::Transport {
+            for message in messages {
+                *message.state() = State::Settled { blocks_lane: report.blocked.contains(&message.lane) };
+            }
+        }
+        for (claim, next) in report.claims {
+            engine.claims.end(&claim, next);
+        }
+        for (index, RouteReport { has_succeeded, has_suspended, failures }) in report.routes {
+            let route = &engine.routes[index];
+            route.has_suspended.fetch_or(has_suspended, Relaxed);
+            // failures beside a success are those of bad messages
+            if has_succeeded { route.gate.succeeded() } else { route.gate.failed(failures) }
+        }
+        engine.refunds.fetch_add(report.refunds, Relaxed);
+        if self.origin == Origin::Parked || !report.blocked.is_empty() {
+            engine.parked.notify_one();
+        }
+        metrics::counter!("malote_duplicates_total", "consumer" => name.clone()).increment(report.duplicates);
+        metrics::counter!("malote_consumed_total", "consumer" => name).increment(report.handled);
+        self.report_reused_ids(&report.reused_ids).await;
+        self.tidy_commands(report.repeated, report.answered).await;
+    }
+}

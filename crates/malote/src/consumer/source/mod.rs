@@ -1,0 +1,22 @@
+//! The two sources of messages, each of which is a task.
+//!
+//! | source | files |
+//! |---|---|
+//! | the transport | `receive.rs` is the loop. `route.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
+//! | due lanes | `parked.rs` is the loop. `suspended.rs` resumes what circuit breakers have parked, and `claims.rs` keeps the claims |
+
+mod claims;
+mod crash_tracking;
+mod offsets;
+mod parked;
+mod progress;
+mod receive;
+mod route;
+mod suspended;
+
+pub(super) use claims::{Claim, Claims};
+#[cfg(all(test, feature = "sqlite"))]
+pub(super) use crash_tracking::OwnedPartitions;
+pub(super) use offsets::Tracker;
+pub(super) use progress::Progress;
+pub(crate) use receive::MAX_FETCHES;

@@ -1,0 +1,165 @@
+//! The retry task: claims lanes when they are due, and gives their heads to the scheduler.
+//!
+//! Any number of processes do this at once. A claim lasts longer than an attempt may take, and a process that outlives its claim
+//! is fenced when it settles. A claim counts the start of a run, and its end resets the count. A head with an unfinished run is a
+//! crash suspect and runs alone; after three it becomes a dead letter, as records do (crash_tracking.rs).
+
+use super::suspended::Resumer;
+use crate::consumer::{
+    Consumer,
+    execute::ExecutionError,
+    message::RoutedMessage,
+    schedule::{Class, Scheduler},
+};
+use malote_core::{BoxFuture, ClaimDue, Due, Parked, ServiceStore};
+use std::{
+    ops::ControlFlow,
+    sync::atomic::Ordering::Relaxed,
+    time::{Duration, Instant},
+};
+
+/// Lanes that come due this close together are claimed in one go: each claim is a commit.
+const CLAIM_LINGER: Duration = Duration::from_millis(20);
+/// The shortest wait between two claims while a crash suspect runs.
+const SUSPECT_LINGER: Duration = Duration::from_millis(100);
+const HEARTBEAT: Duration = Duration::from_millis(500);
+/// A claim outlasts an attempt by this.
+const CLAIM_MARGIN: Duration = Duration::from_secs(30);
+
+/// What the task knows from its earlier claims.
+struct Claiming {
+    /// When to claim due lanes next.
+    next: Instant,
+    /// Nothing was due soon at the last claim, and this process has parked nothing since.
+    is_idle: bool,
+    /// Whether suspended messages come before due lanes. They take turns.
+    resumes_first: bool,
+    /// The average size of the messages of the last claim.
+    message_bytes: usize,
+    resumer: Resumer,
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Runs until stopped; while the store is unavailable it waits.
+    pub(crate) async fn retry(&self) {
+        // an earlier run of this task may have been aborted
+        if self.release(self.engine.claims.all()).await.is_continue() {
+            let mut scheduler = Scheduler::new(self);
+            let running = async {
+                let _ = self.claim_until_stopped(&mut scheduler).await;
+                scheduler.close().await;
+            };
+            // what outlasts the grace period counts as no attempt
+            tokio::select! {
+                () = Box::pin(running) => {}
+                () = self.shutdown_deadline() => {}
+            }
+        }
+        let claims = self.engine.claims.all();
+        let count = claims.len();
+        if self.release(claims).await.is_break() {
+            tracing::warn!(service = %self.service.name, "could not release {count} keys; they stay claimed until the claims expire");
+        }
+    }
+
+    async fn claim_until_stopped<'c>(&'c self, scheduler: &mut Scheduler<'c, S>) -> ControlFlow<()> {
+        let (next, resumer) = (Instant::now(), Resumer::default());
+        let mut state = Claiming { next, is_idle: false, resumes_first: false, message_bytes: 1, resumer };
+        while !self.stop.is_cancelled() {
+            let now = Instant::now();
+            if !scheduler.is_stuck(now) {
+                self.heartbeat.advanced();
+            }
+            if state.is_idle && now >= state.next && self.can_skip_claim() {
+                state.next = now + self.timing().retry_poll.min(HEARTBEAT);
+            }
+            let most = scheduler.claimable().min((scheduler.free_bytes() / state.message_bytes).max(1));
+            let next_resume = self.next_resume(now);
+            let (is_due, may_resume) = (now >= state.next, next_resume.is_some_and(|next| now >= next));
+            if most > 0 && (is_due || may_resume) {
+                let request = ClaimDue {
+                    most: most as u32,
+                    suspect: !scheduler.has(|class| matches!(class, Class::Isolated(_))),
+                    // an attempt may end with a statement that takes as long again
+                    holds: self.service.longest() * 2 + CLAIM_MARGIN,
+                    budget: self.service.settings.budget,
+                };
+                state.resumes_first = may_resume && !(is_due && state.resumes_first);
+                let messages = match state.resumes_first {
+                    true => scheduler.poll_during(self.resume(&mut state.resumer, request)).await?,
+                    false => scheduler.poll_during(self.claim_due(&mut state, &request)).await?,
+                };
+                if let Some(bytes) = messages.iter().map(RoutedMessage::size).sum::<usize>().checked_div(messages.len())
+                {
+                    state.message_bytes = bytes.max(1);
+                }
+                scheduler.add(messages);
+                continue;
+            }
+            let next =
+                next_resume.into_iter().chain([state.next]).filter(|_| most > 0).fold(now + HEARTBEAT, Instant::min);
+            tokio::select! {
+                biased;
+                () = self.stop.cancelled() => {}
+                () = scheduler.next_event() => {}
+                () = self.engine.parked.notified() => (state.next, state.is_idle) = (Instant::now(), false),
+                () = tokio::time::sleep_until(next.into()) => {}
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    async fn claim_due(&self, state: &mut Claiming, request: &ClaimDue) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
+        let (begun, retry_poll) = (Instant::now(), self.timing().retry_poll);
+        self.find_suspended(&mut state.resumer).await?;
+        let claim = || Box::pin(self.try_claim_due(request)) as BoxFuture<'_, Result<Due, _>>;
+        let due = self.retry_store(claim).await?;
+        self.heartbeat.working();
+        state.is_idle = due.heads.is_empty() && due.next.is_none_or(|next| next > retry_poll);
+        state.next = begun
+            + match due.heads.len() {
+                // what is due may be suspects that wait for the end of another
+                0 => {
+                    let least = if request.suspect { CLAIM_LINGER } else { SUSPECT_LINGER };
+                    due.next.unwrap_or(Duration::MAX).max(least).min(retry_poll)
+                }
+                claimed if claimed == request.most as usize => Duration::ZERO,
+                _ => CLAIM_LINGER,
+            };
+        self.route_claimed(due).await
+    }
+
+    async fn try_claim_due(&self, request: &ClaimDue) -> Result<Due, ExecutionError> {
+        self.refund_retries().await?;
+        match self.claim_unhandled(request).await? {
+            Some(due) => Ok(due),
+            None => Ok(self.service.store.claim_due(&self.service.name, request).await?),
+        }
+    }
+
+    /// Returns the tokens of retries that did not fail, so that the budget slows no recovery.
+    pub(super) async fn refund_retries(&self) -> Result<(), ExecutionError> {
+        match (self.service.store.internal(), self.engine.refunds.swap(0, Relaxed)) {
+            (Some(store), tokens @ 1..) => Ok(store.refund_retries(&self.service.name, tokens).await?),
+            _ => Ok(()),
+        }
+    }
+
+    /// Registers claims, and routes their messages. If the outcome of the claim is unknown, they are released.
+    pub(super) async fn route_claimed(&self, due: Due) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
+        let retries = due.heads.iter().filter(|head| head.attempts > 1).count();
+        let claims = Vec::from_iter(due.heads.into_iter().map(|head: Parked| self.engine.claims.begin(head)));
+        if due.unheard {
+            return self.release(claims).await.map_continue(|()| Vec::new());
+        }
+        metrics::counter!("malote_retries_total", "consumer" => self.service.name.to_string())
+            .increment(retries as u64);
+        // some may have no handler here; while the releases are unknown, those wait
+        if !claims.is_empty()
+            && let Err(error) = self.refresh_releases().await
+        {
+            tracing::debug!(service = %self.service.name, "could not read the service's releases: {}", error.why());
+        }
+        ControlFlow::Continue(claims.iter().flat_map(|claim| RoutedMessage::claimed(&self.engine, claim)).collect())
+    }
+}

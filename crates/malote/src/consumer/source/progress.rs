@@ -1,0 +1,157 @@
+//! Tracks which offsets of each partition may be acknowledged, while records finish out of order.
+
+use malote_core::RecordOffset;
+use std::collections::{HashMap, VecDeque};
+
+/// The received records of each partition, from the oldest unfinished one on.
+#[derive(Default)]
+pub(in crate::consumer) struct Progress(HashMap<(String, i32), PartitionRecords>);
+
+struct PartitionRecords {
+    assignment: u64,
+    /// In order of their offsets.
+    records: VecDeque<TrackedRecord>,
+}
+
+struct TrackedRecord {
+    offset: i64,
+    done: bool,
+}
+
+impl Progress {
+    /// Tracks a record. Those of an earlier assignment of its partition are forgotten: they are delivered again.
+    pub(super) fn received(&mut self, place: &RecordOffset) {
+        let at = (place.topic.clone(), place.partition);
+        let assignment = place.assignment;
+        let tracked = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
+        let follows = tracked.records.back().is_none_or(|last| last.offset < place.offset);
+        if tracked.assignment != assignment || !follows {
+            *tracked = PartitionRecords { assignment, records: VecDeque::new() };
+        }
+        tracked.records.push_back(TrackedRecord { offset: place.offset, done: false });
+    }
+
+    /// A record is done; one of a former assignment is ignored.
+    pub fn done(&mut self, place: &RecordOffset) {
+        let Some(tracked) = self.0.get_mut(&(place.topic.clone(), place.partition)) else { return };
+        if tracked.assignment == place.assignment
+            && let Ok(at) = tracked.records.binary_search_by_key(&place.offset, |record| record.offset)
+        {
+            tracked.records[at].done = true;
+        }
+    }
+
+    /// Removes each partition's leading finished records, and returns the last offset of each.
+    pub(super) fn take_acknowledgeable(&mut self) -> Vec<RecordOffset> {
+        let settled = self.0.iter().filter_map(|((topic, partition), tracked)| {
+            let last = tracked.records.iter().take_while(|record| record.done).last();
+            let (topic, assignment) = (topic.clone(), tracked.assignment);
+            Some(RecordOffset { topic, partition: *partition, offset: last?.offset, assignment })
+        });
+        let settled = settled.collect();
+        for tracked in self.0.values_mut() {
+            while tracked.records.pop_front_if(|record| record.done).is_some() {}
+        }
+        self.0.retain(|_, tracked| !tracked.records.is_empty());
+        settled
+    }
+
+    /// Returns the partitions with at least `from` unacknowledged records, and the highest count among the others.
+    pub(super) fn full(&self, from: usize) -> (Vec<(String, i32)>, usize) {
+        let (full, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|(_, tracked)| tracked.records.len() >= from);
+        let mut full: Vec<_> = full.into_iter().map(|(at, _)| at.clone()).collect();
+        full.sort_unstable();
+        (full, others.into_iter().map(|(_, tracked)| tracked.records.len()).max().unwrap_or(0))
+    }
+
+    /// Whether some partition has at least `from` unacknowledged records, the first of them done.
+    pub(super) fn has_acknowledgeable(&self, from: usize) -> bool {
+        self.0
+            .values()
+            .any(|tracked| tracked.records.len() >= from && tracked.records.front().is_some_and(|first| first.done))
+    }
+
+    /// The number of unacknowledged records in the partition of this offset.
+    pub fn open_in(&self, offset: &RecordOffset) -> usize {
+        self.0.get(&(offset.topic.clone(), offset.partition)).map_or(0, |tracked| tracked.records.len())
+    }
+
+    /// The number of unacknowledged records.
+    pub fn open(&self) -> usize {
+        self.0.values().map(|tracked| tracked.records.len()).sum()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::{BTreeMap, BTreeSet};
+
+    fn place(partition: i32, offset: i64, assignment: u64) -> RecordOffset {
+        RecordOffset { topic: "t".into(), partition, offset, assignment }
+    }
+
+    fn settled(progress: &mut Progress) -> BTreeMap<i32, i64> {
+        progress.take_acknowledgeable().into_iter().map(|place| (place.partition, place.offset)).collect()
+    }
+
+    #[test]
+    fn nothing_is_settled_past_the_oldest_that_is_not_done() {
+        let mut random = fastrand::Rng::with_seed(7);
+        for _ in 0..300 {
+            let (mut progress, mut open, mut acknowledged) = (Progress::default(), BTreeSet::new(), BTreeMap::new());
+            let mut next = [0, 100];
+            for _ in 0..200 {
+                let partition = random.i32(0..2);
+                let offset = &mut next[partition as usize];
+                if random.bool() {
+                    *offset += random.i64(1..4); // some offsets hold no record
+                    progress.received(&place(partition, *offset, 1));
+                    open.insert((partition, *offset));
+                } else if let Some(&one) = random.choice(open.iter()) {
+                    open.remove(&one);
+                    progress.done(&place(one.0, one.1, 1));
+                }
+                acknowledged.extend(settled(&mut progress));
+                for (partition, offset) in &acknowledged {
+                    let oldest = open.iter().find(|one| one.0 == *partition);
+                    assert!(oldest.is_none_or(|oldest| offset < &oldest.1), "{offset} with {oldest:?} in flight");
+                }
+            }
+            for one in open {
+                progress.done(&place(one.0, one.1, 1));
+            }
+            acknowledged.extend(settled(&mut progress));
+            for (partition, last) in acknowledged {
+                assert_eq!(last, next[partition as usize], "all done, all settled");
+            }
+            assert_eq!(progress.open(), 0);
+        }
+    }
+
+    #[test]
+    fn what_a_former_assignment_left_settles_nothing() {
+        let mut progress = Progress::default();
+        progress.received(&place(0, 5, 1));
+        progress.received(&place(0, 6, 1));
+        // the partition went and came back: 5 is delivered once more
+        progress.received(&place(0, 5, 2));
+        progress.done(&place(0, 5, 1));
+        progress.done(&place(0, 6, 1));
+        assert_eq!(settled(&mut progress), BTreeMap::new());
+        progress.done(&place(0, 5, 2));
+        assert_eq!(settled(&mut progress), [(0, 5)].into());
+    }
+
+    #[test]
+    fn records_that_come_again_under_one_assignment_are_open_again() {
+        let mut progress = Progress::default();
+        for offset in [5, 6, 5] {
+            progress.received(&place(0, offset, 1));
+        }
+        progress.done(&place(0, 6, 1));
+        assert_eq!(settled(&mut progress), BTreeMap::new());
+        progress.done(&place(0, 5, 1));
+        assert_eq!(settled(&mut progress), [(0, 5)].into());
+    }
+}

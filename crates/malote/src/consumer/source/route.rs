@@ -1,0 +1,48 @@
+//! Routes the records of a fetch.
+
+use super::crash_tracking::OwnedPartitions;
+use crate::consumer::{
+    Consumer,
+    message::{RoutedMessage, Suspicion},
+};
+use malote_core::{Delivery, RecordOffset, ServiceStore, Store};
+use std::ops::ControlFlow;
+
+/// The routed records of one fetch.
+pub(super) struct RoutedFetch<'c, S: Store> {
+    pub(super) messages: Vec<RoutedMessage<'c, S>>,
+    /// Records that are meant for other consumers.
+    pub(super) ignored: Vec<RecordOffset>,
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Routes the records of a fetch, and marks crash suspects. Breaks when it is stopped while the store is unavailable.
+    pub(super) async fn route<'c>(
+        &'c self,
+        deliveries: Vec<Delivery>,
+        partitions: &mut OwnedPartitions,
+    ) -> ControlFlow<(), RoutedFetch<'c, S>> {
+        self.claim_partitions(partitions, &deliveries).await?;
+        let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
+        for delivery in deliveries {
+            let suspicion = if partitions.is_suspect(&delivery.place) { Suspicion::Counted } else { Suspicion::None };
+            match RoutedMessage::delivered(&self.engine, delivery) {
+                Ok(mut message) => {
+                    message.suspicion = suspicion;
+                    messages.push(message);
+                }
+                Err(offset) => ignored.push(offset),
+            }
+        }
+        if messages.iter().any(|message| message.unhandled().is_some()) {
+            self.retry_store(|| Box::pin(self.refresh_releases())).await?;
+            let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
+            others.iter().for_each(|message| self.report_skipped(message));
+            ignored.extend(others.iter().filter_map(|message| message.offset().cloned()));
+            messages = ours;
+        }
+        messages.iter_mut().for_each(|message| message.check_encoding(&self.service));
+        self.examine_suspects(&mut messages).await?;
+        ControlFlow::Continue(RoutedFetch { messages, ignored })
+    }
+}

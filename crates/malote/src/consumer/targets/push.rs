@@ -1,0 +1,99 @@
+//! A push: a request to a sidecar's application, which writes the inbox row in its own transaction.
+
+use super::{Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits};
+use crate::{
+    any_handler::CallResult,
+    saga::UnitOfWork,
+    sidecar::{Application, PushReport},
+};
+use malote_core::{BoxFuture, Class, Envelope, ServiceStore, Store, StoreError, internal::delivery::State};
+use std::{future::ready, sync::Arc, time::Instant};
+
+const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it has not called \
+    malote.admit(token), has rolled back, or has answered first. Work that it commits without admit is repeated at each \
+    retry. For a receiver without a database, use --at-least-once";
+
+pub(super) struct PushTarget<S: Store>(pub(super) Arc<dyn Application<S>>);
+
+impl<S: ServiceStore> Target<S> for PushTarget<S> {
+    fn traits(&self) -> Traits {
+        Traits { has_call: true, is_batched: false, commits_itself: true, is_idempotent: self.0.admits() }
+    }
+
+    fn call<'t>(
+        &'t self,
+        consumer: &'t Consumer<S>,
+        message: &'t RoutedMessage<'_, S>,
+        event: &'t Envelope,
+    ) -> BoxFuture<'t, Result<CallResult<S>, ExecutionError>> {
+        Box::pin(async move {
+            let (mut report, begun) = (PushReport::default(), Instant::now());
+            let pushed =
+                consumer.invoke(event, &[], self.0.push(event, &message.lane, message.admission(), &mut report));
+            let pushed = pushed.await;
+            if let Some(load) = report.load {
+                consumer.engine.calls.report(&consumer.service.name, begun, load);
+            }
+            match pushed {
+                Ok(Ok(result)) => Ok(result),
+                // like an unavailable store, an application that is down is not the message's fault
+                Ok(Err(why)) => Err(ExecutionError::Unavailable(why)),
+                Err(error) => {
+                    let PushReport { failed_request, is_refusal, .. } = report;
+                    Err(ExecutionError::Handler(HandlerError { failed_request, is_refusal, ..error }))
+                }
+            }
+        })
+    }
+
+    fn apply<'t>(
+        &'t self,
+        consumer: &'t Consumer<S>,
+        tx: &'t mut S::Tx,
+        messages: &'t Messages<'_, '_, S>,
+        _: Option<&'t mut UnitOfWork<'_, S>>,
+    ) -> BoxFuture<'t, Applied> {
+        let applied = match *messages[0].0.state() {
+            // with its row, it would not have been applied
+            State::Called(CallResult::Accepted { needs_row: true }) => {
+                Err(HandlerError { is_refusal: true, ..HandlerError::new(Class::Transient, NOT_ADMITTED) })
+            }
+            State::Called(CallResult::Accepted { needs_row: false }) => Ok(vec![Vec::new()]),
+            _ => return Box::pin(consumer.record_single(tx, messages[0])),
+        };
+        Box::pin(ready(applied))
+    }
+
+    fn end_calls<'t>(
+        &'t self,
+        consumer: &'t Consumer<S>,
+        tx: &'t mut S::Tx,
+        message: &'t RoutedMessage<'_, S>,
+    ) -> BoxFuture<'t, Result<bool, StoreError>> {
+        match (message.admission(), message.envelope()) {
+            (Some(row), _) => self.0.revoke(tx, row),
+            // it was unreadable when it became a dead letter
+            (None, Some(event)) => Box::pin(consumer.service.store.knows(tx, &consumer.service.name, event)),
+            (None, None) => Box::pin(ready(Ok(false))),
+        }
+    }
+
+    fn committed<'t>(
+        &'t self,
+        consumer: &'t Consumer<S>,
+        tx: &'t mut S::Tx,
+        message: &'t RoutedMessage<'_, S>,
+    ) -> BoxFuture<'t, Result<(), StoreError>> {
+        if let (State::Failed(error), Some(event)) = (&*message.state(), message.envelope()) {
+            self.0.committed();
+            tracing::warn!(
+                service = %consumer.service.name, event = message.message_ref(), key = message.lane.key,
+                "handled, because the application has committed, although the request failed: {}", error.why
+            );
+            if let Some(request) = error.failed_request {
+                return self.0.report_if_committed(tx, event, request);
+            }
+        }
+        Box::pin(ready(Ok(())))
+    }
+}

@@ -1,0 +1,81 @@
+//! The endpoint's state: an outage of all events, overload, and a wrong configuration.
+
+use crate::scene::Scene;
+use std::collections::BTreeSet;
+
+const DEAD: &str = "SELECT reason FROM malote.dead";
+const SUSPENDED: &str = "SELECT error FROM malote.parked WHERE class = 'suspended'";
+
+impl Scene {
+    /// Answers every request with `status` until so many events are suspended.
+    async fn fail_until_suspended(&mut self, status: u16, events: i64) {
+        loop {
+            self.next().await.answer(status, &[]);
+            let suspended = sqlx::query_scalar("SELECT count(*) FROM malote.parked WHERE class = 'suspended'");
+            if suspended.fetch_one(&self.db).await.ok() == Some(events) {
+                return;
+            }
+        }
+    }
+
+    async fn handle_all(&mut self, events: usize) {
+        let mut handled = BTreeSet::new();
+        while handled.len() < events {
+            assert!(handled.insert(self.handle(200).await));
+        }
+        self.until_rows("SELECT what FROM malote.parked", 0).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_outage_of_all_events_makes_no_dead_letters() {
+    let Some(mut scene) = Scene::start(&["--attempts", "6"]).await else { return };
+    scene.ping_keys(0..40).await;
+    scene.fail_until_suspended(500, 40).await;
+    let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
+    assert!(
+        status.contains("circuit breaker of ping has suspended 40 keys") && status.contains("answered 500"),
+        "{status}"
+    );
+    scene.until_ready_is(200).await;
+    scene.handle_all(40).await;
+    scene.until_rows(DEAD, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_endpoint_that_refuses_every_event_is_not_ready() {
+    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    scene.ping_keys(0..3).await;
+    for call in [scene.next().await, scene.next().await, scene.next().await] {
+        call.answer(404, &[]);
+    }
+    scene.fail_until_suspended(404, 3).await;
+    scene.until_ready_is(503).await;
+    let ready = reqwest::get(format!("{}/ready", scene.fleet.base(0))).await.unwrap().text().await.unwrap();
+    assert!(ready.contains("misconfigured") && ready.contains("check the path in --to"), "{ready}");
+    assert!(scene.until_rows(SUSPENDED, 3).await.iter().all(|error| error.contains("404")));
+    scene.handle_all(3).await;
+    scene.until_ready_is(200).await;
+    scene.until_rows(DEAD, 0).await;
+}
+
+/// With two slots, a 429 leaves one. Another status defers only its own event.
+#[tokio::test(flavor = "multi_thread")]
+async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
+    for (status, is_slowed) in [(429, true), (503, true), (409, false)] {
+        let Some(mut scene) = Scene::start(&["--concurrency", "2"]).await else { return };
+        scene.ping([0]).await;
+        scene.next().await.answer(status, &[("retry-after", "3600")]);
+        scene.until_rows("SELECT what FROM malote.parked", 1).await;
+        scene.ping_keys(1..3).await;
+        let first = scene.next().await;
+        if !is_slowed {
+            scene.next().await;
+            continue;
+        }
+        scene.admit(&first).await.unwrap().commit().await.unwrap();
+        assert!(!scene.has_request(), "a second request after {status}");
+        first.answer(200, &[]);
+        scene.handle(200).await;
+    }
+}
