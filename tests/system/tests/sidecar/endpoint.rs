@@ -1,6 +1,7 @@
 //! The endpoint's state: an outage of all events, overload, and a wrong configuration.
 
 use crate::scene::Scene;
+use malote_testkit::wait::wait_until;
 use std::collections::BTreeSet;
 
 const DEAD: &str = "SELECT reason FROM malote.dead";
@@ -27,11 +28,17 @@ impl Scene {
     }
 }
 
+/// On default settings. The outage outlasts the time limit of the retry policy.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outage_of_all_events_makes_no_dead_letters() {
-    let Some(mut scene) = Scene::start(&["--attempts", "6"]).await else { return };
+    let Some(mut scene) = Scene::start(&[]).await else { return };
     scene.ping_keys(0..40).await;
     scene.fail_until_suspended(500, 40).await;
+    let clock = "FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql";
+    scene.execute(&format!("CREATE OR REPLACE {clock} AS $$SELECT clock_timestamp() + interval '2 days'$$")).await;
+    for _ in 0..2 {
+        scene.fail_until_suspended(500, 40).await;
+    }
     let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
     assert!(
         status.contains("circuit breaker of ping has suspended 40 keys") && status.contains("answered 500"),
@@ -78,4 +85,30 @@ async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
         first.answer(200, &[]);
         scene.handle(200).await;
     }
+}
+
+/// The request timeout of the other types is an hour.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_type_has_its_own_timeout_and_retry_policy() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let settings =
+        "[services.app]\nstore = 'unused.db'\n[services.app.sidecar.limits.ping]\ntimeout = '200ms'\nattempts = 1";
+    std::fs::write(&file, settings).unwrap();
+    let Some(mut scene) = Scene::start(&["--config", file.path().to_str().unwrap()]).await else { return };
+    scene.ping([0]).await;
+    let _unanswered = scene.next().await;
+    assert_eq!(scene.until_rows("SELECT attempts::text FROM malote.dead", 1).await, ["1"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_grace_period_ends_a_request_without_counting_it() {
+    let Some(mut scene) = Scene::start(&["--grace", "1s"]).await else { return };
+    scene.ping([0]).await;
+    let _unanswered = scene.next().await;
+    scene.fleet.signal(0, "TERM");
+    let exit = wait_until("the sidecar has stopped", async || scene.fleet.exit_status(0), Option::is_some).await;
+    assert!(exit.unwrap().success());
+    scene.until_rows("SELECT what FROM malote.parked", 0).await;
+    scene.fleet.restart(0);
+    assert_eq!(scene.handle(200).await, 0);
 }
