@@ -1,5 +1,5 @@
 -- Removes the waiting repeats of a saga's operation from these lanes of consumer $1, and marks them as handled. Lanes that are
--- being claimed or settled are skipped. `asked`: as in pin_lanes.sql. IS TRUE keeps the planner from a scan.
+-- being claimed or settled are skipped. `asked`: as in pin_lanes.sql. coalesce: as in uncount_runs.sql.
 WITH lane AS MATERIALIZED (
     SELECT l.consumer, l.topic, l.key
       FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key
@@ -19,7 +19,7 @@ WITH lane AS MATERIALIZED (
 ), merged AS (
     DELETE FROM malote.parked p
      USING (SELECT n FROM command WHERE number > 1 AND n > 0 LIMIT (SELECT count(*) FROM command)) AS repeat
-     WHERE p.n = repeat.n AND (p.attempts = 0 AND p.begun = 0 AND p.class IS NULL) IS TRUE
+     WHERE p.n = repeat.n AND coalesce(p.attempts = 0 AND p.begun = 0 AND p.class IS NULL, false)
     RETURNING p.consumer, p.event_id, p.day
 )
 UPDATE malote.inbox i SET state = 'done', at = malote.clock()

@@ -151,6 +151,7 @@ statements!(Statements in "":
     end_flows,
     end_lane,
     end_runs,
+    expire_claim,
     erase_dead,
     erase_flows,
     erase_lanes,

@@ -137,7 +137,7 @@ impl TaskMonitor {
             grace: self.grace.clone(),
             last: Mutex::new(LastHeartbeat { heartbeat: Instant::now(), idle: 0 }),
         });
-        Heartbeat(state, self.stop.clone())
+        Heartbeat(state, self.stop.clone(), false)
     }
 
     async fn run(self, start: Start) {
@@ -156,10 +156,11 @@ impl TaskMonitor {
     }
 
     async fn restart_until_stopped(&self, start: Start) {
-        let mut attempt = 0u32;
+        let (mut attempt, mut has_crashed) = (0u32, false);
         while !self.stop.is_cancelled() {
-            let (started, heartbeat) = (Instant::now(), self.heartbeat());
-            let why = watch(&heartbeat, start(heartbeat.clone())).await;
+            let (started, heartbeat) = (Instant::now(), self.heartbeat().following(has_crashed));
+            let why;
+            (why, has_crashed) = watch(&heartbeat, start(heartbeat.clone())).await;
             if self.stop.is_cancelled() {
                 return;
             }
@@ -176,12 +177,15 @@ impl TaskMonitor {
     }
 }
 
-/// Runs a task until it exits or its heartbeat stops, and returns the reason.
-async fn watch(heartbeat: &Heartbeat, task: BoxFuture<'static, Ended>) -> String {
+/// Runs a task until it exits or its heartbeat stops, and returns the reason, and whether it has panicked or stalled.
+async fn watch(heartbeat: &Heartbeat, task: BoxFuture<'static, Ended>) -> (String, bool) {
     // spawned, so that a panic is contained and a stalled task can be aborted
     let mut task = AbortOnDropHandle::new(tokio::spawn(task));
     tokio::select! {
-        ended = &mut task => exit_reason(ended),
+        ended = &mut task => {
+            let has_panicked = ended.is_err();
+            (exit_reason(ended), has_panicked)
+        }
         () = heartbeat.overdue() => {
             let why = format!("no progress for {:?}", heartbeat.0.part.limit);
             // report first: a task that blocks its thread cannot be aborted until it yields
@@ -189,8 +193,8 @@ async fn watch(heartbeat: &Heartbeat, task: BoxFuture<'static, Ended>) -> String
             task.abort();
             // two instances of a task must never overlap
             match (&mut task).await {
-                Err(ended) if ended.is_cancelled() => why,
-                ended => exit_reason(ended),
+                Err(ended) if ended.is_cancelled() => (why, true),
+                ended => (exit_reason(ended), true),
             }
         }
     }
@@ -217,7 +221,7 @@ pub(crate) async fn sleep_in_steps(total: Duration, step: Duration, heartbeat: i
 
 /// A task's handle for reporting progress and observing shutdown. Clones share state.
 #[derive(Clone)]
-pub(crate) struct Heartbeat(Arc<HeartbeatState>, CancellationToken);
+pub(crate) struct Heartbeat(Arc<HeartbeatState>, CancellationToken, bool);
 
 struct HeartbeatState {
     part: Part,
@@ -236,6 +240,15 @@ struct LastHeartbeat {
 }
 
 impl Heartbeat {
+    pub(crate) fn following(self, crash: bool) -> Self {
+        Self(self.0, self.1, crash)
+    }
+
+    /// Whether the task's previous run has panicked or stalled.
+    pub(crate) fn follows_crash(&self) -> bool {
+        self.2
+    }
+
     /// Reports progress. A task must call it more often than its limit.
     pub(crate) fn advanced(&self) {
         self.last().heartbeat = Instant::now();
@@ -307,7 +320,7 @@ impl Heartbeat {
 
     /// The same heartbeat, for a task that `stop` ends before the shutdown.
     pub(crate) fn stopped_by(&self, stop: CancellationToken) -> Self {
-        Self(self.0.clone(), stop)
+        Self(self.0.clone(), stop, self.2)
     }
 
     /// How long a task may take to finish its work at a shutdown. As much is left to release unfinished work.

@@ -101,8 +101,12 @@ impl<S: ServiceStore> TimerTask<S> {
                 .increment(fired.moved.into());
             if fired.moved < most {
                 let next = fired.next.unwrap_or(self.idle_poll);
-                // a parked message may hold back those that are due
-                return Ok(if next.is_zero() || fired.moved == 0 { self.held_poll } else { next.min(self.idle_poll) });
+                return Ok(match fired.moved {
+                    // a parked message may hold back those that are due, for minutes
+                    0 => self.idle_poll.min(self.held_poll * 5),
+                    _ if next.is_zero() => self.held_poll,
+                    _ => next.min(self.idle_poll),
+                });
             }
             left -= u64::from(fired.moved);
         }

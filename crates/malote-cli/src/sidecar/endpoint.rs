@@ -104,14 +104,15 @@ impl HttpEndpoint {
 
     /// Returns why the endpoint cannot take events, if the probe shows that.
     async fn try_probe(&self) -> reqwest::Result<Option<String>> {
-        let status = self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await?.status();
-        if !status.is_redirection() {
+        let response = self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await?;
+        let status = response.status();
+        if !is_moved(&self.url, status, response.headers()) {
             return Ok(is_gateway_error(status).then(|| format!("{} answers {status}", self.origin())));
         }
         // some applications redirect only the methods that browsers use
         let response = self.client.post(self.url.clone()).timeout(PROBE_TIMEOUT).body("").send().await?;
         let why = || format!("{} answers {}{}", self.origin(), response.status(), redirect_advice(response.headers()));
-        Ok(response.status().is_redirection().then(why))
+        Ok(is_moved(&self.url, response.status(), response.headers()).then(why))
     }
 
     fn describe(&self, error: reqwest::Error, timeout: Duration) -> String {
@@ -127,7 +128,7 @@ impl Endpoint for HttpEndpoint {
         Box::pin(self.post(request))
     }
 
-    /// Any response will do, such as 405, unless it is a redirect or that of a proxy whose application is down.
+    /// Any response will do, such as 405, unless the endpoint has moved, or a proxy reports that it is down.
     fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>> {
         Box::pin(async {
             match self.try_probe().await {
@@ -189,6 +190,13 @@ fn refusal_advice(status: StatusCode) -> Option<&'static str> {
     }
 }
 
+/// Whether a redirect changes only the origin or a trailing slash. One to another path, such as a login page, may spare signed events.
+fn is_moved(url: &Url, status: StatusCode, headers: &HeaderMap) -> bool {
+    let target = headers.get(LOCATION).and_then(|location| url.join(location.to_str().ok()?).ok());
+    let has_same_path = |target: Url| target.path().trim_end_matches('/') == url.path().trim_end_matches('/');
+    status.is_redirection() && target.filter(|target| target.query() == url.query()).is_some_and(has_same_path)
+}
+
 /// Names the target without its query and user, which may hold secrets.
 fn redirect_advice(headers: &HeaderMap) -> String {
     let location = headers.get(LOCATION).and_then(|location| location.to_str().ok()?.split(['?', '#']).next());
@@ -221,6 +229,23 @@ mod tests {
         assert_eq!(retry_after(&"9".repeat(400), now), Some(LONGEST_DEFERRAL));
         assert_eq!(retry_after(&httpdate::fmt_http_date(now - LONGEST_DEFERRAL), now), Some(SHORTEST_DEFERRAL));
         assert_eq!(["", "soon", "NaN"].map(|text| retry_after(text, now)), [None; 3]);
+    }
+
+    #[test]
+    fn a_redirect_to_a_login_page_is_no_move() {
+        let url = Url::parse("http://app/events").unwrap();
+        for (location, expected) in [
+            ("https://app/events", true),
+            ("/events/", true),
+            ("http://www.app:81/events", true),
+            ("/login?next=/events", false),
+            ("https://login.app/events?client=1", false),
+            ("http://[", false),
+        ] {
+            let headers = HeaderMap::from_iter([(LOCATION, HeaderValue::from_static(location))]);
+            assert_eq!(is_moved(&url, StatusCode::FOUND, &headers), expected, "{location}");
+            assert!(!is_moved(&url, StatusCode::CREATED, &headers));
+        }
     }
 
     #[test]

@@ -24,6 +24,7 @@ use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
+const CONCURRENCY: u16 = 16;
 const LONGEST_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The time that an attempt has for the database, beyond its request.
 const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
@@ -122,6 +123,9 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
     if settings.concurrency == Some(0) || settings.attempts == Some(0) {
         return Err(CommandError::new("--concurrency and --attempts", "expected at least 1"));
     }
+    if settings.buffer_mib == Some(0) {
+        return Err(CommandError::new("--buffer-mib", "expected at least 1"));
+    }
     let mut by_type = HashMap::new();
     for (kind, limits) in &settings.limits {
         let section = format!("sidecar.limits.{kind:?}");
@@ -129,7 +133,16 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
             return Err(CommandError::new(section, "this type is not listed in `types` or `commands`"));
         }
         let timeout = checked_timeout(&format!("{section}.timeout"), limits.timeout.unwrap_or(timeout))?;
-        by_type.insert(kind.clone(), type_settings(limits, policy(settings, timeout), timeout));
+        let own = type_settings(limits, policy(settings, timeout), timeout);
+        if own.policy.backoff.first.is_zero() || own.policy.backoff.first > own.policy.backoff.most {
+            return Err(CommandError::new(section, "expected a `first_backoff` above 0, and at most `max_backoff`"));
+        }
+        let concurrency = settings.concurrency.unwrap_or(CONCURRENCY);
+        if limits.concurrency.is_some_and(|own| own.get() > concurrency) {
+            let why = format!("expected at most the sidecar's own `concurrency`, which is {concurrency}");
+            return Err(CommandError::new(format!("{section}.concurrency"), why));
+        }
+        by_type.insert(kind.clone(), own);
     }
     Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout, by_type })
 }
@@ -154,9 +167,7 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
 }
 
 fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Postgres> {
-    if let Some(max) = settings.concurrency {
-        service = service.effects_at_once(max.into());
-    }
+    service = service.effects_at_once(settings.concurrency.unwrap_or(CONCURRENCY).into());
     if let Some(mib) = settings.buffer_mib {
         service = service.buffer_bytes(usize::from(mib) << 20);
     }

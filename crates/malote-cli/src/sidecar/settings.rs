@@ -42,7 +42,7 @@ pub struct Settings {
     /// Count every failure as an attempt, even while the application fails for all keys
     #[arg(long)]
     pub no_circuit_breaker: bool,
-    /// Memory for events, in MiB, for each of deliveries, retries and publishing [default: 32]
+    /// Size of each event buffer (deliveries, retries and publishing), in MiB [default: 32]
     #[arg(long, value_name = "MIB")]
     pub buffer_mib: Option<u16>,
     /// Time limit of a shutdown [default: until running requests end, plus 5s]

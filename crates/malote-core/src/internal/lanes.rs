@@ -21,6 +21,8 @@ pub trait Lanes {
         pick: Pick,
         request: &'a ClaimDue,
     ) -> InspectFuture<'a, Due>;
+    /// Ends a claim as if its process had crashed.
+    fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()>;
     /// Returns tokens to the retry budget.
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,

@@ -30,6 +30,11 @@ impl Lanes for Postgres {
         self.with_context("claiming suspended messages", self.inner.claim_selected(consumer, lanes, request))
     }
 
+    fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
+        let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
+        self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })
+    }
+
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()> {
         let refund = self.inner.sql.refund_retry_budget.query().bind(consumer).bind(f64::from(tokens));
         self.with_context("refunding the retry budget", async { self.inner.execute(refund).await.map(drop) })

@@ -12,7 +12,7 @@ use std::{
     collections::HashMap,
     hash::RandomState,
     sync::{
-        Arc,
+        Arc, Mutex,
         atomic::{AtomicBool, AtomicU32},
     },
 };
@@ -29,6 +29,8 @@ pub(crate) struct Engine<S: Store> {
     pub(super) claims: Claims,
     /// Tokens of the retry budget that were taken for retries which did not fail.
     pub(super) refunds: AtomicU32,
+    /// Whether a sidecar's endpoint is reported as misconfigured.
+    pub(super) is_refused: Mutex<bool>,
     /// Wakes the retry task.
     pub(super) parked: Notify,
     /// Turns keys into numbers.
@@ -48,6 +50,8 @@ pub(super) struct Route<S: Store> {
     pub(super) is_command: bool,
     /// Whether another handler consumes its topic.
     pub(super) shares_topic: bool,
+    /// Whether it is no message of a saga, and its topic has those too.
+    pub(super) is_beside_sagas: bool,
     /// Whether the store may have suspended messages of this type.
     pub(super) has_suspended: AtomicBool,
 }
@@ -57,9 +61,9 @@ impl<S: ServiceStore> Engine<S> {
         let capabilities = Capabilities::resolve(&service);
         let routes = routes(&service, capabilities.has_breakers);
         let checks_ahead = routes.iter().any(|route| route.traits.is_idempotent);
-        let (claims, refunds, parked, hasher) = Default::default();
+        let (claims, refunds, is_refused, parked, hasher) = Default::default();
         let calls = CallSlots::new(service.settings.effects, checks_ahead);
-        Arc::new(Self { service, process_id, capabilities, routes, calls, claims, refunds, parked, hasher })
+        Arc::new(Self { service, process_id, capabilities, routes, calls, claims, refunds, is_refused, parked, hasher })
     }
 
     pub(crate) fn service(&self) -> &Service<S> {
@@ -74,6 +78,7 @@ impl<S: ServiceStore> Engine<S> {
 fn routes<S: ServiceStore>(service: &Service<S>, has_breakers: bool) -> Vec<Route<S>> {
     let latest = |kind| service.contracts.versions_from(kind).last().unwrap_or(kind);
     let consumed = || service.topology().routes.iter().map(|route| &route.consumes);
+    let is_of_saga = |kind: &String| service.routes.get(kind).is_some_and(|route| route.reply_to.is_some());
     let mut registrations = Vec::from_iter(&service.routes);
     registrations.sort_by_key(|(kind, _)| *kind);
     let mut gates = HashMap::new();
@@ -90,6 +95,8 @@ fn routes<S: ServiceStore>(service: &Service<S>, has_breakers: bool) -> Vec<Rout
             gate: gate.clone(),
             is_command: registration.is_command(),
             shares_topic: consumed().any(|other| Some(&other.topic) == topic && latest(&other.name) != handled),
+            is_beside_sagas: !is_of_saga(kind)
+                && consumed().any(|other| Some(&other.topic) == topic && is_of_saga(&other.name)),
             has_suspended: AtomicBool::new(false),
         }
     });

@@ -22,6 +22,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard},
     time::Duration,
 };
+use tokio::sync::SemaphorePermit;
 
 pub(super) type MessageState<S> = State<CallResult<S>, HandlerError>;
 
@@ -40,6 +41,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) is_locked: bool,
     /// How many of its runs have begun and not ended, this one included; 0 where they are not counted.
     pub(super) runs: u32,
+    /// Set if it probes an open circuit breaker.
+    pub(super) probe: Option<SemaphorePermit<'e>>,
     state: Mutex<MessageState<S>>,
     record: RawRecord,
 }
@@ -97,6 +100,10 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             let source = Source::Parked(claim.clone(), index);
             let mut message = Self::new(engine, content, source, parked.lane.clone(), key, record);
             message.check_encoding(&engine.service);
+            if suspicion == Suspicion::Isolated {
+                // a suspension would reset its count of crashes
+                *message.state() = State::Permitted { is_probe: true };
+            }
             Self { suspicion, runs: parked.begun, ..message }
         });
         messages.collect()
@@ -106,7 +113,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         let route =
             content.envelope().and_then(|event| engine.route(&event.kind).or_else(|| saga_route(engine, event)));
         let (suspicion, state) = (Suspicion::None, Mutex::new(State::Received));
-        Self { content, route, source, lane, key, suspicion, is_locked: false, runs: 0, state, record }
+        Self { content, route, source, lane, key, suspicion, is_locked: false, runs: 0, probe: None, state, record }
     }
 }
 

@@ -168,7 +168,7 @@ impl PostgresApplication {
         let failure = match self.endpoint.send(Request { event, idempotency_key, token, trace, timeout }).await {
             Response::Success => {
                 self.committed();
-                report.load = (sent.elapsed() < timeout / 2).then_some(Load::Light);
+                report.load = Some(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
                 // `admit` refuses a command that another delivery has answered meanwhile
                 let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
                 return match timeout_at(deadline, self.settled(event, address)).await {

@@ -11,6 +11,7 @@ on_each_store!(
     retries_count_against_the_concurrency_of_their_type,
     a_rate_spaces_first_attempts_and_retries,
     a_limited_type_holds_up_no_other_type_of_its_topic,
+    waiting_for_a_limit_does_not_use_up_the_time_limit,
     a_slow_key_holds_up_no_other_key_of_its_partition,
     the_buffer_bounds_what_is_received,
     a_stop_waits_for_a_running_call,
@@ -89,6 +90,21 @@ async fn a_limited_type_holds_up_no_other_type_of_its_topic<S: TestStore>(scene:
     assert_eq!(scene.caller.count("SELECT count(*) FROM malote.parked WHERE attempts > 0").await, 0);
 }
 
+async fn waiting_for_a_limit_does_not_use_up_the_time_limit<S: TestStore>(scene: Scene<S>) {
+    let provider = Provider::default();
+    let caller = || scene.caller(&provider).retry(Policy::default().backoff(HOUR, HOUR)).without_circuit_breaker();
+    let limited = caller().batch(10).limit::<Ping>(HandlerLimits::default().rate(1, HOUR));
+    let running = start_with(SPILL, scene.runtime(limited)).await;
+    scene.ask(neighbours("k").zip(0..40).map(|(key, n)| ping(&key, n))).await;
+    running.stop().await;
+    scene.caller.advance_clock(48 * HOUR).await;
+    let pending = 40 - provider.begun.all().len() as i64;
+    provider.fail(0..40);
+    let running = scene.start(caller()).await;
+    scene.caller.until_count("SELECT count(*) FROM malote.parked WHERE attempts > 0", pending).await;
+    running.stop().await;
+}
+
 async fn a_slow_key_holds_up_no_other_key_of_its_partition<S: TestStore>(scene: Scene<S>) {
     const QUEUE: i64 = 400;
     let provider = Provider::holding(0..QUEUE);
@@ -159,6 +175,7 @@ async fn a_parked_message_delays_the_deadline_of_its_key<S: TestStore>(scene: Sc
     tx.commit().await.unwrap();
     scene.heard(2).await;
     assert_eq!(scene.caller.count(SCHEDULED).await, 2);
+    assert_eq!(scene.caller.status().await.unwrap().scheduled_late_seconds, None);
     scene.caller.execute("DELETE FROM malote.parked WHERE key = 'k0'").await;
     scene.heard(0).await;
     assert_eq!(scene.caller.count(SCHEDULED).await, 1);

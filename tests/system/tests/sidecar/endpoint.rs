@@ -58,8 +58,8 @@ async fn an_endpoint_that_refuses_every_event_is_not_ready() {
     }
     scene.fail_until_suspended(404, 3).await;
     scene.until_ready_is(503).await;
-    let ready = reqwest::get(format!("{}/ready", scene.fleet.base(0))).await.unwrap().text().await.unwrap();
-    assert!(ready.contains("misconfigured") && ready.contains("check the path in --to"), "{ready}");
+    let is_reported = |line: &str| line.contains("misconfigured") && line.contains("check the path in --to");
+    wait_until("the log names the cause", async || scene.fleet.logs(), |log| log.lines().any(is_reported)).await;
     assert!(scene.until_rows(SUSPENDED, 3).await.iter().all(|error| error.contains("404")));
     scene.handle_all(3).await;
     scene.until_ready_is(200).await;

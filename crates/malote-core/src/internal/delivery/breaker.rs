@@ -29,11 +29,10 @@ pub struct Breaker {
     phase: Phase,
     /// The keys that have failed since the last success, up to the threshold.
     failing: HashSet<u64>,
-    /// Those of them whose first attempt was refused.
+    /// Likewise, the keys whose first attempt was refused.
     refused: HashSet<u64>,
     last_success: Option<Instant>,
-    /// The time of the last failure, and whether it was a refusal.
-    last_failure: Option<(Instant, bool)>,
+    last_failure: Option<Instant>,
     picked_newest: bool,
 }
 
@@ -89,17 +88,19 @@ impl Breaker {
 
     /// Whether failures use no attempts.
     pub fn is_outage(&self) -> bool {
-        self.is_open()
-            || self.failing.len() >= FAILING_KEYS
-            || self.last_success.is_none() && self.refused.len() >= REFUSED_KEYS
+        self.is_open() || self.failing.len() >= FAILING_KEYS || self.is_refused()
     }
 
     /// When it opened, if it is open and its endpoint refuses the requests.
     pub fn refused_since(&self) -> Option<Instant> {
-        match (self.phase, self.last_failure) {
-            (Phase::Open { since, .. }, Some((_, true))) => Some(since),
+        match self.phase {
+            Phase::Open { since, .. } if self.is_refused() => Some(since),
             _ => None,
         }
+    }
+
+    fn is_refused(&self) -> bool {
+        self.refused.len() >= if self.last_success.is_none() { REFUSED_KEYS } else { FAILING_KEYS }
     }
 
     /// When a message was last handled.
@@ -119,12 +120,14 @@ impl Breaker {
 
     /// Records a retryable failure.
     pub fn failed(&mut self, now: Instant, FailedAttempt { key, failing_for, is_refusal }: FailedAttempt) {
-        self.last_failure = Some((now, is_refusal));
-        let quiet = self.last_success.map_or(Duration::MAX, |success| now.saturating_duration_since(success));
+        self.last_failure = Some(now);
+        let quiet = self.quiet(now);
         let is_known_bad = failing_for.is_some_and(|age| quiet < age.min(self.interval * SUCCESS_INTERVALS));
         if !is_known_bad && self.failing.len() < FAILING_KEYS {
             self.failing.insert(key);
-            self.refused.extend((is_refusal && failing_for.is_none()).then_some(key));
+        }
+        if is_refusal && failing_for.is_none() && self.refused.len() < FAILING_KEYS {
+            self.refused.insert(key);
         }
         // a short burst of bad messages in a busy service stops no others
         if self.is_outage() && !self.is_open() && quiet >= self.interval {
@@ -132,11 +135,17 @@ impl Breaker {
         }
     }
 
-    /// Records that suspended messages exist. A process that has had no success yet adopts the outage.
-    pub fn found_suspended(&mut self, now: Instant) {
-        if self.last_success.is_none() && !self.is_open() {
+    /// Adopts the outage of another process, unless a message has just succeeded here. Otherwise each process would spend attempts
+    /// on finding it again.
+    pub fn adopt(&mut self, now: Instant) {
+        if self.quiet(now) >= self.interval && !self.is_open() {
             self.phase = Phase::Open { since: now, next_probe: now };
         }
+    }
+
+    /// The time since the last success.
+    fn quiet(&self, now: Instant) -> Duration {
+        self.last_success.map_or(Duration::MAX, |success| now.saturating_duration_since(success))
     }
 
     /// Whether a message that is no probe may be attempted. If so, it is counted.
@@ -150,7 +159,7 @@ impl Breaker {
         if count == 0 {
             return None;
         }
-        let is_failing = self.last_failure.is_some_and(|(at, _)| now < at + self.interval * 2);
+        let is_failing = self.last_failure.is_some_and(|at| now < at + self.interval * 2);
         self.picked_newest = !self.picked_newest;
         let pick = match (self.is_open() || is_failing, self.picked_newest) {
             (false, _) => Pick::From(0.0),
@@ -279,11 +288,22 @@ mod tests {
     }
 
     #[test]
-    fn only_a_process_without_a_success_adopts_an_outage() {
-        let (mut new, mut healthy, now) = (Breaker::new(SECOND), Breaker::new(SECOND), Instant::now());
-        healthy.succeeded(now);
-        [&mut new, &mut healthy].into_iter().for_each(|breaker| breaker.found_suspended(now));
-        assert!(new.is_open() && new.resume(now, 9, 0.5).is_some() && !healthy.is_open());
+    fn only_a_process_without_a_recent_success_adopts_an_outage() {
+        let now = Instant::now() + SECOND;
+        for (success, adopts) in [(None, true), (Some(now - SECOND), true), (Some(now - SECOND / 2), false)] {
+            let mut breaker = Breaker::new(SECOND);
+            success.into_iter().for_each(|success| breaker.succeeded(success));
+            breaker.adopt(now);
+            assert_eq!(breaker.resume(now, 9, 0.5).map(|resume| resume.is_probe), Some(adopts));
+        }
+    }
+
+    #[test]
+    fn refused_retries_show_no_misconfiguration() {
+        let (mut breaker, now) = (Breaker::new(SECOND), Instant::now());
+        (0..100)
+            .for_each(|key| breaker.failed(now, FailedAttempt { key, failing_for: Some(SECOND), is_refusal: true }));
+        assert!(breaker.is_open() && breaker.refused_since().is_none());
     }
 
     #[test]

@@ -6,12 +6,16 @@ use std::time::{Duration, Instant};
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 /// A call that begins later than this after a pause shows that no calls were waiting.
 const PROMPT: Duration = Duration::from_secs(1);
+/// A quick success counts as so many slow ones.
+const LIGHT_WEIGHT: usize = 16;
 
 /// What the end of a call says about its endpoint's load.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Load {
     /// It succeeded well within its timeout.
     Light,
+    /// It succeeded, but took most of its timeout.
+    Heavy,
     /// It timed out.
     TimedOut,
     /// The endpoint is overloaded, and asks for this delay.
@@ -51,9 +55,10 @@ impl CallLimit {
         if self.reduced.is_some_and(|reduced| begun <= reduced) {
             return;
         }
-        if load == Load::Light {
-            (self.successes, self.pause) = (self.successes + 1, Duration::ZERO);
-            if self.successes >= self.limit {
+        if let Load::Light | Load::Heavy = load {
+            self.successes += if load == Load::Light { LIGHT_WEIGHT } else { 1 };
+            self.pause = Duration::ZERO;
+            if self.successes / LIGHT_WEIGHT >= self.limit {
                 (self.limit, self.successes) = (self.max.min(self.limit.saturating_add(1)), 0);
             }
             return;
@@ -83,6 +88,17 @@ mod tests {
         assert_eq!(calls.limit(), 9);
         (0..1_000).for_each(|_| calls.report(now + MS * 2, now + MS * 3, Load::Light));
         assert_eq!(calls.limit(), 16);
+    }
+
+    #[test]
+    fn slow_successes_restore_the_limit_slowly() {
+        let (mut calls, now) = (CallLimit::new(2), Instant::now());
+        calls.report(now, now, Load::TimedOut);
+        let limits = (0..16).map(|_| {
+            calls.report(now + MS, now + MS, Load::Heavy);
+            calls.limit()
+        });
+        assert_eq!(limits.filter(|limit| *limit == 1).count(), 15);
     }
 
     /// The pauses after calls that each get `Retry-After`, and begin `idle` after the previous pause.

@@ -30,6 +30,17 @@ impl Lanes for Sqlite {
         Box::pin(claim::claim_suspended(self, consumer, kind, pick, request))
     }
 
+    fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
+        const DOING: &str = "ending a claim";
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let expire = query(include_str!("../../../sql/expire_claim.sql")).bind(record::text(consumer));
+            let expire = expire.bind(&lane.topic).bind(&lane.key).bind(epoch);
+            expire.execute(&mut *tx).await.map_err(failed(DOING))?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()> {
         const DOING: &str = "refunding the retry budget";
         Box::pin(async move {

@@ -18,6 +18,11 @@ pub(in crate::consumer) struct Measurements {
 }
 
 impl Measurements {
+    /// Whether transactions take turns, because of a conflict.
+    pub fn is_serial(&self) -> bool {
+        self.has_conflict || self.concurrency.is_serial()
+    }
+
     pub fn recorded(&mut self, took: Duration) {
         self.record_time = (self.record_time * 7 + took) / 8;
     }

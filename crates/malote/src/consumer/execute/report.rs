@@ -1,6 +1,7 @@
 //! What a transaction has done, and what follows from its commit.
 
 use super::{Consumer, RoutedMessage, retries::SettledClaim, settlement::Outcome, transaction::Member};
+use crate::consumer::lock;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Lane, LaneState, ServiceStore, Store,
@@ -78,11 +79,15 @@ impl<S: ServiceStore> Consumer<S> {
         for (claim, next) in report.claims {
             engine.claims.end(&claim, next);
         }
+        let has_failures = report.routes.values().any(|route| !route.failures.is_empty());
         for (index, RouteReport { has_succeeded, has_suspended, failures }) in report.routes {
             let route = &engine.routes[index];
             route.has_suspended.fetch_or(has_suspended, Relaxed);
             // failures beside a success are those of bad messages
             if has_succeeded { route.gate.succeeded() } else { route.gate.failed(failures) }
+        }
+        if self.service.application.is_some() && (has_failures || *lock(&engine.is_refused)) {
+            self.report_endpoint();
         }
         engine.refunds.fetch_add(report.refunds, Relaxed);
         if self.origin == Origin::Parked || !report.blocked.is_empty() {
@@ -92,5 +97,19 @@ impl<S: ServiceStore> Consumer<S> {
         metrics::counter!("malote_consumed_total", "consumer" => name).increment(report.handled);
         self.report_reused_ids(&report.reused_ids).await;
         self.tidy_commands(report.repeated, report.answered).await;
+    }
+
+    /// A sidecar is not ready if its endpoint refuses all events of a type, and has handled none of any type since.
+    fn report_endpoint(&self) {
+        let mut is_refused = lock(&self.engine.is_refused);
+        let gates = || self.engine.routes.iter().map(|route| &route.gate);
+        let last_success = gates().filter_map(|gate| gate.breaker(|breaker| breaker.last_success())?).max();
+        let refused = gates().find(|gate| gate.breaker(|breaker| breaker.refused_since()).flatten() > last_success);
+        if std::mem::replace(&mut *is_refused, refused.is_some()) != refused.is_some() {
+            let why =
+                refused.map(|gate| format!("the endpoint accepts no event, and seems misconfigured: {}", gate.cause()));
+            let state = why.map_or(crate::State::Working, crate::State::Failing);
+            self.heartbeat.health().set(&format!("{} endpoint", self.service.name), state);
+        }
     }
 }

@@ -14,12 +14,15 @@ use tokio::sync::{MutexGuard, Semaphore, SemaphorePermit};
 /// The range of the delay of a message that is parked because of the limits.
 const SHORTEST_DELAY: Duration = Duration::from_secs(1);
 const LONGEST_DELAY: Duration = Duration::from_secs(600);
+/// How many probes may run at once. Hanging ones must leave slots for the retries of other handlers.
+const MAX_PROBES: usize = 3;
 
 pub(in crate::consumer) struct Gate {
     service: Arc<str>,
     kind: String,
     /// With the latest error; `None` if it is switched off.
     breaker: Option<Mutex<(Breaker, String)>>,
+    probes: Semaphore,
     /// With its size.
     concurrency: Option<(Semaphore, usize)>,
     /// Locked from a step's wait for it until the step starts.
@@ -53,6 +56,7 @@ impl Gate {
             service: service.name.clone(),
             kind: kind.to_owned(),
             breaker: breaker.map(Mutex::new),
+            probes: Semaphore::new(MAX_PROBES),
             concurrency: limits.concurrency.map(|max| (Semaphore::new(max.min(Semaphore::MAX_PERMITS)), max)),
             rate: limits.interval.map(|interval| Rate::new(interval, now).into()),
             pace: Mutex::new(Pace { interval, per_message: Duration::ZERO, last_due: now }),
@@ -104,7 +108,7 @@ impl Gate {
         is_permitted
     }
 
-    pub(super) fn is_open(&self) -> bool {
+    pub fn is_open(&self) -> bool {
         self.breaker(|breaker| breaker.is_open()).unwrap_or(false)
     }
 
@@ -127,8 +131,18 @@ impl Gate {
         }
     }
 
-    pub fn found_suspended(&self, cause: String) {
-        self.update(Some(cause), |breaker, now| breaker.found_suspended(now));
+    /// Another process has suspended messages, for this cause.
+    pub fn adopt(&self, cause: String) {
+        self.update(Some(cause).filter(|_| !self.is_open()), Breaker::adopt);
+    }
+
+    pub fn can_probe(&self) -> bool {
+        self.probes.available_permits() > 0
+    }
+
+    /// A probe holds this until it has ended.
+    pub fn probe(&self) -> Option<SemaphorePermit<'_>> {
+        self.probes.try_acquire().ok()
     }
 
     /// Permits up to `limit` suspended messages. Without a circuit breaker, another process has suspended them.

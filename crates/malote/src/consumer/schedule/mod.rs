@@ -194,7 +194,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         }
         match class {
             Class::Shared => self.next_shared_batch(now),
-            Class::Route(index) if !self.consumer.engine.routes[index].traits.has_call => Some(self.full_batch()),
+            Class::Route(index) if !self.consumer.engine.routes[index].traits.has_call => self.next_limited_batch(now),
             _ => Some(ONE_MESSAGE),
         }
     }

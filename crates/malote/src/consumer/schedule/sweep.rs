@@ -88,7 +88,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             return Some(Withheld::Suspended);
         }
         let delays_others = match self.consumer.origin {
-            Origin::Parked => position >= MAX_THROTTLED_CLAIMS || waited > MAX_CLAIM_WAIT,
+            Origin::Parked => position >= MAX_THROTTLED_CLAIMS && waited >= SWEEP_INTERVAL || waited > MAX_CLAIM_WAIT,
             // otherwise the backlog is better off in the transport
             Origin::Transport => {
                 let is_in_the_way =
@@ -148,7 +148,8 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     }
 }
 
-/// Whether its lane keeps the order of its whole key. A saga's lane is narrower, so later messages of the key would overtake it.
+/// Whether later messages of its key will queue behind it once it is parked. Those of a saga have a lane of their own.
 fn has_whole_key<S: ServiceStore>(message: &RoutedMessage<'_, S>) -> bool {
-    message.envelope().is_some_and(|event| event.key == message.lane.key)
+    let is_beside_sagas = message.route.is_some_and(|route| route.is_beside_sagas);
+    !is_beside_sagas && message.envelope().is_some_and(|event| event.key == message.lane.key)
 }

@@ -47,7 +47,7 @@ impl<S: ServiceStore> Scheduler<'_, S> {
             Origin::Transport => timing.handler_wait,
             Origin::Parked => timing.handler_wait.min(timing.retry_tx_timeout),
         };
-        let is_serial = measurements.has_conflict || measurements.concurrency.is_serial();
+        let is_serial = measurements.is_serial();
         let wanted = if is_serial { 1 } else { measurements.concurrency.transactions(count, max_wait) };
         let free = wanted.min(consumer.engine.capabilities.transactions).saturating_sub(running);
         let (due, limits) = match (free, consumer.origin) {
@@ -67,6 +67,15 @@ impl<S: ServiceStore> Scheduler<'_, S> {
             self.wake_at(due);
         }
         (due <= now).then_some(limits)
+    }
+
+    /// The same for a handler with limits, which decide its concurrency unless transactions take turns after a conflict.
+    pub(super) fn next_limited_batch(&mut self, now: Instant) -> Option<BatchLimits> {
+        let is_serial = self.consumer.measurements().is_serial();
+        let latest = self.steps.values().filter(|step| step.is_transaction && is_serial).map(|step| step.since).max();
+        let due = latest.map(|since| since + SERIAL_WAIT).filter(|due| *due > now);
+        due.into_iter().for_each(|due| self.wake_at(due));
+        due.is_none().then(|| self.full_batch())
     }
 
     fn shared_steps(&self) -> impl Iterator<Item = &Step> {

@@ -94,6 +94,22 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
+    /// Releases the claims of the task's previous run. If that has panicked or stalled, one of their messages may be the cause, so
+    /// their runs stay counted.
+    pub(super) async fn release_previous(&self) -> ControlFlow<()> {
+        if !self.heartbeat.follows_crash() {
+            return self.release(self.engine.claims.all()).await;
+        }
+        for claim in self.engine.claims.all() {
+            if let (Some(store), (lane, epoch)) = (self.service.store.internal(), claim.id()) {
+                let expire = async || Ok(store.expire_claim(&self.service.name, lane, epoch).await?);
+                self.retry_store(|| Box::pin(expire())).await?;
+            }
+            self.engine.claims.end(&claim, Vec::new());
+        }
+        ControlFlow::Continue(())
+    }
+
     /// The claim has expired, and the lane's new owner goes on. Or an earlier commit of unknown outcome had succeeded: it
     /// has claimed what follows, which is released here.
     pub(in crate::consumer) async fn fenced(&self, claim: &Arc<Claim>) -> ControlFlow<()> {

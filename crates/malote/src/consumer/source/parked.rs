@@ -42,8 +42,7 @@ struct Claiming {
 impl<S: ServiceStore> Consumer<S> {
     /// Runs until stopped; while the store is unavailable it waits.
     pub(crate) async fn retry(&self) {
-        // an earlier run of this task may have been aborted
-        if self.release(self.engine.claims.all()).await.is_continue() {
+        if self.release_previous().await.is_continue() {
             let mut scheduler = Scheduler::new(self);
             let running = async {
                 let _ = self.claim_until_stopped(&mut scheduler).await;

@@ -1,11 +1,8 @@
 //! Claims the messages that circuit breakers have suspended: one as a probe, or as many as a recovery allows.
 
-use crate::{
-    State,
-    consumer::{Consumer, engine::Route, execute::ExecutionError, message::RoutedMessage, releases::is_due},
-};
+use crate::consumer::{Consumer, engine::Route, execute::ExecutionError, message::RoutedMessage, releases::is_due};
 use malote_core::{
-    BoxFuture, ClaimDue, Due, ServiceStore,
+    BoxFuture, ClaimDue, Due, ServiceStore, Store,
     internal::{
         InternalStore, SuspendedType,
         delivery::{self, Pick},
@@ -21,6 +18,12 @@ pub(super) struct Resumer {
     turn: usize,
 }
 
+impl<S: Store> Route<S> {
+    fn may_resume(&self) -> bool {
+        self.has_suspended.load(Relaxed) && (self.gate.can_probe() || !self.gate.is_open())
+    }
+}
+
 impl<S: ServiceStore> Consumer<S> {
     /// Every few seconds, looks for messages that other processes have suspended.
     pub(super) async fn find_suspended(&self, resumer: &mut Resumer) -> ControlFlow<()> {
@@ -29,40 +32,19 @@ impl<S: ServiceStore> Consumer<S> {
             return ControlFlow::Continue(());
         }
         let list = async || store.suspended(1).await.map_err(ExecutionError::from);
-        let mut routes = Vec::new();
         for SuspendedType { consumer, kind, cause, .. } in self.retry_store(|| Box::pin(list())).await? {
-            if let Some(route) = self.engine.route(&kind).filter(|_| *consumer == *self.service.name) {
-                route.has_suspended.store(true, Relaxed);
-                route.gate.found_suspended(cause);
-                routes.push(route);
+            if let Some(route) = self.engine.route(&kind).filter(|_| *consumer == *self.service.name)
+                && !route.has_suspended.swap(true, Relaxed)
+            {
+                route.gate.adopt(cause);
             }
-        }
-        if self.service.application.is_some() {
-            self.heartbeat.health().set(&format!("{} endpoint", self.service.name), self.endpoint_state(&routes));
         }
         ControlFlow::Continue(())
     }
 
-    /// Failing if the endpoint has refused the messages of one of these routes, and has handled none of any type since.
-    fn endpoint_state(&self, suspended: &[&Route<S>]) -> State {
-        let successes =
-            self.engine.routes.iter().filter_map(|route| route.gate.breaker(|breaker| breaker.last_success())?);
-        let last_success = successes.max();
-        let is_refused = |route: &&&Route<S>| {
-            route
-                .gate
-                .breaker(|breaker| breaker.refused_since())
-                .flatten()
-                .is_some_and(|since| Some(since) > last_success)
-        };
-        suspended.iter().find(is_refused).map_or(State::Working, |route| {
-            State::Failing(format!("the endpoint accepts no event, and seems misconfigured: {}", route.gate.cause()))
-        })
-    }
-
     /// When suspended messages can be claimed next; `None` if there are none.
     pub(super) fn next_resume(&self, now: Instant) -> Option<Instant> {
-        let routes = self.engine.routes.iter().filter(|route| route.has_suspended.load(Relaxed));
+        let routes = self.engine.routes.iter().filter(|route| route.may_resume());
         routes.map(|route| route.gate.breaker(|breaker| breaker.next_resume(now)).unwrap_or(now)).min()
     }
 
@@ -73,7 +55,7 @@ impl<S: ServiceStore> Consumer<S> {
         request: ClaimDue,
     ) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
         let (before, after) = self.engine.routes.split_at(resumer.turn);
-        let mut routes = after.iter().chain(before).filter(|route| route.has_suspended.load(Relaxed));
+        let mut routes = after.iter().chain(before).filter(|route| route.may_resume());
         let next = routes.find_map(|route| Some((route, route.gate.resume(request.most as usize)?)));
         let Some(((route, resume), store)) = next.zip(self.service.store.internal()) else {
             return ControlFlow::Continue(Vec::new());
@@ -87,8 +69,9 @@ impl<S: ServiceStore> Consumer<S> {
         };
         let due = self.retry_store(claim).await?;
         route.has_suspended.fetch_or(!due.heads.is_empty(), Relaxed);
-        let messages = self.route_claimed(due).await?;
-        for message in &messages {
+        let mut messages = self.route_claimed(due).await?;
+        for message in &mut messages {
+            message.probe = resume.is_probe.then(|| route.gate.probe()).flatten();
             *message.state() = delivery::State::Permitted { is_probe: resume.is_probe };
         }
         ControlFlow::Continue(messages)

@@ -6,7 +6,10 @@ use crate::{
     saga::UnitOfWork,
     sidecar::{Application, PushReport},
 };
-use malote_core::{BoxFuture, Class, Envelope, ServiceStore, Store, StoreError, internal::delivery::State};
+use malote_core::{
+    BoxFuture, Class, Envelope, ServiceStore, Store, StoreError,
+    internal::delivery::{Load, State},
+};
 use std::{future::ready, sync::Arc, time::Instant};
 
 const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it has not called \
@@ -31,7 +34,8 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
             let pushed =
                 consumer.invoke(event, &[], self.0.push(event, &message.lane, message.admission(), &mut report));
             let pushed = pushed.await;
-            if let Some(load) = report.load {
+            // a probe is expected to fail, and says nothing about the other types
+            if let Some(load) = report.load.filter(|load| *load != Load::TimedOut || message.probe.is_none()) {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
             }
             match pushed {
