@@ -6,7 +6,7 @@ use crate::gate::Gate;
 const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
     CREATE OR REPLACE FUNCTION public.fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
         IF EXISTS (SELECT FROM public.failing WHERE strpos(NEW::text, text) > 0) THEN
-            RAISE USING MESSAGE = 'the provider is down';
+            RAISE USING ERRCODE = 'system_error', MESSAGE = 'the provider is down';
         END IF;
         RETURN NEW;
     END$$;
