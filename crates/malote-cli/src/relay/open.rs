@@ -133,7 +133,7 @@ pub async fn service(
                 if !Sqlite::holds_tables(path).await? {
                     return Err(OpenError::Permanent(format!("{path:?} has no malote tables; run `malote migrate`")));
                 }
-                outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, transport, health).await
+                outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, settings, transport, health).await
             }
             #[cfg(files_only)]
             (Url::Postgres(_), _) => Err(crate::store::without_postgres().into()),
@@ -143,7 +143,7 @@ pub async fn service(
                 let store = server
                     .connect(|builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout))
                     .await?;
-                let Some(table) = table else { return outbox(name, store, transport, health).await };
+                let Some(table) = table else { return outbox(name, store, settings, transport, health).await };
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let found = super::table::find(&store, server, table).await?;
@@ -160,6 +160,7 @@ pub async fn service(
 async fn outbox<S: ServiceStore>(
     name: &str,
     store: S,
+    settings: &Settings,
     transport: &Arc<dyn Transport>,
     health: &Health,
 ) -> Result<Mount, OpenError> {
@@ -183,6 +184,8 @@ async fn outbox<S: ServiceStore>(
     };
     tracing::info!(service = name, "publishes malote's outbox to {}", transport.system());
     let service = Service::new(&name, store, transport.clone()).only_relay();
+    let service =
+        settings.buffer_mib.map(|mib| usize::from(mib.get()) << 20).into_iter().fold(service, Service::buffer_bytes);
     Ok(Box::new(move |runtime: Runtime| runtime.with(service)))
 }
 

@@ -16,7 +16,7 @@ use crate::when;
 use clap::ValueEnum;
 use serde::{Deserialize, Deserializer, de::Error};
 use serde_json::Value;
-use std::{collections::BTreeMap, fmt, time::Duration};
+use std::{collections::BTreeMap, fmt, num::NonZeroU16, time::Duration};
 
 /// The settings of a relay's process, in `[relay]`. Not `Debug`: the transport may hold a password.
 #[derive(Clone, Default, Deserialize)]
@@ -109,6 +109,9 @@ pub struct Settings {
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "age")]
     pub keep: Option<Duration>,
+    /// Size of the buffer for rows of malote's own outbox, in MiB [default: 32]
+    #[arg(long, value_name = "MIB")]
+    pub buffer_mib: Option<NonZeroU16>,
 }
 
 /// Known sets of column names.
@@ -258,6 +261,7 @@ impl Settings {
             parallel: self.parallel || file.parallel,
             batch: self.batch.or(file.batch),
             keep: self.keep.or(file.keep),
+            buffer_mib: self.buffer_mib.or(file.buffer_mib),
         }
     }
 }

@@ -123,9 +123,6 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
     if settings.concurrency == Some(0) || settings.attempts == Some(0) {
         return Err(CommandError::new("--concurrency and --attempts", "expected at least 1"));
     }
-    if settings.buffer_mib == Some(0) {
-        return Err(CommandError::new("--buffer-mib", "expected at least 1"));
-    }
     let mut by_type = HashMap::new();
     for (kind, limits) in &settings.limits {
         let section = format!("sidecar.limits.{kind:?}");
@@ -169,7 +166,7 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
 fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Postgres> {
     service = service.effects_at_once(settings.concurrency.unwrap_or(CONCURRENCY).into());
     if let Some(mib) = settings.buffer_mib {
-        service = service.buffer_bytes(usize::from(mib) << 20);
+        service = service.buffer_bytes(usize::from(mib.get()) << 20);
     }
     if settings.no_circuit_breaker { service.without_circuit_breaker() } else { service }
 }

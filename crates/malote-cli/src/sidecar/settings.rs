@@ -5,7 +5,7 @@ use crate::when;
 use malote::EventType;
 use malote_core::wire::verbatim::is_topic;
 use serde::Deserialize;
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, num::NonZeroU16, time::Duration};
 
 /// The section `[services.NAME.sidecar]`. Not `Debug`: it holds secrets.
 #[derive(Clone, Default, Deserialize, clap::Args)]
@@ -44,7 +44,7 @@ pub struct Settings {
     pub no_circuit_breaker: bool,
     /// Size of each event buffer (deliveries, retries and publishing), in MiB [default: 32]
     #[arg(long, value_name = "MIB")]
-    pub buffer_mib: Option<u16>,
+    pub buffer_mib: Option<NonZeroU16>,
     /// Time limit of a shutdown [default: until running requests end, plus 5s]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "crate::relay::age")]

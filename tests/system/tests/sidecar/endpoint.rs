@@ -28,16 +28,20 @@ impl Scene {
     }
 }
 
-/// On default settings. The outage outlasts the time limit of the retry policy.
+/// On default settings. The outage outlasts the time limit of the retry policy. `MALOTE_OUTAGE_EVENTS` raises its size.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outage_of_all_events_makes_no_dead_letters() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
+    let events: i64 = std::env::var("MALOTE_OUTAGE_EVENTS").map_or(200, |events| events.parse().unwrap());
     scene.ping_keys(0..40).await;
     scene.fail_until_suspended(500, 40).await;
+    let publish = "malote.publish('ping', json_build_object('n', n), (n % 40)::text)";
+    scene.execute(&format!("SELECT {publish} FROM generate_series(40, {events} - 1) n")).await;
+    scene.until_rows("SELECT what FROM malote.parked", events as usize).await;
     let clock = "FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql";
     scene.execute(&format!("CREATE OR REPLACE {clock} AS $$SELECT clock_timestamp() + interval '2 days'$$")).await;
-    for _ in 0..2 {
-        scene.fail_until_suspended(500, 40).await;
+    for _ in 0..3 {
+        scene.next().await.answer(500, &[]);
     }
     let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
     assert!(
@@ -45,7 +49,12 @@ async fn an_outage_of_all_events_makes_no_dead_letters() {
         "{status}"
     );
     scene.until_ready_is(200).await;
-    scene.handle_all(40).await;
+    let mut next = Vec::from_iter(0..40);
+    for _ in 0..events {
+        let n = scene.handle(200).await;
+        assert_eq!(std::mem::replace(&mut next[n as usize % 40], n + 40), n);
+    }
+    scene.until_rows("SELECT what FROM malote.parked", 0).await;
     scene.until_rows(DEAD, 0).await;
 }
 
@@ -90,11 +99,8 @@ async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
 /// The request timeout of the other types is an hour.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_type_has_its_own_timeout_and_retry_policy() {
-    let file = tempfile::NamedTempFile::new().unwrap();
-    let settings =
-        "[services.app]\nstore = 'unused.db'\n[services.app.sidecar.limits.ping]\ntimeout = '200ms'\nattempts = 1";
-    std::fs::write(&file, settings).unwrap();
-    let Some(mut scene) = Scene::start(&["--config", file.path().to_str().unwrap()]).await else { return };
+    let settings = "[services.app.sidecar.limits.ping]\ntimeout = '200ms'\nattempts = 1";
+    let Some(mut scene) = Scene::start_with(&[], Some(settings)).await else { return };
     scene.ping([0]).await;
     let _unanswered = scene.next().await;
     assert_eq!(scene.until_rows("SELECT attempts::text FROM malote.dead", 1).await, ["1"]);

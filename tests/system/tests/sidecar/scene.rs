@@ -64,6 +64,11 @@ impl Call {
 impl Scene {
     /// Delivers `ping`, and the commands `do` and `undo`. Unless `options` say otherwise, no request times out.
     pub async fn start(options: &[&str]) -> Option<Self> {
+        Self::start_with(options, None).await
+    }
+
+    /// `settings` follow the service's store in `malote.toml`.
+    pub async fn start_with(options: &[&str], settings: Option<&str>) -> Option<Self> {
         let (url, logs, port) =
             (servers::fresh_database("sidecar")?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
         let (to, store) = (format!("http://127.0.0.1:{}/events", port.number()), url.clone());
@@ -73,13 +78,17 @@ impl Scene {
                 options.extend(more.split(' ').map(str::to_owned));
             }
         }
+        let folder = logs.path().to_owned();
+        if let Some(settings) = settings {
+            std::fs::write(folder.join("malote.toml"), format!("[services.app]\nstore = '{url}'\n{settings}")).unwrap();
+        }
         let (db, fleet) = (PgPool::connect(&url).await.unwrap(), Fleet::new(logs.path()));
         let mut scene = Self { fleet, db, url, port, calls: mpsc::unbounded_channel(), server: None, _logs: logs };
         scene.listen().await;
         scene.fleet.add("sidecar", "/ready", move |http| {
             let mut command = Command::new(system_tests::program("malote"));
             command.args(["sidecar", "--service", "app", "--type", "ping", "--to", &to, "--http", http]);
-            command.args(["--store", &store, "--transport", &store]).args(&options);
+            command.args(["--store", &store, "--transport", &store]).args(&options).current_dir(&folder);
             command
         });
         scene.fleet.ready(0).await;
