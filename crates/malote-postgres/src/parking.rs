@@ -40,6 +40,11 @@ impl ParkingStore for Postgres {
         parked.map_err(|error| self.inner.failed(format!("parking {} messages of {consumer}", letters.len()), error))
     }
 
+    async fn mark_uncalled(&self, tx: &mut Tx, consumer: &str, messages: &[String]) -> Result<(), StoreError> {
+        let marked = self.inner.sql.mark_uncalled.query().bind(consumer).bind(messages).execute(&mut **tx).await;
+        marked.map(drop).map_err(|error| self.inner.failed("marking uncalled commands", error))
+    }
+
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
         self.inner.store_dead_letter(tx, dead, true).await
     }

@@ -65,6 +65,8 @@ pub(crate) type RecordResult<S> =
 pub(crate) enum CallResult<S: Store> {
     /// Recording consumes it.
     Single(RecordResult<S>),
+    /// Like `Single`, for a saga's operation that needs no call: it has a stored reply, or is skipped.
+    Settled(RecordResult<S>),
     /// The effect's [`RecordBatch`] borrows it, so it outlasts a rollback.
     Batched(AnyResult),
     /// A sidecar's application has reported success.

@@ -28,6 +28,8 @@ pub trait Lanes {
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,
     /// redriven and attempted commands stay.
     fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()>;
+    /// Whether a claimed command is known to have had no call, and its compensation waits behind it.
+    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool>;
     /// Returns the dead letters of these lanes.
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>>;
 }

@@ -248,6 +248,17 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(()))
     }
 
+    /// Records that no call has begun for messages that this transaction has parked, by their [`ToPark::what`].
+    #[doc(hidden)]
+    fn mark_uncalled(
+        &self,
+        _tx: &mut Self::Tx,
+        _consumer: &str,
+        _messages: &[String],
+    ) -> impl Future<Output = Result<(), StoreError>> + Send {
+        std::future::ready(Ok(()))
+    }
+
     /// Appends messages to their lanes in the order given, and marks their inbox rows as `parked`.
     fn park(
         &self,

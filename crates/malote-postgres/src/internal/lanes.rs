@@ -46,6 +46,11 @@ impl Lanes for Postgres {
         self.with_context("merging repeated commands", async { self.inner.execute(merge).await.map(drop) })
     }
 
+    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool> {
+        let rows = self.inner.fetch_all(self.inner.sql.check_skip.query().bind(n));
+        self.with_context("looking for a command's compensation", async { rows.await.map(|rows| !rows.is_empty()) })
+    }
+
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
         let (topics, keys) = names(lanes);
         let rows =

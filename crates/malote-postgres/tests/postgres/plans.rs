@@ -57,6 +57,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),
     ("claim_suspended_lanes", Pool, &[CONSUMER, TEXT, LIMIT, "0.5::float8"]),
     ("list_suspended", Pool, &[LIMIT]),
+    ("mark_uncalled", Pool, &[CONSUMER, KEYS]),
+    ("check_skip", Pool, &["999::int8"]),
     ("merge_repeats", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("list_lane_letters", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("claim_heads", Pool, &[CONSUMER, TOPICS, KEYS, LIMIT, WAIT, "true"]),

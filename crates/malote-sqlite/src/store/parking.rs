@@ -48,6 +48,11 @@ impl ParkingStore for Sqlite {
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
         dead_letters::store_dead_letter(tx, dead, true).await
     }
+    async fn mark_uncalled(&self, tx: &mut Tx, consumer: &str, messages: &[String]) -> Result<(), StoreError> {
+        let mark = sqlx::query(include_str!("../../sql/mark_uncalled.sql")).bind(record::text(consumer));
+        let marked = mark.bind(json!(messages).to_string()).execute(&mut **tx).await;
+        marked.map(drop).map_err(failed("marking uncalled commands"))
+    }
     async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {
         self::pass(tx, consumer, lanes.iter()).await
     }

@@ -19,7 +19,7 @@ use malote_core::{
 };
 use std::{
     hash::BuildHasher,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{Arc, Mutex, MutexGuard, atomic::AtomicBool},
     time::Duration,
 };
 use tokio::sync::SemaphorePermit;
@@ -43,6 +43,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) runs: u32,
     /// Set if it probes an open circuit breaker.
     pub(super) probe: Option<SemaphorePermit<'e>>,
+    /// Whether its call may have reached the other side.
+    pub(super) was_called: AtomicBool,
     state: Mutex<MessageState<S>>,
     record: RawRecord,
 }
@@ -113,7 +115,20 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         let route =
             content.envelope().and_then(|event| engine.route(&event.kind).or_else(|| saga_route(engine, event)));
         let (suspicion, state) = (Suspicion::None, Mutex::new(State::Received));
-        Self { content, route, source, lane, key, suspicion, is_locked: false, runs: 0, probe: None, state, record }
+        Self {
+            content,
+            route,
+            source,
+            lane,
+            key,
+            suspicion,
+            is_locked: false,
+            runs: 0,
+            probe: None,
+            was_called: false.into(),
+            state,
+            record,
+        }
     }
 }
 
@@ -144,7 +159,7 @@ impl<S: Store> RoutedMessage<'_, S> {
         if let Source::Parked(claim, _) = &self.source { Some(claim) } else { None }
     }
 
-    fn parked(&self) -> Option<&Parked> {
+    pub(super) fn parked(&self) -> Option<&Parked> {
         if let Source::Parked(claim, index) = &self.source { claim.messages.get(*index) } else { None }
     }
 

@@ -278,7 +278,7 @@ impl<S: ServiceStore> Coordinator<S> {
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.run_local(tx, send, locals).await?),
-                    false => commands.push(seal_command(tx, send, &mut log)?),
+                    false => commands.push(seal_command(tx, send, &change.instance, &mut log)?),
                 }
             }
             change.log.extend(log);
@@ -315,11 +315,14 @@ impl<S: ServiceStore> Coordinator<S> {
 ///
 /// The id is random. A restored coordinator may have read the reply before it sends the command again, and only a command
 /// that passes the participant's inbox gets the stored reply once more.
-fn seal_command<T: Transaction>(tx: &mut T, send: Send, log: &mut [Entry]) -> Outcome<Envelope> {
+fn seal_command<T: Transaction>(tx: &mut T, send: Send, instance: &Stored, log: &mut [Entry]) -> Outcome<Envelope> {
     let operation = send.address.operation.clone();
     let clock = tx.sealer().clock.clone();
     tx.sealer().derive_ids_from(None);
-    let envelope = seal(tx, send.message, send.address.headers());
+    let is_first = send.address.undoes.is_none()
+        && instance.legs.iter().rfind(|leg| leg.id == operation.leg).is_some_and(|leg| leg.doing.asks == 1);
+    let attributes = send.address.headers().into_iter().chain(is_first.then(|| (super::FIRST.into(), "true".into())));
+    let envelope = seal(tx, send.message, attributes.collect());
     tx.sealer().clock = clock;
     let envelope = envelope?;
     let intent = |entry: &&mut Entry| {

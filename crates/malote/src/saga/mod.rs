@@ -170,6 +170,9 @@ impl<S: Store> Sagas<S> {
 /// The attributes of an envelope, by name.
 type Attributes = Vec<(String, String)>;
 
+/// Marks the first sending of a step's command, which no call can have preceded.
+pub(crate) const FIRST: &str = "malotesagafirst";
+
 /// Longer keys get no lane per saga, because the stores shorten them.
 const MAX_LANE_KEY_BYTES: usize = 512;
 

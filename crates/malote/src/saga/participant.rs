@@ -174,7 +174,7 @@ where
                 let begun = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
                 let late = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
                 if let Err(instead) = begun.await.map_err(late)?? {
-                    return Ok(CallResult::Single(instead));
+                    return Ok(CallResult::Settled(instead));
                 }
                 key = address.operation.idempotency_key();
             }

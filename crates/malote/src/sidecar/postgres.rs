@@ -3,7 +3,7 @@
 use super::{Application, Availability, Endpoint, PushReport, Request, Response};
 use crate::{
     HandlerLimits, Outbox, Service,
-    any_handler::{CallResult, cause_of, rejected},
+    any_handler::{CallResult, RecordResult, cause_of, rejected},
     saga::begin_external,
 };
 use malote_core::{
@@ -121,9 +121,9 @@ impl PostgresApplication {
     }
 
     /// The stored reply, or none, if the command's operation is answered or compensated already.
-    async fn settled(&self, event: &Envelope, address: Option<&Address>) -> Outcome<Option<CallResult<Postgres>>> {
+    async fn settled(&self, event: &Envelope, address: Option<&Address>) -> Outcome<Option<RecordResult<Postgres>>> {
         let Some(address) = address else { return Ok(None) };
-        Ok(begin_external(&self.outbox, &self.service, event, address).await?.err().map(CallResult::Single))
+        Ok(begin_external(&self.outbox, &self.service, event, address).await?.err())
     }
 
     async fn request(
@@ -142,7 +142,7 @@ impl PostgresApplication {
             return Ok(Err(STORE_TIMED_OUT.into()));
         };
         if let Some(result) = settled? {
-            return Ok(Ok(result));
+            return Ok(Ok(CallResult::Settled(result)));
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
         let attempt = Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout };
@@ -172,7 +172,7 @@ impl PostgresApplication {
                 // `admit` refuses a command that another delivery has answered meanwhile
                 let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
                 return match timeout_at(deadline, self.settled(event, address)).await {
-                    Ok(settled) => Ok(Ok(settled?.unwrap_or(accepted))),
+                    Ok(settled) => Ok(Ok(settled?.map_or(accepted, CallResult::Single))),
                     Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
                 };
             }

@@ -62,6 +62,13 @@ impl Lanes for Sqlite {
         })
     }
 
+    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool> {
+        Box::pin(async move {
+            let found = query(include_str!("../../../sql/check_skip.sql")).bind(n).fetch_optional(self.pool()).await;
+            Ok(found.map_err(failed("looking for a command's compensation"))?.is_some())
+        })
+    }
+
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
         let letters = for_lanes(include_str!("../../../sql/list_lane_letters.sql"), consumer, lanes);
         Box::pin(self.find("listing the dead letters of lanes", letters))

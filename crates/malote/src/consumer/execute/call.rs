@@ -7,6 +7,7 @@
 
 use super::{Consumer, ExecutionError, RoutedMessage};
 use crate::{
+    any_handler::CallResult,
     combiner::{Combiner, GroupLimits},
     consumer::schedule::CallSlot,
 };
@@ -14,7 +15,10 @@ use malote_core::{
     ServiceStore,
     internal::{InternalStore, PendingCall, delivery::State},
 };
-use std::time::{Duration, Instant};
+use std::{
+    sync::atomic::Ordering::Relaxed,
+    time::{Duration, Instant},
+};
 
 /// The calls that wait to learn whether they are due.
 pub(in crate::consumer) type CallChecks = Combiner<PendingCall, Result<bool, ExecutionError>>;
@@ -30,6 +34,12 @@ impl<S: ServiceStore> Consumer<S> {
         let (Some(route), Some(event)) = (message.route, message.envelope()) else { return Ok(()) };
         let is_pending = message.state().is_pending();
         if !route.traits.has_call || !is_pending || self.obstacle(message).is_some() {
+            return Ok(());
+        }
+        if route.is_command
+            && let Some(skip) = self.skip_if_compensated(message, event).await?
+        {
+            *message.state() = State::Called(CallResult::Single(skip));
             return Ok(());
         }
         let checked = Instant::now();
@@ -53,9 +63,14 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         *message.state() = State::Calling;
+        let was_called = message.was_called.swap(true, Relaxed);
         let called = route.target.call(self, message, event).await;
         slot.take_if(|_| route.traits.is_idempotent);
         *message.state() = match called {
+            Ok(CallResult::Settled(result)) => {
+                message.was_called.store(was_called, Relaxed);
+                State::Called(CallResult::Single(result))
+            }
             Ok(result) => State::Called(result),
             Err(ExecutionError::Handler(error)) => State::Failed(error.without_conflict()),
             Err(unavailable) => return Err(unavailable),

@@ -15,6 +15,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 #[derive(Default)]
 struct Writes {
     park: Vec<ToPark>,
+    /// The names of those among them that are commands without a call.
+    uncalled: Vec<String>,
     /// Each with whether it holds its key.
     dead: Vec<(DeadLetter, bool)>,
     /// Lanes with a dead letter in which something newer was handled.
@@ -46,7 +48,12 @@ impl<S: ServiceStore> Consumer<S> {
                     let is_passing = lane == LaneState::Passing || dead_lanes.contains(&message.lane);
                     writes.passing.extend(is_passing.then(|| message.lane.clone()));
                 }
-                Some(AttemptOutcome::Again(retry)) => writes.park.push(message.park(admitted, Some(retry))),
+                Some(AttemptOutcome::Again(retry)) => {
+                    let is_uncalled = retry.history.is_empty() && self.is_first_delivery_of_command(message);
+                    let parked = message.park(admitted, Some(retry));
+                    writes.uncalled.extend(is_uncalled.then(|| parked.what.clone()));
+                    writes.park.push(parked);
+                }
                 Some(AttemptOutcome::Dead { dead, hold }) => {
                     writes.dead.push((*dead, hold));
                     dead_lanes.insert(&message.lane);
@@ -105,6 +112,9 @@ impl<S: ServiceStore> Consumer<S> {
         if !writes.park.is_empty() {
             store.park(tx, name, &writes.park).await.map_err(ExecutionError::after_handler)?;
         }
+        if !writes.uncalled.is_empty() {
+            store.mark_uncalled(tx, name, &writes.uncalled).await.map_err(ExecutionError::after_handler)?;
+        }
         for (dead, hold) in &writes.dead {
             let written = if *hold { store.hold(tx, dead).await } else { store.set_aside(tx, dead).await };
             written.map_err(ExecutionError::after_handler)?;
@@ -117,7 +127,11 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Locks all lanes that are about to change in one order, because separate statements could deadlock. Appending a
     /// message to a lane does not change it.
-    async fn lock_lanes(&self, tx: &mut S::Tx, Writes { park, dead, passing }: &Writes) -> Result<(), ExecutionError> {
+    async fn lock_lanes(
+        &self,
+        tx: &mut S::Tx,
+        Writes { park, dead, passing, .. }: &Writes,
+    ) -> Result<(), ExecutionError> {
         let parked = park.iter().filter(|message| message.setback.is_some()).map(|message| message.lane.clone());
         let dead = dead.iter().filter_map(|(dead, _)| Some(Lane { topic: dead.topic.clone(), key: dead.key.clone()? }));
         let lanes: BTreeSet<Lane> = parked.chain(dead).chain(passing.iter().cloned()).collect();

@@ -15,7 +15,8 @@
 //! | `handlers.rs`, `invoke.rs` | runs the targets in order, with savepoints, deadlines and traces |
 //! | `settlement.rs` | turns the verdicts of [`settle`](malote_core::internal::delivery::settle) into rows |
 //! | `first_attempts.rs`, `retries.rs` | the statements for records from the transport, and for parked messages |
-//! | `report.rs`, `operations.rs` | what follows a commit: metrics, circuit breakers, and the clean-up of sagas' commands |
+//! | `report.rs` | what follows a commit: metrics and circuit breakers |
+//! | `operations.rs` | merges, skips and closes the commands of sagas |
 
 mod call;
 mod error;

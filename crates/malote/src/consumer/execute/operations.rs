@@ -1,19 +1,54 @@
-//! Keeps a saga from multiplying an outage: repeats of a waiting command merge, and the dead letter of a settled operation closes.
+//! Keeps a saga from multiplying an outage: repeats of a waiting command merge, a command that has had no call is skipped once its
+//! compensation waits, and the dead letter of a settled operation closes.
 //!
-//! Both run after the commit that makes them possible. If they fail, a repeat is answered from the stored reply, and a dead letter
+//! Merging and closing follow the commit that makes them possible. If they fail, a repeat is answered from the stored reply, and a dead letter
 //! waits for an operator.
 
-use super::Consumer;
+use super::{Consumer, ExecutionError, RoutedMessage};
+use crate::{any_handler::RecordResult, saga::FIRST};
 use malote_core::{
-    Lane, ServiceStore, StoreError, Transaction, chain,
+    Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
     internal::{InternalStore, StoredRecord},
     saga::{Address, OperationId, OperationState},
     wire,
 };
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
 
 impl<S: ServiceStore> Consumer<S> {
+    /// Whether no process can have seen a message's operation before: it is sent for the first time, and its record was written
+    /// while this process owned the partition.
+    pub(super) fn is_first_delivery_of_command(&self, message: &RoutedMessage<'_, S>) -> bool {
+        let Some((event, offset)) = message.envelope().zip(message.offset()) else { return false };
+        let has = |attribute| event.headers.iter().any(|(name, _)| name == attribute);
+        message.route.is_some_and(|route| route.is_command && route.traits.has_call)
+            && has(FIRST)
+            && !has(ONLY_FOR)
+            && self.tracker().is_some_and(|tracker| tracker.is_exclusive(offset, event.time))
+    }
+
+    /// Records a skip instead of a call's result, if a parked command has had no call and its compensation waits behind it.
+    pub(super) async fn skip_if_compensated(
+        &self,
+        message: &RoutedMessage<'_, S>,
+        event: &Envelope,
+    ) -> Result<Option<RecordResult<S>>, ExecutionError> {
+        let parked = message.parked().filter(|parked| parked.history.is_empty() && !message.was_called.load(Relaxed));
+        let (Some(parked), Some(internal), Ok(Some(Address { operation, undoes: None, .. }))) =
+            (parked, self.service.store.internal(), Address::of(event))
+        else {
+            return Ok(None);
+        };
+        if !self.heartbeat.idle(internal.may_skip(parked.n)).await? {
+            return Ok(None);
+        }
+        let (store, service) = (self.service.store.clone(), self.service.name.clone());
+        tracing::info!(%service, %operation, "skipping a command that has had no call, because its compensation is waiting");
+        Ok(Some(Box::new(move |tx| {
+            Box::pin(async move { Ok(store.call_off(tx, &service, &operation).await.map(|()| Vec::new())?) })
+        })))
+    }
+
     /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.
     pub(super) async fn tidy_commands(&self, repeated: BTreeSet<Lane>, answered: BTreeSet<Lane>) {
         let (Some(store), service) = (self.service.store.internal(), &self.service.name) else { return };

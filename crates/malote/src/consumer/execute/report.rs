@@ -57,7 +57,8 @@ impl Report {
             self.repeated.insert(message.lane.clone());
         }
         let report = self.routes.entry(route.index).or_default();
-        report.has_succeeded |= is_handled;
+        // a stored reply or a skip says nothing about the other side
+        report.has_succeeded |= is_handled && (!route.traits.has_call || message.was_called.load(Relaxed));
         report.has_suspended |= matches!(verdict, Verdict::Suspend { .. });
         if let Some(error) = outcome.error.as_ref().filter(|error| !is_handled && error.fault.is_retryable()) {
             let first = message.history().and_then(|history| history.entries().first());

@@ -13,11 +13,12 @@ use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
     internal::delivery::{Attempt, Facts, Origin, State, Verdict, settle},
 };
-use std::time::Duration;
+use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
 /// A suspended lane is due after one to two times this, in case no process with a circuit breaker is left to resume it.
 const SUSPENSION: Duration = Duration::from_secs(1800);
 const QUEUED: &str = "moved to its lane without an attempt, because its key has a backlog";
+const UNRECORDED: &str = "a call has begun, but has no recorded result";
 const THROTTLED: &str = "waits for the concurrency or rate limit of its type";
 
 /// The outcome of a message in a transaction.
@@ -129,6 +130,9 @@ impl<S: ServiceStore> Consumer<S> {
         };
         if error.is_some() && class != Class::Unhandled {
             history.push(FailureRecord::failed(self.now(), message.attempt().0, class, why));
+        } else if message.was_called.load(Relaxed) && message.route.is_some_and(|route| route.is_command) {
+            // an empty history would allow a skip
+            history.push(FailureRecord::failed(self.now(), message.attempt().0, Class::Unknown, UNRECORDED));
         }
         RetryState { class, error: why.to_owned(), attempts, history, wait }
     }

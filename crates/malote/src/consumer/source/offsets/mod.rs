@@ -13,6 +13,7 @@ mod save;
 mod start;
 
 use crate::consumer::{Consumer, execute::ExecutionError};
+use chrono::{DateTime, Utc};
 use malote_core::{RecordOffset, ServiceStore, StoreError, inspect::InspectFuture, internal::PartitionControl};
 use std::{
     collections::HashMap,
@@ -56,11 +57,29 @@ struct State {
     checked: Option<Instant>,
     /// Whether the member is in its group, and can start its partitions.
     is_receiving: bool,
+    /// For each partition that it has started, where the records begin that no former owner can have seen.
+    exclusive: HashMap<(String, i32), Exclusive>,
+}
+
+struct Exclusive {
+    assignment: u64,
+    /// The end of the log at the start.
+    offset: i64,
+    /// When a former owner that still runs has noticed its loss.
+    time: DateTime<Utc>,
 }
 
 impl Tracker {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether only this subscription can have received a record, whose event has this time.
+    pub(in crate::consumer) fn is_exclusive(&self, record: &RecordOffset, time: DateTime<Utc>) -> bool {
+        let is_after = |start: &Exclusive| {
+            start.assignment == record.assignment && record.offset >= start.offset && time >= start.time
+        };
+        self.state().exclusive.get(&(record.topic.clone(), record.partition)).is_some_and(is_after)
     }
 
     pub(super) fn is_receiving(&self) -> bool {
@@ -100,7 +119,7 @@ impl<S: ServiceStore> Consumer<S> {
         tracker
     }
 
-    pub(super) fn tracker(&self) -> Option<Arc<Tracker>> {
+    pub(in crate::consumer) fn tracker(&self) -> Option<Arc<Tracker>> {
         self.tracker.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 

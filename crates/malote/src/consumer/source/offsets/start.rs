@@ -1,6 +1,6 @@
 //! Follows the member's status: starts its partitions, and reports whether it is in its group.
 
-use super::{Claimed, Consumer, Tracker};
+use super::{Claimed, Consumer, Exclusive, Tracker};
 use malote_core::{
     ServiceStore, TransportError, chain,
     internal::{AssignedPartition, InternalStore, Membership, OffsetClaim, PartitionState, Start, StoredOffset},
@@ -138,6 +138,11 @@ impl<S: ServiceStore> Consumer<S> {
             let AssignedPartition { topic, partition, assignment, .. } = &state.assigned;
             let at = written.iter().find(|at| at.0 == *topic && at.1 == *partition)?;
             claimed.insert(at.clone(), Claimed { assignment: *assignment, saved: start.offset });
+            let time = self.now() + self.timing().offset_check.min(PATIENCE);
+            tracker
+                .state()
+                .exclusive
+                .insert(at.clone(), Exclusive { assignment: *assignment, offset: state.end, time });
             Some((state, start.offset))
         });
         ControlFlow::Continue(started.collect())
