@@ -8,7 +8,7 @@ use crate::{
 };
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
-    Release, StoreError, ToPark, cut_reason, inbox::PARKED,
+    RecordOffset, Release, StoreError, ToPark, cut_reason, inbox::PARKED,
 };
 use sqlx::{Row, postgres::PgRow};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -40,8 +40,17 @@ impl ParkingStore for Postgres {
         parked.map_err(|error| self.inner.failed(format!("parking {} messages of {consumer}", letters.len()), error))
     }
 
-    async fn mark_uncalled(&self, tx: &mut Tx, consumer: &str, messages: &[String]) -> Result<(), StoreError> {
-        let marked = self.inner.sql.mark_uncalled.query().bind(consumer).bind(messages).execute(&mut **tx).await;
+    async fn mark_uncalled(
+        &self,
+        tx: &mut Tx,
+        consumer: &str,
+        owner: i64,
+        messages: &[(RecordOffset, String)],
+    ) -> Result<(), StoreError> {
+        let columns = messages.iter().map(|(offset, what)| (&*offset.topic, offset.partition, &**what));
+        let (topics, partitions, names): (Vec<_>, Vec<_>, Vec<_>) = columns.collect();
+        let mark = self.inner.sql.mark_uncalled.query().bind(consumer).bind(owner);
+        let marked = mark.bind(topics).bind(partitions).bind(names).execute(&mut **tx).await;
         marked.map(drop).map_err(|error| self.inner.failed("marking uncalled commands", error))
     }
 

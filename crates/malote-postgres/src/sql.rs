@@ -117,6 +117,7 @@ statements!(Statements in "":
     check_anchor_row,
     check_calls,
     check_skip,
+    clear_uncalled,
     check_redrive_lane,
     check_strays,
     claim_action,

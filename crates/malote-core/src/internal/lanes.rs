@@ -30,6 +30,8 @@ pub trait Lanes {
     fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()>;
     /// Whether a claimed command is known to have had no call, and its compensation waits behind it.
     fn may_skip(&self, n: i64) -> InspectFuture<'_, bool>;
+    /// Withdraws all such knowledge, after a failover that may have lost commits.
+    fn clear_uncalled<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, ()>;
     /// Returns the dead letters of these lanes.
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>>;
 }

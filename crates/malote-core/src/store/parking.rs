@@ -248,13 +248,15 @@ pub trait ParkingStore: Store {
         std::future::ready(Ok(()))
     }
 
-    /// Records that no call has begun for messages that this transaction has parked, by their [`ToPark::what`].
+    /// Records that no call has begun for messages that this transaction has parked, each with its [`ToPark::what`], if the
+    /// subscription `owner` still has their partitions.
     #[doc(hidden)]
     fn mark_uncalled(
         &self,
         _tx: &mut Self::Tx,
         _consumer: &str,
-        _messages: &[String],
+        _owner: i64,
+        _messages: &[(crate::RecordOffset, String)],
     ) -> impl Future<Output = Result<(), StoreError>> + Send {
         std::future::ready(Ok(()))
     }

@@ -51,6 +51,11 @@ impl Lanes for Postgres {
         self.with_context("looking for a command's compensation", async { rows.await.map(|rows| !rows.is_empty()) })
     }
 
+    fn clear_uncalled<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, ()> {
+        let clear = self.inner.sql.clear_uncalled.query().bind(consumer);
+        self.with_context("unmarking uncalled commands", async { self.inner.execute(clear).await.map(drop) })
+    }
+
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
         let (topics, keys) = names(lanes);
         let rows =

@@ -57,7 +57,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),
     ("claim_suspended_lanes", Pool, &[CONSUMER, TEXT, LIMIT, "0.5::float8"]),
     ("list_suspended", Pool, &[LIMIT]),
-    ("mark_uncalled", Pool, &[CONSUMER, KEYS]),
+    ("mark_uncalled", Pool, &[CONSUMER, "1::int8", TEXTS, "'{0,0}'::int4[]", KEYS]),
     ("check_skip", Pool, &["999::int8"]),
     ("merge_repeats", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("list_lane_letters", Pool, &[CONSUMER, TOPICS, KEYS]),
@@ -123,6 +123,8 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     INSERT INTO malote.operation (consumer, id) SELECT 'c', key FROM numbers;
     INSERT INTO malote.relay (name, incarnation, high, saved_high, saved_at)
     SELECT 't', id, n, n, now() + interval '1 hour' FROM numbers WHERE n = 999;
+    INSERT INTO malote.consumer_offset (consumer, topic, \"partition\", next_offset, owner)
+    SELECT 'c', 't', 0, 0, 1 FROM numbers WHERE n = 999;
     DROP TABLE numbers";
 
 /// Rows of sequential scans and entries of index scans. It may include earlier transactions of the session.

@@ -5,7 +5,7 @@ use super::{
 };
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
-    Release, StoreError, ToPark,
+    RecordOffset, Release, StoreError, ToPark,
     internal::{Calls, PendingCall},
 };
 use serde_json::{Value, json};
@@ -48,9 +48,16 @@ impl ParkingStore for Sqlite {
     async fn hold(&self, tx: &mut Tx, dead: &DeadLetter) -> Result<(), StoreError> {
         dead_letters::store_dead_letter(tx, dead, true).await
     }
-    async fn mark_uncalled(&self, tx: &mut Tx, consumer: &str, messages: &[String]) -> Result<(), StoreError> {
+    async fn mark_uncalled(
+        &self,
+        tx: &mut Tx,
+        consumer: &str,
+        owner: i64,
+        messages: &[(RecordOffset, String)],
+    ) -> Result<(), StoreError> {
         let mark = sqlx::query(include_str!("../../sql/mark_uncalled.sql")).bind(record::text(consumer));
-        let marked = mark.bind(json!(messages).to_string()).execute(&mut **tx).await;
+        let messages = messages.iter().map(|(offset, what)| json!([offset.topic, offset.partition, what]));
+        let marked = mark.bind(owner).bind(Value::from_iter(messages).to_string()).execute(&mut **tx).await;
         marked.map(drop).map_err(failed("marking uncalled commands"))
     }
     async fn pass(&self, tx: &mut Tx, consumer: &str, lanes: &[Lane]) -> Result<(), StoreError> {

@@ -31,6 +31,8 @@ pub(crate) struct Engine<S: Store> {
     pub(super) refunds: AtomicU32,
     /// Whether a sidecar's endpoint is reported as misconfigured.
     pub(super) is_refused: Mutex<bool>,
+    /// Stays set if the retry task is aborted, as after a failover.
+    pub(super) is_retrying: AtomicBool,
     /// Wakes the retry task.
     pub(super) parked: Notify,
     /// Turns keys into numbers.
@@ -61,9 +63,21 @@ impl<S: ServiceStore> Engine<S> {
         let capabilities = Capabilities::resolve(&service);
         let routes = routes(&service, capabilities.has_breakers);
         let checks_ahead = routes.iter().any(|route| route.traits.is_idempotent);
-        let (claims, refunds, is_refused, parked, hasher) = Default::default();
+        let (claims, refunds, is_refused, is_retrying, parked, hasher) = Default::default();
         let calls = CallSlots::new(service.settings.effects, checks_ahead);
-        Arc::new(Self { service, process_id, capabilities, routes, calls, claims, refunds, is_refused, parked, hasher })
+        Arc::new(Self {
+            service,
+            process_id,
+            capabilities,
+            routes,
+            calls,
+            claims,
+            refunds,
+            is_refused,
+            is_retrying,
+            parked,
+            hasher,
+        })
     }
 
     pub(crate) fn service(&self) -> &Service<S> {

@@ -166,7 +166,7 @@ async fn all_but_one_hang(ping: Ping, tx: &mut Tx, gate: &Arc<Semaphore>) -> Out
 async fn when_most_hang_the_others_have_connections(TwentyKeys { store, log }: TwentyKeys) {
     let gate = Arc::new(Semaphore::new(0));
     let worker = Service::new("worker", store.clone(), log).on(with(gate.clone(), all_but_one_hang));
-    let running = serve_with(IMPATIENT, worker.retry(without_deadline().attempts(2))).await;
+    let running = serve_with(IMPATIENT, worker.retry(without_deadline().attempts(2)).without_circuit_breaker()).await;
     store.until_count("SELECT count(*) FROM effect", 1).await;
     until_few(&store, IN_TRANSACTION).await;
     gate.add_permits(20);
@@ -192,7 +192,8 @@ async fn when_most_wait_for_a_lock_the_others_have_connections(TwentyKeys { stor
     let worker = Service::new("worker", store.clone(), log).on(with(waits.clone(), all_but_one_wait));
     // each timeout replaces a connection, and the first transaction of a new one is several times slower
     let timing = Timing { retry_tx_timeout: Duration::from_millis(500), ..Timing::QUICK };
-    let running = serve_with(timing, worker.retry(without_deadline().attempts(u32::MAX))).await;
+    let running =
+        serve_with(timing, worker.retry(without_deadline().attempts(u32::MAX)).without_circuit_breaker()).await;
     let waiting =
         "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
     store.until_count("SELECT count(*) FROM effect", 1).await;

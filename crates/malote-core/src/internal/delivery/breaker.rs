@@ -39,7 +39,7 @@ pub struct Breaker {
 #[derive(Clone, Copy, Debug)]
 enum Phase {
     Closed,
-    Open { since: Instant, next_probe: Instant },
+    Open { since: Instant, next_probe: Instant, is_adopted: bool },
     Recovering { since: Instant, step: u32, used: usize },
 }
 
@@ -131,7 +131,7 @@ impl Breaker {
         }
         // a short burst of bad messages in a busy service stops no others
         if self.is_outage() && !self.is_open() && quiet >= self.interval {
-            self.phase = Phase::Open { since: now, next_probe: now + self.interval };
+            self.phase = Phase::Open { since: now, next_probe: now + self.interval, is_adopted: false };
         }
     }
 
@@ -139,7 +139,15 @@ impl Breaker {
     /// on finding it again.
     pub fn adopt(&mut self, now: Instant) {
         if self.quiet(now) >= self.interval && !self.is_open() {
-            self.phase = Phase::Open { since: now, next_probe: now };
+            self.phase = Phase::Open { since: now, next_probe: now + self.interval, is_adopted: true };
+        }
+    }
+
+    /// No message is suspended any more, so an adopted outage is over, unless this process has met it too.
+    pub fn end_adoption(&mut self) {
+        let has_evidence = self.failing.len() >= FAILING_KEYS || self.is_refused();
+        if matches!(self.phase, Phase::Open { is_adopted: true, .. }) && !has_evidence {
+            self.phase = Phase::Closed;
         }
     }
 
@@ -294,8 +302,13 @@ mod tests {
             let mut breaker = Breaker::new(SECOND);
             success.into_iter().for_each(|success| breaker.succeeded(success));
             breaker.adopt(now);
-            assert_eq!(breaker.resume(now, 9, 0.5).map(|resume| resume.is_probe), Some(adopts));
+            assert_eq!(breaker.is_open(), adopts);
+            breaker.end_adoption();
+            assert!(!breaker.is_open());
         }
+        let mut own = open(now);
+        own.end_adoption();
+        assert!(own.is_open());
     }
 
     #[test]

@@ -69,6 +69,11 @@ impl Lanes for Sqlite {
         })
     }
 
+    /// SQLite has no failovers.
+    fn clear_uncalled<'a>(&'a self, _: &'a str) -> InspectFuture<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
         let letters = for_lanes(include_str!("../../../sql/list_lane_letters.sql"), consumer, lanes);
         Box::pin(self.find("listing the dead letters of lanes", letters))

@@ -7,7 +7,8 @@ use super::{
     transaction::{Emitted, Member, Plan},
 };
 use malote_core::{
-    AttemptOutcome, DeadLetter, Envelope, Lane, LaneState, ServiceStore, ToPark, internal::delivery::Inbox,
+    AttemptOutcome, DeadLetter, Envelope, Lane, LaneState, RecordOffset, ServiceStore, ToPark,
+    internal::delivery::Inbox,
 };
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -15,8 +16,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 #[derive(Default)]
 struct Writes {
     park: Vec<ToPark>,
-    /// The names of those among them that are commands without a call.
-    uncalled: Vec<String>,
+    /// Those among them that are commands without a call, with their names.
+    uncalled: Vec<(RecordOffset, String)>,
     /// Each with whether it holds its key.
     dead: Vec<(DeadLetter, bool)>,
     /// Lanes with a dead letter in which something newer was handled.
@@ -49,9 +50,13 @@ impl<S: ServiceStore> Consumer<S> {
                     writes.passing.extend(is_passing.then(|| message.lane.clone()));
                 }
                 Some(AttemptOutcome::Again(retry)) => {
-                    let is_uncalled = retry.history.is_empty() && self.is_first_delivery_of_command(message);
+                    let is_uncalled = retry.history.is_empty()
+                        && lane == LaneState::Free
+                        && self.is_first_delivery_of_command(message);
                     let parked = message.park(admitted, Some(retry));
-                    writes.uncalled.extend(is_uncalled.then(|| parked.what.clone()));
+                    writes.uncalled.extend(
+                        message.offset().filter(|_| is_uncalled).map(|offset| (offset.clone(), parked.what.clone())),
+                    );
                     writes.park.push(parked);
                 }
                 Some(AttemptOutcome::Dead { dead, hold }) => {
@@ -112,8 +117,13 @@ impl<S: ServiceStore> Consumer<S> {
         if !writes.park.is_empty() {
             store.park(tx, name, &writes.park).await.map_err(ExecutionError::after_handler)?;
         }
-        if !writes.uncalled.is_empty() {
-            store.mark_uncalled(tx, name, &writes.uncalled).await.map_err(ExecutionError::after_handler)?;
+        if !writes.uncalled.is_empty()
+            && let Some(tracker) = self.tracker()
+        {
+            store
+                .mark_uncalled(tx, name, tracker.owner, &writes.uncalled)
+                .await
+                .map_err(ExecutionError::after_handler)?;
         }
         for (dead, hold) in &writes.dead {
             let written = if *hold { store.hold(tx, dead).await } else { store.set_aside(tx, dead).await };

@@ -6,7 +6,7 @@ use std::{
     collections::HashMap,
     ops::ControlFlow,
     slice,
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, atomic::Ordering::Relaxed},
     time::Instant,
 };
 
@@ -97,6 +97,12 @@ impl<S: ServiceStore> Consumer<S> {
     /// Releases the claims of the task's previous run. If that has panicked or stalled, one of their messages may be the cause, so
     /// their runs stay counted.
     pub(super) async fn release_previous(&self) -> ControlFlow<()> {
+        let was_aborted = self.engine.is_retrying.swap(true, Relaxed);
+        let has_commands = self.engine.routes.iter().any(|route| route.is_command && route.traits.has_call);
+        if let Some(store) = self.service.store.internal().filter(|_| was_aborted && has_commands) {
+            let clear = async || Ok(store.clear_uncalled(&self.service.name).await?);
+            self.retry_store(|| Box::pin(clear())).await?;
+        }
         if !self.heartbeat.follows_crash() {
             return self.release(self.engine.claims.all()).await;
         }

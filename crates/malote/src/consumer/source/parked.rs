@@ -53,6 +53,7 @@ impl<S: ServiceStore> Consumer<S> {
                 () = Box::pin(running) => {}
                 () = self.shutdown_deadline() => {}
             }
+            self.engine.is_retrying.store(false, Relaxed);
         }
         let claims = self.engine.claims.all();
         let count = claims.len();
@@ -110,7 +111,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     async fn claim_due(&self, state: &mut Claiming, request: &ClaimDue) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
         let (begun, retry_poll) = (Instant::now(), self.timing().retry_poll);
-        self.find_suspended(&mut state.resumer).await?;
+        let mut messages = self.find_suspended(&mut state.resumer, request).await?;
         let claim = || Box::pin(self.try_claim_due(request)) as BoxFuture<'_, Result<Due, _>>;
         let due = self.retry_store(claim).await?;
         self.heartbeat.working();
@@ -125,7 +126,8 @@ impl<S: ServiceStore> Consumer<S> {
                 claimed if claimed == request.most as usize => Duration::ZERO,
                 _ => CLAIM_LINGER,
             };
-        self.route_claimed(due).await
+        messages.extend(self.route_claimed(due).await?);
+        ControlFlow::Continue(messages)
     }
 
     async fn try_claim_due(&self, request: &ClaimDue) -> Result<Due, ExecutionError> {

@@ -5,10 +5,14 @@ use malote_core::{
     BoxFuture, ClaimDue, Due, ServiceStore, Store,
     internal::{
         InternalStore, SuspendedType,
-        delivery::{self, Pick},
+        delivery::{self, Breaker, Pick},
     },
 };
-use std::{ops::ControlFlow, sync::atomic::Ordering::Relaxed, time::Instant};
+use std::{
+    ops::ControlFlow,
+    sync::{Arc, atomic::Ordering::Relaxed},
+    time::Instant,
+};
 
 #[derive(Default)]
 pub(super) struct Resumer {
@@ -25,21 +29,38 @@ impl<S: Store> Route<S> {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Every few seconds, looks for messages that other processes have suspended.
-    pub(super) async fn find_suspended(&self, resumer: &mut Resumer) -> ControlFlow<()> {
-        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
-        if !is_due(&mut resumer.searched, self.timing().retry_poll) {
-            return ControlFlow::Continue(());
-        }
+    /// Every few seconds, looks for messages that other processes have suspended, and claims one of each type as a probe.
+    pub(super) async fn find_suspended(
+        &self,
+        resumer: &mut Resumer,
+        request: &ClaimDue,
+    ) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
+        let mut probes = Vec::new();
+        let store = self.service.store.internal().filter(|_| is_due(&mut resumer.searched, self.timing().retry_poll));
+        let Some(store) = store else { return ControlFlow::Continue(probes) };
         let list = async || store.suspended(1).await.map_err(ExecutionError::from);
-        for SuspendedType { consumer, kind, cause, .. } in self.retry_store(|| Box::pin(list())).await? {
-            if let Some(route) = self.engine.route(&kind).filter(|_| *consumer == *self.service.name)
-                && !route.has_suspended.swap(true, Relaxed)
-            {
-                route.gate.adopt(cause);
+        let mut types = self.retry_store(|| Box::pin(list())).await?;
+        types.retain(|found| *found.consumer == *self.service.name);
+        let routes = Vec::from_iter(types.iter().filter_map(|found| Some((self.engine.route(&found.kind)?, found))));
+        for Route { gate, .. } in &self.engine.routes {
+            if !routes.iter().any(|(route, _)| Arc::ptr_eq(&route.gate, gate)) {
+                gate.breaker(Breaker::end_adoption);
             }
         }
-        ControlFlow::Continue(())
+        for (route, SuspendedType { cause, .. }) in routes {
+            if route.gate.is_open() || route.has_suspended.load(Relaxed) {
+                route.has_suspended.store(true, Relaxed);
+                continue;
+            }
+            // one that is claimed already may be this process's own, and shows no outage
+            let mut messages = self.claim_for(store, route, Pick::Newest, ClaimDue { most: 1, ..*request }).await?;
+            if !messages.is_empty() {
+                route.gate.adopt(cause.clone());
+                permit(route, &mut messages, route.gate.is_open());
+            }
+            probes.extend(messages);
+        }
+        ControlFlow::Continue(probes)
     }
 
     /// When suspended messages can be claimed next; `None` if there are none.
@@ -64,17 +85,23 @@ impl<S: ServiceStore> Consumer<S> {
         // cleared first, so that a concurrent suspension is not missed
         route.has_suspended.store(false, Relaxed);
         let request = ClaimDue { most: resume.count as u32, ..request };
-        let claim = || {
-            Box::pin(self.claim_suspended(store, &route.kind, resume.pick, &request)) as BoxFuture<'_, Result<Due, _>>
-        };
+        let mut messages = self.claim_for(store, route, resume.pick, request).await?;
+        permit(route, &mut messages, resume.is_probe);
+        ControlFlow::Continue(messages)
+    }
+
+    async fn claim_for(
+        &self,
+        store: &dyn InternalStore,
+        route: &Route<S>,
+        pick: Pick,
+        request: ClaimDue,
+    ) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
+        let claim =
+            || Box::pin(self.claim_suspended(store, &route.kind, pick, &request)) as BoxFuture<'_, Result<Due, _>>;
         let due = self.retry_store(claim).await?;
         route.has_suspended.fetch_or(!due.heads.is_empty(), Relaxed);
-        let mut messages = self.route_claimed(due).await?;
-        for message in &mut messages {
-            message.probe = resume.is_probe.then(|| route.gate.probe()).flatten();
-            *message.state() = delivery::State::Permitted { is_probe: resume.is_probe };
-        }
-        ControlFlow::Continue(messages)
+        self.route_claimed(due).await
     }
 
     /// Falls back to the oldest if `pick` finds none.
@@ -92,5 +119,12 @@ impl<S: ServiceStore> Consumer<S> {
             true => Ok(store.claim_suspended(&self.service.name, kind, OLDEST, request).await?),
             false => Ok(due),
         }
+    }
+}
+
+fn permit<'e, S: Store>(route: &'e Route<S>, messages: &mut [RoutedMessage<'e, S>], is_probe: bool) {
+    for message in messages {
+        message.probe = is_probe.then(|| route.gate.probe()).flatten();
+        *message.state() = delivery::State::Permitted { is_probe };
     }
 }

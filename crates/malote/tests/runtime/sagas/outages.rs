@@ -88,22 +88,25 @@ async fn a_compensated_command_is_skipped_only_if_it_has_had_no_call<S: TestStor
     let failed: [Uuid; 20] = std::array::from_fn(|_| Uuid::now_v7());
     let [uncalled, uncompensated, repeated, early, released, crashed] = std::array::from_fn(|_| Uuid::now_v7());
     let opening = failed.map(&mut commands).concat();
-    let mut later = [repeated, early, uncalled, released, crashed, uncompensated].map(&mut commands).concat();
+    let later = [repeated, early, uncalled, released, crashed, uncompensated].map(&mut commands);
+    let (mut later, mut compensations): (Vec<_>, Vec<_>) = later.into_iter().map(|[first, undo]| (first, undo)).unzip();
     drop(tx);
     later[0].headers.pop();
-    later[2].time -= 2 * HOUR;
-    later.pop();
+    later[1].time -= 2 * HOUR;
+    compensations.pop();
 
     shop.script.always(Charge::TYPE, Behavior::Fails);
     let running = serve_with(Timing { probe_interval: HOUR, ..Timing::QUICK }, card()).await;
     deliver_envelopes(&shop.log, opening).await;
     shop.card.until_count(PARKED, 40).await;
     deliver_envelopes(&shop.log, later).await;
-    shop.card.until_count(PARKED, 51).await;
+    shop.card.until_count(PARKED, 46).await;
     // all are claimed, and suspended again
     shop.card.advance_clock(3 * HOUR).await;
     shop.card.until_count(&format!("SELECT count(*) FROM malote.lane WHERE due_at <= {}", S::NOW), 0).await;
     shop.card.until_count(&format!("{PARKED} WHERE class = 'suspended' AND begun = 0"), 26).await;
+    deliver_envelopes(&shop.log, compensations).await;
+    shop.card.until_count(PARKED, 51).await;
     running.stop().await;
     for (saga, begun) in [(released, 1), (released, 0), (crashed, 1)] {
         let head = format!("key = '{saga}' AND class = 'suspended'");

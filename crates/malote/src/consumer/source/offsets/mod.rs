@@ -28,7 +28,7 @@ use tokio_util::sync::CancellationToken;
 pub(in crate::consumer) struct Tracker {
     control: Arc<dyn PartitionControl>,
     /// Identifies this subscription in the rows that it has claimed.
-    owner: i64,
+    pub(in crate::consumer) owner: i64,
     /// Locked during each statement on these rows, so that it always agrees with them.
     claimed: tokio::sync::Mutex<HashMap<(String, i32), Claimed>>,
     state: Mutex<State>,
