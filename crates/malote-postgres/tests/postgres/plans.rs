@@ -123,8 +123,8 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     INSERT INTO malote.operation (consumer, id) SELECT 'c', key FROM numbers;
     INSERT INTO malote.relay (name, incarnation, high, saved_high, saved_at)
     SELECT 't', id, n, n, now() + interval '1 hour' FROM numbers WHERE n = 999;
-    INSERT INTO malote.consumer_offset (consumer, topic, \"partition\", next_offset, owner)
-    SELECT 'c', 't', 0, 0, 1 FROM numbers WHERE n = 999;
+    INSERT INTO malote.consumer_offset (consumer, topic, \"partition\", next_offset, owner, server_started)
+    SELECT 'c', 't', 0, 0, 1, now() FROM numbers WHERE n = 999;
     DROP TABLE numbers";
 
 /// Rows of sequential scans and entries of index scans. It may include earlier transactions of the session.
