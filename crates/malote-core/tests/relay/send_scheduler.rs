@@ -325,3 +325,17 @@ fn one_that_keeps_up_is_waited_for_and_one_that_does_not_is_not() {
     relay.report(a, 4);
     assert!(relay.scheduler.waited_for().all(|sender| sender != a), "it has caught up, and nothing is under way");
 }
+
+/// Reports free the sender's room during a read that does not include its held rows.
+#[test]
+fn a_new_row_does_not_overtake_held_rows() {
+    let mut scheduler = SendScheduler::resume(Cursor::default(), 3, SHARE);
+    let (sender, last) = (scheduler.sender("topic"), SHARE as i64 + 1);
+    let window = scheduler.window(1_000, true, 0);
+    let go = scheduler.observe(0, &Vec::from_iter((1..=last).map(|at| (at, Some(sender)))), &window).go;
+    let sent = Vec::from_iter(1..=go.iter().filter(|go| **go).count() as i64);
+    assert!(!sent.is_empty() && !sent.contains(&last));
+    let window = scheduler.window(1_000, true, 0);
+    scheduler.stored(sender, &sent);
+    assert_eq!(scheduler.observe(0, &[(last + 1, Some(sender))], &window).go, [false]);
+}

@@ -13,7 +13,7 @@ use tokio::sync::{MutexGuard, Semaphore, SemaphorePermit};
 
 /// The range of the delay of a message that is parked because of the limits.
 const SHORTEST_DELAY: Duration = Duration::from_secs(1);
-const LONGEST_DELAY: Duration = Duration::from_secs(600);
+const LONGEST_DELAY: Duration = Duration::from_secs(120);
 /// How many probes may run at once. Hanging ones must leave slots for the retries of other handlers.
 const MAX_PROBES: usize = 3;
 
