@@ -1,6 +1,7 @@
 //! The faults of a handler. A dead letter would be a violation, because the operator redrives none.
 
 use crate::gate::Gate;
+use malote_testkit::wait::wait_until;
 
 /// Fails the writes that mention a text in the table `failing`.
 const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
@@ -13,6 +14,7 @@ const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
     CREATE OR REPLACE TRIGGER fail BEFORE INSERT ON {table} FOR EACH ROW EXECUTE FUNCTION public.fail();
     INSERT INTO public.failing VALUES ('')";
 const SUSPENDED: &str = "SELECT count(*) FROM malote.parked WHERE class = 'suspended'";
+const ARRIVED: &str = "SELECT count(*) FROM malote.inbox";
 const DECIDED: &str = "SELECT count(*) FROM decisions";
 /// Enough for each of two processes to see twenty keys fail.
 const BURSTS: usize = 4;
@@ -48,7 +50,9 @@ impl Gate {
         for _ in 0..BURSTS {
             self.burst().await;
         }
-        self.postgres.until_above(&database, SUSPENDED, 0).await;
+        // the payments may still be on their way through the other services
+        let counts = async || [SUSPENDED, ARRIVED].map(|sql| self.postgres.number(&database, sql));
+        wait_until("the circuit breaker is open", counts, |[suspended, _]| *suspended > 0).await;
         database
     }
 }
