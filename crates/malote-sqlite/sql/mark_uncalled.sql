@@ -2,4 +2,4 @@
 UPDATE malote_parked SET uncalled = 1
  WHERE consumer = +$1 AND what IN (
     SELECT each.value ->> 2 FROM json_each($3) AS each CROSS JOIN malote_consumer_offset AS o
-     WHERE o.consumer = +$1 AND o.topic = each.value ->> 0 AND o.partition = each.value ->> 1 AND o.owner = $2)
+     WHERE o.consumer = +$1 AND o.topic = each.value ->> 0 AND o.partition = each.value ->> 1 AND o.owner = +$2)
