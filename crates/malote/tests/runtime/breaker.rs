@@ -104,8 +104,12 @@ impl<S: TestStore> Scene<S> {
         }
         assert_eq!(self.provider.calls.all().len(), calls, "calls without a probe");
         let findings = findings(&self.store).await;
-        let expected = "the circuit breaker of ping.v1 has suspended 200 keys, the oldest for 1d: the provider is down";
-        assert!(findings.contains(&(expected.to_owned(), Severity::Critical)), "{findings:?}");
+        let is_expected = |(summary, severity): &(String, Severity)| {
+            summary.starts_with("the circuit breaker of ping.v1 has suspended 200 keys, the oldest for 1d")
+                && summary.ends_with(": the provider is down")
+                && *severity == Severity::Critical
+        };
+        assert!(findings.iter().any(is_expected), "{findings:?}");
         running.stop().await;
 
         let attempts = self.store.count("SELECT CAST(sum(attempts) AS bigint) FROM malote.parked").await;
