@@ -34,6 +34,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (18, "upkeep", include_str!("../sql/migrations/0018_upkeep.sql")),
     (19, "notify", include_str!("../sql/migrations/0019_notify.sql")),
     (20, "suspended", include_str!("../sql/migrations/0020_suspended.sql")),
+    (21, "declarations", include_str!("../sql/migrations/0021_declarations.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -24,6 +24,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (13, "offsets", include_str!("../../sql/migrations/0013_offsets.sql")),
     (14, "pauses", include_str!("../../sql/migrations/0014_pauses.sql")),
     (15, "suspended", include_str!("../../sql/migrations/0015_suspended.sql")),
+    (16, "declarations", include_str!("../../sql/migrations/0016_declarations.sql")),
 ];
 
 /// The version of the tables that this library knows.
