@@ -3,65 +3,37 @@
 //! It decides nothing itself: flows are read, checked and drawn by malote; what is asked of a service and done
 //! to it goes through `malote::inspect` to the service's own database, so it works while the service is down.
 //!
-//! ```text
-//!   arguments ─▶ database/: which ones ─▶ store.rs: opened ─▶ dyn Inspect ─▶ out.rs: tables, or JSON
-//! ```
+//! Each folder imports only those below it in this table, and no subcommand imports another (`tests/cli/layout.rs`).
 //!
-//! Each subcommand has a file or folder of its name (`man` is in `completions.rs`, `resume` in `pause.rs`). Those that list rows share
-//! `listing.rs`; those that change something share `confirm.rs`.
+//! | folder | content |
+//! |---|---|
+//! | `commands/` | one module for each subcommand (`man` is in `completions.rs`, `resume` in `pause.rs`) |
+//! | `shared/` | what listings, actions and long-running processes have in common |
+//! | `connect/` | finds and opens stores and transports |
+//! | `topology/` | loads flow documents, declarations and schema files |
+//! | `settings/` | `malote.toml`, the environment and options |
+//! | `output/` | tables, JSON, messages and exit codes |
+//! | `input/` | text files, times and the clock |
+//! | `schema/` | compares JSON Schemas, without I/O |
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
 #![cfg_attr(any(files_only, not(feature = "contracts")), allow(dead_code, reason = "their options are still read"))]
 
-mod audit;
-mod causes;
-mod clock;
-mod completions;
-mod confirm;
-mod console;
-#[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
-mod contracts;
-mod database;
-mod dead;
-mod demo;
-mod doctor;
-mod erase;
-mod files;
-mod filters;
-mod listing;
-#[cfg(not(files_only))]
-mod log;
-mod map;
-mod migrate;
-mod out;
-mod outbox;
-mod outcome;
-mod parked;
-mod pause;
-mod prefixes;
-mod prune;
-mod relay;
-mod replay;
-mod resolve;
-mod retry;
-mod rows;
-mod saga;
-mod scheduled;
+mod commands;
+mod connect;
+mod input;
+mod output;
+#[cfg(feature = "contracts")]
+mod schema;
 mod settings;
-mod show;
-mod sidecar;
-mod sources;
-mod status;
-mod store;
-mod usage;
-mod verify;
-mod watch;
-mod when;
+mod shared;
+mod topology;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use malote_console::{acts::control::Switch, secrets};
-use std::{fmt::Display, process::ExitCode, time::Duration};
-use watch::Keep;
+use commands::*;
+use malote_console::acts::control::Switch;
+use output::{CommandError, Exit, usage, watch::Keep};
+use std::{process::ExitCode, time::Duration};
 
 /// Inspect and operate malote services; start with `malote status`
 #[derive(Parser)]
@@ -127,31 +99,14 @@ enum Command {
     Man(completions::Man),
 }
 
-/// The exit code of a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Exit {
-    /// As it should.
-    Fine = 0,
-    /// Something is wrong with what was looked at.
-    Wrong = 1,
-    /// Something could not be looked at.
-    Error = 2,
-    /// Not done, or not all of it.
-    Refused = 3,
-    /// Written down, and nothing has come of it yet.
-    Open = 4,
-    /// Done, and what was waited for has failed again.
-    Again = 5,
-}
-
 fn main() -> ExitCode {
-    completions::answer();
+    completions::answer(Cli::command);
     let cli = match parsed() {
         Ok(cli) => cli,
         Err(error) => return usage::tell(error),
     };
     let end = run(cli.command).unwrap_or_else(|error| {
-        out::say(&format!("malote: {error}"));
+        output::say(&format!("malote: {error}"));
         Exit::Error
     });
     ExitCode::from(end as u8)
@@ -169,7 +124,7 @@ fn run(command: Command) -> Result<Exit, CommandError> {
     match &command {
         Command::Map(args) => return map::run(args),
         Command::Completions(args) => return args.run(),
-        Command::Man(args) => return args.run(),
+        Command::Man(args) => return args.run(Cli::command()),
         _ => {}
     }
     let is_long_running = match &command {
@@ -214,28 +169,12 @@ fn run(command: Command) -> Result<Exit, CommandError> {
             Command::Map(args) => map::run(&args),
             Command::Contracts(args) => args.run().await,
             Command::Completions(args) => args.run(),
-            Command::Man(args) => args.run(),
+            Command::Man(args) => args.run(Cli::command()),
         }
     });
     // a request to an unavailable broker may still be in flight, and nobody waits for its answer
     runtime.shutdown_timeout(Duration::from_millis(500));
     end
-}
-
-/// A usage error, or something that could not be read; ends the command with exit code 2.
-#[derive(Debug)]
-struct CommandError(String);
-
-impl CommandError {
-    fn new(what: impl Display, why: impl Display) -> Self {
-        Self(format!("{what}: {why}"))
-    }
-}
-
-impl Display for CommandError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.0)
-    }
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ mod diagnosis;
 mod documented;
 mod former_names;
 mod input;
+mod layout;
 mod log;
 mod map;
 mod messages;

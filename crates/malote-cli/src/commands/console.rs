@@ -1,0 +1,227 @@
+//! `malote console`: flows, failures, relays and acts in the browser.
+
+use crate::{
+    connect::{
+        database::DatabaseArgs,
+        sources::{self, IndexArgs, Services},
+        transport,
+    },
+    input::{files, when},
+    output::{CommandError, Exit, print, say},
+    shared::confirm,
+};
+use axum::http::HeaderName;
+use ipnet::IpNet;
+use malote::{shutdown_signal, telemetry};
+use malote_console::{
+    access::{Access, Proxies, Secret, User},
+    index::follow,
+    pages::{self, BasePath, Console, Masks, TraceUrl},
+};
+use std::{
+    collections::BTreeSet,
+    env,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+use tokio_util::sync::CancellationToken;
+
+/// Serve the web console: flows, failures, processes and actions
+///
+/// Without --act or --users it is read-only, and accepts local connections only. Behind a reverse proxy, use --users.
+///
+/// With a transport it also checks the broker and indexes published events, without payloads, so that flows can be
+/// found after the outboxes are pruned. Processes on one machine can share an index file.
+#[derive(clap::Args)]
+pub struct Args {
+    /// Listen address; any but loopback requires --users [default: 127.0.0.1:8070, or a free port]
+    #[arg(long, value_name = "ADDRESS")]
+    http: Option<String>,
+    /// Path prefix behind a reverse proxy, such as /malote; the proxy may strip it or pass it on
+    #[arg(long, value_name = "PATH")]
+    base_path: Option<BasePath>,
+    /// Transport to read events from: postgres://…, kafka://…, or embedded:PATH
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    /// Retention of the event index
+    #[arg(long, value_name = "AGE", default_value = "30d", value_parser = when::age)]
+    keep: Duration,
+    /// URL template for links to traces; {trace} is replaced by the trace ID
+    #[arg(long, value_name = "URL", env = "MALOTE_TRACE_URL", hide_env_values = true)]
+    trace_url: Option<String>,
+    /// Interval of background verification (see malote verify); 0 disables it
+    #[arg(long, value_name = "AGE", default_value = "10m", value_parser = when::age)]
+    verify_every: Duration,
+    #[command(flatten)]
+    index: IndexArgs,
+    #[command(flatten)]
+    access_options: AccessArgs,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+#[derive(clap::Args)]
+#[command(next_help_heading = "Access control")]
+struct AccessArgs {
+    /// Print a login link that allows actions under your user name
+    #[arg(long, conflicts_with_all = ["users", "proxy"])]
+    act: bool,
+    /// Users file, one user per line: NAME RIGHTS TOKEN
+    ///
+    /// RIGHTS is a comma-separated list of view, payload, act and administer. TOKEN is the login token, or sha256: and its
+    /// hash. Users authenticated by a proxy need no token, and the name * matches any that are not listed. Instead of a
+    /// file, MALOTE_CONSOLE_USERS can hold the lines, separated by semicolons.
+    #[arg(long, value_name = "FILE")]
+    users: Option<PathBuf>,
+    /// File with the secret that signs sessions and forms; replicas need the same one [default: random at each start]
+    ///
+    /// At least 32 characters, for example from `openssl rand -hex 32`. Instead of a file, MALOTE_CONSOLE_SECRET can hold
+    /// the secret.
+    #[arg(long, value_name = "FILE")]
+    secret_file: Option<PathBuf>,
+    /// Addresses or networks of reverse proxies that are trusted to authenticate users
+    #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = network)]
+    proxy: Vec<IpNet>,
+    /// Header with the authenticated user name. The proxy must overwrite any value that the client sent
+    #[arg(long, value_name = "NAME", default_value = "x-forwarded-user")]
+    proxy_header: HeaderName,
+    /// Accepted host names besides localhost, such as console.example.org [default: any with --users, otherwise none]
+    ///
+    /// Required if --proxy includes a loopback address: by DNS rebinding, a website could otherwise make a local browser
+    /// pose as the proxy.
+    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = host)]
+    allowed_host: Vec<String>,
+    /// Payload fields to mask: card matches at any depth, customer.name only inside customer [default: common fields for
+    /// credentials, cards, accounts and personal data]
+    #[arg(long, value_name = "PATH,…")]
+    mask: Option<String>,
+}
+
+/// The variables that replace `--users` and `--secret-file`.
+const USERS: &str = "MALOTE_CONSOLE_USERS";
+const SECRET: &str = "MALOTE_CONSOLE_SECRET";
+
+/// One address is a network, too.
+fn network(text: &str) -> Result<IpNet, String> {
+    let one = text.parse::<IpAddr>().map(IpNet::from);
+    one.or_else(|_| text.parse()).map_err(|_| "expected an address such as 10.0.0.7 or 10.0.0.0/8".to_owned())
+}
+
+fn includes_loopback(network: &IpNet) -> bool {
+    let loopback: [IpAddr; 2] = [Ipv4Addr::LOCALHOST.into(), Ipv6Addr::LOCALHOST.into()];
+    network.addr().is_loopback() || loopback.iter().any(|address| network.contains(address))
+}
+
+/// A host name. A URL would never match a `Host` header.
+fn host(text: &str) -> Result<String, String> {
+    let is_host = !text.is_empty() && !text.contains(|c: char| c == '/' || c.is_whitespace());
+    is_host.then(|| text.to_owned()).ok_or_else(|| "expected a host name such as console.example.org".to_owned())
+}
+
+impl AccessArgs {
+    /// The access rules, and the login token of `--act`.
+    fn access(&self) -> Result<(Access, Option<String>), CommandError> {
+        let (mut access, token) = self.login()?;
+        if self.proxy.iter().any(includes_loopback) && self.allowed_host.is_empty() {
+            let why = "a loopback address requires --allowed-host with the console's public host name; otherwise a \
+                       website could make a local browser pose as the proxy";
+            return Err(CommandError::new("--proxy", why));
+        }
+        if let Some((source, text)) = file_or_variable(self.secret_file.as_deref(), SECRET)? {
+            access = access.with_secret(text.parse::<Secret>().map_err(|why| CommandError::new(source, why))?);
+        }
+        Ok((access.at_hosts(self.allowed_host.clone()), token))
+    }
+
+    fn login(&self) -> Result<(Access, Option<String>), CommandError> {
+        let Some((source, list)) = file_or_variable(self.users.as_deref(), USERS)? else {
+            if self.act {
+                let (access, token) = Access::inviting(&confirm::actor(None)?);
+                return Ok((access, Some(token)));
+            }
+            return match self.proxy.is_empty() {
+                true => Ok((Access::open(), None)),
+                false => Err(CommandError::new("--proxy", "requires --users, which sets the rights of each user")),
+            };
+        };
+        if self.act {
+            return Err(CommandError::new("--act", format!("cannot be combined with {USERS}")));
+        }
+        let users = User::read(&list).map_err(|error| CommandError::new(&source, error))?;
+        // an empty list may be a secret that failed to load, and must not open the console
+        if users.is_empty() {
+            return Err(CommandError::new(source, "no users are listed"));
+        }
+        let proxies = Proxies { header: self.proxy_header.clone(), from: self.proxy.clone() };
+        Ok((Access::listed(users, Some(proxies)), None))
+    }
+}
+
+/// The name and the content of a file, or else of an environment variable.
+fn file_or_variable(file: Option<&Path>, variable: &str) -> Result<Option<(String, String)>, CommandError> {
+    let Some(file) = file else {
+        return Ok(env::var_os(variable).map(|text| (variable.to_owned(), text.to_string_lossy().into_owned())));
+    };
+    let text = files::text(file).map_err(|error| CommandError::new(file.display(), error))?;
+    Ok(Some((file.display().to_string(), text)))
+}
+
+impl Args {
+    pub async fn run(self) -> Result<Exit, CommandError> {
+        let (access, token) = self.access_options.access()?;
+        let base_path = self.base_path.unwrap_or_default();
+        let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
+        let trace_url = trace_url.transpose().map_err(|why| CommandError::new("--trace-url", why))?;
+        let _telemetry = telemetry::init("malote-console");
+        let (topology, transport) = (sources::topology()?, transport::open(self.transport.as_deref()).await?);
+        let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
+        let Services { list, opened } = Services::of(&self.database).await?;
+        let address = self.http.as_deref();
+        let listener = pages::listen(address, &access).await;
+        let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;
+        let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
+        let stop = CancellationToken::new();
+        let (verifier, verified) = sources::verifier(&self.database, transport.clone()).await?;
+        let verification = (!self.verify_every.is_zero()).then(|| verifier.spawn(self.verify_every, stop.clone()));
+        let topics: BTreeSet<String> =
+            topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
+        let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
+            tokio::spawn(follow(index, transport, topics.into_iter().collect(), self.keep, stop.clone()))
+        });
+        if index.is_none() {
+            say("malote: no event index; pass --transport URL to build one");
+        } else if indexing.is_none() && self.transport.is_some() {
+            say("malote: no flow document lists any topics, so no events are indexed (see malote map --help)");
+        }
+        print(&format!("The console is at http://{at}{base_path}. Ctrl-C stops it.\n"))?;
+        if let Some(token) = token {
+            print(&format!("To act there, open http://{at}{base_path}/login?token={token}\n"))?;
+        }
+        let database = self.database;
+        let (unfiltered, _) = database.unfiltered().await?;
+        let command = Box::new(move |arguments: &str, service: Option<&str>| match arguments {
+            // --service would select a publisher, and leave out the events that the service consumes
+            "verify" => unfiltered.command(arguments, None),
+            _ => database.command(arguments, service),
+        });
+        let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
+        let console = Console::new(list, index, topology, access)
+            .with_base_path(base_path)
+            .with_command(command)
+            .with_transport(transport)
+            .with_masks(masks)
+            .with_verification(verification)
+            .with_trace_url(trace_url);
+        let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
+        shutdown_signal().await;
+        stop.cancel();
+        let _ = serving.await;
+        if let Some(indexing) = indexing {
+            let _ = indexing.await;
+        }
+        opened.close().await;
+        verified.close().await;
+        Ok(Exit::Fine)
+    }
+}

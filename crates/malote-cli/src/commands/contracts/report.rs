@@ -1,0 +1,147 @@
+//! The result of a check: applies the waivers, and prints text or JSON.
+
+use super::finding::{Finding, Severity, Subject};
+use crate::{
+    output::{self, CommandError, Exit, count, plain, plain_lines},
+    settings::{self, Waiver},
+};
+use serde::Serialize;
+use serde_json::json;
+use std::{collections::BTreeSet, fmt::Write as _};
+
+/// The longest example in the text, in characters.
+const MAX_EXAMPLE: usize = 2000;
+const NAMED_EVENTS: usize = 5;
+
+#[derive(Default)]
+pub struct Report {
+    pub checked: Checked,
+    pub findings: Vec<Finding>,
+    /// What was not checked, and why.
+    pub notes: Vec<String>,
+    /// The events of which some earlier version has no usable schema.
+    pub unchecked_earlier: BTreeSet<String>,
+}
+
+#[derive(Default, Serialize)]
+pub struct Checked {
+    /// Of a producer and a consumer of one event.
+    pub pairs: u64,
+    pub earlier_versions: u64,
+    pub databases: u64,
+    pub stored_messages: u64,
+}
+
+impl Report {
+    /// Adds a finding about an earlier version, unless another earlier version has it too.
+    pub fn add_new(&mut self, finding: Finding) {
+        if !self.findings.iter().any(|known| !known.subject.revision.is_empty() && known.key() == finding.key()) {
+            self.findings.push(finding);
+        }
+    }
+
+    pub fn waive(&mut self, waivers: &[Waiver]) {
+        for waiver in waivers {
+            let key = (&*waiver.problem, &*waiver.event, &*waiver.consumer, &*waiver.field);
+            let mut is_used = false;
+            for finding in self.findings.iter_mut().filter(|finding| finding.severity != Severity::Note) {
+                if finding.key() == key && waiver.earlier != finding.subject.revision.is_empty() {
+                    (finding.severity, finding.reason, is_used) = (Severity::Waived, Some(waiver.reason.clone()), true);
+                }
+            }
+            let was_checked = match (waiver.earlier, &*waiver.problem) {
+                (true, _) => self.checked.earlier_versions > 0,
+                (_, "stored") => self.checked.databases > 0,
+                _ => true,
+            };
+            if !is_used && was_checked {
+                self.notes.push(format!("the waiver `{}` for {} matches no finding", waiver.problem, waiver.event));
+            }
+        }
+        // an earlier version that fails like the current one adds nothing, unless only the current one is waived
+        let is_failing =
+            |finding: &&Finding| finding.severity == Severity::Error && finding.subject.revision.is_empty();
+        let failing: Vec<_> = self.findings.iter().filter(is_failing).cloned().collect();
+        self.findings.retain(|finding| {
+            finding.subject.revision.is_empty() || failing.iter().all(|now| now.key() != finding.key())
+        });
+    }
+
+    pub fn print(mut self, as_json: bool) -> Result<Exit, CommandError> {
+        if !self.unchecked_earlier.is_empty() {
+            let (all, events) = (self.unchecked_earlier.len(), self.unchecked_earlier.iter().take(NAMED_EVENTS));
+            let more = if all > NAMED_EVENTS { format!(" and {} more", all - NAMED_EVENTS) } else { String::new() };
+            let events = Vec::from_iter(events.map(String::as_str)).join(", ");
+            self.notes.push(format!("earlier versions without a valid schema were not checked: {events}{more}"));
+        }
+        self.findings.sort_by_key(|finding| finding.severity);
+        let is_compatible = self.count(Severity::Error) == 0;
+        match as_json {
+            true => output::json(&json!({
+                "compatible": is_compatible, "checked": self.checked, "findings": self.findings, "notes": self.notes,
+            }))?,
+            false => output::tell(&self.text())?,
+        }
+        Ok(if is_compatible { Exit::Fine } else { Exit::Wrong })
+    }
+
+    fn count(&self, severity: Severity) -> u64 {
+        self.findings.iter().filter(|finding| finding.severity == severity).count() as u64
+    }
+
+    fn text(&self) -> String {
+        let mut text: String =
+            self.findings.iter().map(|finding| paragraph(finding, &heading(&finding.subject))).collect();
+        self.notes.iter().for_each(|note| text += &format!("note: {}\n\n", plain(note)));
+        let needs_judgement = |finding: &&Finding| finding.severity == Severity::Error && finding.needs_judgement();
+        if let Some(finding) = self.findings.iter().find(needs_judgement) {
+            text += &plain_lines(&waiver(finding));
+        }
+        let Checked { pairs, earlier_versions, databases, stored_messages } = self.checked;
+        let mut checked = vec![count(pairs, "producer-consumer pair")];
+        checked.extend((earlier_versions > 0).then(|| count(earlier_versions, "earlier version")));
+        checked.extend((databases > 0).then(|| count(stored_messages, "stored message")));
+        let errors = match self.count(Severity::Error) {
+            0 => "no errors".to_owned(),
+            errors => count(errors, "error"),
+        };
+        let waived =
+            Some(self.count(Severity::Waived)).filter(|waived| *waived > 0).map(|waived| format!(", {waived} waived"));
+        text + &format!("Checked {}: {errors}{}.\n", checked.join(", "), waived.unwrap_or_default())
+    }
+}
+
+fn heading(Subject { event, consumer, producer, revision }: &Subject) -> String {
+    let part = |word: &str, name: &str| if name.is_empty() { String::new() } else { format!(" {word} {name}") };
+    format!("{event}{}{}{}", part("from", producer), part("at", revision), part("to", consumer))
+}
+
+pub fn paragraph(finding: &Finding, heading: &str) -> String {
+    let severity = match finding.severity {
+        Severity::Error => "error",
+        Severity::Waived => "waived",
+        Severity::Note => "note",
+    };
+    let mut text = format!("{severity}[{}]: {}\n  {}\n", finding.problem, plain(heading), plain(&finding.message));
+    if let Some(reason) = &finding.reason {
+        return text + &format!("  reason: {}\n\n", plain(reason));
+    }
+    if let Some(example) = finding.example.as_ref().map(ToString::to_string) {
+        let example = if example.len() > MAX_EXAMPLE { "too long to show; use --json" } else { &example };
+        let _ = writeln!(text, "  example: {}", plain(example));
+    }
+    if !finding.advice.is_empty() {
+        let _ = writeln!(text, "  {}", plain(&finding.advice));
+    }
+    text + "\n"
+}
+
+fn waiver(finding: &Finding) -> String {
+    let (problem, event, consumer, field) = finding.key();
+    let mut text = format!("To waive a finding, add a section like this to {}:\n\n  [[waivers]]\n", settings::FILE);
+    for (name, value) in [("problem", problem), ("event", event), ("consumer", consumer), ("field", field)] {
+        // a JSON string is a TOML string
+        text += &if value.is_empty() { String::new() } else { format!("  {name} = {}\n", json!(value)) };
+    }
+    text + if finding.subject.revision.is_empty() { "" } else { "  earlier = true\n" } + "  reason = \"\"\n\n"
+}

@@ -1,0 +1,175 @@
+//! Checks the messages that wait in a database against the schemas that are going to read them.
+
+use super::{
+    finding::{Finding, Subject, named},
+    pairs::{Checker, consumes},
+    routes::is_internal,
+};
+use crate::{
+    connect::database::DatabaseArgs,
+    output::{CommandError, count},
+};
+use malote::StoreError;
+use malote_core::{
+    GivenUpBy, from_json,
+    internal::{InternalStore, StoredRecord},
+    wire,
+};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Messages per query; each may have a megabyte.
+const PAGE: u32 = 200;
+/// How many messages a finding names.
+const NAMED: usize = 3;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Table {
+    Scheduled,
+    Parked,
+    Dead,
+}
+
+/// Messages that fail for one reason.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Group {
+    event: String,
+    consumer: String,
+    table: Table,
+    field: String,
+    why: String,
+}
+
+struct Scan<'c, 'm> {
+    checker: &'c mut Checker<'m>,
+    /// How many messages each group has, and the names of the first.
+    groups: BTreeMap<Group, (u64, Vec<String>)>,
+    /// Records that no release can read.
+    not_events: u64,
+}
+
+pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs) -> Result<(), CommandError> {
+    for (name, url) in database.services().await? {
+        // before a deployment, the tables may be those of the earlier release
+        let store = url.open_any().await.map_err(|why| CommandError::new(&name, why))?;
+        let mut scan = Scan { checker, groups: BTreeMap::new(), not_events: 0 };
+        let scanned = match store.inspect().internal() {
+            Some(internal) => scan.all(internal).await.map_err(|error| url.explained(&error)),
+            None => Err("its messages cannot be read".to_owned()),
+        };
+        store.close().await;
+        scanned.map_err(|why| CommandError::new(&name, why))?;
+        let Scan { groups, not_events, .. } = scan;
+        let report = &mut checker.report;
+        report.checked.databases += 1;
+        report.findings.extend(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
+        if not_events > 0 {
+            report.notes.push(format!(
+                "not checked in {name}, because erased or not an event: {}",
+                count(not_events, "stored record")
+            ));
+        }
+    }
+    Ok(())
+}
+
+impl Scan<'_, '_> {
+    async fn all(&mut self, store: &dyn InternalStore) -> Result<(), StoreError> {
+        let mut after = None;
+        loop {
+            let page = store.scheduled_payloads(after, PAGE).await?;
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+            page.iter()
+                .for_each(|row| self.message(Table::Scheduled, None, &row.kind, &row.payload, &row.id.to_string()));
+        }
+        for table in [Table::Parked, Table::Dead] {
+            let mut after = i64::MIN;
+            loop {
+                let page = if table == Table::Dead {
+                    store.dead_records(after, PAGE)
+                } else {
+                    store.parked_records(after, PAGE)
+                };
+                let page = page.await?;
+                let Some(last) = page.last() else { break };
+                after = last.n;
+                page.iter().for_each(|row| self.record(table, row));
+            }
+        }
+        Ok(())
+    }
+
+    fn record(&mut self, table: Table, row: &StoredRecord) {
+        let Ok(envelope) = wire::decode(&row.topic, &row.record) else { return self.not_events += 1 };
+        let consumer = match row.by.parse() {
+            Ok(GivenUpBy::Consumer(consumer)) => Some(consumer),
+            _ => None,
+        };
+        let name = if table == Table::Dead { format!("#{}", row.n) } else { row.what.clone() };
+        self.message(table, consumer.as_deref(), &envelope.kind, &envelope.payload, &name);
+    }
+
+    /// Checks a message for its consumer; one that is not published yet, for all consumers of its type.
+    fn message(&mut self, table: Table, consumer: Option<&str>, event: &str, payload: &[u8], name: &str) {
+        if is_internal(event) {
+            return;
+        }
+        self.checker.report.checked.stored_messages += 1;
+        let services = &self.checker.map.flow.services;
+        let readers = services
+            .iter()
+            .filter(|service| consumer.is_none_or(|name| service.name == name) && consumes(service, event));
+        let mut failures: Vec<_> =
+            readers.map(|service| (&*service.name, self.rejection(&service.name, event, payload))).collect();
+        let is_terminal =
+            || services.iter().flat_map(|service| &service.terminal).any(|terminal| terminal.name == event);
+        let unhandled = match consumer {
+            _ if !failures.is_empty() => None,
+            None => (!is_terminal()).then_some("no service handles this type"),
+            Some(name) if services.iter().any(|service| service.name == name) => {
+                Some("the consumer no longer handles this type")
+            }
+            Some(_) => Some("no flow document describes this consumer"),
+        };
+        failures.push((consumer.unwrap_or_default(), unhandled.map(|why| (String::new(), why.to_owned()))));
+        for (consumer, (field, why)) in
+            failures.into_iter().filter_map(|(consumer, failure)| Some((consumer, failure?)))
+        {
+            let group = Group { event: event.to_owned(), consumer: consumer.to_owned(), table, field, why };
+            let (count, names) = self.groups.entry(group).or_default();
+            *count += 1;
+            names.extend((names.len() < NAMED).then(|| name.to_owned()));
+        }
+    }
+
+    fn rejection(&mut self, consumer: &str, event: &str, payload: &[u8]) -> Option<(String, String)> {
+        let Some(reader) = self.checker.reader(consumer, event) else {
+            return Some((String::new(), "the consumer declares no schema, so this cannot be decided".to_owned()));
+        };
+        let rejection = match from_json::<Value>(payload) {
+            // as for handlers, no data is null or an empty object
+            Ok(null) if payload.is_empty() => {
+                reader.rejection(&null).and(reader.rejection(&Value::Object(Default::default())))
+            }
+            Ok(payload) => reader.rejection(&payload),
+            Err(_) => Some((String::new(), "is not JSON".to_owned())),
+        };
+        rejection.map(|(field, why)| (field.clone(), format!("{} {why}", named(&field))))
+    }
+}
+
+impl Group {
+    fn finding(self, database: &str, number: u64, names: &[String]) -> Finding {
+        let (noun, advice) = match self.table {
+            Table::Scheduled => ("scheduled message", "keep the current release until they are handled"),
+            Table::Parked => ("parked message", "keep the current release until they are handled"),
+            Table::Dead => ("dead letter", "redrive or discard them first"),
+        };
+        let more = if number > names.len() as u64 { ", …" } else { "" };
+        let message = format!("{} in {database} ({}{more}): {}", count(number, noun), names.join(", "), self.why);
+        let advice = format!("Let the new release read them, with a default or `Service::convert`, or {advice}.");
+        let subject = Subject { event: self.event, consumer: self.consumer, ..Subject::default() };
+        Finding { field: self.field, ..Finding::error("stored", subject, message, advice) }
+    }
+}

@@ -1,0 +1,378 @@
+//! `malote dead`: what was given up, and what a person does about it.
+
+use crate::{
+    connect::{
+        database::{DatabaseArgs, Service},
+        store::Store,
+    },
+    output::{self, Cell, CommandError, Exit, count, plain, time},
+    shared::{
+        causes,
+        confirm::{ActWords, ActionArgs, ActionScope, Target},
+        filters::{FILTERS, FailureFilters, Filters, all_or_some},
+        listing::{Listing, OUTPUT},
+        outcome::Wait,
+        prefixes,
+    },
+};
+use clap::Subcommand;
+use malote::{
+    StoreError, chain,
+    inspect::{AuditInfo, DeadRow, Filter, RecordText, Redrive, Refused, RowKind, Status},
+    store_url::bare,
+};
+use malote_console::failures::CAUSE_DIGITS;
+use malote_core::{
+    DeadLetter,
+    saga::{DEFINITION, INSTANCE, OPERATION, OperationId},
+    wire,
+};
+use serde::Serialize;
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// List, inspect, redrive or discard dead letters
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// List dead letters, newest first
+    List {
+        #[command(flatten)]
+        selection: Filters,
+        #[command(flatten)]
+        failures: FailureFilters,
+        #[command(flatten)]
+        cause: Cause,
+        /// Group by cause, with a command for each group
+        #[arg(long, help_heading = OUTPUT)]
+        group: bool,
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Show a dead letter with its history and available actions
+    Show {
+        /// ID from `malote dead list`; add --service if it is ambiguous
+        #[arg(value_parser = number)]
+        id: i64,
+        /// Include headers and payload, which may hold private data
+        #[arg(long)]
+        payload: bool,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+        #[command(flatten)]
+        database: DatabaseArgs,
+    },
+    /// Retry dead letters, oldest first
+    Redrive {
+        /// Redrive at most N per second [default: unlimited]
+        #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+        rate: Option<u32>,
+        /// Redrive even if a newer message with the same key has been handled
+        #[arg(long, alias = "although-newer")]
+        force_stale: bool,
+        #[command(flatten)]
+        which: DeadSelection,
+        #[command(flatten)]
+        wait: Wait,
+        #[command(flatten)]
+        action: ActionArgs,
+        #[command(flatten)]
+        database: DatabaseArgs,
+    },
+    /// Discard dead letters permanently
+    Discard {
+        #[command(flatten)]
+        which: DeadSelection,
+        #[command(flatten)]
+        action: ActionArgs,
+        #[command(flatten)]
+        database: DatabaseArgs,
+    },
+}
+
+fn number(text: &str) -> Result<i64, String> {
+    let digits = text.trim().trim_start_matches('#');
+    digits.parse().map_err(|_| "expected a numeric ID; see `malote dead list`".to_owned())
+}
+
+/// Filters dead letters by cause.
+#[derive(clap::Args)]
+pub struct Cause {
+    /// Cause ID, as shown by `malote dead list --group`
+    #[arg(long, value_name = "CAUSE", value_parser = cause_name, help_heading = FILTERS)]
+    cause: Option<String>,
+}
+
+/// The first digits of a cause's name: fewer than are shown could mean another one, too.
+fn cause_name(text: &str) -> Result<String, String> {
+    let name = bare(text).to_ascii_lowercase();
+    let is_name = name.len() >= CAUSE_DIGITS && name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
+    is_name
+        .then_some(name)
+        .ok_or_else(|| format!("expected {CAUSE_DIGITS} hexadecimal digits; see `malote dead list --group`"))
+}
+
+impl Cause {
+    /// Narrows a filter to the dead letters of this cause.
+    async fn within(&self, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
+        let Some(cause) = &self.cause else { return Ok(filter) };
+        let rows = store.inspect().dead(&filter, u32::MAX).await?;
+        Ok(Filter { ids: Some(causes::of_cause(&rows, cause)), ..filter })
+    }
+}
+
+/// Selects the dead letters for an action.
+#[derive(clap::Args)]
+pub struct DeadSelection {
+    /// IDs from `malote dead list`; add --service if they are ambiguous
+    #[arg(value_name = "ID", value_parser = number, value_delimiter = ',')]
+    ids: Vec<i64>,
+    /// All dead letters
+    #[arg(long)]
+    all: bool,
+    #[command(flatten)]
+    selection: Filters,
+    #[command(flatten)]
+    failures: FailureFilters,
+    #[command(flatten)]
+    cause: Cause,
+}
+
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
+    match &args.command {
+        Command::List { selection, failures, cause, group, listing } => {
+            let filter = failures.of_dead(selection.filter()?);
+            let full_filter = async |store: &Store| {
+                let filter = prefixes::expand(store, RowKind::Dead, &filter).await?;
+                cause.within(store, filter).await
+            };
+            if *group {
+                let all = Status::COUNTED as u32;
+                let fetch = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
+                return listing.by_cause(async |store| fetch(store).await.map(causes::Failures::Dead)).await;
+            }
+            let fetch = async |store: &Store, limit| {
+                let filter = full_filter(store).await?;
+                // programs were promised the order of their numbers
+                match listing.is_json() {
+                    true => store.inspect().dead(&filter, limit).await,
+                    false => store.inspect().latest_dead(&filter, limit).await,
+                }
+            };
+            listing.run(fetch).await
+        }
+        Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
+        Command::Redrive { which, rate, force_stale, wait, action, database } => {
+            let scope = which.scope(database, action).await?;
+            let words = ActWords {
+                verb: "redrive",
+                done: "redriven",
+                what: "dead letter",
+                list: "dead list",
+                wait: Some((*wait, RowKind::Dead)),
+            };
+            let act = async |target: &Target, act: &AuditInfo, dry| {
+                let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *force_stale };
+                target.inspect().redrive(act, &target.filter, how).await
+            };
+            action.execute(words, &scope, act).await
+        }
+        Command::Discard { which, action, database } => {
+            let scope = which.scope(database, action).await?;
+            let words =
+                ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
+            let act =
+                async |target: &Target, act: &AuditInfo, dry| target.inspect().discard(act, &target.filter, dry).await;
+            action.execute(words, &scope, act).await
+        }
+    }
+}
+
+impl DeadSelection {
+    /// The services with what is meant of each, and the numbers that none has.
+    async fn scope<'a>(
+        &self,
+        database: &'a DatabaseArgs,
+        action: &ActionArgs,
+    ) -> Result<ActionScope<'a>, CommandError> {
+        let has_filter = !(self.selection.is_empty() && self.failures.is_empty()) || self.cause.cause.is_some();
+        all_or_some(self.all, has_filter || !self.ids.is_empty())?;
+        let services = database.open().await?;
+        let filter = self.failures.of_dead(self.selection.filter()?);
+        let filter = prefixes::expand_for_act(&services, &[RowKind::Dead], filter, action).await?;
+        if self.ids.is_empty() {
+            let mut targets = Vec::new();
+            for service in services {
+                let filter = self.cause.within(&service.store, filter.clone()).await;
+                let filter = filter.map_err(|error| service.failure(&error))?;
+                targets.push(Target { service, filter });
+            }
+            return Ok(ActionScope { database, targets, missing: Vec::new(), is_named: !self.all });
+        }
+        let ids: Vec<_> = self.ids.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
+        let found = by_number(services, &ids).await?;
+        let is_found = |id: i64| found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == id));
+        let refused = |id| Refused { id, why: "no such dead letter".into(), stale: false };
+        let missing = ids.into_iter().filter(|id| !is_found(*id)).map(refused).collect();
+        let targets = found.into_iter().map(|(service, rows)| {
+            let ids = Some(rows.iter().map(|row| row.id).collect());
+            Target { service, filter: Filter { ids, ..filter.clone() } }
+        });
+        Ok(ActionScope { database, targets: targets.collect(), missing, is_named: true })
+    }
+}
+
+/// Finds dead letters by number. Each service counts for itself, so a number that several have is an error.
+async fn by_number(services: Vec<Service>, ids: &[i64]) -> Result<Vec<(Service, Vec<DeadRow>)>, CommandError> {
+    let filter = Filter { ids: Some(ids.to_vec()), ..Filter::default() };
+    let limit = ids.len().try_into().unwrap_or(u32::MAX);
+    let mut found: Vec<(Service, Vec<DeadRow>)> = Vec::new();
+    for service in services {
+        let rows = service.store.inspect().dead(&filter, limit).await;
+        let rows = rows.map_err(|error| service.failure(&error))?;
+        for row in &rows {
+            if let Some((other, _)) = found.iter().find(|(_, rows)| rows.iter().any(|other| other.id == row.id)) {
+                let both = format!("{} and {}", other.name, service.name);
+                let why = format!("{both} both have a dead letter with this ID; add --service");
+                return Err(CommandError::new(row.id, why));
+            }
+        }
+        if !rows.is_empty() {
+            found.push((service, rows));
+        }
+    }
+    Ok(found)
+}
+
+async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) -> Result<Exit, CommandError> {
+    let list = database.command("dead list", None);
+    let missing = || CommandError::new(id, format!("no such dead letter; see `{list}`"));
+    let found = by_number(database.open().await?, &[id]).await?.into_iter().next();
+    let (Service { name, store }, _) = found.ok_or_else(missing)?;
+    let letter = store.inspect().dead_letter(id).await;
+    store.close().await;
+    let (row, dead) = letter.map_err(|error| CommandError::new(&name, chain(&error)))?.ok_or_else(missing)?;
+    let record = payload.then(|| RecordText::of(&dead.record));
+    let saga = SagaRef::of(&dead);
+    if !as_json {
+        let text =
+            text(&name, &row, saga.as_ref(), record.as_ref()) + &suggested_commands(database, &name, id, saga.as_ref());
+        // a record is copied as it is
+        if payload { output::print(&text) } else { output::tell(&text) }?;
+        return Ok(Exit::Fine);
+    }
+    let mut value = json!(output::ServiceRow { service: name, row });
+    value["saga"] = json!(saga);
+    if let Some(record) = record {
+        value["record"] = json!({"headers": record.headers, "payload": record.payload});
+    }
+    output::json(&value)?;
+    Ok(Exit::Fine)
+}
+
+/// The saga whose command, answer or timer it is. Read from the headers, so that it is known even if the payload
+/// is unreadable.
+#[derive(Serialize)]
+struct SagaRef {
+    definition: String,
+    id: String,
+    /// For a command or an answer: the step, and whether it was to be done or undone.
+    step: Option<String>,
+    direction: Option<&'static str>,
+}
+
+impl SagaRef {
+    fn of(dead: &DeadLetter) -> Option<Self> {
+        let headers = wire::decode(&dead.topic, &dead.record).ok()?.headers;
+        let find = |name: &str| headers.iter().find(|(n, _)| n == name).map(|(_, value)| value.clone());
+        let operation = find(OPERATION).and_then(|operation| operation.parse::<OperationId>().ok());
+        Some(Self {
+            definition: find(DEFINITION)?,
+            id: find(INSTANCE)?,
+            step: operation.as_ref().map(|of| of.leg.to_string()),
+            direction: operation.map(|of| of.direction.as_str()),
+        })
+    }
+
+    fn text(&self) -> String {
+        let undo = if self.direction == Some("undo") { " (undo)" } else { "" };
+        let step = self.step.as_ref().map(|step| format!(", {step}{undo}")).unwrap_or_default();
+        format!("{} {}{step}", self.definition, self.id)
+    }
+}
+
+/// A dead letter for people: what it is, what happened, what may be done.
+fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&RecordText>) -> String {
+    let offset = if row.by.starts_with("relay ") { "row" } else { "offset" };
+    let position = [row.partition.map(|n| format!(", partition {n}")), row.offset.map(|n| format!(", {offset} {n}"))];
+    let position: String = position.into_iter().flatten().collect();
+    let held = if row.holds_key { "held until this is redriven or discarded" } else { "not held" };
+    let newer = match row.newer {
+        0 => "no newer message with this key handled".to_owned(),
+        newer => format!("{} with this key handled since", count(newer, "message")),
+    };
+    let payload = row.payload_bytes.map_or("erased".to_owned(), |bytes| match record {
+        Some(_) => count(bytes.cast_unsigned(), "byte"),
+        None => format!("{} (--payload shows headers and payload)", count(bytes.cast_unsigned(), "byte")),
+    });
+    let or = |text: &Option<String>| text.clone().unwrap_or_default();
+    let lines = [
+        ("dead letter", format!("{} of {service}", row.id)),
+        ("failed in", row.by.clone()),
+        ("message", row.what.clone()),
+        ("type", or(&row.kind)),
+        ("from", format!("{}{position}", row.topic)),
+        ("key", or(&row.key)),
+        ("key state", held.into()),
+        ("newer", newer),
+        ("class", row.class.clone()),
+        ("reason", row.reason.clone()),
+        ("attempts", row.attempts.to_string()),
+        ("first failed", time(row.first_at)),
+        ("last failed", time(row.last_at)),
+        ("saga", saga.map(SagaRef::text).unwrap_or_default()),
+        ("correlation", or(&row.correlation_id)),
+        ("trace", or(&row.trace)),
+        ("payload", payload),
+    ];
+    let known = lines.iter().filter(|(_, value)| !value.is_empty());
+    let mut text: String = known.map(|(name, value)| format!("{name:<13} {}\n", plain(value))).collect();
+    text += &format!("\n{}", history(row));
+    if let Some(record) = record {
+        text += &format!("\n{}", shown(record));
+    }
+    text
+}
+
+/// What comes next, as it is typed.
+fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Option<&SagaRef>) -> String {
+    let command = |command: &str| plain(&database.command(command, Some(service)));
+    let look =
+        |of: &SagaRef| format!("\nSaga:\n  {}\n", plain(&database.command(&format!("saga show {}", of.id), None)));
+    let (redrive, discard) = (command(&format!("dead redrive {id}")), command(&format!("dead discard {id}")));
+    format!(
+        "{}\nAvailable actions:\n  # retry it once the cause is fixed\n  {redrive} --reason TEXT\n  # discard it permanently\n  \
+         {discard} --reason TEXT\n",
+        saga.map(look).unwrap_or_default()
+    )
+}
+
+fn history(row: &DeadRow) -> String {
+    let entries = row.history.entries().iter().map(|entry| {
+        let attempt = output::optional(entry.attempt.map(|attempt| attempt.to_string()));
+        vec![Cell::new(time(entry.at)), attempt, output::text(&entry.what), Cell::new(plain(&entry.why))]
+    });
+    output::table(&["time", "attempt", "event", "reason"], entries)
+}
+
+fn shown(record: &RecordText) -> String {
+    let headers = record.headers.iter().map(|(name, value)| format!("{}: {}\n", plain(name), plain(value)));
+    let payload: Vec<_> = record.payload.as_deref().unwrap_or("").lines().map(plain).collect();
+    format!("{}\n{}\n", headers.collect::<String>(), payload.join("\n"))
+}

@@ -1,0 +1,110 @@
+//! Checks the broker: whether it answers, each service's topics and rights, and topic retention against the inbox.
+
+use crate::{
+    connect::{sources, transport},
+    input::clock,
+    output::{ServiceRow, say},
+};
+use futures::future::join_all;
+use malote::{
+    Retention, Transport, chain,
+    inspect::{Finding, Severity},
+    retry::Policy,
+    topology::ServiceTopology,
+};
+use malote_core::TopicRetention;
+use std::time::Duration;
+
+/// Longer than the transport's own timeouts, whose errors name the cause.
+const TIMEOUT: Duration = Duration::from_secs(15);
+const DAY: Duration = Duration::from_secs(86_400);
+
+fn finding(grade: Severity, what: &str, says: impl Into<String>) -> Finding {
+    Finding { grade, what: what.into(), says: says.into() }
+}
+
+fn unknown(what: &str, why: &str) -> Finding {
+    finding(Severity::Warning, what, format!("unknown: {why}"))
+}
+
+/// The findings of each service. `topics` are checked in addition to those of its flow document.
+pub async fn check(url: Option<&str>, services: &[String], topics: &[String]) -> Vec<ServiceRow<Finding>> {
+    let for_all = |finding: Finding| {
+        services.iter().map(|service| ServiceRow { service: service.clone(), row: finding.clone() }).collect()
+    };
+    let transport = match transport::open_existing(url).await {
+        Ok(Some(transport)) => transport,
+        Ok(None) => {
+            say("malote: the broker was not checked: set --transport or MALOTE_TRANSPORT");
+            return Vec::new();
+        }
+        Err(error) => return for_all(finding(Severity::Fault, "broker", error.to_string())),
+    };
+    match tokio::time::timeout(clock::timeout(TIMEOUT), transport.ensure(&[])).await {
+        Ok(Ok(())) => {}
+        Ok(Err(error)) => return for_all(finding(Severity::Fault, "broker", chain(&error))),
+        Err(_) => return for_all(finding(Severity::Fault, "broker", "the connection timed out")),
+    }
+    let topology = sources::topology().inspect_err(|error| say(&format!("malote: {error}"))).unwrap_or_default();
+    let checks = services.iter().map(async |name| {
+        let flow = topology.services.iter().find(|service| service.name == *name);
+        ServiceRow::all(name.clone(), check_service(&*transport, name, flow, topics).await)
+    });
+    join_all(checks).await.into_iter().flatten().collect()
+}
+
+async fn check_service(
+    transport: &dyn Transport,
+    name: &str,
+    flow: Option<&ServiceTopology>,
+    topics: &[String],
+) -> Vec<Finding> {
+    let mut findings = vec![finding(Severity::Fine, "broker", format!("{} is reachable", transport.system()))];
+    if flow.is_none() && topics.is_empty() {
+        // the findings of the PostgreSQL log do not depend on topics
+        if transport.keeps_checkpoints() {
+            findings.extend(
+                transport.doctor(name, &[], &[]).await.unwrap_or_else(|error| vec![unknown("log", &chain(&error))]),
+            );
+        }
+        findings.push(unknown("topics", "no flow document names them (see `malote map --help`), or use --topic"));
+        return findings;
+    }
+    let consumed = flow.map(ServiceTopology::topics).unwrap_or_default();
+    let published = [&flow.map(ServiceTopology::emitted_topics).unwrap_or_default(), topics].concat();
+    let checked = transport.doctor(name, &consumed, &published).await;
+    findings.extend(checked.unwrap_or_else(|error| vec![unknown("topics", &chain(&error))]));
+    if !consumed.is_empty() {
+        findings.push(match transport.keeps(&consumed).await {
+            Ok(keeps) => check_retention(keeps),
+            Err(error) => unknown("retention", &format!("{}. Until then the inbox is not pruned", chain(&error))),
+        });
+    }
+    findings
+}
+
+/// Compares with the defaults, because a service's own settings are in its code.
+fn check_retention(keeps: TopicRetention) -> Finding {
+    let days = |time: Duration| time.as_secs().div_ceil(DAY.as_secs());
+    let records = match keeps {
+        TopicRetention::For(records) => records,
+        TopicRetention::Always => {
+            return finding(Severity::Fine, "retention", "unlimited, which sets no bound for the inbox");
+        }
+        TopicRetention::Unknown => return unknown("retention", "the broker shows none for the consumed topics"),
+    };
+    let (needed, inbox) = (records.saturating_add(Policy::default().within + DAY), Retention::default().inbox);
+    let (grade, verdict) = match needed < inbox {
+        true => (Severity::Fine, "is enough"),
+        false => (
+            Severity::Warning,
+            "is not pruned. Raise `Retention::inbox` if the service has not, or lower the transport's retention",
+        ),
+    };
+    let (records, needed, inbox) = (days(records), days(needed), days(inbox));
+    let says = format!(
+        "records stay for up to {records} days, so the inbox needs more than {needed}; the default inbox of {inbox} days \
+         {verdict}"
+    );
+    finding(grade, "retention", says)
+}

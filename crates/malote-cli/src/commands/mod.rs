@@ -1,0 +1,30 @@
+//! One module for each subcommand. None imports another.
+
+pub mod audit;
+pub mod completions;
+pub mod console;
+#[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
+pub mod contracts;
+pub mod dead;
+pub mod demo;
+pub mod doctor;
+pub mod erase;
+#[cfg(not(files_only))]
+pub mod log;
+pub mod map;
+pub mod migrate;
+pub mod outbox;
+pub mod parked;
+pub mod pause;
+pub mod prune;
+pub mod relay;
+pub mod replay;
+pub mod resolve;
+pub mod retry;
+pub mod saga;
+pub mod scheduled;
+pub mod show;
+#[cfg(not(files_only))]
+pub mod sidecar;
+pub mod status;
+pub mod verify;

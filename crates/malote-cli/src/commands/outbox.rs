@@ -1,0 +1,62 @@
+//! `malote outbox`: lists the events in the outbox.
+
+use crate::{
+    connect::store::Store,
+    output::{CommandError, Exit, Rank, rows::OutboxEntry, say},
+    shared::{filters::Filters, listing::Listing, prefixes},
+};
+use malote::{
+    inspect::{Filter, RowKind},
+    snapshot::read_service,
+};
+use std::collections::HashSet;
+
+/// List outbox events: pending ones first, then the newest
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    selection: Filters,
+    /// Only unpublished events, oldest first
+    #[arg(long)]
+    pending: bool,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let filter = self.selection.filter()?;
+        let fetch = async |store: &Store, limit| {
+            let filter = prefixes::expand(store, RowKind::Outbox, &filter).await?;
+            let inspect = store.inspect();
+            if read_service("", inspect).await.is_ok_and(|service| service.is_relay_stopped()) {
+                say("malote: a relay is stopped, so events shown as published may not be; see `malote status`");
+            }
+            let pending = Filter { pending: true, ..filter.clone() };
+            // JSON is ordered by position, which scripts rely on
+            let rows = match (self.pending, self.listing.is_json()) {
+                (true, _) => inspect.outbox(&pending, limit).await?,
+                (_, true) => inspect.outbox(&filter, limit).await?,
+                _ => {
+                    let mut rows = inspect.newest(&pending, limit).await?;
+                    let waits: HashSet<_> = rows.iter().map(|row| row.seq).collect();
+                    let latest = inspect.newest(&filter, limit).await?;
+                    rows.extend(latest.into_iter().filter(|row| !waits.contains(&row.seq)));
+                    rows.truncate(limit as usize);
+                    rows
+                }
+            };
+            let refused = inspect.refused(&rows.iter().map(|row| row.seq).collect::<Vec<_>>()).await?;
+            let written = rows.into_iter().map(|row| {
+                let refused = refused.contains(&row.seq);
+                let rank = match self.pending {
+                    true => Rank::oldest(0, row.created_at),
+                    false => Rank::newest(u8::from(row.published || refused), row.created_at),
+                };
+                OutboxEntry { row, refused, rank }
+            });
+            Ok(written.collect())
+        };
+        self.listing.run(fetch).await
+    }
+}

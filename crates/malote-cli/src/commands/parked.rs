@@ -1,0 +1,100 @@
+//! `malote parked`: lists the messages that wait for a retry.
+
+use crate::{
+    connect::store::{Store, details},
+    output::{
+        CommandError, Exit,
+        rows::{ParkedEntry, first_failure},
+    },
+    shared::{
+        causes,
+        filters::{FailureFilters, Filters},
+        listing::{Listing, OUTPUT},
+        prefixes,
+    },
+};
+use chrono::TimeDelta;
+use malote::{
+    StoreError,
+    inspect::{ParkedRow, RowKind, Status},
+};
+use malote_core::inspect::RetryLimits;
+use std::collections::HashMap;
+
+/// List failed messages awaiting a retry, oldest first, with the number queued behind each
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    selection: Filters,
+    #[command(flatten)]
+    failures: FailureFilters,
+    /// Group by cause, with a command for each group
+    #[arg(long, help_heading = OUTPUT)]
+    group: bool,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let filter = self.failures.of_parked(self.selection.filter()?)?;
+        // the store orders them by key, so finding the oldest takes all of them
+        let all = Status::COUNTED as u32;
+        let fetch = async |store: &Store, limit| {
+            let filter = prefixes::expand(store, RowKind::Parked, &filter).await?;
+            store.inspect().parked(&filter, limit).await
+        };
+        if self.group {
+            return self.listing.by_cause(async |store| fetch(store, all).await.map(causes::Failures::Parked)).await;
+        }
+        let fetch = async |store: &Store, limit| match self.listing.is_json() {
+            true => with_attempts(store, fetch(store, limit).await?.into_iter().map(|row| (row, 0)).collect()).await,
+            false => {
+                let mut rows = heads(fetch(store, all).await?);
+                rows.sort_by_key(|(row, _)| (!row.held, row.parked_at));
+                rows.truncate(limit as usize);
+                with_attempts(store, rows).await
+            }
+        };
+        self.listing.run(fetch).await
+    }
+}
+
+/// Parked messages in the order of their keys, without those that only wait, which are counted.
+fn heads(rows: Vec<ParkedRow>) -> Vec<(ParkedRow, u64)> {
+    let mut heads: Vec<(ParkedRow, u64)> = Vec::new();
+    for row in rows {
+        let lane = |row: &ParkedRow| (row.consumer.clone(), row.lane.topic.clone(), row.lane.key.clone());
+        match heads.last_mut() {
+            Some((head, behind)) if row.attempts == 0 && lane(head) == lane(&row) => *behind += 1,
+            _ => heads.push((row, 0)),
+        }
+    }
+    heads
+}
+
+/// Adds each message's first failure and its retry limits.
+async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<ParkedEntry>, StoreError> {
+    let failed: Vec<_> = rows.iter().filter(|(row, _)| row.attempts > 0).map(|(row, _)| row.what.clone()).collect();
+    let failed_attempts = store.inspect().failed_attempts(&failed).await?;
+    let failed_attempts: HashMap<_, _> =
+        failed_attempts.iter().map(|of| ((&*of.consumer, &*of.what), &of.history)).collect();
+    let limits = RetryLimits::of(details("retry limits", store.inspect().settings(RetryLimits::PREFIX).await));
+    let each = rows.into_iter().map(|(row, behind)| {
+        let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
+        let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));
+        // no limit applies while it waits for a handler, or for its circuit breaker
+        let limits =
+            limits.filter(|_| row.attempts > 0 && !matches!(row.class.as_deref(), Some("unhandled" | "suspended")));
+        let end = limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
+        ParkedEntry {
+            first_at: first.map(|(at, _)| at),
+            first_error: first.map(|(_, why)| why.to_owned()),
+            most_attempts: limits.map(|(limit, _)| limit),
+            given_up_at: end,
+            behind,
+            row,
+        }
+    });
+    Ok(each.collect())
+}

@@ -1,0 +1,110 @@
+//! `malote relay run`: a relay as a process of its own.
+//!
+//! ```text
+//!   settings ─▶ HTTP ─▶ transport and databases, waited for ─▶ Runtime, until SIGTERM
+//!               /ready says what is waited for
+//! ```
+
+use super::open;
+use crate::{
+    connect::{
+        database::DatabaseArgs,
+        retry,
+        store::Url,
+        transport::{self, OpenTransport},
+    },
+    output::{CommandError, Exit},
+    settings::{self, relay::Settings},
+    shared::process::{HTTP, serve, stop_on_signals},
+};
+use futures::future::join_all;
+use malote::{Health, Runtime, State, telemetry};
+use tokio_util::sync::CancellationToken;
+
+/// Run a relay until SIGTERM or Ctrl-C
+///
+/// Publishes malote's own outbox (PostgreSQL or SQLite), or the existing table named by --table; `malote relay init` proposes
+/// the settings for that. Waits for an unavailable database or broker. If several relays run, one is active and the others stand
+/// by. Exits with 0 after a stop, and with 2 if a setting or the table is invalid.
+#[derive(clap::Args)]
+pub struct Args {
+    /// The transport: postgres://user@host/database, kafka://host:port[,host:port], or embedded:PATH
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    /// Address for /health, /ready and /metrics, or `none` [default: 127.0.0.1:9464]
+    #[arg(long, value_name = "ADDRESS", env = "MALOTE_HTTP")]
+    http: Option<String>,
+    #[command(flatten)]
+    settings: Settings,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+/// One service's relay.
+struct ServiceRelay {
+    name: String,
+    url: Url,
+    settings: Settings,
+}
+
+impl Args {
+    /// Runs the command.
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let process = settings::relay()?.under(self.transport.as_deref(), self.http.as_deref())?;
+        let services = self.services().await?;
+        let _telemetry = telemetry::init("malote-relay");
+        let stop = CancellationToken::new();
+        tokio::spawn(stop_on_signals(stop.clone()));
+        let health = Health::default();
+        let serving = serve(process.http.as_deref().unwrap_or(HTTP), health.clone(), &stop).await?;
+        // otherwise the process is ready between opening the transport and the databases
+        for service in &services {
+            health.set(&retry::database(&service.name), State::Starting);
+        }
+        let transport = stop.run_until_cancelled(transport::reach(&process, &health)).await.transpose()?;
+        let relays = services.iter().map(async |service| {
+            let Some(transport) = &transport else { return Ok(()) };
+            let ended = service.relay(transport, &health, &stop).await;
+            if ended.is_err() {
+                stop.cancel();
+            }
+            ended
+        });
+        join_all(relays).await.into_iter().collect::<Result<(), _>>()?;
+        if let Some(serving) = serving {
+            // lets requests in flight finish; a server error does not matter at shutdown
+            let _ = serving.await;
+        }
+        tracing::info!("stopped");
+        Ok(Exit::Fine)
+    }
+
+    /// The services to relay, each with its settings.
+    async fn services(&self) -> Result<Vec<ServiceRelay>, CommandError> {
+        let written = settings::relays()?;
+        let services = self.database.services().await?;
+        if services.len() > 1 && self.settings.table.is_some() {
+            return Err(CommandError::new("--table", "there are several services: choose one with --service"));
+        }
+        let services = services.into_iter().map(|(name, url)| {
+            let written = written.get(&name).cloned().unwrap_or_default();
+            ServiceRelay { name, url, settings: self.settings.clone().over(written) }
+        });
+        Ok(services.collect())
+    }
+}
+
+impl ServiceRelay {
+    /// Waits for the database, without delaying other services, then publishes until `stop`.
+    async fn relay(
+        &self,
+        transport: &OpenTransport,
+        health: &Health,
+        stop: &CancellationToken,
+    ) -> Result<(), CommandError> {
+        let opening = Box::pin(open::service(&self.name, &self.url, &self.settings, transport, health));
+        let Some(mount) = stop.run_until_cancelled(opening).await.transpose()? else { return Ok(()) };
+        let runtime = mount(Runtime::new().with_health(health.clone()));
+        runtime.run_until(stop.cancelled()).await.map_err(|error| CommandError::new("relay", error))
+    }
+}

@@ -1,0 +1,167 @@
+//! `malote saga`: one piece of business over several services, as its store tells it, and what a person does
+//! about it.
+//!
+//! Looks need no code of the service: each process leaves the outlines of its definitions in the store. Acts do:
+//! they are written down, and a process that has the definition deals with them.
+
+mod act;
+mod describe;
+mod find;
+mod show;
+mod steps;
+
+use crate::{
+    connect::store::Store,
+    input::when,
+    output::{CommandError, Exit, TableRow},
+    shared::listing::Listing,
+};
+use act::SagaActionArgs;
+use clap::Subcommand;
+use find::IdPrefix;
+use malote::{
+    saga::{SagaAction, SagaFilter, Status},
+    store_url::bare,
+};
+use std::time::Duration;
+
+/// List, inspect, retry, skip, compensate or abandon sagas
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    List(List),
+    Show(show::Args),
+    Describe(describe::Args),
+    /// Resend the command of one step, or of all waiting and failed steps
+    Retry {
+        #[command(flatten)]
+        id: Id,
+        /// Only this step
+        #[arg(long, value_name = "STEP")]
+        step: Option<String>,
+        #[command(flatten)]
+        options: SagaActionArgs,
+    },
+    /// Mark a step as done (or as undone, if it is being compensated)
+    Skip {
+        #[command(flatten)]
+        id: Id,
+        /// Step name
+        #[arg(long, value_name = "STEP")]
+        step: String,
+        /// The missing reply, as JSON or @FILE, if later steps need it
+        ///
+        /// `malote saga describe` shows its type under `done`. If a required reply is missing or invalid, the step is unchanged
+        /// and the error lists the expected fields.
+        #[arg(long, alias = "answer", value_name = "JSON")]
+        reply: Option<String>,
+        #[command(flatten)]
+        options: SagaActionArgs,
+    },
+    /// Compensate the completed steps; after the pivot, only as far as the definition allows
+    Compensate {
+        #[command(flatten)]
+        id: Id,
+        #[command(flatten)]
+        options: SagaActionArgs,
+    },
+    /// End the saga without compensating
+    Abandon {
+        #[command(flatten)]
+        id: Id,
+        #[command(flatten)]
+        options: SagaActionArgs,
+    },
+}
+
+/// Selects a saga.
+#[derive(clap::Args)]
+struct Id {
+    /// Saga ID, or a unique prefix
+    #[arg(value_name = "ID", value_parser = find::parse_prefix)]
+    id: IdPrefix,
+}
+
+/// List sagas: stuck ones first, then active ones by idle time, then recently finished ones
+#[derive(clap::Args)]
+struct List {
+    /// Only stuck sagas, which need an operator
+    #[arg(long, conflicts_with = "status")]
+    stuck: bool,
+    /// Status: running, compensating, completed, compensated, stuck, abandoned; may be repeated
+    #[arg(long, value_name = "STATUS", value_parser = status)]
+    status: Vec<Status>,
+    /// Definition name
+    #[arg(long, value_name = "NAME")]
+    definition: Option<String>,
+    /// Definition version
+    #[arg(long, value_name = "N")]
+    version: Option<u32>,
+    /// Waiting or failed step
+    #[arg(long, value_name = "NAME")]
+    step: Option<String>,
+    /// Unchanged for longer than this
+    #[arg(long, value_name = "AGE", value_parser = when::age)]
+    older_than: Option<Duration>,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+fn status(text: &str) -> Result<Status, String> {
+    let names = Status::ALL.map(Status::as_str).join(", ");
+    let found = Status::ALL.into_iter().find(|status| status.as_str().eq_ignore_ascii_case(bare(text)));
+    found.ok_or_else(|| format!("expected one of: {names}"))
+}
+
+impl List {
+    async fn run(&self) -> Result<Exit, CommandError> {
+        let filter = SagaFilter {
+            definition: self.definition.clone(),
+            version: self.version,
+            statuses: if self.stuck { vec![Status::Stuck] } else { self.status.clone() },
+            older_than: self.older_than,
+            step: self.step.clone(),
+        };
+        let fetch = async |store: &Store, limit: u32| {
+            // programs were promised the longest unchanged first
+            if self.listing.is_json() {
+                return store.inspect().sagas(&filter, limit).await;
+            }
+            let wanted = filter.wanted();
+            let (ended, under_way): (Vec<_>, Vec<_>) = wanted.into_iter().partition(|status| status.is_final());
+            // each status by itself, so that many of one do not hide another
+            let of = |statuses| SagaFilter { statuses, ..filter.clone() };
+            let mut rows = Vec::new();
+            for status in under_way {
+                rows.extend(store.inspect().sagas(&of(vec![status]), limit).await?);
+            }
+            if !ended.is_empty() {
+                rows.extend(store.inspect().latest_sagas(&of(ended), limit).await?);
+            }
+            rows.sort_by_key(TableRow::rank);
+            rows.truncate(limit as usize);
+            Ok(rows)
+        };
+        self.listing.run(fetch).await
+    }
+}
+
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
+    match &args.command {
+        Command::List(list) => list.run().await,
+        Command::Show(args) => args.run().await,
+        Command::Describe(args) => args.run().await,
+        Command::Retry { id, step, options } => options.run(&id.id, SagaAction::Retry { step: step.clone() }).await,
+        Command::Skip { id, step, reply, options } => {
+            let answer = reply.as_deref().map(act::reply).transpose()?;
+            options.run(&id.id, SagaAction::Skip { step: step.clone(), answer }).await
+        }
+        Command::Compensate { id, options } => options.run(&id.id, SagaAction::Compensate).await,
+        Command::Abandon { id, options } => options.run(&id.id, SagaAction::Abandon).await,
+    }
+}

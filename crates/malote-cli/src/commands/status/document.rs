@@ -1,0 +1,55 @@
+//! The output of `--json`: an object for each service whose database answered.
+
+use super::findings::Printer;
+use malote_console::secrets::redacted;
+use malote_core::internal::diagnosis::{Broker, Finding, Part, ServiceSnapshot, Snapshot};
+use serde_json::{Value, json};
+
+pub fn of(snapshot: &Snapshot, findings: &[Finding], printer: &Printer<'_>) -> Vec<Value> {
+    let broker = match &snapshot.broker {
+        Broker::Unreachable(why) => Broker::Unreachable(redacted(why)),
+        other => other.clone(),
+    };
+    let documents = snapshot.services.iter().map(|service| {
+        // the broker's findings concern every service
+        let own = findings.iter().filter(|finding| finding.service.as_ref().is_none_or(|name| *name == service.name));
+        let mut document = state(service);
+        document["broker"] = json!(broker);
+        document["findings"] = own.map(|own| finding(own, printer)).collect();
+        document
+    });
+    documents.collect()
+}
+
+fn state(service: &ServiceSnapshot) -> Value {
+    let status = &service.status;
+    let mut document = json!(status);
+    document["outbox"]["oldest"] =
+        json!(status.outbox.oldest.as_ref().map(|(kind, key)| json!({"type": kind, "key": key})));
+    for (name, value) in [
+        ("service", json!(service.name)),
+        ("tables", json!({"version": status.tables.0, "known": status.tables.1})),
+        ("processes", json!(service.processes)),
+        ("backlogs", json!(service.backlogs)),
+        ("unhandled", json!(service.unhandled)),
+        ("suspended", json!(service.knows(Part::Suspended).then_some(&service.suspended))),
+        ("flows", json!(service.flows)),
+        ("stuck_flows", json!(service.stuck_flows)),
+        ("incidents", json!(service.knows(Part::Incidents).then_some(&service.incidents))),
+        ("pauses", json!(service.knows(Part::Pauses).then_some(&service.pauses))),
+        ("partitions", json!(service.partitions)),
+    ] {
+        document[name] = value;
+    }
+    document
+}
+
+fn finding(finding: &Finding, printer: &Printer<'_>) -> Value {
+    json!({
+        "kind": finding.kind.as_str(),
+        "severity": finding.severity.as_str(),
+        "summary": redacted(&finding.summary),
+        "advice": finding.advice,
+        "commands": printer.commands(finding),
+    })
+}

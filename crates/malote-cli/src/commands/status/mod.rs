@@ -1,0 +1,107 @@
+//! `malote status`: a line for each service, then the findings of the diagnosis, each with the command to run next.
+
+mod document;
+mod findings;
+mod tables;
+
+use crate::{
+    connect::{database::DatabaseArgs, sources, store::Store, transport},
+    input::{clock, when},
+    output::{self, CommandError, Exit, ServiceRow, say, watch::Watch},
+};
+use malote::{
+    snapshot::{BrokerAccess, gather, read_service},
+    topology::Topology,
+};
+use malote_core::internal::diagnosis::{Finding, Kind, Limits, ServiceSnapshot, Severity, Snapshot, diagnose};
+use std::time::Duration;
+
+/// The time limit of a request to the broker.
+const BROKER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Show the state of all services, what needs attention, and the command to run next
+#[derive(clap::Args)]
+pub struct Args {
+    /// For monitoring: exit with 1 on a critical finding, and with 2 if something could not be read
+    ///
+    /// Critical findings are an open incident, a stopped relay, an unreachable broker, and whatever exceeds the limits below.
+    #[arg(long)]
+    check: bool,
+    /// Maximum age of an unpublished event, and maximum delay of a scheduled message
+    #[arg(long, value_name = "AGE", default_value = "60s", value_parser = when::age, requires = "check")]
+    max_age: Duration,
+    /// Maximum number of dead letters per service
+    #[arg(long, value_name = "N", default_value_t = 0, requires = "check")]
+    max_dead: u64,
+    /// Maximum number of stuck sagas and flows per service
+    #[arg(long, value_name = "N", default_value_t = 0, requires = "check")]
+    max_stuck: u64,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    /// Broker to check: postgres://…, kafka://…, or embedded:PATH [default: relay.transport in malote.toml]
+    ///
+    /// Also used to read consumer lag and partition owners. Without it, the backlogs last reported by the services are shown.
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    #[command(flatten)]
+    pub watch: Watch,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+pub async fn run(args: &Args) -> Result<Exit, CommandError> {
+    let snapshot = args.snapshot().await?;
+    let findings = diagnose(&snapshot);
+    let several = snapshot.services.len() + snapshot.unreachable.len() > 1;
+    let (unfiltered, _) = args.database.unfiltered().await?;
+    let transport = args.transport.as_deref();
+    let printer = findings::Printer { database: &args.database, unfiltered: &unfiltered, transport, several };
+    if args.json {
+        output::json(&document::of(&snapshot, &findings, &printer))?;
+    } else if !snapshot.services.is_empty() {
+        output::tell(&(tables::of(&snapshot) + &printer.text(&findings)))?;
+    }
+    for finding in findings.iter().filter(|finding| args.complains_of(finding)) {
+        say(&format!("malote: {}", findings::headline(finding)));
+    }
+    let has = |severity| args.check && findings.iter().any(|finding| finding.severity == severity);
+    Ok(match () {
+        () if !snapshot.unreachable.is_empty() => Exit::Error,
+        () if has(Severity::Critical) => Exit::Wrong,
+        () if has(Severity::Unknown) => Exit::Error,
+        () => Exit::Fine,
+    })
+}
+
+impl Args {
+    async fn snapshot(&self) -> Result<Snapshot, CommandError> {
+        let (broker, topology) = match transport::open_existing(self.transport.as_deref()).await {
+            Ok(Some(transport)) => (BrokerAccess::Transport(transport), topology()),
+            Ok(None) => (BrokerAccess::None, Topology::default()),
+            Err(error) => (BrokerAccess::Failed(error.to_string()), Topology::default()),
+        };
+        let results = self.database.query(async |store: &Store| read_service("", store.inspect()).await).await?;
+        let named = |ServiceRow { service, row }| ServiceSnapshot { name: service, ..row };
+        let services = results.answers.into_iter().map(named).collect();
+        let unreachable = results.failed.into_iter().map(|failed| (failed.service, failed.row)).collect();
+        let snapshot = gather(async { (services, unreachable) }, &broker, &topology, clock::timeout(BROKER_TIMEOUT));
+        let limits = Limits { age: self.max_age, dead: self.max_dead, stuck: self.max_stuck };
+        Ok(Snapshot { limits, ..snapshot.await })
+    }
+
+    /// Standard error says why a check fails, and what the figures of a JSON document lack.
+    fn complains_of(&self, finding: &Finding) -> bool {
+        match finding.kind {
+            // the query has reported it
+            Kind::DatabaseUnreadable => false,
+            Kind::BrokerUnreachable | Kind::Unreadable => self.check || self.json,
+            _ => self.check && finding.severity == Severity::Critical,
+        }
+    }
+}
+
+/// An invalid flow document must not hide what the databases know.
+fn topology() -> Topology {
+    sources::topology().inspect_err(|error| say(&format!("malote: {error}"))).unwrap_or_default()
+}

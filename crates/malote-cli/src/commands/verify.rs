@@ -1,0 +1,139 @@
+//! `malote verify`: compares what services published with what their consumers recorded.
+
+use crate::{
+    connect::{database::DatabaseArgs, sources::verifier, store::Url, transport},
+    input::when::{self, Moment},
+    output::{self, Cell, Color, CommandError, Exit, count, plain, text},
+    settings::demo,
+    shared::filters,
+};
+use indicatif::{ProgressBar, ProgressStyle};
+use malote::Transport;
+use malote_console::verify::{Outcome, Period, Report, Step, Verifier};
+use std::{path::Path, sync::Arc, time::Duration};
+
+/// Check that every published event has reached each of its consumers
+///
+/// Compares the services' outboxes with their consumers' inboxes, lists missing events, and prints the commands that replay
+/// them. It changes nothing. --service selects the publisher; the consumers' databases are read in any case.
+///
+/// Exits with 1 if events are missing, with 2 if something could not be read, and with 4 if events are still pending.
+#[derive(clap::Args)]
+pub struct Args {
+    /// Only events written since this time or age [default: all retained events]
+    #[arg(long, value_name = "TIME", value_parser = when::since)]
+    since: Option<Moment>,
+    /// Only events written before this time; a date includes the whole day
+    #[arg(long, value_name = "TIME", value_parser = when::until)]
+    until: Option<Moment>,
+    /// Broker to read consumer offsets from: postgres://…, kafka://…, or embedded:PATH
+    ///
+    /// Without it, the backlogs recorded by running consumers are used, which takes 20 seconds if an event is absent.
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    /// How long to wait for pending events
+    #[arg(long, value_name = "TIME", default_value = "30s", value_parser = when::seconds)]
+    wait: u64,
+    /// List at most N missing events; counts and commands cover all
+    #[arg(long, alias = "most", value_name = "N", default_value_t = 20)]
+    limit: usize,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let (since, until) = filters::span(self.since, self.until)?;
+        let (verifier, opened) = verifier(&self.database, self.transport().await?).await?;
+        let (period, wait) = (Period { since, until }, Duration::from_secs(self.wait));
+        let verifier = Verifier { period, wait, listed: self.limit, ..verifier };
+        let bar = progress_bar();
+        let report = verifier.verify(&|step| draw(&bar, step)).await;
+        bar.finish_and_clear();
+        opened.close().await;
+        if self.json { output::json(&report) } else { output::tell(&render(&report)) }?;
+        Ok(match report.outcome {
+            Outcome::Missing => Exit::Wrong,
+            Outcome::Unknown => Exit::Error,
+            Outcome::Pending => Exit::Open,
+            Outcome::Complete => Exit::Fine,
+        })
+    }
+
+    /// The configured transport, or the log beside a demonstration's databases.
+    async fn transport(&self) -> Result<Option<Arc<dyn Transport>>, CommandError> {
+        if let Some(transport) = transport::open_existing(self.transport.as_deref()).await? {
+            return Ok(Some(transport));
+        }
+        let folder = demo::told().unwrap_or_else(demo::usual);
+        let (log, services) = (folder.join("log.db"), self.database.services().await?);
+        let is_in_folder = |url: &Url| matches!(url, Url::Sqlite(path) if Path::new(path).parent() == Some(&*folder));
+        match log.is_file() && services.iter().all(|(_, url)| is_in_folder(url)) {
+            true => transport::open_existing(Some(&format!("embedded:{}", log.display()))).await,
+            false => Ok(None),
+        }
+    }
+}
+
+/// Drawn on standard error, and only on a terminal.
+fn progress_bar() -> ProgressBar {
+    let style = ProgressStyle::with_template("{msg} {wide_bar} {percent:>3}% {elapsed}");
+    ProgressBar::new(1).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())).with_message("Comparing")
+}
+
+fn draw(bar: &ProgressBar, step: Step) {
+    match step {
+        Step::Scanning { done, total } => {
+            bar.set_length(total);
+            bar.set_position(done);
+        }
+        Step::Waiting => bar.set_message("Waiting for pending events"),
+    }
+}
+
+fn render(report: &Report) -> String {
+    let unknown = report.unknown.iter().map(|of| format!("Unknown: {}: {}", of.name, of.reason));
+    let notes = unknown.chain(report.notes.iter().cloned()).map(|line| plain(&line) + "\n").collect();
+    let parts = [routes(report), missing(report), notes, format!("{}\n", report.headline()), repairs(report)];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<String>>().join("\n")
+}
+
+fn routes(report: &Report) -> String {
+    if report.routes.is_empty() {
+        return String::new();
+    }
+    let colored = |n: u64, color| if n == 0 { Cell::new(n) } else { Cell::new(n).fg(color) };
+    let rows = report.routes.iter().map(|route| {
+        let counts = &route.counts;
+        let numbers = [counts.handled, counts.parked, counts.dead, counts.other()].map(Cell::new);
+        let open = [colored(counts.pending, Color::Yellow), colored(counts.missing, Color::Red)];
+        [text(&route.service), text(&route.consumer)].into_iter().chain(numbers).chain(open).collect()
+    });
+    output::table(&["service", "consumer", "handled", "parked", "dead", "other", "pending", "missing"], rows)
+}
+
+fn missing(report: &Report) -> String {
+    if report.missing.is_empty() {
+        return String::new();
+    }
+    let rows = report.missing.iter().map(|event| {
+        vec![text(&event.consumer), text(&event.kind), text(&event.key), Cell::new(output::ago(event.created_at))]
+    });
+    let more = match report.total.missing.saturating_sub(report.missing.len() as u64) {
+        0 => String::new(),
+        more => format!("and {more} more\n"),
+    };
+    output::table(&["missing at", "type", "key", "age"], rows) + &more
+}
+
+fn repairs(report: &Report) -> String {
+    let repairs = report.repairs.iter().map(|repair| {
+        let (events, service, consumer) =
+            (count(repair.events, "event"), plain(&repair.service), plain(&repair.consumer));
+        format!("To replay {events} from {service} to {consumer}:\n  {}\n", plain(&repair.command))
+    });
+    repairs.collect()
+}

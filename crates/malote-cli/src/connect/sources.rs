@@ -1,0 +1,128 @@
+//! Where the story of a flow comes from: the services' databases, the index of events, and the topology.
+
+use crate::{
+    connect::{
+        database::DatabaseArgs,
+        store::{Store, Url},
+    },
+    input::{clock, files::Current},
+    output::CommandError,
+    settings::demo,
+    topology::Documents,
+};
+use malote::{Transport, inspect::Inspect, topology::Topology};
+use malote_console::{facts::Service, index::Index, verify::Verifier};
+use std::{
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, PoisonError},
+};
+
+/// The index's name, in the folder of a demonstration or the current one.
+const INDEX: &str = "console.db";
+
+/// Selects the event index.
+#[derive(clap::Args)]
+pub struct IndexArgs {
+    /// Event index file [default: console.db in the demo directory, or in the current one]
+    #[arg(long, value_name = "PATH", env = "MALOTE_INDEX")]
+    index: Option<PathBuf>,
+}
+
+impl IndexArgs {
+    /// The file, whether it is there or not.
+    pub fn path(&self) -> PathBuf {
+        let of_demonstration = || demo::told().unwrap_or_else(demo::usual).join(INDEX);
+        match &self.index {
+            Some(path) => path.clone(),
+            None if of_demonstration().is_file() => of_demonstration(),
+            None => INDEX.into(),
+        }
+    }
+
+    /// The index, where there is one. One that was named has to be there.
+    pub fn find(&self) -> Result<Option<Index>, CommandError> {
+        let path = self.path();
+        if self.index.is_none() && !path.is_file() {
+            return Ok(None);
+        }
+        open(&path, Index::existing).map(Some)
+    }
+
+    /// The index; its file is made where it is not there.
+    pub fn make(&self) -> Result<Index, CommandError> {
+        open(&self.path(), Index::open)
+    }
+}
+
+fn open(
+    path: &Path,
+    open: impl Fn(&Path) -> Result<Index, malote_console::index::IndexError>,
+) -> Result<Index, CommandError> {
+    open(path).map_err(|error| CommandError::new(path.display(), error))
+}
+
+/// The services that are meant.
+pub struct Services {
+    /// As the story asks them.
+    pub list: Vec<Service>,
+    /// What was opened of them so far.
+    pub opened: Opened,
+}
+
+/// Databases that were opened.
+#[derive(Clone, Default)]
+pub struct Opened(Arc<Mutex<Vec<Store>>>);
+
+impl Services {
+    /// The services that the options select.
+    pub async fn of(database: &DatabaseArgs) -> Result<Self, CommandError> {
+        let opened = Opened::default();
+        let services = database.services().await?.into_iter().map(|(name, url)| service(name, url, opened.clone()));
+        Ok(Self { list: services.collect(), opened })
+    }
+}
+
+impl Opened {
+    /// Leaves files as they were found.
+    pub async fn close(self) {
+        let opened = std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner));
+        for store in opened {
+            store.close().await;
+        }
+    }
+}
+
+fn service(name: String, url: Url, opened: Opened) -> Service {
+    let open = move || {
+        let (url, opened) = (url.clone(), opened.clone());
+        let open = async move {
+            let (store, _) = url.open().await?;
+            let inspect: Arc<dyn Inspect> = match &store {
+                Store::Sqlite(store) => Arc::new(store.clone()),
+                #[cfg(not(files_only))]
+                Store::Postgres(store) => Arc::new(store.clone()),
+            };
+            opened.0.lock().unwrap_or_else(PoisonError::into_inner).push(store);
+            Ok(inspect)
+        };
+        Box::pin(open) as malote_core::BoxFuture<'static, _>
+    };
+    Service::new(name, Box::new(open))
+}
+
+/// The services' topology; an empty one where nobody has left a document.
+pub fn topology() -> Result<Topology, CommandError> {
+    Documents::find().ok().flatten().map_or_else(|| Ok(Topology::default()), |found| Ok(found.load(&Current)?.flow))
+}
+
+/// A verifier for the selected services, with connections of its own.
+pub async fn verifier(
+    database: &DatabaseArgs,
+    transport: Option<Arc<dyn Transport>>,
+) -> Result<(Verifier, Opened), CommandError> {
+    let (all, publisher) = database.unfiltered().await?;
+    let Services { list, opened } = Services::of(&all).await?;
+    let verifier = Verifier::new(list, topology()?, transport);
+    let command = Box::new(move |arguments: &str, service: Option<&str>| all.command(arguments, service));
+    Ok((Verifier { command, publisher, timeout: clock::timeout(verifier.timeout), ..verifier }, opened))
+}

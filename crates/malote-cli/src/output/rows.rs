@@ -1,0 +1,386 @@
+//! How each kind of row is shown to people. Scripts get all of it.
+
+use crate::output::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
+use chrono::{DateTime, Utc};
+use malote::inspect::{
+    AuditRow, DeadRow, Finding, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, Severity, TableRelay,
+};
+use malote::saga::{SagaRow, Status};
+use malote_core::{
+    History,
+    inspect::{LeaderProcess, without_key},
+};
+use serde::Serialize;
+
+/// A row of the outbox, and whether it was refused.
+#[derive(Serialize)]
+pub struct OutboxEntry {
+    #[serde(flatten)]
+    pub row: OutboxRow,
+    pub refused: bool,
+    #[serde(skip)]
+    pub rank: Rank,
+}
+
+impl TableRow for OutboxEntry {
+    const HEAD: &'static [&'static str] = &["seq", "type", "key"];
+    const NONE: &'static str = "no rows in the outbox";
+    fn cells(&self) -> Vec<Cell> {
+        vec![Cell::new(self.row.seq), text(&self.row.kind), text(&self.row.key)]
+    }
+    fn rank(&self) -> Rank {
+        self.rank
+    }
+    fn details(&self) -> Vec<String> {
+        let Self { row, refused, .. } = self;
+        let bytes = count(row.payload_bytes.cast_unsigned(), "byte");
+        let state = match (refused, row.published) {
+            (true, _) => "rejected and dead-lettered",
+            (false, true) => "published",
+            (false, false) => "not published",
+        };
+        vec![format!("{state}, written {} ago, event {}, {bytes}", ago(row.created_at), row.id)]
+    }
+}
+
+/// A parked message, and what its attempts and its consumer's policy say.
+#[derive(Serialize)]
+pub struct ParkedEntry {
+    #[serde(flatten)]
+    pub row: ParkedRow,
+    /// When it failed first, and why.
+    pub first_at: Option<DateTime<Utc>>,
+    pub first_error: Option<String>,
+    /// How many attempts there are at most; none where no process has said so.
+    pub most_attempts: Option<u32>,
+    /// After this time there is no further attempt.
+    pub given_up_at: Option<DateTime<Utc>>,
+    /// How many messages of its key wait behind it; for people, who see no rows for these.
+    #[serde(skip)]
+    pub behind: u64,
+}
+
+impl TableRow for ParkedEntry {
+    const HEAD: &'static [&'static str] = &["type", "key", "next"];
+    const NONE: &'static str = "no parked messages";
+    const NEXT: Option<&'static str> = Some(
+        "Once the cause is fixed, `malote retry --all --reason TEXT` retries them all.\n`malote parked --group` groups them by \
+         cause.",
+    );
+    fn rank(&self) -> Rank {
+        Rank::oldest(u8::from(!self.row.held), self.row.parked_at)
+    }
+    fn cells(&self) -> Vec<Cell> {
+        let row = &self.row;
+        let next = match (row.held, row.due_at) {
+            (true, _) => Cell::new("held").fg(Color::Red),
+            (false, Some(due)) => Cell::new(format!("in {}", until(due))),
+            (false, None) => Cell::new("queued"),
+        };
+        vec![optional(row.kind.as_ref().or(Some(&row.lane.topic))), text(&row.lane.key), next]
+    }
+    fn details(&self) -> Vec<String> {
+        let mut facts = Vec::new();
+        if self.row.attempts > 0 {
+            let class = self.row.class.as_deref().unwrap_or("failed");
+            facts.push(format!("{class} for {}", ago(self.first_at.unwrap_or(self.row.parked_at))));
+            facts.push(match self.most_attempts {
+                Some(most) => format!("{} of {} used", self.row.attempts, count(most.into(), "attempt")),
+                None => count(self.row.attempts.into(), "attempt"),
+            });
+            let end = self.given_up_at.map(|at| format!("dead-lettered in {} at the latest", until(at)));
+            facts.extend(end.filter(|_| !self.row.held));
+        }
+        if self.behind > 0 {
+            facts.push(format!("{} queued behind it", count(self.behind, "message")));
+        }
+        reasons(self.row.error.as_deref(), self.first_error.as_deref()).chain(joined(facts, ", ")).collect()
+    }
+}
+
+/// The last reason, and the first where that was another one.
+fn reasons(last: Option<&str>, first: Option<&str>) -> impl Iterator<Item = String> {
+    // a history keeps the beginning of a reason
+    let first = first.filter(|first| last.is_none_or(|last| !last.starts_with(first)));
+    last.map(str::to_owned).into_iter().chain(first.map(|first| format!("first error: {first}")))
+}
+
+/// When and why it failed first.
+pub fn first_failure(history: &History) -> Option<(DateTime<Utc>, &str)> {
+    history.entries().iter().find(|entry| entry.attempt.is_some()).map(|entry| (entry.at, entry.why.as_str()))
+}
+
+impl TableRow for DeadRow {
+    const HEAD: &'static [&'static str] = &["id", "type", "key"];
+    const NONE: &'static str = "no dead letters";
+    const NEXT: Option<&'static str> = Some(
+        "`malote dead show ID` shows the history and available actions.\n`malote dead list --group` groups them by cause.",
+    );
+    fn rank(&self) -> Rank {
+        Rank::newest(0, self.last_at)
+    }
+    fn cells(&self) -> Vec<Cell> {
+        vec![Cell::new(self.id), optional(self.kind.as_ref().or(Some(&self.topic))), optional(self.key.as_deref())]
+    }
+    fn details(&self) -> Vec<String> {
+        let tried = (self.last_at - self.first_at).as_seconds_f64();
+        let within = if tried < 1.0 { String::new() } else { format!(" in {}", age(tried)) };
+        let mut facts = vec![
+            format!("dead-lettered {} ago", ago(self.last_at)),
+            format!("{} after {}{within}", self.class, count(self.attempts.into(), "attempt")),
+        ];
+        if self.by.starts_with("relay ") {
+            facts.push("not published".into());
+        }
+        if self.holds_key {
+            facts.push("holds its key".into());
+        }
+        if self.newer > 0 {
+            facts.push(format!("{} newer handled since", self.newer));
+        }
+        let first = first_failure(&self.history).map(|(_, why)| why);
+        reasons(Some(&self.reason), first).chain(joined(facts, ", ")).collect()
+    }
+}
+
+impl TableRow for ScheduledRow {
+    const HEAD: &'static [&'static str] = &["type", "key", "due"];
+    const NONE: &'static str = "no scheduled messages";
+    fn rank(&self) -> Rank {
+        Rank::oldest(0, self.due_at)
+    }
+    fn cells(&self) -> Vec<Cell> {
+        let late = ago(self.due_at);
+        let due = if late == "0s" { format!("in {}", until(self.due_at)) } else { format!("{late} ago") };
+        vec![text(&self.kind), text(&self.key), Cell::new(due)]
+    }
+}
+
+impl TableRow for AuditRow {
+    const HEAD: &'static [&'static str] = &["time", "actor", "action", "reason"];
+    const NONE: &'static str = "no matching actions";
+    fn rank(&self) -> Rank {
+        Rank::newest(0, self.at)
+    }
+    fn cells(&self) -> Vec<Cell> {
+        vec![Cell::new(time(self.at)), text(&self.actor), text(&self.act), text(&self.reason)]
+    }
+    fn details(&self) -> Vec<String> {
+        vec![format!("{}: {}", without_key(&self.target), self.outcome)]
+    }
+}
+
+/// A relay, and the process that leads it, or did so last.
+#[derive(Serialize)]
+pub struct RelayWithLeader {
+    #[serde(flatten)]
+    pub row: RelayStatus,
+    pub host: Option<String>,
+    pub pid: Option<u32>,
+    pub leads: bool,
+    /// Of a table that malote did not make nobody has a lease, and no position is known.
+    #[serde(skip)]
+    pub is_table: bool,
+}
+
+impl RelayWithLeader {
+    pub fn new(row: RelayStatus, process: Option<LeaderProcess>) -> Self {
+        let leads = row.lease_seconds.is_some_and(|left| left > 0.0);
+        let (host, pid) = process.map(|process| (process.host, process.pid)).unzip();
+        Self { row, host, pid, leads, is_table: false }
+    }
+
+    pub fn of_table(TableRelay { table, process, leads }: TableRelay) -> Self {
+        let row = RelayStatus { name: table, incarnation: None, epoch: 0, lease_seconds: None, high: 0, gaps: 0 };
+        Self { leads, is_table: true, ..Self::new(row, Some(process)) }
+    }
+
+    /// The leader's host and pid, or else its id in the lease.
+    fn process(&self) -> Option<String> {
+        match (&self.host, self.pid) {
+            (Some(host), Some(pid)) => Some(format!("{host} pid {pid}")),
+            _ => self.row.incarnation.map(|who| who.to_string()),
+        }
+    }
+}
+
+impl TableRow for RelayWithLeader {
+    const HEAD: &'static [&'static str] = &["relay", "leader", "lease", "high", "gaps"];
+    const NONE: &'static str = "no relay has run yet";
+    fn cells(&self) -> Vec<Cell> {
+        let of_outbox = |cell: Cell| if self.is_table { Cell::new("-") } else { cell };
+        vec![
+            text(&self.row.name),
+            optional(self.process().filter(|_| self.leads)),
+            optional(self.row.lease_seconds.filter(|_| self.leads).map(age)),
+            of_outbox(Cell::new(self.row.high)),
+            of_outbox(Cell::new(self.row.gaps)),
+        ]
+    }
+    fn details(&self) -> Vec<String> {
+        let last = self.process().filter(|_| !self.leads);
+        last.map(|process| format!("no leader; the last was {process}")).into_iter().collect()
+    }
+}
+
+impl TableRow for SagaRow {
+    const HEAD: &'static [&'static str] = &["id", "saga", "status"];
+    const NONE: &'static str = "no matching sagas";
+    const NEXT: Option<&'static str> = Some("`malote saga show ID` shows the history and available actions.");
+    fn rank(&self) -> Rank {
+        match self.status {
+            Status::Stuck => Rank::oldest(0, self.changed_at),
+            status if status.is_final() => Rank::newest(2, self.changed_at),
+            _ => Rank::oldest(1, self.changed_at),
+        }
+    }
+    fn cells(&self) -> Vec<Cell> {
+        let status = Cell::new(self.status.as_str());
+        vec![
+            Cell::new(self.id),
+            text(&format!("{}@{}", self.definition, self.version)),
+            if self.status == Status::Stuck { status.fg(Color::Red) } else { status },
+        ]
+    }
+    fn details(&self) -> Vec<String> {
+        let changed = ago(self.changed_at);
+        let text = if self.status.is_final() { format!("ended {changed} ago") } else { format!("for {changed}") };
+        let steps = self.steps.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        let reason = self.reason.as_deref().unwrap_or_default();
+        vec![match (steps.is_empty(), reason.is_empty()) {
+            (true, true) => text,
+            (false, true) => format!("{text} at {steps}"),
+            // the reason names its own step, which is another one where the saga has turned back
+            (false, false) if !reason.starts_with(&steps) => format!("{text} at {steps}, after {reason}"),
+            _ => format!("{text}: {reason}"),
+        }]
+    }
+}
+
+impl TableRow for Finding {
+    const HEAD: &'static [&'static str] = &["grade", "check", "finding"];
+    const NONE: &'static str = "no findings";
+    fn cells(&self) -> Vec<Cell> {
+        let grade = match self.grade {
+            Severity::Fine => Cell::new("fine").fg(Color::Green),
+            Severity::Warning => Cell::new("warning").fg(Color::Yellow),
+            Severity::Fault => Cell::new("fault").fg(Color::Red),
+        };
+        // cut, it would be of no help
+        vec![grade, text(&self.what), Cell::new(plain(&self.says))]
+    }
+}
+
+impl TableRow for Refused {
+    const HEAD: &'static [&'static str] = &["id", "refused because"];
+    const NONE: &'static str = "nothing was refused";
+    fn cells(&self) -> Vec<Cell> {
+        vec![Cell::new(self.id), Cell::new(plain(&self.why))]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::output::{ServiceRow, table_of};
+    use chrono::TimeDelta;
+    use malote::{Clock as _, SystemClock, inspect::LaneText};
+    use malote_core::saga::LegId;
+    use uuid::Uuid;
+
+    const ID: &str = "01a22fc8-21db-747c-be8e-9328325c925c";
+    const TYPE: &str = "payment.approved.v1";
+
+    /// The longest line of the table itself; what stands beneath a row is a sentence.
+    fn width(row: impl TableRow) -> usize {
+        let table = table_of(&[ServiceRow { service: "inventory".into(), row }], true);
+        let lines = table.lines().filter(|line| !line.starts_with(' '));
+        lines.map(|line| line.chars().count()).max().expect("lines")
+    }
+
+    #[test]
+    fn ids_and_types_fit_into_80_columns() {
+        let at = DateTime::<Utc>::UNIX_EPOCH;
+        let due = SystemClock.now() + TimeDelta::seconds(3_590);
+        let (kind, key, topic, id) = (TYPE.to_owned(), ID.to_owned(), TYPE.to_owned(), ID.to_owned());
+        let widths = [
+            width(OutboxEntry {
+                row: OutboxRow {
+                    seq: 999_999,
+                    id: id.clone(),
+                    kind: kind.clone(),
+                    topic: topic.clone(),
+                    key: key.clone(),
+                    created_at: at,
+                    payload_bytes: 1,
+                    published: false,
+                },
+                refused: false,
+                rank: Rank::default(),
+            }),
+            width(ParkedEntry {
+                row: ParkedRow {
+                    consumer: "inventory".into(),
+                    lane: LaneText { topic: topic.clone(), key: key.clone() },
+                    what: id.clone(),
+                    kind: Some(kind.clone()),
+                    attempts: 7,
+                    parked_at: at,
+                    due_at: Some(due),
+                    held: false,
+                    class: Some("transient".into()),
+                    error: Some("why".repeat(90)),
+                },
+                first_at: None,
+                first_error: None,
+                most_attempts: Some(20),
+                given_up_at: Some(due),
+                behind: 1,
+            }),
+            width(DeadRow {
+                id: 9_999,
+                by: "consumer inventory".into(),
+                what: id.clone(),
+                kind: Some(kind.clone()),
+                topic,
+                key: Some(key.clone()),
+                partition: None,
+                offset: None,
+                class: "final".into(),
+                reason: "why".repeat(90),
+                attempts: 1,
+                history: History::default(),
+                correlation_id: None,
+                trace: None,
+                first_at: at,
+                last_at: at,
+                holds_key: true,
+                newer: 1,
+                payload_bytes: None,
+            }),
+            width(ScheduledRow { id, topic: kind.clone(), kind, key, due_at: due }),
+            width(RelayWithLeader::new(
+                RelayStatus {
+                    name: "inventory".into(),
+                    incarnation: Some(Uuid::nil()),
+                    epoch: 12,
+                    lease_seconds: Some(5.0),
+                    high: 999_999,
+                    gaps: 12,
+                },
+                Some(LeaderProcess { host: "inventory-7d9f8b6c5d-x2x4z".into(), pid: 123, only_relay: false }),
+            )),
+            width(SagaRow {
+                id: Uuid::nil(),
+                definition: "place-order".into(),
+                version: 1,
+                status: Status::Compensating,
+                reason: Some("why".repeat(90)),
+                steps: vec![LegId::of("reserve stock")],
+                started_at: at,
+                changed_at: at,
+            }),
+        ];
+        assert!(widths.iter().all(|width| *width <= 80), "{widths:?}");
+    }
+}

@@ -1,0 +1,295 @@
+//! A relay's settings, from options, the environment and `malote.toml`.
+//!
+//! ```toml
+//! [relay]
+//! transport = "kafka://kafka:9092"
+//!
+//! [services.shop]
+//! store = "postgres://shop:${SHOP_PASSWORD}@db/shop"
+//!
+//! [services.shop.relay]
+//! table = "outbox"
+//! columns = { key = "order_id" }
+//! ```
+
+use crate::{input::when, output::CommandError};
+use clap::ValueEnum;
+use serde::{Deserialize, Deserializer, de::Error};
+use serde_json::Value;
+use std::{collections::BTreeMap, fmt, num::NonZeroU16, time::Duration};
+
+/// The settings of a relay's process, in `[relay]`. Not `Debug`: the transport may hold a password.
+#[derive(Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Process {
+    /// The broker; `${NAME}` stands for an environment variable.
+    pub transport: Option<String>,
+    /// The address for health checks and metrics.
+    pub http: Option<String>,
+}
+
+impl Process {
+    /// Applies options and environment variables, which override the settings file.
+    pub fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, CommandError> {
+        let non_empty = |value: Option<&str>| value.filter(|value| !value.is_empty()).map(str::to_owned);
+        let transport = match non_empty(transport) {
+            None => self.transport.as_deref().map(super::transport).transpose()?,
+            overridden => overridden,
+        };
+        Ok(Self { transport, http: non_empty(http).or(self.http) })
+    }
+}
+
+/// The default retention of published rows in malote's outbox.
+pub const KEEP: Duration = Duration::from_secs(24 * 3600);
+
+const TABLE: &str = "Existing outbox table (PostgreSQL)";
+
+/// The settings of one service's relay, in `[services.NAME.relay]`.
+#[derive(Clone, Debug, Default, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields, default)]
+pub struct Settings {
+    /// Publish this table instead of malote's outbox
+    ///
+    /// Without a schema, it is looked up in the URL's `schema` or `currentSchema`, or else in the search path.
+    #[arg(long, value_name = "[SCHEMA.]TABLE", help_heading = TABLE)]
+    pub table: Option<String>,
+    /// Default column names
+    #[arg(long, value_enum, help_heading = TABLE)]
+    pub layout: Option<Layout>,
+    /// The column for a role, such as key=order_id
+    ///
+    /// Roles: id, type, topic, key, payload, headers, trace, order (a time or a sequence number), time (of the event), published
+    /// (a time, a boolean or a status) and published_at (a time to set besides a boolean or a status).
+    #[arg(long = "column", value_name = "ROLE=COLUMN", value_parser = column, help_heading = TABLE)]
+    #[serde(deserialize_with = "pairs")]
+    pub columns: Vec<(ColumnRole, String)>,
+    /// Status of rows to publish; may be repeated. NULL stands for no value
+    #[arg(long = "pending-value", value_name = "VALUE", help_heading = TABLE)]
+    #[serde(deserialize_with = "values")]
+    pub pending_values: Vec<String>,
+    /// Status to set once a row is published
+    #[arg(long, value_name = "VALUE", help_heading = TABLE)]
+    #[serde(deserialize_with = "value")]
+    pub published_value: Option<String>,
+    /// Delete published rows instead of marking them
+    #[arg(long, help_heading = TABLE)]
+    pub delete: bool,
+    /// Publish only rows that meet this SQL condition, such as 'available_at <= now()'
+    #[arg(long, value_name = "SQL", help_heading = TABLE)]
+    pub filter: Option<String>,
+    /// Type of all events, for a table without a type column [default: the topic]
+    #[arg(long = "type", value_name = "TYPE", help_heading = TABLE)]
+    #[serde(rename = "type")]
+    pub event_type: Option<String>,
+    /// Topic for all events without a route [default: the topic column, or else the type]
+    #[arg(long, value_name = "TOPIC", help_heading = TABLE)]
+    pub topic: Option<String>,
+    /// Topic for one type; * matches any text, such as 'Shop.Order*=orders'. May be repeated
+    #[arg(long = "route", value_name = "TYPE=TOPIC", value_parser = route, help_heading = TABLE)]
+    #[serde(deserialize_with = "pairs")]
+    pub routes: Vec<(String, String)>,
+    /// Prefix for topics that come from a column
+    #[arg(long, value_name = "PREFIX", help_heading = TABLE)]
+    pub topic_prefix: Option<String>,
+    /// Add a record header with the value of a column. May be repeated
+    #[arg(long = "header", value_name = "NAME=COLUMN", value_parser = header, help_heading = TABLE)]
+    #[serde(deserialize_with = "pairs")]
+    pub headers: Vec<(String, String)>,
+    /// Time zone of columns that have none, such as Europe/Lisbon [default: UTC]
+    #[arg(long, value_name = "NAME", help_heading = TABLE)]
+    pub time_zone: Option<String>,
+    /// Unit of time columns that hold Unix time as a number
+    #[arg(long, value_enum, value_name = "UNIT", help_heading = TABLE)]
+    pub epoch_unit: Option<EpochUnit>,
+    /// The events' `source` [default: DATABASE/SCHEMA/TABLE]
+    #[arg(long, value_name = "TEXT", help_heading = TABLE)]
+    pub source: Option<String>,
+    /// The payloads' media type [default: detected]
+    #[arg(long, value_name = "TYPE", help_heading = TABLE)]
+    pub media_type: Option<String>,
+    /// Work concurrently with other relays: faster, but events of one key may be reordered
+    #[arg(long, help_heading = TABLE)]
+    pub parallel: bool,
+    /// Maximum rows per batch [default: 500]
+    #[arg(long, value_name = "ROWS", value_parser = clap::value_parser!(u32).range(1..=100_000), help_heading = TABLE)]
+    pub batch: Option<u32>,
+    /// Start even if row-level security may hide rows
+    #[arg(long, help_heading = TABLE)]
+    pub force_row_security: bool,
+    /// Start even if a column default makes new rows look published
+    #[arg(long, help_heading = TABLE)]
+    pub force_default: bool,
+    /// Retention of published rows in malote's own outbox, such as 7d [default: 1d]
+    #[arg(long, value_name = "AGE", value_parser = when::age)]
+    #[serde(deserialize_with = "age")]
+    pub keep: Option<Duration>,
+    /// Size of the buffer for rows of malote's own outbox, in MiB [default: 32]
+    #[arg(long, value_name = "MIB")]
+    pub buffer_mib: Option<NonZeroU16>,
+}
+
+/// Known sets of column names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Layout {
+    /// id, event_type, aggregate_id, payload, created_at, published_at (the default)
+    PublishedAt,
+    /// id, type, aggregatetype, aggregateid, payload; published rows are deleted. With Quarkus, set
+    /// quarkus.debezium-outbox.remove-after-insert=false
+    Debezium,
+}
+
+/// The purpose of a column.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, ValueEnum)]
+#[serde(rename_all = "snake_case")]
+#[value(rename_all = "snake_case")]
+pub enum ColumnRole {
+    Id,
+    Type,
+    Topic,
+    Key,
+    Payload,
+    Headers,
+    Trace,
+    Order,
+    Time,
+    Published,
+    PublishedAt,
+}
+
+impl fmt::Display for ColumnRole {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&value_name(self))
+    }
+}
+
+/// The unit of a Unix time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub enum EpochUnit {
+    S,
+    Ms,
+    Us,
+    Ns,
+}
+
+#[cfg(not(files_only))]
+impl EpochUnit {
+    pub fn duration(self) -> Duration {
+        match self {
+            Self::S => Duration::from_secs(1),
+            Self::Ms => Duration::from_millis(1),
+            Self::Us => Duration::from_micros(1),
+            Self::Ns => Duration::from_nanos(1),
+        }
+    }
+}
+
+/// The name of a value, as an option takes it.
+pub fn value_name(value: &impl ValueEnum) -> String {
+    value.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+}
+
+fn column(text: &str) -> Result<(ColumnRole, String), String> {
+    let roles = ColumnRole::value_variants().iter().map(value_name).collect::<Vec<_>>().join(", ");
+    let expected = || format!("expected ROLE=COLUMN, such as key=order_id. Roles: {roles}");
+    let (role, column) = pair(text.split_once('=')).ok_or_else(expected)?;
+    Ok((ColumnRole::from_str(&role.replace('-', "_"), false).map_err(|_| expected())?, column))
+}
+
+/// A .NET type name may contain `=`; a topic cannot.
+fn route(text: &str) -> Result<(String, String), &'static str> {
+    pair(text.rsplit_once('=')).ok_or("expected TYPE=TOPIC, such as OrderPlaced=orders")
+}
+
+fn header(text: &str) -> Result<(String, String), &'static str> {
+    pair(text.split_once('=')).ok_or("expected NAME=COLUMN, such as tenant=tenant_id")
+}
+
+fn pair(halves: Option<(&str, &str)>) -> Option<(String, String)> {
+    halves
+        .filter(|(left, right)| !left.is_empty() && !right.is_empty())
+        .map(|(left, right)| (left.into(), right.into()))
+}
+
+fn pairs<'de, D: Deserializer<'de>, K: Deserialize<'de> + Ord>(deserializer: D) -> Result<Vec<(K, String)>, D::Error> {
+    Ok(BTreeMap::deserialize(deserializer)?.into_iter().collect())
+}
+
+/// A status value, or a list of them, as text.
+fn values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    match Value::deserialize(deserializer)? {
+        Value::Array(all) => all.into_iter().map(status).collect(),
+        one => Ok(vec![status(one)?]),
+    }
+}
+
+fn value<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    status(Value::deserialize(deserializer)?).map(Some)
+}
+
+fn status<E: Error>(value: Value) -> Result<String, E> {
+    match value {
+        Value::String(text) => Ok(text),
+        Value::Number(_) | Value::Bool(_) => Ok(value.to_string()),
+        _ => Err(E::custom("expected a string, a number or a boolean")),
+    }
+}
+
+/// Reads an age such as `7d` from the settings file.
+pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {
+    when::age(&String::deserialize(deserializer)?).map(Some).map_err(D::Error::custom)
+}
+
+impl Settings {
+    /// The column that was named for a role.
+    #[cfg(not(files_only))]
+    pub fn column(&self, role: ColumnRole) -> Option<&str> {
+        self.columns.iter().rfind(|(named, _)| *named == role).map(|(_, column)| &**column)
+    }
+
+    /// Merges options with the settings file; options win.
+    pub fn over(self, file: Self) -> Self {
+        // the last one of a kind counts
+        let columns = file.columns.into_iter().chain(self.columns).collect();
+        let headers = BTreeMap::from_iter([file.headers, self.headers].concat()).into_iter().collect();
+        Self {
+            table: self.table.or(file.table),
+            layout: self.layout.or(file.layout),
+            columns,
+            pending_values: if self.pending_values.is_empty() { file.pending_values } else { self.pending_values },
+            published_value: self.published_value.or(file.published_value),
+            delete: self.delete || file.delete,
+            filter: self.filter.or(file.filter),
+            event_type: self.event_type.or(file.event_type),
+            topic: self.topic.or(file.topic),
+            routes: [file.routes, self.routes].concat(),
+            headers,
+            time_zone: self.time_zone.or(file.time_zone),
+            epoch_unit: self.epoch_unit.or(file.epoch_unit),
+            force_row_security: self.force_row_security || file.force_row_security,
+            force_default: self.force_default || file.force_default,
+            topic_prefix: self.topic_prefix.or(file.topic_prefix),
+            source: self.source.or(file.source),
+            media_type: self.media_type.or(file.media_type),
+            parallel: self.parallel || file.parallel,
+            batch: self.batch.or(file.batch),
+            keep: self.keep.or(file.keep),
+            buffer_mib: self.buffer_mib.or(file.buffer_mib),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn columns_are_read() {
+        assert_eq!(column("key=order_id"), Ok((ColumnRole::Key, "order_id".into())));
+        for text in ["key", "key=", "=x", "colour=x"] {
+            assert!(column(text).is_err_and(|why| why.contains("key=order_id")), "{text}");
+        }
+    }
+}

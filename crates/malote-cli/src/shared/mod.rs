@@ -1,0 +1,9 @@
+//! What several subcommands share: listings and their filters, confirmed actions, and long-running processes.
+
+pub mod causes;
+pub mod confirm;
+pub mod filters;
+pub mod listing;
+pub mod outcome;
+pub mod prefixes;
+pub mod process;

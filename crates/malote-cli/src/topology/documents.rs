@@ -1,0 +1,82 @@
+//! Finds and reads what describes the services: flow documents, and declarations in `malote.toml`.
+
+use super::declared;
+use crate::{
+    input::files::{self, Files, canonical},
+    output::CommandError,
+    settings::{self, TopologySettings, demo},
+};
+use malote::topology::Map;
+use std::path::{Path, PathBuf};
+
+/// The sources of a map.
+pub struct Documents {
+    /// The `malote.toml` that lists them, if they come from one.
+    pub settings: Option<PathBuf>,
+    flows: Vec<PathBuf>,
+}
+
+impl Documents {
+    /// Only these flow documents.
+    pub fn of(flows: &[PathBuf]) -> Self {
+        Self { settings: None, flows: flows.to_vec() }
+    }
+
+    /// The named documents, or else those that [`find`](Self::find) returns.
+    pub fn select(named: &[PathBuf]) -> Result<Self, CommandError> {
+        if !named.is_empty() {
+            return Ok(Self::of(named));
+        }
+        let why = match settings::nearest()? {
+            Some(file) => format!("{} lists no flow documents", file.display()),
+            None => format!("not found in {} or its parents", canonical(Path::new(".")).display()),
+        };
+        let advice = "Pass the documents as arguments, or add `flows = [\"flow.json\"]` to it. A program exports its document with \
+                      Runtime::map().json()";
+        Self::find()?.ok_or_else(|| CommandError::new(settings::FILE, format!("{why}, and there is no demo. {advice}")))
+    }
+
+    /// As for databases: the demo that the environment names, the nearest `malote.toml`, the demo in `./data`.
+    pub fn find() -> Result<Option<Self>, CommandError> {
+        let in_demo = |folder: PathBuf| {
+            Some(folder.join("flow.json")).filter(|file| file.is_file()).map(|file| Self::of(&[file]))
+        };
+        if let Some(documents) = demo::told().and_then(in_demo) {
+            return Ok(Some(documents));
+        }
+        if let Some(file) = settings::nearest()? {
+            let text = files::text(&file).map_err(|error| CommandError::new(file.display(), error))?;
+            let TopologySettings { flows, declared } = settings::topology(&file, &text)?;
+            if !flows.is_empty() || !declared.is_empty() {
+                return Ok(Some(Self { settings: Some(file), flows }));
+            }
+        }
+        Ok(in_demo(demo::usual()))
+    }
+
+    /// Reads one version of them.
+    pub fn load(&self, files: &dyn Files) -> Result<Map, CommandError> {
+        let text = |file: &Path| files.text(file).map_err(|error| CommandError::new(file.display(), error));
+        let mut listed = TopologySettings { flows: self.flows.clone(), declared: Vec::new() };
+        if let Some(file) = &self.settings
+            && let Some(text) = text(file)?
+        {
+            listed = settings::topology(file, &text)?;
+        }
+        let mut map = Map::default();
+        for file in &listed.flows {
+            map.extend(text(file)?.map(|text| parse(file, &text)).transpose()?.unwrap_or_default());
+        }
+        declared::add(&mut map, &listed.declared, files)?;
+        Ok(map)
+    }
+}
+
+fn parse(file: &Path, text: &str) -> Result<Map, CommandError> {
+    let map: Map = serde_json::from_str(text)
+        .map_err(|error| CommandError::new(file.display(), format!("not a flow document: {error}")))?;
+    match map.flow.services.is_empty() {
+        true => Err(CommandError::new(file.display(), "the flow document has no services")),
+        false => Ok(map),
+    }
+}

@@ -1,0 +1,7 @@
+//! Loads the services' topology from flow documents and from the declarations in `malote.toml`.
+
+pub mod declared;
+mod documents;
+pub mod schema_file;
+
+pub use documents::Documents;
