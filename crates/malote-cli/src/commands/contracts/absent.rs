@@ -1,13 +1,9 @@
 //! `malote contracts` in a build without that feature.
 
-use crate::output::{CommandError, Exit};
+mod args;
 
-/// Check event payloads against their consumers (not in this build)
-#[derive(clap::Args)]
-pub struct Args {
-    #[arg(hide = true, trailing_var_arg = true, allow_hyphen_values = true)]
-    arguments: Vec<String>,
-}
+use crate::output::{CommandError, Exit};
+pub use args::Args;
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {

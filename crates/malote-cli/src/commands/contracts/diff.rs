@@ -1,6 +1,7 @@
 //! `malote contracts diff`: two versions of one schema, each as writer and as reader.
 
 use super::{
+    args::Diff,
     finding::{Finding, Severity, Subject},
     report::paragraph,
 };
@@ -13,22 +14,7 @@ use crate::{
 use serde_json::json;
 use std::path::Path;
 
-/// Compare two JSON Schema files of one event, in both directions
-///
-/// Exit code 0 if a consumer of either version can read all that a producer of the other writes; 1 if not, or if that cannot
-/// be decided. FILE#/POINTER selects a schema within a file.
-#[derive(clap::Args)]
-pub struct Args {
-    /// The earlier schema
-    old: String,
-    /// The later schema
-    new: String,
-    /// Print JSON
-    #[arg(long)]
-    json: bool,
-}
-
-impl Args {
+impl Diff {
     pub fn run(&self) -> Result<Exit, CommandError> {
         let (old, new) = (load(&self.old)?, load(&self.new)?);
         let findings = |writer, reader| -> Vec<_> {

@@ -8,6 +8,7 @@
 //!
 //! `crate::schema` compares two schemas, and knows nothing of services.
 
+mod args;
 mod diff;
 mod finding;
 mod history;
@@ -18,54 +19,14 @@ mod stored;
 
 use crate::{
     connect::database::DatabaseArgs,
-    input::when::{self, Moment},
     output::{CommandError, Exit},
     settings,
     topology::Documents,
 };
+pub use args::Args;
+use args::{Check, Command};
 use history::Tracked;
 use pairs::Checker;
-use std::path::PathBuf;
-
-/// Check that consumers can read the payloads that producers write
-#[derive(clap::Args)]
-pub struct Args {
-    #[command(subcommand)]
-    command: Command,
-}
-
-#[derive(clap::Subcommand)]
-enum Command {
-    Check(Check),
-    Diff(diff::Args),
-}
-
-/// Compare each producer's schemas with those of its consumers
-///
-/// Fails with exit code 1 if a consumer would reject a payload or silently lose a field, or if that cannot be decided. A
-/// section [[waivers]] in malote.toml accepts one problem of one field, with a reason. Needs no server unless --store is given.
-#[derive(clap::Args)]
-struct Check {
-    /// Flow documents (JSON) [default: the services in malote.toml, or the demo's]
-    files: Vec<PathBuf>,
-    /// Also check what producers wrote at this Git reference and in its history; may be repeated
-    #[arg(long, value_name = "REF")]
-    against: Vec<String>,
-    /// Ignore versions that were replaced before this time or age, such as 30d
-    #[arg(long, value_name = "TIME", value_parser = when::since, requires = "against")]
-    since: Option<Moment>,
-    /// Also check the scheduled, parked and dead messages in this database; may be repeated
-    ///
-    /// Without a URL: the database in MALOTE_STORE, or those of the services in malote.toml.
-    #[arg(long, value_name = "URL", num_args = 0..=1, default_missing_value = "")]
-    store: Vec<String>,
-    /// PostgreSQL schema of malote's tables [default: malote]
-    #[arg(long, value_name = "NAME", requires = "store")]
-    schema: Option<String>,
-    /// Print JSON
-    #[arg(long)]
-    json: bool,
-}
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
