@@ -11,10 +11,7 @@ use crate::{
 };
 use clap::{Subcommand, ValueEnum};
 use serde_json::json;
-use std::{
-    fs, io,
-    path::{Path, PathBuf},
-};
+use std::{fs, io, path::Path};
 
 /// Inject a failure into a demo service, or repair it
 ///
