@@ -18,6 +18,7 @@ pub mod log;
 mod offsets;
 mod open_flows;
 mod outbox;
+pub mod pattern;
 mod pauses;
 mod polls;
 mod receipts;
