@@ -22,6 +22,7 @@ use malote_core::{
     BatchHandler, BatchResultHandler, Effect, EffectResultHandler, Envelope, Event, EventType, Events, Expectation,
     FlowKey, ForEach, Handler, Outcome, Store, Transport,
     inspect::RetryLimits,
+    internal::pattern,
     retry::{OnDeadLetter, Policy},
     topology::{Contract, Contracts, Reaction, Route, ServiceTopology},
 };
@@ -243,7 +244,8 @@ impl<S: Store> Service<S> {
         let commands = commands.into_iter().map(|command| (command, Some(Box::new(ReplyTo::Source))));
         for (consumes, reply_to) in events.into_iter().map(|event| (event, None)).chain(commands) {
             let entry = Registration { handler: AnyHandler::Push(application.clone()), policy: None, reply_to };
-            self = self.add_route(Route { consumes, by: Reaction::Handler, emits: Vec::new() }, entry);
+            self.register(&pattern::key(&consumes), entry);
+            self.topology.routes.push(Route { consumes, by: Reaction::Handler, emits: Vec::new() });
         }
         Self { application: Some(application), ..self }
     }

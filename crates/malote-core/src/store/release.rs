@@ -3,6 +3,7 @@
 //! During a rolling deployment, processes of two releases read the same topics. A type unknown to one of them may be
 //! meant for another service or for the other release. To tell which, each process records the types it handles.
 
+use crate::internal::pattern;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -39,9 +40,15 @@ impl Release {
     /// Whether a running release handles this type, or the newest one, which may be restarting or temporarily rolled
     /// back. Types handled only by older releases are retired.
     pub fn handle(releases: &[Self], kind: &str) -> bool {
+        Self::handle_on(releases, None, kind)
+    }
+
+    /// The same, where a pattern counts only on this topic.
+    #[doc(hidden)]
+    pub fn handle_on(releases: &[Self], topic: Option<&str>, kind: &str) -> bool {
         let newest = releases.iter().map(|release| release.age).min();
         let counts = |release: &&Self| release.silent < Self::AT_WORK || Some(release.age) == newest;
-        releases.iter().filter(counts).any(|release| release.types.iter().any(|known| known == kind))
+        releases.iter().filter(counts).any(|release| release.types.iter().any(|key| pattern::covers(key, topic, kind)))
     }
 }
 

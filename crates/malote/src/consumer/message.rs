@@ -1,12 +1,6 @@
 //! A message in the engine: its record, its route, its source and its state.
 
-use super::{
-    engine::{Engine, Route},
-    execute::HandlerError,
-    lock,
-    source::Claim,
-    targets::Traits,
-};
+use super::{engine::Engine, execute::HandlerError, lock, routes::Route, source::Claim, targets::Traits};
 use crate::{any_handler::CallResult, saga::GIVEN_UP};
 use malote_core::{
     Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
@@ -112,8 +106,9 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
     }
 
     fn new(engine: &'e Engine<S>, content: Content, source: Source, lane: Lane, key: u64, record: RawRecord) -> Self {
-        let route =
-            content.envelope().and_then(|event| engine.route(&event.kind).or_else(|| saga_route(engine, event)));
+        let route = content
+            .envelope()
+            .and_then(|event| engine.route(Some(&lane.topic), &event.kind).or_else(|| saga_route(engine, event)));
         let (suspicion, state) = (Suspicion::None, Mutex::new(State::Received));
         Self {
             content,
@@ -288,5 +283,5 @@ fn describe_offset(offset: &RecordOffset) -> String {
 fn saga_route<'e, S: ServiceStore>(engine: &'e Engine<S>, envelope: &Envelope) -> Option<&'e Route<S>> {
     let address = Address::of(envelope).ok()??;
     let known = engine.service.sagas.as_ref()?.coordinator().machine(&address.definition, address.version).is_some();
-    engine.route(GIVEN_UP).filter(|_| !known)
+    engine.route(None, GIVEN_UP).filter(|_| !known)
 }

@@ -26,6 +26,7 @@ mod releases;
 #[cfg(all(test, feature = "sqlite"))]
 mod restarts;
 mod retired;
+mod routes;
 mod schedule;
 mod source;
 #[cfg(all(test, feature = "sqlite"))]

@@ -18,8 +18,9 @@ use super::{
 };
 use crate::relay::this_process;
 use malote_core::{
-    ClaimDue, Class, Due, Release, ServiceStore, StoreError, chain,
-    inspect::{ConsumerProcess, RetryLimits},
+    ClaimDue, Class, Due, Parked, Release, ServiceStore, StoreError, chain,
+    inspect::{ConsumerProcess, RetryLimits, UnhandledType},
+    wire,
 };
 use std::{
     ops::ControlFlow,
@@ -138,7 +139,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// Whether some release of this service handles the message, according to the cache.
     pub(super) fn is_ours(&self, message: &RoutedMessage<'_, S>) -> bool {
         let Some(kind) = message.unhandled() else { return true };
-        Release::handle(&self.releases.known().releases, kind)
+        Release::handle_on(&self.releases.known().releases, Some(&message.lane.topic), kind)
     }
 
     /// The failure of a parked message that has no handler here. It becomes a dead letter only if a fresh cache shows
@@ -146,7 +147,8 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) fn lacks_handler(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         let kind = message.unhandled()?;
         let known = self.releases.known();
-        let given_up = known.is_fresh(self.timing().release_cache) && !Release::handle(&known.releases, kind);
+        let given_up = known.is_fresh(self.timing().release_cache)
+            && !Release::handle_on(&known.releases, Some(&message.lane.topic), kind);
         Some(match given_up {
             true => HandlerError::new(Class::Final, &format!("{} has no handler for {kind}", self.service.name)),
             false => HandlerError::unhandled(kind),
@@ -171,12 +173,32 @@ impl<S: ServiceStore> Consumer<S> {
         if !claim {
             return Ok(None);
         }
-        let due = self.service.store.claim_unhandled(&self.service.name, &self.service.types(), ask).await?;
+        let due = self.service.store.claim_unhandled(&self.service.name, &self.claimable_types().await?, ask).await?;
         if due.heads.is_empty() {
             return Ok(None);
         }
-        // there may be more
-        self.releases.known().claimed = None;
+        // there may be more, unless a pattern has matched only the types of another topic, which are parked again
+        let has_route = |Parked { lane, record, .. }: &Parked| {
+            wire::decode(&lane.topic, record)
+                .is_ok_and(|event| self.engine.route(Some(&lane.topic), &event.kind).is_some())
+        };
+        if due.heads.iter().any(has_route) {
+            self.releases.known().claimed = None;
+        }
         Ok(Some(Due { next: Some(Duration::ZERO), ..due }))
+    }
+
+    /// This release's types, and the parked ones that its patterns match.
+    async fn claimable_types(&self) -> Result<Vec<String>, StoreError> {
+        let mut types = self.service.types();
+        if self.engine.routes.has_patterns() {
+            for UnhandledType { consumer, kind, .. } in self.service.store.unhandled().await? {
+                if *consumer == *self.service.name && !types.contains(&kind) && self.engine.route(None, &kind).is_some()
+                {
+                    types.push(kind);
+                }
+            }
+        }
+        Ok(types)
     }
 }

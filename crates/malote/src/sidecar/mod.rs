@@ -92,6 +92,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
+        is_command: bool,
         lane: &'a Lane,
         parked: Option<Admission>,
         report: &'a mut PushReport,

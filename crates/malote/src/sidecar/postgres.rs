@@ -16,12 +16,7 @@ use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
 };
-use std::{
-    collections::{HashMap, HashSet},
-    error::Error,
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::HashMap, error::Error, sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
     time::{Instant, timeout_at},
@@ -71,7 +66,6 @@ pub fn mount(
         outbox: service.outbox(),
         availability: Availability::new(endpoint.clone(), timeout),
         endpoint,
-        commands: commands.iter().map(|command| command.name.clone()).collect(),
         at_least_once,
         timeout,
         timeouts: by_type.iter().map(|(kind, settings)| (kind.clone(), settings.timeout)).collect(),
@@ -96,7 +90,6 @@ struct PostgresApplication {
     outbox: Outbox<Postgres>,
     endpoint: Arc<dyn Endpoint>,
     availability: Availability,
-    commands: HashSet<String>,
     at_least_once: bool,
     timeout: Duration,
     /// Those of single types.
@@ -129,11 +122,11 @@ impl PostgresApplication {
     async fn request(
         &self,
         event: &Envelope,
+        is_command: bool,
         lane: &Lane,
         parked: Option<Admission>,
         report: &mut PushReport,
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
-        let is_command = self.commands.contains(&event.kind);
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
         let timeout = self.timeouts.get(&event.kind).copied().unwrap_or(self.timeout);
@@ -210,11 +203,12 @@ impl Application<Postgres> for PostgresApplication {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
+        is_command: bool,
         lane: &'a Lane,
         parked: Option<Admission>,
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, lane, parked, report))
+        Box::pin(self.request(event, is_command, lane, parked, report))
     }
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {

@@ -87,7 +87,7 @@ impl<S: ServiceStore> Consumer<S> {
     fn operation_of(&self, letter: &StoredRecord) -> Option<OperationId> {
         let event = wire::decode(&letter.topic, &letter.record).ok()?;
         let is_replayed = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
-        self.engine.route(&event.kind).filter(|route| route.is_command && !is_replayed)?;
+        self.engine.route(Some(&letter.topic), &event.kind).filter(|route| route.is_command && !is_replayed)?;
         Some(Address::of(&event).ok()??.operation)
     }
 }

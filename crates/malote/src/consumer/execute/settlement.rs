@@ -165,7 +165,8 @@ impl<S: ServiceStore> Consumer<S> {
     /// The notice that tells a saga that its command is a dead letter, so that no reply will come.
     fn saga_notice(&self, tx: &mut S::Tx, message: &RoutedMessage<'_, S>, dead: &DeadLetter) -> Option<Envelope> {
         let envelope = message.envelope()?;
-        let reply_to = self.service.routes.get(&envelope.kind)?.reply_to.as_deref();
+        let route = self.engine.route(Some(&message.lane.topic), &envelope.kind)?;
+        let reply_to = self.service.routes.get(&route.subscription)?.reply_to.as_deref();
         let (notice, attributes) = crate::saga::given_up(envelope, reply_to, dead.class, &dead.reason)?;
         tx.sealer().cause = cause_of(envelope);
         // a command that is redriven and given up again needs a second notice

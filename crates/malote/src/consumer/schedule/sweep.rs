@@ -91,8 +91,8 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             Origin::Parked => position >= MAX_THROTTLED_CLAIMS && waited >= SWEEP_INTERVAL || waited > MAX_CLAIM_WAIT,
             // otherwise the backlog is better off in the transport
             Origin::Transport => {
-                let is_in_the_way =
-                    route.shares_topic && self.is_paused(first) || engine.routes.len() > 1 && self.is_full();
+                let is_in_the_way = route.shares_topic && self.is_paused(first)
+                    || engine.routes.iter().nth(1).is_some() && self.is_full();
                 waited > self.consumer.timing().spill_after && is_in_the_way && has_whole_key(first)
             }
         };

@@ -1,6 +1,6 @@
 //! Claims the messages that circuit breakers have suspended: one as a probe, or as many as a recovery allows.
 
-use crate::consumer::{Consumer, engine::Route, execute::ExecutionError, message::RoutedMessage, releases::is_due};
+use crate::consumer::{Consumer, execute::ExecutionError, message::RoutedMessage, releases::is_due, routes::Route};
 use malote_core::{
     BoxFuture, ClaimDue, Due, ServiceStore, Store,
     internal::{
@@ -41,8 +41,9 @@ impl<S: ServiceStore> Consumer<S> {
         let list = async || store.suspended(1).await.map_err(ExecutionError::from);
         let mut types = self.retry_store(|| Box::pin(list())).await?;
         types.retain(|found| *found.consumer == *self.service.name);
-        let routes = Vec::from_iter(types.iter().filter_map(|found| Some((self.engine.route(&found.kind)?, found))));
-        for Route { gate, .. } in &self.engine.routes {
+        let routes =
+            Vec::from_iter(types.iter().filter_map(|found| Some((self.engine.route(None, &found.kind)?, found))));
+        for Route { gate, .. } in self.engine.routes.iter() {
             if !routes.iter().any(|(route, _)| Arc::ptr_eq(&route.gate, gate)) {
                 gate.breaker(Breaker::end_adoption);
             }
@@ -75,9 +76,10 @@ impl<S: ServiceStore> Consumer<S> {
         resumer: &mut Resumer,
         request: ClaimDue,
     ) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
-        let (before, after) = self.engine.routes.split_at(resumer.turn);
-        let mut routes = after.iter().chain(before).filter(|route| route.may_resume());
-        let next = routes.find_map(|route| Some((route, route.gate.resume(request.most as usize)?)));
+        let (routes, turn) = (&self.engine.routes, resumer.turn);
+        let next = (routes.iter().skip(turn).chain(routes.iter().take(turn)))
+            .filter(|route| route.may_resume())
+            .find_map(|route| Some((route, route.gate.resume(request.most as usize)?)));
         let Some(((route, resume), store)) = next.zip(self.service.store.internal()) else {
             return ControlFlow::Continue(Vec::new());
         };

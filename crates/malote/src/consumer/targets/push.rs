@@ -31,8 +31,12 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
     ) -> BoxFuture<'t, Result<CallResult<S>, ExecutionError>> {
         Box::pin(async move {
             let (mut report, begun) = (PushReport::default(), Instant::now());
-            let pushed =
-                consumer.invoke(event, &[], self.0.push(event, &message.lane, message.admission(), &mut report));
+            let is_command = message.route.is_some_and(|route| route.is_command);
+            let pushed = consumer.invoke(
+                event,
+                &[],
+                self.0.push(event, is_command, &message.lane, message.admission(), &mut report),
+            );
             let pushed = pushed.await;
             // a probe is expected to fail, and says nothing about the other types
             if let Some(load) = report.load.filter(|load| *load != Load::TimedOut || message.probe.is_none()) {
