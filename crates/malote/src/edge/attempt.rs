@@ -218,7 +218,10 @@ impl<S: IdempotencyStore> WonClaim<S> {
         }
         let claimed = self.clone();
         let work = async move {
-            claimed.end_commit(claimed.finish(tx, buffered).await);
+            // Its request has stopped waiting by then. On a primary that hangs, it would keep its connection for ever.
+            let limit = claimed.edge.limits.lease.saturating_add(claimed.edge.limits.work_time);
+            let stage = tokio::time::timeout(limit, claimed.finish(tx, buffered)).await;
+            claimed.end_commit(stage.unwrap_or(Stage::Unknown));
         };
         tokio::spawn(work.instrument(tracing::Span::current()));
         self.settled().await

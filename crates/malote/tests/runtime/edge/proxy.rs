@@ -23,6 +23,8 @@ pub enum Break {
     BehindCommit = 1,
     /// The next COMMIT is not carried over.
     BeforeCommit = 2,
+    /// The next COMMIT gets no response, and its connection stays open, as on a primary that hangs.
+    HangAtCommit = 3,
 }
 
 #[derive(Clone)]
@@ -30,6 +32,8 @@ pub struct Proxy {
     pub address: SocketAddr,
     /// While it is true nothing is carried over.
     pub stalled: watch::Sender<bool>,
+    /// Set when the client has given up on a COMMIT that hangs.
+    pub abandoned: watch::Sender<bool>,
     breaks: Arc<AtomicU8>,
 }
 
@@ -56,11 +60,16 @@ impl Proxy {
     async fn to(server: String) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let proxy = Self { address, stalled: watch::Sender::new(false), breaks: Arc::default() };
-        let (stalled, breaks) = (proxy.stalled.clone(), proxy.breaks.clone());
+        let proxy = Self {
+            address,
+            stalled: watch::Sender::new(false),
+            abandoned: watch::Sender::new(false),
+            breaks: Arc::default(),
+        };
+        let shared = proxy.clone();
         tokio::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
-                tokio::spawn(carry(client, server.clone(), stalled.subscribe(), breaks.clone()));
+                tokio::spawn(carry(client, server.clone(), shared.clone()));
             }
         });
         proxy
@@ -71,7 +80,8 @@ impl Proxy {
     }
 }
 
-async fn carry(client: TcpStream, server: String, mut stalled: watch::Receiver<bool>, breaks: Arc<AtomicU8>) {
+async fn carry(client: TcpStream, server: String, Proxy { stalled, abandoned, breaks, .. }: Proxy) {
+    let mut stalled = stalled.subscribe();
     let Ok(server) = TcpStream::connect(server).await else { return };
     let (mut from_client, mut to_client) = client.into_split();
     let (mut from_server, mut to_server) = server.into_split();
@@ -86,6 +96,12 @@ async fn carry(client: TcpStream, server: String, mut stalled: watch::Receiver<b
                 let message = &asked[..length];
                 let commits = message.windows(6).any(|text| text == b"COMMIT");
                 let breaking = if commits { breaks.swap(0, Ordering::SeqCst) } else { 0 };
+                if breaking == Break::HangAtCommit as u8 {
+                    drop((from_server, to_server));
+                    let _ = from_client.read(&mut asked).await;
+                    abandoned.send_replace(true);
+                    return;
+                }
                 if breaking == Break::BeforeCommit as u8 || to_server.write_all(message).await.is_err() {
                     return;
                 }

@@ -52,6 +52,25 @@ async fn a_commit_that_never_arrived_leaves_the_key_free() {
     }
 }
 
+/// Otherwise a few such commits would keep all connections that requests may use.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_commit_that_hangs_releases_its_connection() {
+    for layer in LAYERS {
+        let setup = Setup::default();
+        let Some((fixture, direct, proxy)) = start(setup.clone(), layer).await else { return };
+        let limits = Limits { work_time: SHORT, lease: 3 * SHORT, ..setup.limits };
+        let hasty = EdgeFixture::over(fixture.store.clone(), Setup { limits, ..setup }, layer).await;
+        let (abandoned, once) = (proxy.abandoned.subscribe(), std::sync::Once::new());
+        *hasty.state.before_commit.lock().unwrap() =
+            Some(Box::new(move || once.call_once(|| proxy.breaks(Break::HangAtCommit))));
+        // on a slow machine, a request can time out before its commit
+        let repeat = async || (hasty.pay("k", PAY).await, *abandoned.borrow()).1;
+        wait_until("the commit is abandoned", repeat, |is_abandoned| *is_abandoned).await;
+        wait_until("the request succeeds", async || fixture.pay("k", PAY).await.status, |status| *status == 202).await;
+        assert_eq!(direct.payments("k").await, 1);
+    }
+}
+
 /// The handler's time is over while its commit waits for a lock: the commit decides.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_commit_that_has_begun_is_waited_for() {
