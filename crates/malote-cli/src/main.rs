@@ -15,6 +15,8 @@
 //! | `output/` | tables, JSON, messages and exit codes |
 //! | `input/` | text files, times and the clock |
 //! | `schema/` | compares JSON Schemas, without I/O |
+//!
+//! `reference/` has the tests that generate `docs/reference/`.
 
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
 #![cfg_attr(any(files_only, not(feature = "contracts")), allow(dead_code, reason = "their options are still read"))]
@@ -23,6 +25,8 @@ mod commands;
 mod connect;
 mod input;
 mod output;
+#[cfg(all(test, not(files_only)))]
+mod reference;
 #[cfg(feature = "contracts")]
 mod schema;
 mod settings;
@@ -32,7 +36,7 @@ mod topology;
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use commands::*;
 use malote_console::acts::control::Switch;
-use output::{CommandError, Exit, usage, watch::Keep};
+use output::{CommandError, Exit, help, usage, watch::Keep};
 use std::{process::ExitCode, time::Duration};
 
 /// Inspect and operate malote services; start with `malote status`
@@ -41,6 +45,8 @@ use std::{process::ExitCode, time::Duration};
 struct Cli {
     #[command(subcommand)]
     command: Command,
+    #[command(flatten)]
+    options: settings::GlobalOptions,
 }
 
 const HELP: &str = "\
@@ -101,31 +107,32 @@ enum Command {
 
 fn main() -> ExitCode {
     completions::answer(Cli::command);
-    let cli = match parsed() {
-        Ok(cli) => cli,
+    let (cli, subcommand) = match parsed() {
+        Ok(parsed) => parsed,
         Err(error) => return usage::tell(error),
     };
-    let end = run(cli.command).unwrap_or_else(|error| {
+    let end = run(cli, &subcommand).unwrap_or_else(|error| {
         output::say(&format!("malote: {error}"));
         Exit::Error
     });
     ExitCode::from(end as u8)
 }
 
-/// Help is as wide as the terminal; elsewhere it has 80 columns.
-fn parsed() -> Result<Cli, clap::Error> {
+/// Also returns the definition of the chosen subcommand. Help is as wide as the terminal; elsewhere it has 80 columns.
+fn parsed() -> Result<(Cli, clap::Command), clap::Error> {
     let command = Cli::command();
     let is_known = terminal_size::terminal_size().is_some() || std::env::var_os("COLUMNS").is_some();
     let command = if is_known { command } else { command.term_width(80) };
-    Cli::from_arg_matches(&command.try_get_matches()?)
+    let mut command = help::grouped(command);
+    let matches = command.try_get_matches_from_mut(std::env::args_os())?;
+    let path = std::iter::successors(matches.subcommand(), |(_, matches)| matches.subcommand());
+    let subcommand = path.fold(&command, |parent, (name, _)| parent.find_subcommand(name).unwrap_or(parent));
+    Ok((Cli::from_arg_matches(&matches)?, subcommand.clone()))
 }
 
-fn run(command: Command) -> Result<Exit, CommandError> {
-    match &command {
-        Command::Map(args) => return map::run(args),
-        Command::Completions(args) => return args.run(),
-        Command::Man(args) => return args.run(Cli::command()),
-        _ => {}
+fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit, CommandError> {
+    if !matches!(command, Command::Completions(_) | Command::Man(_)) {
+        settings::init(&options, subcommand)?;
     }
     let is_long_running = match &command {
         Command::Relay(args) => args.is_long_running(),
@@ -184,5 +191,22 @@ mod tests {
     #[test]
     fn arguments_fit_together() {
         Cli::command().debug_assert();
+    }
+
+    #[test]
+    #[cfg(not(files_only))]
+    fn each_subcommand_is_in_one_group() {
+        let command = Cli::command();
+        let mut all = Vec::from_iter(command.get_subcommands().map(clap::Command::get_name).chain(["help"]));
+        let mut grouped = help::GROUPS.map(|(_, names)| names).concat();
+        all.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, all, "update GROUPS in output/help.rs");
+    }
+
+    #[test]
+    #[cfg(not(files_only))]
+    fn the_reference_is_current() {
+        reference::check(Cli::command());
     }
 }

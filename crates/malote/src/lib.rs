@@ -240,6 +240,8 @@ pub use service::{HandlerLimits, Service};
 pub use shutdown::shutdown_signal;
 #[doc(hidden)]
 pub use timing::Timing;
+#[doc(hidden)]
+pub use transport::TransportUrl;
 pub use transport::connect_transport;
 
 #[cfg(feature = "kafka")]

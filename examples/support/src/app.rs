@@ -8,7 +8,7 @@ use crate::{
 use axum::{Router, http::StatusCode};
 use futures::future::BoxFuture;
 use malote::{
-    Failure, Health, IdempotencyStore, Outcome, Runtime, Service, State, Transport, chain, edge,
+    Failure, Health, IdempotencyStore, Outcome, Runtime, Service, State, Transport, TransportUrl, chain, edge,
     sqlite::{Embedded, Sqlite, embedded},
     topology::Map,
 };
@@ -156,13 +156,11 @@ async fn transport(
 ) -> Result<Arc<dyn Transport>, Invalid> {
     let (setting, file) = match settings.transport.as_deref() {
         None => ("MALOTE_DATA", settings.data.join("log.db")),
-        Some(url) => match url.strip_prefix("embedded:") {
-            Some(path) if !path.is_empty() => ("MALOTE_TRANSPORT", Sqlite::path_of(path)),
-            None if url.starts_with("kafka://") => return kafka(url, settings),
-            None if malote::store_url::StoreUrl::is_postgres(url) => {
-                return log(url, settings).await;
-            }
-            _ => {
+        Some(url) => match TransportUrl::parse(url) {
+            Some(TransportUrl::Embedded(path)) => ("MALOTE_TRANSPORT", Sqlite::path_of(path)),
+            Some(TransportUrl::Kafka(url)) => return kafka(url, settings),
+            Some(TransportUrl::Log(url)) => return log(url, settings).await,
+            None => {
                 return Err(Invalid::new(
                     "MALOTE_TRANSPORT",
                     "embedded:PATH, postgres://… or kafka://host:port,… is expected",

@@ -1,7 +1,7 @@
 //! Waits for a database or a transport: retries transient errors, and fails on permanent ones.
 
 use crate::output::CommandError;
-use malote::{Class, Health, State, StoreError, chain, retry::Backoff};
+use malote::{Class, Health, State, StoreError, TransportError, chain, retry::Backoff};
 use std::time::Duration;
 
 const RETRY_BACKOFF: Backoff = Backoff { first: Duration::from_millis(200), most: Duration::from_secs(5) };
@@ -17,6 +17,12 @@ pub enum OpenError {
 impl From<StoreError> for OpenError {
     fn from(error: StoreError) -> Self {
         if error.class == Class::Final { Self::Permanent(chain(&error)) } else { Self::Transient(chain(&error)) }
+    }
+}
+
+impl From<TransportError> for OpenError {
+    fn from(error: TransportError) -> Self {
+        if error.transient { Self::Transient(chain(&error)) } else { Self::Permanent(chain(&error)) }
     }
 }
 

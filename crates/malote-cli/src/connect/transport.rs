@@ -1,8 +1,8 @@
 //! Opens the transport that a URL names.
 
 use super::retry::{OpenError, open_with_retry};
-use crate::{output::CommandError, settings::relay::Process};
-use malote::{Health, Transport, TransportError, chain, sqlite::Embedded};
+use crate::{output::CommandError, settings};
+use malote::{Health, Transport, TransportError, TransportUrl, chain};
 use std::{path::Path, sync::Arc};
 
 /// The transport of a relay or a sidecar.
@@ -21,92 +21,71 @@ impl OpenTransport {
     }
 }
 
-/// Creates the configured transport. It connects to a PostgreSQL log, but does not contact Kafka.
-async fn create(process: &Process) -> Result<Arc<dyn Transport>, CommandError> {
-    let wrong = |why: String| CommandError::new("--transport (or MALOTE_TRANSPORT)", why);
-    let expected = "expected postgres://user@host/database, kafka://host:port[,host:port…] or embedded:PATH";
-    let url = process.transport.as_deref().ok_or_else(|| wrong(format!("no broker is set; {expected}")))?;
-    if let Some(path) = url.strip_prefix("embedded:") {
-        let log = Embedded::open(path).await.map_err(|error| wrong(chain(&error)))?;
-        return Ok(Arc::new(log));
+const OPTION: &str = "--transport (or MALOTE_TRANSPORT)";
+const EXPECTED: &str = "expected postgres://user@host/database, kafka://host:port[,host:port…] or embedded:PATH";
+
+fn parse(url: &str) -> Result<TransportUrl<'_>, CommandError> {
+    TransportUrl::parse(url).ok_or_else(|| CommandError::new(OPTION, EXPECTED))
+}
+
+/// Connects to a PostgreSQL log without creating its tables. Kafka is not contacted.
+async fn connect(url: TransportUrl<'_>) -> Result<OpenTransport, TransportError> {
+    #[cfg(not(files_only))]
+    if let TransportUrl::Log(url) = url {
+        let log = malote::postgres::Log::builder(url).at_once(true).connect().await?;
+        return Ok(OpenTransport { transport: Arc::new(log.clone()), log: Some(log) });
     }
-    if is_log(url) {
-        return postgres_log(url, false).await.map(|open| open.transport).map_err(|error| wrong(chain(&error)));
-    }
-    if !url.starts_with("kafka://") {
-        return Err(wrong(expected.to_owned()));
-    }
-    kafka(url).map_err(wrong)
-}
-
-/// Whether a URL names a PostgreSQL log.
-pub fn is_log(url: &str) -> bool {
-    malote::store_url::StoreUrl::is_postgres(url)
-}
-
-#[cfg(not(files_only))]
-async fn postgres_log(url: &str, migrates: bool) -> Result<OpenTransport, TransportError> {
-    let log = malote::postgres::Log::builder(url).at_once(true).connect().await?;
-    if migrates {
-        log.migrate().await?;
-    }
-    Ok(OpenTransport { transport: Arc::new(log.clone()), log: Some(log) })
-}
-
-#[cfg(files_only)]
-async fn postgres_log(_: &str, _: bool) -> Result<OpenTransport, TransportError> {
-    Err(TransportError::permanent("opening the log", crate::connect::store::without_postgres()))
-}
-
-#[cfg(feature = "kafka")]
-fn kafka(url: &str) -> Result<Arc<dyn Transport>, String> {
-    Ok(Arc::new(malote::kafka::Kafka::connect(url).map_err(|error| chain(&error))?))
-}
-
-#[cfg(not(feature = "kafka"))]
-fn kafka(_: &str) -> Result<Arc<dyn Transport>, String> {
-    Err("this program was built without the feature `kafka`".to_owned())
-}
-
-/// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
-pub async fn reach(process: &Process, health: &Health) -> Result<OpenTransport, CommandError> {
-    if let Some(url) = process.transport.as_deref().filter(|url| is_log(url)) {
-        let failed = |error: TransportError| match error.transient {
-            true => OpenError::Transient(chain(&error)),
-            false => OpenError::Permanent(chain(&error)),
-        };
-        return open_with_retry("the log", health, || async { postgres_log(url, true).await.map_err(failed) }).await;
-    }
-    let transport = create(process).await?;
-    let ensure = || async { transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error))) };
-    open_with_retry(transport.system(), health, ensure).await?;
     Ok(OpenTransport {
-        transport,
+        transport: url.connect().await?,
         #[cfg(not(files_only))]
         log: None,
     })
 }
 
-/// The named transport, or else that of `malote.toml`, if any.
-pub async fn open(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
-    let process = crate::settings::relay()?.under(named, None)?;
-    match process.transport {
-        Some(_) => create(&process).await.map(Some),
-        None => Ok(None),
-    }
+fn invalid(error: TransportError) -> CommandError {
+    CommandError::new(OPTION, chain(&error))
 }
 
-/// The URL of the named PostgreSQL log, or else of the one in `malote.toml`.
-pub fn log_url(named: Option<&str>) -> Result<String, CommandError> {
-    let url = crate::settings::relay()?.under(named, None)?.transport.filter(|url| is_log(url));
-    url.ok_or_else(|| CommandError::new("--transport (or MALOTE_TRANSPORT)", "expected postgres://user@host/database"))
+/// Opens the transport of the option, or else that of `malote.toml`, if any.
+pub async fn open(option: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
+    let Some(url) = settings::get()?.transport(option)? else { return Ok(None) };
+    Ok(Some(Box::pin(connect(parse(&url)?)).await.map_err(invalid)?.transport))
 }
 
 /// Like [`open`], but does not create a missing embedded log.
-pub async fn open_existing(named: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
-    let url = crate::settings::relay()?.under(named, None)?.transport;
-    match url.as_deref().and_then(|url| url.strip_prefix("embedded:")).filter(|path| !Path::new(path).is_file()) {
-        Some(path) => Err(CommandError(format!("there is no log {path}"))),
-        None => open(url.as_deref()).await,
+pub async fn open_existing(option: Option<&str>) -> Result<Option<Arc<dyn Transport>>, CommandError> {
+    match settings::get()?.transport(option)?.as_deref().and_then(TransportUrl::parse) {
+        Some(TransportUrl::Embedded(path)) if !Path::new(path).is_file() => {
+            Err(CommandError(format!("there is no log {path}")))
+        }
+        _ => open(option).await,
     }
+}
+
+/// The URL of the PostgreSQL log in the option, or else in `malote.toml`.
+pub fn log_url(option: Option<&str>) -> Result<String, CommandError> {
+    match settings::get()?.transport(option)?.as_deref().and_then(TransportUrl::parse) {
+        Some(TransportUrl::Log(url)) => Ok(url.to_owned()),
+        _ => Err(CommandError::new(OPTION, "expected postgres://user@host/database")),
+    }
+}
+
+/// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
+pub async fn reach(url: Option<&str>, health: &Health) -> Result<OpenTransport, CommandError> {
+    let url = parse(url.ok_or_else(|| CommandError::new(OPTION, format!("no broker is set; {EXPECTED}")))?)?;
+    if let TransportUrl::Log(_) = url {
+        return open_with_retry("the log", health, || async {
+            let open = Box::pin(connect(url)).await?;
+            #[cfg(not(files_only))]
+            if let Some(log) = &open.log {
+                log.migrate().await?;
+            }
+            Ok(open)
+        })
+        .await;
+    }
+    let open = Box::pin(connect(url)).await.map_err(invalid)?;
+    let ensure = || async { open.transport.ensure(&[]).await.map_err(|error| OpenError::Transient(chain(&error))) };
+    open_with_retry(open.transport.system(), health, ensure).await?;
+    Ok(open)
 }

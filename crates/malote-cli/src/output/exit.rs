@@ -20,7 +20,7 @@ pub enum Exit {
 }
 
 /// A usage error, or something that could not be read; ends the command with exit code 2.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct CommandError(pub String);
 
 impl CommandError {

@@ -4,6 +4,7 @@
 //! line or paint a false one, so none is printed as it is, in tables and in JSON alike.
 
 mod exit;
+pub mod help;
 pub mod rows;
 pub mod usage;
 pub mod watch;

@@ -19,24 +19,33 @@ pub struct Declared {
     pub answers: Vec<Answer>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table such as { type = \"order.placed.v1\", schema = \"placed.json\" }")]
 pub struct Consumed {
+    /// The type name, such as order.placed.v1.
     pub r#type: String,
+    /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
     pub schema: Option<String>,
     /// The types that the service may emit in response.
     #[serde(default)]
     pub emits: Vec<String>,
+    /// Whether the handler needs no failure event.
     #[serde(default)]
     pub cannot_fail: bool,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table such as { type = \"order.placed.v1\", schema = \"placed.json\" }")]
 pub struct Emitted {
+    /// The type name, such as order.placed.v1.
     pub r#type: String,
+    /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
     pub schema: Option<String>,
     /// Whether it needs no consumer.
     #[serde(default)]
@@ -44,15 +53,21 @@ pub struct Emitted {
 }
 
 /// A saga's command, and the types of its replies.
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(
     deny_unknown_fields,
     expecting = "a table such as { type = \"stock.reserve.v1\", done = \"stock.reserved.v1\" }"
 )]
 pub struct Answer {
+    /// The type name, such as order.placed.v1.
     pub r#type: String,
+    /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
     pub schema: Option<String>,
+    /// The type of the reply on success.
     pub done: String,
+    /// The type of the reply on refusal.
     pub refused: Option<String>,
 }

@@ -1,6 +1,7 @@
 //! The settings of one event type: `[services.NAME.sidecar.limits."TYPE"]`.
 
-use crate::{input::when, settings::relay::age};
+use super::values::age;
+use crate::input::when;
 use serde::{Deserialize, Deserializer, de::Error as _};
 use std::{
     num::{NonZeroU16, NonZeroU32},
@@ -9,21 +10,30 @@ use std::{
 
 /// What is not set follows the sidecar's own settings.
 #[derive(Clone, Default, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[cfg_attr(files_only, allow(dead_code))]
 pub struct TypeLimits {
+    /// Maximum concurrent requests [default: the sidecar's]
     pub concurrency: Option<NonZeroU16>,
+    /// Maximum rate of requests, such as 10/s, 600/min or 1/5s [default: unlimited]
     #[serde(deserialize_with = "optional_rate")]
+    #[cfg_attr(test, schemars(with = "String"))]
     pub rate: Option<(u32, Duration)>,
+    /// Time limit of a request [default: the sidecar's]
     #[serde(deserialize_with = "age")]
     pub timeout: Option<Duration>,
+    /// Attempts before an event becomes a dead letter [default: the sidecar's]
     pub attempts: Option<NonZeroU32>,
+    /// Maximum time from the first failure to the last attempt [default: 1d]
     #[serde(deserialize_with = "age")]
     pub within: Option<Duration>,
+    /// Delay before the first retry [default: 200ms]
     #[serde(deserialize_with = "age")]
     pub first_backoff: Option<Duration>,
+    /// Maximum delay between retries [default: 10m]
     #[serde(deserialize_with = "age")]
     pub max_backoff: Option<Duration>,
+    /// After a dead letter, hold back later events with its key [default: the sidecar's]
     pub hold: Option<bool>,
 }
 
@@ -40,7 +50,7 @@ fn rate(text: &str) -> Result<(u32, Duration), String> {
         let period = when::age(&format!("{one}{period}")).ok().filter(|period| !period.is_zero())?;
         Some((count.parse::<NonZeroU32>().ok()?.get(), period))
     };
-    read().ok_or_else(|| format!("expected a rate such as \"10/s\", \"600/min\" or \"1/5s\", found {text:?}"))
+    read().ok_or_else(|| "expected a rate such as \"10/s\", \"600/min\" or \"1/5s\"".to_owned())
 }
 
 #[cfg(test)]

@@ -12,33 +12,11 @@
 //! columns = { key = "order_id" }
 //! ```
 
-use crate::{input::when, output::CommandError};
+use super::values::{age, choice, one_status, pairs, statuses, value_name};
+use crate::input::when;
 use clap::ValueEnum;
-use serde::{Deserialize, Deserializer, de::Error};
-use serde_json::Value;
+use serde::Deserialize;
 use std::{collections::BTreeMap, fmt, num::NonZeroU16, time::Duration};
-
-/// The settings of a relay's process, in `[relay]`. Not `Debug`: the transport may hold a password.
-#[derive(Clone, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Process {
-    /// The broker; `${NAME}` stands for an environment variable.
-    pub transport: Option<String>,
-    /// The address for health checks and metrics.
-    pub http: Option<String>,
-}
-
-impl Process {
-    /// Applies options and environment variables, which override the settings file.
-    pub fn under(self, transport: Option<&str>, http: Option<&str>) -> Result<Self, CommandError> {
-        let non_empty = |value: Option<&str>| value.filter(|value| !value.is_empty()).map(str::to_owned);
-        let transport = match non_empty(transport) {
-            None => self.transport.as_deref().map(super::transport).transpose()?,
-            overridden => overridden,
-        };
-        Ok(Self { transport, http: non_empty(http).or(self.http) })
-    }
-}
 
 /// The default retention of published rows in malote's outbox.
 pub const KEEP: Duration = Duration::from_secs(24 * 3600);
@@ -47,6 +25,7 @@ const TABLE: &str = "Existing outbox table (PostgreSQL)";
 
 /// The settings of one service's relay, in `[services.NAME.relay]`.
 #[derive(Clone, Debug, Default, Deserialize, clap::Args)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
     /// Publish this table instead of malote's outbox
@@ -54,8 +33,9 @@ pub struct Settings {
     /// Without a schema, it is looked up in the URL's `schema` or `currentSchema`, or else in the search path.
     #[arg(long, value_name = "[SCHEMA.]TABLE", help_heading = TABLE)]
     pub table: Option<String>,
-    /// Default column names
+    /// Default column names [default: published-at]
     #[arg(long, value_enum, help_heading = TABLE)]
+    #[serde(deserialize_with = "choice")]
     pub layout: Option<Layout>,
     /// The column for a role, such as key=order_id
     ///
@@ -63,14 +43,20 @@ pub struct Settings {
     /// (a time, a boolean or a status) and published_at (a time to set besides a boolean or a status).
     #[arg(long = "column", value_name = "ROLE=COLUMN", value_parser = column, help_heading = TABLE)]
     #[serde(deserialize_with = "pairs")]
+    #[cfg_attr(test, schemars(with = "BTreeMap<ColumnRole, String>"))]
     pub columns: Vec<(ColumnRole, String)>,
     /// Status of rows to publish; may be repeated. NULL stands for no value
+    ///
+    /// For a `published` column that is a status: text, enum or number. Rows with any other status are not published.
     #[arg(long = "pending-value", value_name = "VALUE", help_heading = TABLE)]
-    #[serde(deserialize_with = "values")]
+    #[serde(deserialize_with = "statuses")]
+    #[cfg_attr(test, schemars(extend("type" = ["array", "string", "number", "boolean"])))]
+    #[cfg_attr(test, schemars(extend("items" = { "type": ["string", "number", "boolean"] })))]
     pub pending_values: Vec<String>,
     /// Status to set once a row is published
     #[arg(long, value_name = "VALUE", help_heading = TABLE)]
-    #[serde(deserialize_with = "value")]
+    #[serde(deserialize_with = "one_status")]
+    #[cfg_attr(test, schemars(extend("type" = ["string", "number", "boolean"])))]
     pub published_value: Option<String>,
     /// Delete published rows instead of marking them
     #[arg(long, help_heading = TABLE)]
@@ -86,8 +72,11 @@ pub struct Settings {
     #[arg(long, value_name = "TOPIC", help_heading = TABLE)]
     pub topic: Option<String>,
     /// Topic for one type; * matches any text, such as 'Shop.Order*=orders'. May be repeated
+    ///
+    /// An exact type takes precedence, then the longest pattern.
     #[arg(long = "route", value_name = "TYPE=TOPIC", value_parser = route, help_heading = TABLE)]
     #[serde(deserialize_with = "pairs")]
+    #[cfg_attr(test, schemars(with = "BTreeMap<String, String>"))]
     pub routes: Vec<(String, String)>,
     /// Prefix for topics that come from a column
     #[arg(long, value_name = "PREFIX", help_heading = TABLE)]
@@ -95,12 +84,14 @@ pub struct Settings {
     /// Add a record header with the value of a column. May be repeated
     #[arg(long = "header", value_name = "NAME=COLUMN", value_parser = header, help_heading = TABLE)]
     #[serde(deserialize_with = "pairs")]
+    #[cfg_attr(test, schemars(with = "BTreeMap<String, String>"))]
     pub headers: Vec<(String, String)>,
-    /// Time zone of columns that have none, such as Europe/Lisbon [default: UTC]
+    /// Time zone of `timestamp` and `date` columns, such as Europe/Lisbon [default: UTC]
     #[arg(long, value_name = "NAME", help_heading = TABLE)]
     pub time_zone: Option<String>,
     /// Unit of time columns that hold Unix time as a number
     #[arg(long, value_enum, value_name = "UNIT", help_heading = TABLE)]
+    #[serde(deserialize_with = "choice")]
     pub epoch_unit: Option<EpochUnit>,
     /// The events' `source` [default: DATABASE/SCHEMA/TABLE]
     #[arg(long, value_name = "TEXT", help_heading = TABLE)]
@@ -131,9 +122,10 @@ pub struct Settings {
 
 /// Known sets of column names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ValueEnum)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Layout {
-    /// id, event_type, aggregate_id, payload, created_at, published_at (the default)
+    /// id, event_type, aggregate_id, payload, created_at, published_at
     PublishedAt,
     /// id, type, aggregatetype, aggregateid, payload; published rows are deleted. With Quarkus, set
     /// quarkus.debezium-outbox.remove-after-insert=false
@@ -142,6 +134,7 @@ pub enum Layout {
 
 /// The purpose of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, ValueEnum)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[value(rename_all = "snake_case")]
 pub enum ColumnRole {
@@ -166,6 +159,7 @@ impl fmt::Display for ColumnRole {
 
 /// The unit of a Unix time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ValueEnum)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum EpochUnit {
     S,
@@ -184,11 +178,6 @@ impl EpochUnit {
             Self::Ns => Duration::from_nanos(1),
         }
     }
-}
-
-/// The name of a value, as an option takes it.
-pub fn value_name(value: &impl ValueEnum) -> String {
-    value.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
 }
 
 fn column(text: &str) -> Result<(ColumnRole, String), String> {
@@ -211,35 +200,6 @@ fn pair(halves: Option<(&str, &str)>) -> Option<(String, String)> {
     halves
         .filter(|(left, right)| !left.is_empty() && !right.is_empty())
         .map(|(left, right)| (left.into(), right.into()))
-}
-
-fn pairs<'de, D: Deserializer<'de>, K: Deserialize<'de> + Ord>(deserializer: D) -> Result<Vec<(K, String)>, D::Error> {
-    Ok(BTreeMap::deserialize(deserializer)?.into_iter().collect())
-}
-
-/// A status value, or a list of them, as text.
-fn values<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
-    match Value::deserialize(deserializer)? {
-        Value::Array(all) => all.into_iter().map(status).collect(),
-        one => Ok(vec![status(one)?]),
-    }
-}
-
-fn value<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
-    status(Value::deserialize(deserializer)?).map(Some)
-}
-
-fn status<E: Error>(value: Value) -> Result<String, E> {
-    match value {
-        Value::String(text) => Ok(text),
-        Value::Number(_) | Value::Bool(_) => Ok(value.to_string()),
-        _ => Err(E::custom("expected a string, a number or a boolean")),
-    }
-}
-
-/// Reads an age such as `7d` from the settings file.
-pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration>, D::Error> {
-    when::age(&String::deserialize(deserializer)?).map(Some).map_err(D::Error::custom)
 }
 
 impl Settings {

@@ -1,6 +1,6 @@
 //! A sidecar's settings, from options, the environment and `malote.toml`.
 
-use super::limits::TypeLimits;
+use super::{limits::TypeLimits, values::age};
 use crate::input::when;
 use malote::EventType;
 use malote_core::wire::verbatim::is_topic;
@@ -9,9 +9,10 @@ use std::{collections::BTreeMap, num::NonZeroU16, time::Duration};
 
 /// The section `[services.NAME.sidecar]`. Not `Debug`: it holds secrets.
 #[derive(Clone, Default, Deserialize, clap::Args)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// The application's endpoint, such as http://127.0.0.1:8000/events
+    /// The application's endpoint, such as http://127.0.0.1:8000/events. Without it, the sidecar only publishes
     #[arg(long, value_name = "URL", env = "MALOTE_TO", hide_env_values = true)]
     pub to: Option<String>,
     /// An event type to deliver; may be repeated. The topic defaults to the type
@@ -26,11 +27,11 @@ pub struct Settings {
     /// Secrets that sign each request, as whsec_BASE64, separated by spaces. Prefer the environment variable
     #[arg(long, value_name = "SECRETS", env = "MALOTE_WEBHOOK_SECRETS", hide_env_values = true)]
     pub secrets: Option<String>,
-    /// Time limit of a request [default: 30s]
+    /// Time limit of a request, at most 1h [default: 30s]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
-    #[serde(deserialize_with = "crate::settings::relay::age")]
+    #[serde(deserialize_with = "age")]
     pub timeout: Option<Duration>,
-    /// Maximum concurrent requests, including retries [default: 16]
+    /// Maximum concurrent requests, of which retries use at most three quarters [default: 16]
     #[arg(long, value_name = "COUNT")]
     pub concurrency: Option<u16>,
     /// Attempts before an event becomes a dead letter [default: 20]
@@ -46,17 +47,19 @@ pub struct Settings {
     #[arg(long, value_name = "MIB")]
     pub buffer_mib: Option<NonZeroU16>,
     /// Time limit of a shutdown [default: until running requests end, plus 5s]
+    ///
+    /// Requests get all but 5s of it, and at least half.
     #[arg(long, value_name = "AGE", value_parser = when::age)]
-    #[serde(deserialize_with = "crate::settings::relay::age")]
+    #[serde(deserialize_with = "age")]
     pub grace: Option<Duration>,
-    /// Settings for single types, which only the file has.
+    /// Settings for one event or command type. Concurrency and rate apply to each sidecar, and include retries.
     #[arg(skip)]
     pub limits: BTreeMap<String, TypeLimits>,
     /// Retention of published rows in the outbox, such as 7d [default: 1d]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
-    #[serde(deserialize_with = "crate::settings::relay::age")]
+    #[serde(deserialize_with = "age")]
     pub keep: Option<Duration>,
-    /// In the file, each sidecar has its own address for health checks and metrics.
+    /// This sidecar's address for /health, /ready and /metrics, or `none` [default: relay.http]
     #[arg(skip)]
     pub http: Option<String>,
 }

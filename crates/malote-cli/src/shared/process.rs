@@ -6,9 +6,6 @@ use std::io::ErrorKind;
 use tokio::{net::TcpListener, task::JoinHandle};
 use tokio_util::sync::CancellationToken;
 
-/// The default HTTP address, with the port of OpenTelemetry's Prometheus exporters.
-pub const HTTP: &str = "127.0.0.1:9464";
-
 /// Serves `/health`, `/ready` and `/metrics` until `stop`.
 pub async fn serve(
     address: &str,

@@ -2,7 +2,7 @@
 
 use super::declared;
 use crate::{
-    input::files::{self, Files, canonical},
+    input::files::{Files, canonical},
     output::CommandError,
     settings::{self, TopologySettings, demo},
 };
@@ -27,13 +27,16 @@ impl Documents {
         if !named.is_empty() {
             return Ok(Self::of(named));
         }
-        let why = match settings::nearest()? {
+        if let Some(found) = Self::find()? {
+            return Ok(found);
+        }
+        let why = match &settings::get()?.path {
             Some(file) => format!("{} lists no flow documents", file.display()),
             None => format!("not found in {} or its parents", canonical(Path::new(".")).display()),
         };
         let advice = "Pass the documents as arguments, or add `flows = [\"flow.json\"]` to it. A program exports its document with \
                       Runtime::map().json()";
-        Self::find()?.ok_or_else(|| CommandError::new(settings::FILE, format!("{why}, and there is no demo. {advice}")))
+        Err(CommandError::new(settings::FILE, format!("{why}, and there is no demo. {advice}")))
     }
 
     /// As for databases: the demo that the environment names, the nearest `malote.toml`, the demo in `./data`.
@@ -44,12 +47,9 @@ impl Documents {
         if let Some(documents) = demo::told().and_then(in_demo) {
             return Ok(Some(documents));
         }
-        if let Some(file) = settings::nearest()? {
-            let text = files::text(&file).map_err(|error| CommandError::new(file.display(), error))?;
-            let TopologySettings { flows, declared } = settings::topology(&file, &text)?;
-            if !flows.is_empty() || !declared.is_empty() {
-                return Ok(Some(Self { settings: Some(file), flows }));
-            }
+        let listed = settings::get()?.topology();
+        if !listed.is_empty() {
+            return Ok(Some(Self { settings: settings::get()?.path.clone(), flows: listed.flows }));
         }
         Ok(in_demo(demo::usual()))
     }
@@ -61,7 +61,7 @@ impl Documents {
         if let Some(file) = &self.settings
             && let Some(text) = text(file)?
         {
-            listed = settings::topology(file, &text)?;
+            listed = settings::parse(file, &text)?.topology();
         }
         let mut map = Map::default();
         for file in &listed.flows {

@@ -156,7 +156,7 @@ fn bad_input_is_explained_and_no_secret_is_told() {
         ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/d", "line 2, column "),
         ("[services.a]\nstore = 'postgres://u:canary@ADDRESS/d", "literal string"),
         ("flows = []\n\n[services.a\nstore = 'postgres://u:canary@ADDRESS/d'", "line 3, column "),
-        ("[services.a]\nstore = postgres://u:canary@ADDRESS/d", "invalid string"),
+        ("[services.a]\nstore = postgres://u:canary@ADDRESS/d", "must be quoted"),
         ("[services.a]\nstore = 'x'\nstore = 'postgres://u:canary@ADDRESS/d'", "duplicate key"),
         ("[services]\na = 'postgres://u:canary@ADDRESS/d'", "services.a"),
         ("[services.a]\nstore = 'postgres://u:canary@[/d'", "postgres://user:password@host"),

@@ -3,7 +3,8 @@
 use std::{fs, path::Path};
 
 /// Each folder may import those after it.
-const LAYERS: [&str; 8] = ["commands", "shared", "connect", "topology", "settings", "output", "input", "schema"];
+const LAYERS: [&str; 9] =
+    ["reference", "commands", "shared", "connect", "topology", "settings", "output", "input", "schema"];
 
 #[test]
 fn imports_point_one_way() {

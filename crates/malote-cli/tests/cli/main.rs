@@ -24,6 +24,7 @@ mod relay_page;
 mod relay_reset;
 mod relay_run;
 mod sagas;
+mod settings;
 mod show;
 mod terminal;
 mod verify;

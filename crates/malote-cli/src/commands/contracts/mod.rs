@@ -40,7 +40,7 @@ impl Args {
 impl Check {
     async fn run(&self) -> Result<Exit, CommandError> {
         let (documents, files) = (Documents::select(&self.files)?, Tracked::default());
-        let (map, waivers) = (documents.load(&files)?, settings::waivers()?);
+        let (map, waivers) = (documents.load(&files)?, &settings::get()?.waivers);
         let (mut versions, mut notes) = (Vec::new(), Vec::new());
         for reference in &self.against {
             let since = self.since.map(|since| since.at);
@@ -54,7 +54,7 @@ impl Check {
             stored::check(&mut checker, &database).await?;
         }
         let mut report = checker.report;
-        report.waive(&waivers);
+        report.waive(waivers);
         report.print(self.json)
     }
 }

@@ -3,7 +3,7 @@
 use super::finding::{Finding, Severity, Subject};
 use crate::{
     output::{self, CommandError, Exit, count, plain, plain_lines},
-    settings::{self, Waiver},
+    settings::{self, model::Waiver},
 };
 use serde::Serialize;
 use serde_json::json;

@@ -37,8 +37,8 @@ pub struct Args {
 }
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
-    let relays = settings::relays()?;
-    let check = async |name: &str, url: &Url, store: &Store| match (relays.get(name), url, store) {
+    let settings = settings::get()?;
+    let check = async |name: &str, url: &Url, store: &Store| match (&settings.service(name).relay, url, store) {
         #[cfg(not(files_only))]
         (Some(relay), Url::Postgres(server), Store::Postgres(store)) if relay.table.is_some() => {
             Ok(Box::pin(table::check(store, server, relay)).await)

@@ -66,7 +66,7 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
     let (faults, advice) = (map.check(), map.advice());
     faults.iter().for_each(|fault| say(&format!("malote: {fault}")));
     advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
-    let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::is_strict()?));
+    let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::get()?.strict));
     let is_fine = faults.is_empty() && !is_refused;
     Ok(if is_fine { Exit::Fine } else { Exit::Wrong })
 }

@@ -11,7 +11,7 @@ use crate::{
     },
     input::clock,
     output::{self, CommandError, Exit, plain_lines},
-    settings::relay::{Settings, value_name},
+    settings::{relay::Settings, values::value_name},
 };
 use malote::{
     Envelope, StoreError, chain,

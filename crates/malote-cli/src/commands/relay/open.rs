@@ -29,7 +29,7 @@ pub async fn service(
 ) -> Result<Mount, CommandError> {
     let transport = &open.transport;
     #[cfg(not(files_only))]
-    let budget = crate::settings::connections(name)?;
+    let budget = crate::settings::get()?.service(name).connections;
     open_with_retry(&database(name), health, || async {
         let keep = settings.keep.unwrap_or(KEEP);
         match (url, &settings.table) {

@@ -4,7 +4,6 @@ use crate::{
     input::clock,
     output::{CommandError, Exit, say},
     settings,
-    shared::process::HTTP,
 };
 use std::{io, time::Duration};
 use tokio::{
@@ -25,9 +24,8 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let configured = settings::relay()?.http;
-        let address = self.http.clone().filter(|http| !http.is_empty()).or(configured).unwrap_or_else(|| HTTP.into());
-        let asked = tokio::time::timeout(clock::timeout(Duration::from_secs(5)), get_ready(&address)).await;
+        let address = settings::get()?.http(self.http.as_deref(), None);
+        let asked = tokio::time::timeout(clock::timeout(Duration::from_secs(5)), get_ready(address)).await;
         let answer = asked.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         let why = match answer {
             Ok(answer) if answer.starts_with("HTTP/1.1 200 ") => return Ok(Exit::Fine),

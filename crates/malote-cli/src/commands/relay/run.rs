@@ -14,8 +14,8 @@ use crate::{
         transport::{self, OpenTransport},
     },
     output::{CommandError, Exit},
-    settings::{self, relay::Settings},
-    shared::process::{HTTP, serve, stop_on_signals},
+    settings::{self, process::Process, relay::Settings},
+    shared::process::{serve, stop_on_signals},
 };
 use futures::future::join_all;
 use malote::{Health, Runtime, State, telemetry};
@@ -28,12 +28,8 @@ use tokio_util::sync::CancellationToken;
 /// by. Exits with 0 after a stop, and with 2 if a setting or the table is invalid.
 #[derive(clap::Args)]
 pub struct Args {
-    /// The transport: postgres://user@host/database, kafka://host:port[,host:port], or embedded:PATH
-    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
-    transport: Option<String>,
-    /// Address for /health, /ready and /metrics, or `none` [default: 127.0.0.1:9464]
-    #[arg(long, value_name = "ADDRESS", env = "MALOTE_HTTP")]
-    http: Option<String>,
+    #[command(flatten)]
+    process: Process,
     #[command(flatten)]
     settings: Settings,
     #[command(flatten)]
@@ -50,18 +46,19 @@ struct ServiceRelay {
 impl Args {
     /// Runs the command.
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let process = settings::relay()?.under(self.transport.as_deref(), self.http.as_deref())?;
+        let url = settings::get()?.transport(self.process.transport.as_deref())?;
+        let http = settings::get()?.http(self.process.http.as_deref(), None);
         let services = self.services().await?;
         let _telemetry = telemetry::init("malote-relay");
         let stop = CancellationToken::new();
         tokio::spawn(stop_on_signals(stop.clone()));
         let health = Health::default();
-        let serving = serve(process.http.as_deref().unwrap_or(HTTP), health.clone(), &stop).await?;
+        let serving = serve(http, health.clone(), &stop).await?;
         // otherwise the process is ready between opening the transport and the databases
         for service in &services {
             health.set(&retry::database(&service.name), State::Starting);
         }
-        let transport = stop.run_until_cancelled(transport::reach(&process, &health)).await.transpose()?;
+        let transport = stop.run_until_cancelled(transport::reach(url.as_deref(), &health)).await.transpose()?;
         let relays = services.iter().map(async |service| {
             let Some(transport) = &transport else { return Ok(()) };
             let ended = service.relay(transport, &health, &stop).await;
@@ -81,16 +78,15 @@ impl Args {
 
     /// The services to relay, each with its settings.
     async fn services(&self) -> Result<Vec<ServiceRelay>, CommandError> {
-        let written = settings::relays()?;
         let services = self.database.services().await?;
         if services.len() > 1 && self.settings.table.is_some() {
             return Err(CommandError::new("--table", "there are several services: choose one with --service"));
         }
         let services = services.into_iter().map(|(name, url)| {
-            let written = written.get(&name).cloned().unwrap_or_default();
-            ServiceRelay { name, url, settings: self.settings.clone().over(written) }
+            self.database.check_schema(&name)?;
+            Ok(ServiceRelay { settings: settings::get()?.relay_of(&name, &self.settings)?, name, url })
         });
-        Ok(services.collect())
+        services.collect()
     }
 }
 

@@ -12,6 +12,7 @@ use crate::{
     settings::{
         self,
         limits::TypeLimits,
+        process::Process,
         relay::KEEP,
         sidecar::{Settings, event_type},
     },
@@ -46,14 +47,10 @@ const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
 pub struct Args {
     #[command(flatten)]
     database: DatabaseArgs,
-    /// The transport: postgres://user@host/database, kafka://host:port[,host:port], or embedded:PATH
-    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
-    transport: Option<String>,
+    #[command(flatten)]
+    process: Process,
     #[command(flatten)]
     settings: Settings,
-    /// Address for /health, /ready and /metrics, or `none` [default: 127.0.0.1:9464]
-    #[arg(long, value_name = "ADDRESS", env = "MALOTE_HTTP")]
-    http: Option<String>,
 }
 
 impl Args {
@@ -61,20 +58,21 @@ impl Args {
         let (name, Url::Postgres(server)) = self.database.named_service().await? else {
             return Err(CommandError::new("--store", "a sidecar needs the application's PostgreSQL database"));
         };
-        let settings = self.settings.clone().over(settings::sidecar(&name)?);
-        let http = self.http.as_deref().or(settings.http.as_deref());
-        let config = settings::relay()?.under(self.transport.as_deref(), http)?;
+        let file = settings::get()?;
+        let settings = file.sidecar_of(&name, &self.settings)?;
+        let http = file.http(self.process.http.as_deref(), settings.http.as_deref());
+        let url = file.transport(self.process.transport.as_deref())?;
         let subscriptions = subscriptions(&settings)?;
         let endpoint = endpoint(&settings, &subscriptions)?;
 
         let _telemetry = telemetry::init(&name);
         let (stop, health) = (CancellationToken::new(), Health::default());
         tokio::spawn(process::stop_on_signals(stop.clone()));
-        let serving = process::serve(config.http.as_deref().unwrap_or(process::HTTP), health.clone(), &stop).await?;
+        let serving = process::serve(http, health.clone(), &stop).await?;
         // otherwise the process is ready between opening the transport and the database
         health.set(&retry::database(&name), State::Starting);
         let opening = async {
-            let transport = transport::reach(&config, &health).await?;
+            let transport = transport::reach(url.as_deref(), &health).await?;
             let store = open_store(&name, &server, &settings, &transport, &health).await?;
             Ok(Service::new(&name, store, transport.transport))
         };
@@ -203,7 +201,7 @@ async fn open_store(
     transport: &OpenTransport,
     health: &Health,
 ) -> Result<Postgres, CommandError> {
-    let (budget, keep) = (settings::connections(name)?, settings.keep.unwrap_or(KEEP));
+    let (budget, keep) = (settings::get()?.service(name).connections, settings.keep.unwrap_or(KEEP));
     retry::open_with_retry(&retry::database(name), health, || async {
         let store = server.connect(|builder| transport.budget(builder, budget).keep_outbox(keep)).await?;
         store.migrate().await?;

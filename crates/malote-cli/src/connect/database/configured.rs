@@ -1,25 +1,42 @@
 //! The databases in `malote.toml`.
 
-use crate::{connect::store::Url, output::CommandError, settings::load_nearest};
-use malote::store_url::{ExpandedUrl, filled};
-use std::{env, path::Path};
+use super::DatabaseArgs;
+use crate::{
+    connect::store::Url,
+    output::CommandError,
+    settings::{self, FILE, values::expand, warn_or_refuse},
+};
+use malote::store_url::{ExpandedUrl, bare};
 
-/// The services that the nearest `malote.toml` names, with their databases; none when there is no such file, or it names
-/// none. A `schema` that is given here counts for all.
-pub fn services(schema: Option<&str>) -> Result<Vec<(String, Url)>, CommandError> {
-    let Some((file, settings)) = load_nearest()? else { return Ok(Vec::new()) };
-    let folder = file.parent().unwrap_or(Path::new(""));
-    let services = settings.services.into_iter().filter_map(|(name, service)| {
-        let what = format!("{}: services.{name}.store", file.display());
-        let url = url(folder, &service.store?, schema.or(service.schema.as_deref()));
-        Some(url.map(|url| (name, url.with_budget(service.connections))).map_err(|why| CommandError::new(what, why)))
-    });
-    services.collect()
-}
+impl DatabaseArgs {
+    /// The file's services that have a database.
+    pub(super) fn configured(&self) -> Result<Vec<(String, Url)>, CommandError> {
+        let mut found = Vec::new();
+        for name in settings::get()?.services.keys() {
+            found.extend(self.configured_url(name)?.map(|url| (name.clone(), url)));
+        }
+        Ok(found)
+    }
 
-/// A path starts from the settings' own folder.
-fn url(folder: &Path, store: &str, schema: Option<&str>) -> Result<Url, String> {
-    let ExpandedUrl { text, coded } = filled(store, &|name| env::var(name).ok())?;
-    let read = |store: &str| Url::new(store, schema).map_err(|why| why.to_string());
-    Ok(read(&text)?.within(folder).or(coded.as_deref().map(read).transpose()?))
+    pub(super) fn configured_url(&self, name: &str) -> Result<Option<Url>, CommandError> {
+        let (settings, key) = (settings::get()?, format!("services.{name}.store"));
+        let service = settings.service(name);
+        let Some(store) = &service.store else { return Ok(None) };
+        let ExpandedUrl { text, coded } = expand(&key, store)?;
+        let schema = self.schema.as_deref().or(service.schema.as_deref());
+        let parse =
+            |store: &str| Url::new(store, schema).map_err(|why| CommandError::new(format!("{FILE}: {key}"), why));
+        let url = parse(&text)?.within(settings.folder()).or(coded.as_deref().map(parse).transpose()?);
+        Ok(Some(url.with_budget(service.connections)))
+    }
+
+    /// Reports a `schema` in the file that `--store` sets aside together with the file's `store`.
+    pub fn check_schema(&self, name: &str) -> Result<(), CommandError> {
+        let has_own = settings::get()?.service(name).schema.as_deref().is_some_and(|schema| schema != "malote");
+        if has_own && self.schema.is_none() && self.store.as_deref().is_some_and(|store| !bare(store).is_empty()) {
+            let why = "does not apply to the database in --store (or MALOTE_STORE); add --schema";
+            warn_or_refuse(format!("{FILE}: services.{name}.schema"), why)?;
+        }
+        Ok(())
+    }
 }

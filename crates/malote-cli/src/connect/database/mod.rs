@@ -185,15 +185,16 @@ impl DatabaseArgs {
     pub async fn named_service(&self) -> Result<(String, Url), CommandError> {
         let name = self.service.as_deref().map(bare).filter(|name| !name.is_empty());
         let name = name.ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
-        let found = match self.store.as_deref().filter(|store| !bare(store).is_empty()) {
-            Some(store) => self.named(store)?.pop(),
-            None => configured::services(self.schema.as_deref())?.into_iter().find(|(known, _)| known == name),
+        self.check_schema(name)?;
+        let url = match self.store.as_deref().filter(|store| !bare(store).is_empty()) {
+            Some(store) => self.named(store)?.pop().map(|(_, url)| url),
+            None => self.configured_url(name)?,
         };
+        let known = Vec::from_iter(settings::get()?.services.keys().map(String::as_str)).join(", ");
+        let known = if known.is_empty() { known } else { format!(", whose services are: {known}") };
         let missing =
-            || format!("the database is missing; name it here, or in [services.{name}] of {}", settings::FILE);
-        found
-            .map(|(_, url)| (name.to_owned(), url))
-            .ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing()))
+            format!("the database is missing; name it here, or in [services.{name}] of {}{known}", settings::FILE);
+        url.map(|url| (name.to_owned(), url)).ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing))
     }
 
     async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
@@ -203,7 +204,7 @@ impl DatabaseArgs {
         if let Some(folder) = settings::demo::told() {
             return demo::services(&folder).await;
         }
-        let services = configured::services(self.schema.as_deref())?;
+        let services = self.configured()?;
         if services.is_empty() { demo::services(&settings::demo::usual()).await } else { Ok(services) }
     }
 
@@ -219,7 +220,7 @@ impl DatabaseArgs {
         let names = match &self.service {
             Some(name) => vec![bare(name).to_owned()],
             None => {
-                let map = Documents::of(&settings::flows()?).load(&Current)?;
+                let map = Documents::of(&settings::get()?.topology().flows).load(&Current)?;
                 map.flow.services.into_iter().map(|service| service.name).collect()
             }
         };
@@ -245,6 +246,6 @@ async fn query_and_close<T>(store: Store, fetch: &impl AsyncFn(&Store) -> Result
 
 /// The services of the nearest `malote.toml`. A database is not looked for while somebody types.
 fn service_candidates() -> Vec<CompletionCandidate> {
-    let services = configured::services(None).unwrap_or_default();
-    services.into_iter().map(|(name, _)| CompletionCandidate::new(name)).collect()
+    let services = settings::get().into_iter().flat_map(|settings| &settings.services);
+    services.filter(|(_, service)| service.store.is_some()).map(|(name, _)| CompletionCandidate::new(name)).collect()
 }

@@ -1,0 +1,156 @@
+//! The top level of `malote.toml`, and the effective settings of a relay or sidecar.
+
+use super::{
+    declaration::{Answer, Consumed, Declared, Emitted},
+    mistakes,
+    process::Process,
+    relay, sidecar,
+    values::expand,
+};
+use crate::output::CommandError;
+use serde::Deserialize;
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    sync::LazyLock,
+};
+
+/// Settings of the malote command.
+#[derive(Default, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct Settings {
+    /// The file, if there is one.
+    #[serde(skip)]
+    pub path: Option<PathBuf>,
+    /// Each string of the file that contains `$`, with the path of its key.
+    #[serde(skip)]
+    pub(super) templates: Vec<(Vec<String>, String)>,
+    /// Refuse likely mistakes in the setup instead of warning about them.
+    pub(super) strict_mode: bool,
+    /// Flow documents of the Rust services, relative to this file.
+    pub(super) flows: Vec<PathBuf>,
+    /// Make `malote map` fail on a flow without a failure path or a deadline, like `--strict`.
+    pub strict: bool,
+    /// A service. Its name is also its consumer group.
+    pub services: BTreeMap<String, Service>,
+    /// Settings for all relays and sidecars. Other commands use the transport too.
+    pub relay: Process,
+    /// A finding of `malote contracts check` that is accepted, for all producers.
+    pub waivers: Vec<Waiver>,
+}
+
+#[derive(Default, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Service {
+    /// The database URL. Required unless the section only declares event types.
+    pub store: Option<String>,
+    /// PostgreSQL schema of malote's tables in `store` [default: malote]
+    pub schema: Option<String>,
+    /// Connection budget of the service's sidecar or relay, unless the URL has `connections` [default: 8]
+    pub connections: Option<u32>,
+    /// Settings of `malote relay run`. All but `keep` and `buffer_mib` are for an existing outbox table.
+    pub relay: Option<relay::Settings>,
+    /// Settings of `malote sidecar`.
+    pub sidecar: Option<sidecar::Settings>,
+    /// An event type that the service consumes.
+    #[serde(default)]
+    pub consumes: Vec<Consumed>,
+    /// An event type that the service emits.
+    #[serde(default)]
+    pub emits: Vec<Emitted>,
+    /// A saga command that the service answers.
+    #[serde(default)]
+    pub answers: Vec<Answer>,
+}
+
+impl Service {
+    pub fn is_declared(&self) -> bool {
+        !(self.consumes.is_empty() && self.emits.is_empty() && self.answers.is_empty())
+    }
+}
+
+#[derive(Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Waiver {
+    /// The finding's problem, such as `undecided`.
+    pub problem: String,
+    /// The event type.
+    pub event: String,
+    /// The consuming service, if the finding has one.
+    #[serde(default)]
+    pub consumer: String,
+    /// The field, if the finding has one.
+    #[serde(default)]
+    pub field: String,
+    /// Whether the finding is about what an earlier version wrote.
+    #[serde(default)]
+    pub earlier: bool,
+    /// Why the finding is acceptable.
+    pub reason: String,
+}
+
+/// What a `malote.toml` says about the topology.
+#[derive(Default)]
+pub struct TopologySettings {
+    pub flows: Vec<PathBuf>,
+    pub declared: Vec<Declared>,
+}
+
+impl TopologySettings {
+    pub fn is_empty(&self) -> bool {
+        self.flows.is_empty() && self.declared.is_empty()
+    }
+}
+
+impl Settings {
+    /// The directory that the file's paths are relative to.
+    pub fn folder(&self) -> &Path {
+        self.path.as_deref().and_then(Path::parent).unwrap_or(Path::new(""))
+    }
+
+    /// The section of a service; an empty one if the file has none.
+    pub fn service(&self, name: &str) -> &Service {
+        static EMPTY: LazyLock<Service> = LazyLock::new(Service::default);
+        self.services.get(name).unwrap_or(&EMPTY)
+    }
+
+    pub fn topology(&self) -> TopologySettings {
+        let declared = self.services.iter().filter(|(_, service)| service.is_declared());
+        let declared = declared.map(|(name, service)| Declared {
+            name: name.clone(),
+            folder: self.folder().to_owned(),
+            consumes: service.consumes.clone(),
+            emits: service.emits.clone(),
+            answers: service.answers.clone(),
+        });
+        TopologySettings {
+            flows: self.flows.iter().map(|flow| self.folder().join(flow)).collect(),
+            declared: declared.collect(),
+        }
+    }
+
+    /// The effective settings of a service's relay.
+    pub fn relay_of(&self, name: &str, options: &relay::Settings) -> Result<relay::Settings, CommandError> {
+        let relay = options.clone().over(self.service(name).relay.clone().unwrap_or_default());
+        mistakes::check_relay(self, name, &relay)?;
+        Ok(relay)
+    }
+
+    /// The effective settings of a service's sidecar.
+    pub fn sidecar_of(&self, name: &str, options: &sidecar::Settings) -> Result<sidecar::Settings, CommandError> {
+        let mut file = self.service(name).sidecar.clone().unwrap_or_default();
+        for (key, value, option) in
+            [("to", &mut file.to, &options.to), ("secrets", &mut file.secrets, &options.secrets)]
+        {
+            if let (Some(text), None) = (value, option) {
+                *text = expand(&format!("services.{name}.sidecar.{key}"), text)?.text;
+            }
+        }
+        let sidecar = options.clone().over(file);
+        mistakes::check_sidecar(self, name, &sidecar)?;
+        Ok(sidecar)
+    }
+}
