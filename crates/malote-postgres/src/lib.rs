@@ -82,3 +82,5 @@ pub use log::{GroupStatus, LogStatus, TopicStatus};
 pub use log::{Log, LogBuilder};
 pub use store::Postgres;
 pub use tx::Tx;
+#[doc(hidden)]
+pub use url::ignored_parameters;

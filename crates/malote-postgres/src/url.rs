@@ -40,6 +40,12 @@ pub(crate) struct Url {
     pub(crate) search_path: Option<String>,
     /// What the URL asks for and does not get.
     pub(crate) warnings: Vec<String>,
+    ignored: Vec<String>,
+}
+
+/// The names of the parameters that a store ignores in this URL; none if the URL is invalid.
+pub fn ignored_parameters(url: &str) -> Vec<String> {
+    Url::parse(url, &|name| std::env::var(name).ok()).map(|url| url.ignored).unwrap_or_default()
 }
 
 impl Url {
@@ -75,6 +81,7 @@ impl Url {
         }
         if !ignored.is_empty() && place.matches('/').count() > 2 {
             url.warnings.push(format!("unsupported URL parameters are ignored: {}", ignored.join(", ")));
+            url.ignored = ignored;
         }
         if variable("PGSERVICE").is_some_and(|service| !service.is_empty()) {
             url.warnings.push("PGSERVICE is ignored; put the service's host, database and sslmode into the URL".into());

@@ -2,6 +2,7 @@
 
 pub mod database;
 pub mod demo;
+mod parameters;
 pub mod retry;
 pub mod sources;
 pub mod store;

@@ -28,7 +28,7 @@ pub enum Url {
 #[derive(Clone)]
 pub struct Server {
     /// A URL that begins with `postgres://`.
-    url: String,
+    pub(super) url: String,
     /// The URL if its password is percent-encoded already, which the text does not show. Tried if the login fails.
     encoded_url: Option<String>,
     /// The schema of malote's tables, unless it is the default.

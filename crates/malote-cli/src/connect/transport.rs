@@ -73,7 +73,8 @@ pub fn log_url(option: Option<&str>) -> Result<String, CommandError> {
 /// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
 pub async fn reach(url: Option<&str>, health: &Health) -> Result<OpenTransport, CommandError> {
     let url = parse(url.ok_or_else(|| CommandError::new(OPTION, format!("no broker is set; {EXPECTED}")))?)?;
-    if let TransportUrl::Log(_) = url {
+    if let TransportUrl::Log(text) = url {
+        super::parameters::check("the log", text)?;
         return open_with_retry("the log", health, || async {
             let open = Box::pin(connect(url)).await?;
             #[cfg(not(files_only))]

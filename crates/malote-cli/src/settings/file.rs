@@ -1,6 +1,7 @@
 //! Parses `malote.toml`. Errors name the place and the fix, but never a value, which may be a secret.
 
 use super::{Settings, model::Service};
+use serde_path_to_error::Path;
 use toml::Value;
 
 /// The sections to which a misplaced setting may belong, most likely first. The first is the top level.
@@ -21,12 +22,15 @@ pub fn parse(text: &str) -> Result<Settings, String> {
         }
         None => why,
     };
-    let syntax = |error: toml::de::Error| located(&error, explain(error.message()));
+    let syntax = |error: toml::de::Error| {
+        let line = error.span().and_then(|span| text.lines().nth(text.get(..span.start)?.matches('\n').count()));
+        located(&error, explain(error.message()) + syntax_hint(line.unwrap_or_default()))
+    };
     let document = toml::Deserializer::parse(text).map_err(syntax)?;
     let mut settings: Settings = serde_path_to_error::deserialize(document).map_err(|error| {
         let rest = error.inner().span().and_then(|span| text.get(span.start..)).unwrap_or_default();
         let why = brackets(error.inner().message(), rest).unwrap_or_else(|| explain(error.inner().message()));
-        located(error.inner(), format!("{}: {why}", error.path()))
+        located(error.inner(), format!("{}: {why}{}", error.path(), dots_hint(error.path(), error.inner().message())))
     })?;
     check_required(&settings)?;
     settings.templates = templates(&[], &Value::Table(text.parse().map_err(syntax)?));
@@ -55,6 +59,31 @@ fn templates(path: &[String], value: &Value) -> Vec<(Vec<String>, String)> {
             .collect(),
         _ => Vec::new(),
     }
+}
+
+/// Names what pasting leaves in a line, and is hard to see.
+fn syntax_hint(line: &str) -> &'static str {
+    if line.contains(|c: char| !c.is_ascii() && (c.is_whitespace() || c == '\u{200b}')) {
+        "; replace the non-breaking or invisible space with an ordinary one"
+    } else if line.contains(['“', '”', '‘', '’']) {
+        "; replace the typographic quotes with straight ones"
+    } else if line.trim_start().starts_with("```") {
+        "; remove the Markdown fence"
+    } else if line.contains('\\') {
+        "; a backslash is literal only in single quotes"
+    } else {
+        ""
+    }
+}
+
+/// Event types have dots, which in an unquoted key open tables.
+fn dots_hint(path: &Path, message: &str) -> &'static str {
+    let is_split = match path.iter().nth(3).map(ToString::to_string).as_deref() {
+        Some("limits") => message.starts_with("unknown field"),
+        Some("routes" | "headers") => message.starts_with("invalid type: map"),
+        _ => false,
+    };
+    if is_split { " (a key with dots needs quotes, as in \"order.placed.v1\")" } else { "" }
 }
 
 /// Explains `[section]` in place of `[[section]]`, and the reverse. `rest` is the file from the error's position on.

@@ -20,11 +20,11 @@ pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration
     when::age(&text).map(Some).map_err(|why| D::Error::custom(why.replace(&format!(", found {text:?}"), "")))
 }
 
-/// One of an option's values, by name. Earlier releases also accept its index.
+/// One of an option's values, by name.
 pub fn choice<'de, D: Deserializer<'de>, T: ValueEnum>(deserializer: D) -> Result<Option<T>, D::Error> {
     let (value, names) =
         (Value::deserialize(deserializer)?, Vec::from_iter(T::value_variants().iter().map(value_name)));
-    match names.iter().enumerate().position(|(index, name)| value == *name || value == index) {
+    match names.iter().position(|name| value == *name) {
         Some(index) => Ok(T::value_variants().get(index).cloned()),
         None => Err(D::Error::custom(format!("expected one of: {}", names.join(", ")))),
     }

@@ -33,6 +33,12 @@ fn an_error_in_the_file_names_its_place_and_fix() {
         ("sidecar.at-least-once = true", "did you mean `at_least_once`?"),
         ("sidecar.type = ['a']", "did you mean `types`?"),
         ("relay.layout = 'canary'", "published-at, debezium"),
+        ("schema =\u{a0}'canary'", "non-breaking"),
+        ("schema = “canary”", "typographic quotes"),
+        ("schema = \"C:\\canary\"", "single quotes"),
+        ("```", "Markdown fence"),
+        ("sidecar.limits.paid.v1.rate = '1/s'", "a key with dots needs quotes"),
+        ("relay.routes.paid.v1 = 't'", "a key with dots needs quotes"),
         ("strict_mode = true", "at the top of the file"),
         ("transport = 'canary'", "under [relay]"),
         ("to = 'canary'", "under [services.NAME.sidecar]"),
@@ -62,6 +68,8 @@ fn a_setting_without_effect_is_a_warning_and_an_error_in_strict_mode() {
         ("", "relay.keep = '7d'", &format!("{RELAY} --table t"), "`keep`: it has no effect with `table`"),
         ("", "relay.table = 't'", &format!("{RELAY} {store}"), "[services.ledger.relay] in malote.toml does not apply"),
         ("", "relay.keep = '7d'", sidecar, "set `keep` under [services.ledger.sidecar]"),
+        ("", "", &format!("{sidecar} {store}?conections=5&log_schema=a"), "URL parameters: conections"),
+        ("", "", &format!("{RELAY} {store}?pasword=canary"), "URL parameters: pasword"),
         ("", "sidecar.hold = true", sidecar, "unless `to`"),
         ("", "schema = 'books'", &format!("{sidecar} {store}"), "add --schema"),
         ("", "", &format!("{SIDECAR} legder {store}"), "did you mean \"ledger\"?"),
@@ -71,6 +79,10 @@ fn a_setting_without_effect_is_a_warning_and_an_error_in_strict_mode() {
     }
     warns_or_refuses(&Cli::new(&[("malote.toml.txt", "")]), &format!("{RELAY} {store}"), "rename it");
     let cli = project(&port, "relay.transport = 'embedded:log.db'", "");
+    cli.rejects(
+        &port.fill(&format!("{RELAY} --strict-mode --transport postgres://ADDRESS/d?log_shema=a")),
+        "log_shema",
+    );
     cli.write("below/x", "");
     cli.cd("below").rejects("log --strict-mode", "use an absolute path");
 }
@@ -132,7 +144,7 @@ fn the_variables_of_an_overridden_setting_need_not_be_set() {
 
 #[test]
 fn what_earlier_releases_accepted_still_works() {
-    let relay = "relay = { table = 't', layout = 1, epoch_unit = 0, pending_values = 0, published_value = true }";
+    let relay = "relay = { table = 't', layout = 'debezium', batch = 0, pending_values = 0, published_value = true }";
     project(&ClosedPort::new(), "waivers = [['p', 'e', '', '', false, 'r']]", relay).rejects(RELAY, ACCEPTED);
     // a command that does not need the file
     Cli::new(&[("malote.toml", "[")]).ends(0, "migrate --store a.db");

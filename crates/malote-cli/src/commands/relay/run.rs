@@ -83,7 +83,7 @@ impl Args {
             return Err(CommandError::new("--table", "there are several services: choose one with --service"));
         }
         let services = services.into_iter().map(|(name, url)| {
-            self.database.check_schema(&name)?;
+            self.database.check(&name, &url)?;
             Ok(ServiceRelay { settings: settings::get()?.relay_of(&name, &self.settings)?, name, url })
         });
         services.collect()

@@ -2,7 +2,7 @@
 
 use super::DatabaseArgs;
 use crate::{
-    connect::store::Url,
+    connect::{parameters, store::Url},
     output::CommandError,
     settings::{self, FILE, values::expand, warn_or_refuse},
 };
@@ -30,8 +30,10 @@ impl DatabaseArgs {
         Ok(Some(url.with_budget(service.connections)))
     }
 
-    /// Reports a `schema` in the file that `--store` sets aside together with the file's `store`.
-    pub fn check_schema(&self, name: &str) -> Result<(), CommandError> {
+    /// Reports database settings that a relay or sidecar would ignore.
+    pub fn check(&self, name: &str, url: &Url) -> Result<(), CommandError> {
+        let Url::Postgres(server) = url else { return Ok(()) };
+        parameters::check(&format!("the database of {name}"), &server.url)?;
         let has_own = settings::get()?.service(name).schema.as_deref().is_some_and(|schema| schema != "malote");
         if has_own && self.schema.is_none() && self.store.as_deref().is_some_and(|store| !bare(store).is_empty()) {
             let why = "does not apply to the database in --store (or MALOTE_STORE); add --schema";

@@ -185,7 +185,6 @@ impl DatabaseArgs {
     pub async fn named_service(&self) -> Result<(String, Url), CommandError> {
         let name = self.service.as_deref().map(bare).filter(|name| !name.is_empty());
         let name = name.ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
-        self.check_schema(name)?;
         let url = match self.store.as_deref().filter(|store| !bare(store).is_empty()) {
             Some(store) => self.named(store)?.pop().map(|(_, url)| url),
             None => self.configured_url(name)?,
@@ -194,7 +193,9 @@ impl DatabaseArgs {
         let known = if known.is_empty() { known } else { format!(", whose services are: {known}") };
         let missing =
             format!("the database is missing; name it here, or in [services.{name}] of {}{known}", settings::FILE);
-        url.map(|url| (name.to_owned(), url)).ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing))
+        let url = url.ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing))?;
+        self.check(name, &url)?;
+        Ok((name.to_owned(), url))
     }
 
     async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
