@@ -29,6 +29,11 @@ mod output;
 mod reference;
 #[cfg(feature = "contracts")]
 mod schema;
+/// The map also reads schema files.
+#[cfg(not(feature = "contracts"))]
+mod schema {
+    pub mod bundle;
+}
 mod settings;
 mod shared;
 mod topology;

@@ -12,6 +12,17 @@ const MAX_BYTES: u64 = 64 << 20;
 pub trait Files {
     /// Returns a file's text; `None` if this is an earlier version that lacks the file.
     fn text(&self, path: &Path) -> io::Result<Option<String>>;
+
+    /// The text of a file that may be unrelated to the project.
+    fn peek(&self, path: &Path) -> Option<String> {
+        self.text(path).ok()?
+    }
+
+    /// The files in a folder; none if it cannot be read.
+    fn list(&self, folder: &Path) -> Vec<PathBuf> {
+        let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+        entries.map(|entry| entry.path()).filter(|path| path.is_file()).collect()
+    }
 }
 
 /// The files as they are now.

@@ -2,19 +2,20 @@
 
 use super::{
     Problem,
+    equal::Equality,
     past::Variant,
-    sample, scalar,
+    refs, sample, scalar,
     shape::{Identity, Key, Kind, Node, Role, Shape, Side, TooComplex, identity},
     text,
     trail::{Evidence, Finding, Place, Step, Unmatched},
-    variants::{have_disjoint_values, mark_shadowed},
+    variants::{distance, have_disjoint_values, mark_shadowed},
 };
 use serde_json::{Value, json};
 use std::{collections::HashSet, rc::Rc};
 
 const MAX_DEPTH: usize = 100;
 
-type Findings<'a> = Result<Vec<Finding<'a>>, TooComplex>;
+pub type Findings<'a> = Result<Vec<Finding<'a>>, TooComplex>;
 
 pub struct Walk<'a> {
     pub writer: Side<'a>,
@@ -23,6 +24,11 @@ pub struct Walk<'a> {
     pub matched: HashSet<String>,
     /// The listed strings of the writer that the reader accepts.
     pub variants: HashSet<Variant>,
+    /// The writer's values that were not compared because the reader has the same schema, with their paths.
+    pub skipped: Vec<(String, Node<'a>)>,
+    pub equality: Equality,
+    /// Set if both sides are versions of one schema: compares the writer's variants with each other.
+    pub baseline: Option<Box<Self>>,
     trail: Vec<Step<'a>>,
     /// Pairs that are being compared, or that fit if those do. This ends the walk of recursive types.
     assumed: HashSet<(Identity, Identity)>,
@@ -37,6 +43,9 @@ impl<'a> Walk<'a> {
             reader,
             matched: HashSet::new(),
             variants: HashSet::new(),
+            skipped: Vec::new(),
+            equality: Equality::default(),
+            baseline: None,
             trail: Vec::new(),
             assumed: HashSet::new(),
             assumed_in_order: Vec::new(),
@@ -44,10 +53,16 @@ impl<'a> Walk<'a> {
     }
 
     pub fn run(&mut self) -> Findings<'a> {
-        self.nodes(&vec![self.writer.root], &vec![self.reader.root])
+        self.nodes(&vec![refs::entry(self.writer.root)], &vec![refs::entry(self.reader.root)])
     }
 
-    fn finding(&self, problem: Problem, why: String, evidence: Evidence<'a>) -> Finding<'a> {
+    pub fn are_equal(&self, written: &[&'a Value], read: &[&'a Value]) -> Result<bool, TooComplex> {
+        written.iter().zip(read).try_fold(written.len() == read.len(), |all, (written, read)| {
+            Ok(all && self.equality.schemas([&self.writer, &self.reader], (written, read))?)
+        })
+    }
+
+    pub(super) fn finding(&self, problem: Problem, why: String, evidence: Evidence<'a>) -> Finding<'a> {
         Finding { trail: self.trail.clone(), problem, why, evidence, unmatched: None }
     }
 
@@ -80,19 +95,24 @@ impl<'a> Walk<'a> {
         if read.is_empty() || self.assumed.contains(&pair) {
             return Ok(Vec::new());
         }
+        if self.are_equal(written, read)? {
+            self.skipped.push((text::path(&self.trail), written.clone()));
+            return Ok(Vec::new());
+        }
         self.tentatively(|walk| {
             walk.assumed.insert(pair.clone());
             walk.assumed_in_order.push(pair);
             let (mut findings, readers) = (Vec::new(), walk.reader.shapes(read)?);
-            for shape in walk.writer.shapes(written)?.iter() {
-                findings.extend(walk.shape(shape, &readers)?);
+            let writers = walk.writer.shapes(written)?;
+            for (index, shape) in writers.iter().enumerate() {
+                findings.extend(walk.shape(shape, &writers[..index], &readers)?);
             }
             Ok(findings)
         })
     }
 
-    /// Compares one shape of the writer with all that the reader has for the value.
-    fn shape(&mut self, written: &Rc<Shape<'a>>, readers: &[Rc<Shape<'a>>]) -> Findings<'a> {
+    /// Compares one shape of the writer with all that the reader has for the value. `earlier` are the writer's shapes before it.
+    fn shape(&mut self, written: &Rc<Shape<'a>>, earlier: &[Rc<Shape<'a>>], readers: &[Rc<Shape<'a>>]) -> Findings<'a> {
         let mut near: Vec<_> = readers.iter().filter(|read| read.kind == written.kind).cloned().collect();
         if near.len() > 1 {
             let overlapping = near.into_iter().filter_map(|read| match self.are_disjoint(written, &read) {
@@ -110,22 +130,24 @@ impl<'a> Walk<'a> {
                 near.extend(self.has_same_tag(written, read)?.then(|| read.clone()));
             }
         }
+        let overlapping = near.clone();
+        if near.len() > 1 && written.kind == Kind::Array {
+            near = self.tuples_with_same_tag(written, near)?;
+        }
+        let is_unordered = near.len() > 1 && self.is_shadowed_in_baseline(written, earlier)?;
+        if is_unordered {
+            near.sort_by_cached_key(|read| written.names().symmetric_difference(&read.names()).count());
+        }
         let mut best: Option<Vec<Finding<'a>>> = None;
-        let rejections = |findings: &[Finding<'a>]| findings.iter().filter(|finding| finding.is_rejection()).count();
         for (index, read) in near.iter().enumerate() {
-            let mut findings = self.tentatively(|walk| {
-                let mut findings = match written.kind {
-                    Kind::Object => walk.object(written, read)?,
-                    _ => walk.array(written, read)?,
-                };
-                findings.extend(walk.other_keywords(written, read, &near));
-                Ok(findings)
-            })?;
-            if rejections(&findings) == 0 {
-                mark_shadowed(&mut findings, self.trail.len(), &near[index + 1..]);
+            let mut findings = self.variant(written, read, &overlapping)?;
+            if !findings.iter().any(Finding::is_rejection) {
+                // without an order, a field is lost only if the most similar variant has rejected the payload
+                let rivals = if is_unordered { &near[..index.min(1)] } else { &near[index + 1..] };
+                mark_shadowed(&mut findings, self.trail.len(), rivals);
                 return Ok(findings);
             }
-            if best.as_ref().is_none_or(|best| rejections(&findings) < rejections(best)) {
+            if best.as_ref().is_none_or(|best| distance(&findings) < distance(best)) {
                 best = Some(findings);
             }
         }
@@ -135,6 +157,22 @@ impl<'a> Walk<'a> {
                 let why = text::unexpected(&self.writer, written, readers)?;
                 vec![self.finding(Problem::Rejected, why, Evidence::Shapes(vec![written.clone()]))]
             }
+        })
+    }
+
+    pub(super) fn variant(
+        &mut self,
+        written: &Rc<Shape<'a>>,
+        read: &Shape<'a>,
+        near: &[Rc<Shape<'a>>],
+    ) -> Findings<'a> {
+        self.tentatively(|walk| {
+            let mut findings = match written.kind {
+                Kind::Object => walk.object(written, read)?,
+                _ => walk.array(written, read)?,
+            };
+            findings.extend(walk.conditions(written, read, near)?);
+            Ok(findings)
         })
     }
 
@@ -149,16 +187,18 @@ impl<'a> Walk<'a> {
             let own = scalar::schema(read);
             accepted.push(if rivals.is_empty() { own } else { json!({ "allOf": [own], "not": { "anyOf": rivals } }) });
         }
-        let is_same = !scalar::has_reference(&schema) && accepted.contains(&schema);
+        let is_implied = accepted.iter().any(|read| scalar::implies(&schema, read));
         let accepted = if accepted.is_empty() { json!(false) } else { json!({ "anyOf": accepted }) };
-        self.reader.spend(if is_same { 0 } else { scalar::COST })?;
+        self.reader.spend(if is_implied { 0 } else { scalar::COST })?;
         // a long list of values is quicker to validate than to compare
         let is_listed = written.values().is_some_and(|values| {
-            !is_same
+            !is_implied
                 && scalar::validator(&json!({ "allOf": [schema], "not": accepted }))
                     .is_ok_and(|rejected| !values.iter().any(|value| rejected.is_valid(value)))
         });
-        let fits = is_same || is_listed || (written.values().is_none() && scalar::covers(&accepted, &schema));
+        let fits = is_implied
+            || is_listed
+            || (written.values().is_none() && scalar::covers(&accepted, &scalar::with_implied_length(written)));
         if fits && !near.iter().any(|read| scalar::overflows(written, read)) {
             let (field, values) = (text::path(&self.trail), written.values().unwrap_or_default());
             self.variants
@@ -226,6 +266,9 @@ impl<'a> Walk<'a> {
                     );
                     let unmatched = unmatched(Role::Reader, &to_shapes, true).filter(|_| is_absent);
                     findings.push(Finding { unmatched, ..absent(Problem::Missing { written_as: None }, &why) });
+                } else if !known.contains(name) && !is_absent && walk.may_be_content(name, written, read)? {
+                    let why = "is rejected if it is the `content` of the consumer's enum, which has only unit variants";
+                    findings.push(absent(Problem::Content, why));
                 } else if !known.contains(name) && !is_absent {
                     let ignored =
                         walk.finding(Problem::Unwritten, String::new(), Evidence::Shapes(from_shapes.to_vec()));
@@ -248,7 +291,16 @@ impl<'a> Walk<'a> {
 
     fn field(&mut self, from: &Node<'a>, from_shapes: &[Rc<Shape<'a>>], to: &Node<'a>) -> Findings<'a> {
         if from_shapes.is_empty() {
-            return Ok(Vec::new());
+            let is_forbidden = |root, node: &Node<'a>| node.iter().any(|schema| refs::unwrapped(root, schema) == false);
+            let is_intended = is_forbidden(self.writer.root, from) || is_forbidden(self.reader.root, to);
+            let hides_change = !is_intended
+                && self.writer.shapes(from)?.is_empty()
+                && self.reader.shapes(to)?.is_empty()
+                && !self.are_equal(from, to)?;
+            let why = "has different schemas, and both contradict themselves, so that neither allows a value";
+            return Ok(Vec::from_iter(
+                hides_change.then(|| self.finding(Problem::Undecided, why.into(), Evidence::Absence)),
+            ));
         }
         if to.contains(&&Value::Bool(false)) {
             let why = "is unknown to the consumer, which rejects unknown fields".to_owned();
@@ -263,11 +315,8 @@ impl<'a> Walk<'a> {
         let matching = patterns.iter().map(|(pattern, schema)| (Key::Matching(pattern), vec![*schema]));
         let mut findings = Vec::new();
         for (key, from) in matching.chain(written.written(Key::Other).map(|node| (Key::Other, node))) {
-            // the name may match any of the reader's patterns that the writer does not rule out
-            let may_match = |pattern: &str| match key {
-                Key::Other => patterns.iter().all(|(known, _)| *known != pattern),
-                _ => key != Key::Matching(pattern),
-            };
+            // the name may match any of the reader's patterns; those that the writer has too are compared on their own
+            let may_match = |pattern: &str| patterns.iter().all(|(known, _)| *known != pattern);
             let mut to = read.field(key);
             to.extend(read.patterns().into_iter().filter(|(pattern, _)| may_match(pattern)).map(|(_, schema)| schema));
             let shapes = self.writer.shapes(&from)?;
@@ -292,35 +341,5 @@ impl<'a> Walk<'a> {
             findings.extend(self.at(step, |walk| walk.nodes(&written.item(index), &read.item(index)))?);
         }
         Ok(findings)
-    }
-
-    /// The reader's keywords that are not compared in detail: each must be the writer's too.
-    fn other_keywords(&self, written: &Rc<Shape<'a>>, read: &Shape<'a>, near: &[Rc<Shape<'a>>]) -> Vec<Finding<'a>> {
-        const ANY: &[&[&str]] = &[&["const"], &["enum"], &["not"], &["if", "then", "else"]];
-        const OBJECT: &[&[&str]] = &[
-            &["minProperties"],
-            &["maxProperties"],
-            &["propertyNames"],
-            &["dependentRequired"],
-            &["dependentSchemas"],
-        ];
-        const ARRAY: &[&[&str]] =
-            &[&["uniqueItems"], &["contains", "minContains", "maxContains"], &["unevaluatedItems"]];
-        let groups = ANY.iter().chain(if read.kind == Kind::Object { OBJECT } else { ARRAY });
-        let unmet = groups.filter(|group| {
-            read.parts.iter().filter(|part| part.schema.contains_key(group[0])).any(|part| {
-                // these mean something else in another document
-                let is_local = group[0] == "unevaluatedItems"
-                    || group.iter().filter_map(|keyword| part.schema.get(*keyword)).any(scalar::has_reference);
-                let is_same =
-                    |own: &super::shape::Part| group.iter().all(|name| own.schema.get(*name) == part.schema.get(*name));
-                is_local || !written.parts.iter().any(is_same)
-            })
-        });
-        let unmet = unmet.map(|group| format!("must satisfy the consumer's `{}`, which the producer lacks", group[0]));
-        let ambiguous = near.iter().any(|rival| read.is_rival_of(rival));
-        let ambiguous = ambiguous.then(|| "may match several variants of the consumer's `oneOf`".to_owned());
-        let finding = |why| self.finding(Problem::Rejected, why, Evidence::Shapes(vec![written.clone()]));
-        unmet.chain(ambiguous).map(finding).collect()
     }
 }

@@ -1,29 +1,17 @@
 //! Rewrites a schema in draft 2020-12, and spells out what its generator leaves to conventions.
 
-use super::{refs, shape::Role};
-use serde_json::{Map, Value, json};
+use super::{
+    bundle::{Document, bundle},
+    keywords::{self, Object, each_subschema},
+    refs,
+    shape::Role,
+};
+use serde_json::{Value, json};
 use std::collections::HashMap;
-
-type Object = Map<String, Value>;
+use url::Url;
 
 /// How many schemas a document may contain.
 const MAX_SCHEMAS: usize = 50_000;
-
-const SINGLE: [&str; 11] = [
-    "items",
-    "additionalItems",
-    "unevaluatedItems",
-    "contains",
-    "additionalProperties",
-    "unevaluatedProperties",
-    "propertyNames",
-    "not",
-    "if",
-    "then",
-    "else",
-];
-const LISTS: [&str; 5] = ["allOf", "anyOf", "oneOf", "prefixItems", "items"];
-const MAPS: [&str; 6] = ["properties", "patternProperties", "dependentSchemas", "dependencies", "$defs", "definitions"];
 
 /// Generators give the width of an integer only as its format.
 pub const INTEGER_WIDTHS: [(&str, i64, u64); 10] = [
@@ -39,57 +27,107 @@ pub const INTEGER_WIDTHS: [(&str, i64, u64); 10] = [
     ("uint", 0, u64::MAX),
 ];
 
-pub fn normalized(document: &Value, role: Role) -> Result<Value, String> {
-    check_is_schema(document)?;
-    let mut root = document.clone();
-    resolve_references(&mut root)?;
-    let mut references = Vec::new();
-    each_subschema(&mut root, &mut |_, schema| {
-        upgrade_draft(schema);
-        upgrade_nullable(schema);
-        expand_format(schema);
-        if role == Role::Reader {
-            accept_aliases(schema);
-            accept_other_variants(schema);
-        }
-        references.extend(schema.get("$ref").and_then(Value::as_str).map(str::to_owned));
-    });
-    refs::check(&root, &references)?;
-    let referenced = root.get("$ref").and_then(Value::as_str).and_then(|reference| refs::target(&root, reference));
-    referenced.map(check_is_schema).transpose()?;
-    Ok(root)
+/// The payload's schema and all that it refers to, as numbered definitions without annotations.
+pub struct Definitions {
+    schemas: Object,
+    /// The JSON pointer of each in the original document.
+    origins: Vec<String>,
 }
 
-/// Repeats until the copies that it makes need no further copies.
-fn resolve_references(root: &mut Value) -> Result<(), String> {
-    let mut copies = HashMap::new();
-    for _ in 0..refs::MAX_CHAIN {
-        let mut count = 0;
-        each_subschema(root, &mut |_, schema| {
-            count += 1;
-            // while references still have the names that its mapping uses
-            require_discriminator(schema);
-        });
-        if count > MAX_SCHEMAS {
-            return Err(format!("it contains {count} schemas; the limit is {MAX_SCHEMAS}"));
+impl Definitions {
+    pub fn of(document: &Value) -> Result<Self, String> {
+        check_is_schema(document)?;
+        let location = Url::parse("file:///").map_err(|error| error.to_string())?;
+        let document = bundle::<String>(Document { location, content: document.clone() }, None, &mut |_| Ok(None))?;
+        if let Some(reference) = document["$ref"].as_str() {
+            document.pointer(&refs::pointer(&document, reference)?).map(check_is_schema).transpose()?;
         }
-        refs::to_pointers(root)?;
-        if !refs::hoist(root, &mut copies)? {
-            return Ok(());
+        let mut all = Self { schemas: Object::new(), origins: vec![String::new()] };
+        let (mut numbers, mut count) = (HashMap::from([(String::new(), 0)]), 0);
+        while let Some(origin) = all.origins.get(all.schemas.len()) {
+            let mut definition = document.pointer(origin).cloned().unwrap_or_default();
+            keywords::strip(&mut definition, refs::enclosing_draft(&document, origin));
+            let mut error = None;
+            each_subschema(&mut definition, &mut |_, schema| {
+                count += 1;
+                // while references still have the names that its mapping uses
+                require_discriminator(schema);
+                error = error.take().or_else(|| all.link(schema, &document, &mut numbers).err());
+            });
+            error.map_or(Ok(()), Err)?;
+            if count > MAX_SCHEMAS {
+                return Err(format!("it contains at least {count} schemas; the limit is {MAX_SCHEMAS}"));
+            }
+            all.schemas.insert(all.schemas.len().to_string(), definition);
         }
+        Ok(all)
     }
-    Err(format!("more than {} references follow each other", refs::MAX_CHAIN))
+
+    /// Points a schema's reference to a numbered definition.
+    fn link(
+        &mut self,
+        schema: &mut Object,
+        document: &Value,
+        numbers: &mut HashMap<String, usize>,
+    ) -> Result<(), String> {
+        if let Some(keyword) = ["$dynamicRef", "$recursiveRef"].into_iter().find(|name| schema.contains_key(*name)) {
+            return Err(format!("{keyword} is not supported; use $ref"));
+        }
+        let Some(Value::String(reference)) = schema.get_mut("$ref") else { return Ok(()) };
+        let number = numbers.entry(refs::pointer(document, reference)?).or_insert_with_key(|origin| {
+            self.origins.push(origin.clone());
+            self.origins.len() - 1
+        });
+        *reference = format!("#/$defs/{number}");
+        Ok(())
+    }
+
+    pub fn normalized(&self, role: Role) -> Result<Value, String> {
+        let mut root = json!({ "$ref": "#/$defs/0", "$defs": self.schemas });
+        each_subschema(&mut root, &mut |_, schema| {
+            upgrade_draft(schema);
+            upgrade_nullable(schema);
+            expand_format(schema);
+            if role == Role::Reader {
+                accept_aliases(schema);
+                accept_other_variants(schema);
+            }
+        });
+        keywords::simplify(&mut root);
+        refs::check(&root)?;
+        Ok(root)
+    }
+
+    /// Translates a JSON pointer of the normalized document to one of the original.
+    pub fn original(&self, pointer: &str) -> Option<String> {
+        let within = pointer.strip_prefix("/$defs/")?;
+        let (number, rest) = within.split_at(within.find('/').unwrap_or(within.len()));
+        Some(self.origins.get(number.parse::<usize>().ok()?)?.clone() + rest)
+    }
 }
 
 /// Any JSON object is formally a schema that accepts everything, so a wrong file would pass every check.
 fn check_is_schema(document: &Value) -> Result<(), String> {
     const TYPED: [&str; 12] =
         ["type", "$ref", "properties", "required", "enum", "const", "allOf", "anyOf", "oneOf", "not", "if", "items"];
-    const ANNOTATIONS: [&str; 5] = ["$schema", "$id", "$comment", "title", "description"];
+    const ANNOTATIONS: [&str; 11] = [
+        "$schema",
+        "$id",
+        "$comment",
+        "title",
+        "description",
+        "default",
+        "example",
+        "examples",
+        "deprecated",
+        "readOnly",
+        "writeOnly",
+    ];
+    let is_annotation = |keyword: &String| ANNOTATIONS.contains(&keyword.as_str()) || keyword.starts_with("x-");
     match document {
         Value::Bool(_) => Ok(()),
         Value::Object(keywords) if TYPED.iter().any(|keyword| keywords.contains_key(*keyword)) => Ok(()),
-        Value::Object(keywords) if keywords.keys().all(|keyword| ANNOTATIONS.contains(&keyword.as_str())) => Ok(()),
+        Value::Object(keywords) if keywords.keys().all(is_annotation) => Ok(()),
         Value::Object(_) => Err(
             "not a payload's schema: it has no `type`, `properties` or `$ref`; FILE#/POINTER selects one within a file"
                 .into(),
@@ -98,36 +136,7 @@ fn check_is_schema(document: &Value) -> Result<(), String> {
     }
 }
 
-/// Visits each schema with its JSON pointer, outer ones first.
-pub fn each_subschema(root: &mut Value, visit: &mut dyn FnMut(&str, &mut Object)) {
-    fn descend(schema: &mut Value, at: &str, visit: &mut dyn FnMut(&str, &mut Object)) {
-        let Value::Object(schema) = schema else { return };
-        visit(at, schema);
-        for (keyword, value) in schema {
-            match value {
-                Value::Array(list) if LISTS.contains(&keyword.as_str()) => {
-                    for (index, inner) in list.iter_mut().enumerate() {
-                        descend(inner, &format!("{at}/{keyword}/{index}"), visit);
-                    }
-                }
-                Value::Object(named) if MAPS.contains(&keyword.as_str()) => {
-                    for (name, inner) in named {
-                        descend(
-                            inner,
-                            &format!("{at}/{keyword}/{}", name.replace('~', "~0").replace('/', "~1")),
-                            visit,
-                        );
-                    }
-                }
-                inner if SINGLE.contains(&keyword.as_str()) => descend(inner, &format!("{at}/{keyword}"), visit),
-                _ => {}
-            }
-        }
-    }
-    descend(root, "", visit);
-}
-
-/// Adds a condition without moving anything that a pointer may lead to.
+/// Adds a condition.
 fn also(schema: &mut Object, condition: Value) {
     if let Value::Array(all) = schema.entry("allOf").or_insert_with(|| json!([])) {
         all.push(condition);
@@ -135,9 +144,9 @@ fn also(schema: &mut Object, condition: Value) {
 }
 
 fn upgrade_draft(schema: &mut Object) {
-    schema.remove("$schema");
+    let rest = schema.remove("additionalItems");
     if schema.get("items").is_some_and(Value::is_array) {
-        let (prefix, rest) = (schema.remove("items"), schema.remove("additionalItems"));
+        let prefix = schema.remove("items");
         schema.extend(prefix.map(|prefix| ("prefixItems".to_owned(), prefix)));
         schema.extend(rest.map(|rest| ("items".to_owned(), rest)));
     }
@@ -155,12 +164,6 @@ fn upgrade_draft(schema: &mut Object) {
             if let Value::Object(all) = schema.entry(keyword).or_insert_with(|| json!({})) {
                 all.insert(name, dependency);
             }
-        }
-    }
-    // these restrict nothing
-    for (keyword, trivial) in [("propertyNames", json!({ "type": "string" })), ("uniqueItems", json!(false))] {
-        if schema.get(keyword) == Some(&trivial) {
-            schema.remove(keyword);
         }
     }
 }

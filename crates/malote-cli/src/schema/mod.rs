@@ -1,16 +1,22 @@
 //! Whether a reader's JSON Schema accepts all that a writer's schema allows.
 //!
 //! ```text
-//!   document ─▶ dialect.rs ─▶ shape.rs ─▶ compare.rs ─▶ renames.rs ─▶ sample.rs ─▶ Difference
-//!               one dialect   no unions   field by      lost fields   a payload,
-//!               (refs.rs)                 field                       validated
+//!   document ─▶ bundle.rs ─▶ dialect.rs ───▶ shape.rs ─▶ compare.rs ───▶ renames.rs ─▶ sample.rs ─▶ Difference
+//!               references   one draft, no   no unions   the fields      lost fields   a payload,
+//!               resolved     annotations                 that differ                   validated
+//!                            (keywords.rs)               (equal.rs)
 //! ```
 //!
 //! This module walks objects and arrays. The crate `jsonschema` compares strings and numbers (`scalar.rs`), and validates
 //! every example. A writer is taken to write only the fields that it declares; see decision 49.
 
+pub mod bundle;
 mod compare;
+mod conditions;
 mod dialect;
+mod empty;
+mod equal;
+mod keywords;
 mod past;
 mod payload;
 mod refs;
@@ -25,6 +31,7 @@ mod trail;
 mod variants;
 
 use compare::Walk;
+use dialect::Definitions;
 use jsonschema::Validator;
 use past::Past;
 use serde_json::Value;
@@ -36,7 +43,7 @@ use trail::Finding;
 const MAX_DIFFERENCES: usize = 200;
 const MAX_PER_FIELD: usize = 3;
 
-/// A valid JSON Schema.
+/// A valid JSON Schema that is not known to reject every payload.
 pub struct Schema {
     as_writer: Prepared,
     as_reader: Prepared,
@@ -78,6 +85,8 @@ pub enum Problem {
     Rounded,
     /// The same, if the writer's integers get that large and the reader has a float. Neither schema says so.
     MayRound,
+    /// The field may be content for a unit variant of the reader's adjacently tagged enum.
+    Content,
     /// Neither compatibility nor a breaking payload was found.
     Undecided,
     /// The reader has an optional field that the writer never writes. This alone is compatible.
@@ -110,10 +119,10 @@ impl Difference {
 impl Schema {
     /// Reads a schema of draft 4 to 2020-12, or of OpenAPI. Nothing is fetched: references must be within the document.
     pub fn new(document: &Value) -> Result<Self, String> {
-        Ok(Self {
-            as_writer: Prepared::new(document, Role::Writer)?,
-            as_reader: Prepared::new(document, Role::Reader)?,
-        })
+        let definitions = Definitions::of(document)?;
+        let as_writer = Prepared::new(&definitions, Role::Writer)?;
+        empty::check(&as_writer.root)?;
+        Ok(Self { as_writer, as_reader: Prepared::new(&definitions, Role::Reader)? })
     }
 
     /// Returns the field for which this reader rejects a payload, and why. Neither contains a value of the payload.
@@ -123,9 +132,10 @@ impl Schema {
 }
 
 impl Prepared {
-    fn new(document: &Value, role: Role) -> Result<Self, String> {
-        let root = dialect::normalized(document, role)?;
-        let validator = scalar::validator(&root).map_err(|error| match error.instance_path().as_str() {
+    fn new(definitions: &Definitions, role: Role) -> Result<Self, String> {
+        let root = definitions.normalized(role)?;
+        let location = |pointer: &str| definitions.original(pointer).unwrap_or_default();
+        let validator = scalar::validator(&root).map_err(|error| match location(error.instance_path().as_str()).as_str() {
             "" => format!("not a valid JSON Schema: {}", error.masked()),
             at if at.ends_with("/type") => {
                 format!(
@@ -149,19 +159,39 @@ pub struct History<'s> {
 
 /// Returns how `reader` fails to read what `writer` allows.
 pub fn compare(writer: &Schema, reader: &Schema, history: &History<'_>) -> Vec<Difference> {
-    if writer.as_writer.root == reader.as_writer.root {
-        return Vec::new();
-    }
-    differences(writer, reader, history).unwrap_or_else(|TooComplex| {
-        vec![Difference::too_complex("cannot be compared: the schemas are too large, or have too many alternatives")]
+    differences(writer, reader, history, None).unwrap_or_else(undecided)
+}
+
+/// Returns how the new version of a schema fails to read the old one, and the old version the new one.
+pub fn compare_versions(old: &Schema, new: &Schema) -> [Vec<Difference>; 2] {
+    // each version has all its fields, so none is ignored on purpose
+    let history = History { pairs: vec![(old, old)], writers: Vec::new() };
+    [(old, new), (new, old)].map(|(writer, reader)| {
+        let baseline = Walk::new(&writer.as_writer.root, &writer.as_writer.root);
+        differences(writer, reader, &history, Some(baseline)).unwrap_or_else(undecided)
     })
 }
 
-fn differences(writer: &Schema, reader: &Schema, history: &History<'_>) -> Result<Vec<Difference>, TooComplex> {
+fn undecided(_: TooComplex) -> Vec<Difference> {
+    vec![Difference::too_complex("cannot be compared: the schemas are too large, or have too many alternatives")]
+}
+
+fn differences<'a>(
+    writer: &'a Schema,
+    reader: &'a Schema,
+    history: &History<'_>,
+    baseline: Option<Walk<'a>>,
+) -> Result<Vec<Difference>, TooComplex> {
+    // aliases and catch-all variants make a schema differ from itself as a reader
+    let (one, other) = (&writer.as_writer.root, &reader.as_writer.root);
+    if Walk::new(one, other).are_equal(&[refs::entry(one)], &[refs::entry(other)])? {
+        return Ok(Vec::new());
+    }
     let mut walk = Walk::new(&writer.as_writer.root, &reader.as_reader.root);
+    walk.baseline = baseline.map(Box::new);
     let mut findings = walk.run()?;
     let past = Past::of(history, reader, &findings);
-    past.mark_lost_variants(&mut findings, &walk.variants);
+    past.mark_lost_variants(&mut findings, &mut walk)?;
     let findings = renames::resolve(findings, &past)?;
 
     let (mut differences, mut seen) = (Vec::new(), HashMap::<_, Vec<_>>::new());
@@ -193,7 +223,7 @@ fn confirmed<'a>(
     reader: &Schema,
 ) -> Result<Difference, TooComplex> {
     let (field, problem) = (finding.field(), finding.problem.clone());
-    if problem.is_compatible() {
+    if problem.is_compatible() || matches!(problem, Problem::Content | Problem::Undecided) {
         return Ok(Difference { field, problem, why: finding.why, example: None });
     }
     let is_loss = problem.is_loss();
@@ -202,7 +232,7 @@ fn confirmed<'a>(
     };
     let example = sample::payloads(&walk.writer, &finding)?.into_iter().find(shows);
     Ok(match example {
-        None if !is_loss && problem != Problem::Undecided => {
+        None if !is_loss => {
             let why = format!("{}; no payload was found that confirms this", finding.why);
             Difference { field, problem: Problem::Undecided, why, example }
         }

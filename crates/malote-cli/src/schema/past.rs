@@ -3,10 +3,12 @@
 use super::{
     History, Problem, Schema,
     compare::Walk,
-    shape::Role,
-    trail::{Evidence, Finding},
+    shape::{Key, Kind, Node, Role, Shape, Side, TooComplex, identity},
+    text,
+    trail::{Evidence, Finding, Place},
 };
-use std::collections::HashSet;
+use serde_json::Value;
+use std::collections::{BTreeSet, HashSet};
 
 /// A field's path, and one of its listed values.
 pub type Variant = (String, String);
@@ -23,9 +25,10 @@ pub struct Meeting {
 }
 
 impl Meeting {
-    fn of(writer: &Schema, reader: &Schema) -> Option<Self> {
+    fn of(writer: &Schema, reader: &Schema, fields: &BTreeSet<String>) -> Option<Self> {
         let mut walk = Walk::new(&writer.as_writer.root, &reader.as_reader.root);
         let findings = walk.run().ok()?;
+        walk.record_skipped(fields).ok()?;
         let paths = |side| {
             let of_side =
                 findings.iter().filter(|finding| finding.unmatched.as_ref().is_some_and(|it| it.side == side));
@@ -48,6 +51,46 @@ impl Meeting {
 
     pub fn is_read(&self, field: &str) -> bool {
         self.matched.contains(field) || self.unwritten.contains(field)
+    }
+}
+
+impl Walk<'_> {
+    /// Adds to `matched` and `variants` what the skipped schemas have on the way to these fields.
+    fn record_skipped(&mut self, fields: &BTreeSet<String>) -> Result<(), TooComplex> {
+        let (side, mut seen) = (Side::new(self.writer.root, Role::Writer), HashSet::new());
+        while let Some((path, node)) = self.skipped.pop() {
+            let is_relevant = fields.range(path.clone()..).next().is_some_and(|field| field.starts_with(&path));
+            if !is_relevant || node.is_empty() || !seen.insert((path.clone(), identity(&node))) {
+                continue;
+            }
+            for shape in side.shapes(&node)?.iter() {
+                let values = shape.values().unwrap_or_default().iter().filter_map(Value::as_str);
+                self.variants.extend(values.map(|value| (path.clone(), value.to_owned())));
+                for (place, member) in members(shape) {
+                    let path = text::child(&path, place);
+                    if matches!(place, Place::Field(Key::Name(_))) && !side.shapes(&member)?.is_empty() {
+                        self.matched.insert(path.clone());
+                    }
+                    self.skipped.push((path, member));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn members<'a>(shape: &Shape<'a>) -> Vec<(Place<'a>, Node<'a>)> {
+    match shape.kind {
+        Kind::Object => {
+            let matching = shape.patterns().into_iter().map(|(pattern, _)| Key::Matching(pattern));
+            let keys = shape.names().into_iter().map(Key::Name).chain(matching).chain([Key::Other]);
+            keys.map(|key| (Place::Field(key), shape.field(key))).collect()
+        }
+        Kind::Array => {
+            let place = |index| if index < shape.prefix() { Place::Position(index) } else { Place::Items(index) };
+            (0..=shape.prefix()).map(|index| (place(index), shape.item(index))).collect()
+        }
+        _ => Vec::new(),
     }
 }
 
@@ -75,9 +118,14 @@ impl Past {
         if !findings.iter().any(|finding| is_unwritten(finding) || caught(finding).is_some()) {
             return Self::default();
         }
+        let fields = findings.iter().map(Finding::field).collect();
         Self {
-            meetings: history.pairs.iter().filter_map(|(writer, reader)| Meeting::of(writer, reader)).collect(),
-            writers: history.writers.iter().filter_map(|writer| Meeting::of(writer, reader)).collect(),
+            meetings: history
+                .pairs
+                .iter()
+                .filter_map(|(writer, reader)| Meeting::of(writer, reader, &fields))
+                .collect(),
+            writers: history.writers.iter().filter_map(|writer| Meeting::of(writer, reader, &fields)).collect(),
         }
     }
 
@@ -86,10 +134,11 @@ impl Past {
     }
 
     /// A variant that falls to the catch-all is lost if the reader knew it, or if it replaces one that the reader knew.
-    pub fn mark_lost_variants(&self, findings: &mut [Finding<'_>], written: &HashSet<Variant>) {
+    pub fn mark_lost_variants(&self, findings: &mut [Finding<'_>], walk: &mut Walk<'_>) -> Result<(), TooComplex> {
+        walk.record_skipped(&findings.iter().filter_map(caught).map(|(field, _)| field).collect())?;
         let known: HashSet<_> = self.meetings.iter().flat_map(|then| &then.known).collect();
         let with_gaps: HashSet<_> =
-            known.iter().filter(|variant| !written.contains(variant)).map(|(field, _)| field).collect();
+            known.iter().filter(|variant| !walk.variants.contains(variant)).map(|(field, _)| field).collect();
         for finding in findings {
             let Some(variant) = caught(finding).filter(|variant| !self.ever(|then| then.caught.contains(variant)))
             else {
@@ -99,5 +148,6 @@ impl Past {
                 finding.problem = Problem::CatchAll { is_lost: true };
             }
         }
+        Ok(())
     }
 }

@@ -57,12 +57,7 @@ impl<'a> Sampler<'_, 'a> {
     fn around(&mut self, trail: &[Step<'a>], value: Option<Value>) -> Sample {
         let Some((Step { within, to }, outer)) = trail.split_last() else { return Ok(value) };
         let container = match *to {
-            Place::Field(key) => self.shape(within)?.map(|mut object| {
-                if let Some(value) = value {
-                    object[name(key, within)] = value;
-                }
-                object
-            }),
+            Place::Field(key) => self.object(within, within.required(), Some((name(key, within), value)))?,
             Place::Position(index) | Place::Items(index) => {
                 let array = self.array(within, within.length().0.max(index + 1))?;
                 array.zip(value).map(|(mut array, value)| {
@@ -92,7 +87,7 @@ impl<'a> Sampler<'_, 'a> {
         }
         match shape.kind {
             Kind::Array => self.array(shape, shape.length().0),
-            Kind::Object => self.object(shape, shape.required()),
+            Kind::Object => self.object(shape, shape.required(), None),
             _ => {
                 self.writer.spend(scalar::COST)?;
                 Ok(valid(scalars(shape, &[]), &scalar::schema(shape)).into_iter().next())
@@ -108,20 +103,37 @@ impl<'a> Sampler<'_, 'a> {
             Kind::Object => {
                 let required = shape.required();
                 for name in shape.names().difference(&required).take(20) {
-                    values.push(self.object(shape, required.iter().chain([name]).copied())?);
+                    values.push(self.object(shape, required.iter().chain([name]).copied(), None)?);
                 }
-                values.push(self.object(shape, shape.names())?);
+                values.push(self.object(shape, shape.names(), None)?);
             }
             _ => {}
         }
         Ok(values.into_iter().flatten().collect())
     }
 
-    fn object(&mut self, shape: &Shape<'a>, names: impl IntoIterator<Item = &'a str>) -> Sample {
-        let mut object = Map::new();
-        for name in names {
+    /// An object with these fields, and those that its other constraints need. `fixed` sets or omits one field.
+    fn object(
+        &mut self,
+        shape: &Shape<'a>,
+        names: impl IntoIterator<Item = &'a str>,
+        fixed: Option<(String, Option<Value>)>,
+    ) -> Sample {
+        let (fixed, value) = fixed.unzip();
+        let mut object = Map::from_iter(fixed.clone().zip(value.flatten()));
+        let dependents = |name: &str| -> Vec<&'a str> {
+            let lists = shape.keyword("dependentRequired").filter_map(|all| all[name].as_array());
+            lists.flatten().filter_map(Value::as_str).collect()
+        };
+        let mut needed: Vec<_> = names.into_iter().chain(object.keys().flat_map(|name| dependents(name))).collect();
+        let (fewest, mut spare) = (shape.size().0, shape.names().into_iter().chain(["other"]));
+        while let Some(name) = needed.pop().or_else(|| spare.next().filter(|_| object.len() < fewest)) {
+            if object.contains_key(name) || fixed.as_deref() == Some(name) {
+                continue;
+            }
             let Some(value) = self.node(&shape.field(Key::Name(name)))? else { return Ok(None) };
             object.insert(name.to_owned(), value);
+            needed.extend(dependents(name));
         }
         Ok(Some(object.into()))
     }
@@ -146,7 +158,7 @@ impl<'a> Sampler<'_, 'a> {
 fn name(key: Key<'_>, within: &Shape<'_>) -> String {
     match key {
         Key::Name(name) => name.to_owned(),
-        Key::Matching(pattern) => matching(pattern).unwrap_or_default(),
+        Key::Matching(pattern) => matching(pattern, 0).unwrap_or_default(),
         Key::Other => {
             let listed = within.keyword("propertyNames").find_map(|names| names["enum"][0].as_str());
             listed.unwrap_or("other").to_owned()
@@ -167,10 +179,11 @@ pub fn scalars(shape: &Shape<'_>, readers: &[Rc<Shape<'_>>]) -> Vec<Value> {
         Kind::String => {
             let formatted =
                 shape.keyword("format").filter_map(Value::as_str).flat_map(formatted).map(|text| text.to_string());
-            let matching = shape.keyword("pattern").filter_map(Value::as_str).filter_map(matching);
+            let matching = shape.keyword("pattern").filter_map(Value::as_str).filter_map(|it| matching(it, 0));
             let lengths = limits(&["minLength", "maxLength"]);
             let lengths = lengths.iter().filter_map(Value::as_u64).filter(|length| *length < MAX_LENGTH as u64);
-            let long = lengths.flat_map(|length| [length, length + 1]).map(|length| "a".repeat(length as usize));
+            let long =
+                lengths.flat_map(|length| [length, length + 1]).flat_map(|length| of_length(shape, length as usize));
             let plain = ["a", "", "1", "A b"].map(str::to_owned);
             formatted.chain(matching).chain(plain).chain(long).map(Value::String).collect()
         }
@@ -182,6 +195,25 @@ pub fn scalars(shape: &Shape<'_>, readers: &[Rc<Shape<'_>>]) -> Vec<Value> {
         Kind::Boolean => vec![json!(true), json!(false)],
         _ => vec![Value::Null],
     }
+}
+
+/// Strings of this length in the shape's formats and patterns, as far as these allow it.
+fn of_length(shape: &Shape<'_>, length: usize) -> Vec<String> {
+    let padded = |start: &str, padding: &str, end: &str| {
+        let padding = padding.chars().cycle().take(length.saturating_sub(start.len() + end.len()));
+        format!("{start}{}{end}", String::from_iter(padding))
+    };
+    let texts = |keyword| shape.keyword(keyword).filter_map(Value::as_str);
+    let formatted = texts("format").filter_map(|format| match format {
+        // a local part has at most 64 characters, a domain 253, and each of its labels 63
+        "email" | "idn-email" => Some(padded(&("a".repeat((length / 4).clamp(1, 64)) + "@"), "aaaaaaa.", "a.example")),
+        "hostname" | "idn-hostname" => Some(padded("", "aaaaaaa.", "a.example")),
+        "uri" | "iri" | "url" => Some(padded("https://example.com/", "a", "")),
+        "date-time" => Some(padded("2026-01-31T09:30:00.", "0", "Z")),
+        _ => None,
+    });
+    let stretched = |pattern| matching(pattern, length.checked_sub(matching(pattern, 0)?.chars().count())?);
+    ["a".repeat(length)].into_iter().chain(formatted).chain(texts("pattern").filter_map(stretched)).collect()
 }
 
 fn neighbours(limit: &Value) -> Vec<Value> {
@@ -210,9 +242,9 @@ fn formatted(format: &str) -> &'static [&'static str] {
     }
 }
 
-/// A short text that matches a regular expression. Look-around is not understood.
-fn matching(pattern: &str) -> Option<String> {
-    fn write(hir: &Hir, text: &mut String) -> Option<()> {
+/// A text that matches a regular expression, about `extra` characters longer than necessary. Look-around is not understood.
+fn matching(pattern: &str, mut extra: usize) -> Option<String> {
+    fn write(hir: &Hir, text: &mut String, extra: &mut usize) -> Option<()> {
         match hir.kind() {
             HirKind::Literal(literal) => text.push_str(std::str::from_utf8(&literal.0).ok()?),
             HirKind::Class(Class::Unicode(class)) => {
@@ -220,16 +252,22 @@ fn matching(pattern: &str) -> Option<String> {
                 text.push(['a', 'A', '1'].into_iter().find(has).or(class.iter().next().map(|range| range.start()))?);
             }
             HirKind::Repetition(repetition) => {
-                (0..repetition.min.min(MAX_LENGTH as u32)).try_for_each(|_| write(&repetition.sub, text))?;
+                (0..repetition.min.min(MAX_LENGTH as u32)).try_for_each(|_| write(&repetition.sub, text, extra))?;
+                let mut optional = repetition.min..repetition.max.unwrap_or(u32::MAX);
+                while *extra > 0 && optional.next().is_some() {
+                    let start = text.len();
+                    write(&repetition.sub, text, &mut 0)?;
+                    *extra = extra.saturating_sub(text[start..].chars().count().max(1));
+                }
             }
-            HirKind::Capture(capture) => write(&capture.sub, text)?,
-            HirKind::Concat(parts) => parts.iter().try_for_each(|part| write(part, text))?,
-            HirKind::Alternation(parts) => write(parts.first()?, text)?,
+            HirKind::Capture(capture) => write(&capture.sub, text, extra)?,
+            HirKind::Concat(parts) => parts.iter().try_for_each(|part| write(part, text, extra))?,
+            HirKind::Alternation(parts) => write(parts.first()?, text, extra)?,
             HirKind::Class(Class::Bytes(_)) => return None,
             HirKind::Empty | HirKind::Look(_) => {}
         }
         (text.len() <= MAX_LENGTH).then_some(())
     }
     let mut text = String::new();
-    write(&regex_syntax::parse(pattern).ok()?, &mut text).map(|()| text)
+    write(&regex_syntax::parse(pattern).ok()?, &mut text, &mut extra).map(|()| text)
 }

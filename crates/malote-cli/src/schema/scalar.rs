@@ -54,10 +54,39 @@ pub fn covers(reader: &Value, writer: &Value) -> bool {
 
 /// Whether it is proven that no value satisfies both.
 pub fn are_disjoint(one: &Value, other: &Value) -> bool {
-    canonical(&json!({ "allOf": [one, other] })).is_some_and(|both| both.satisfiability() == Satisfiability::No)
+    is_empty(&json!({ "allOf": [one, other] }))
 }
 
-pub fn has_reference(schema: &Value) -> bool {
+/// Whether it is proven that no value satisfies it.
+pub fn is_empty(schema: &Value) -> bool {
+    canonical(schema).is_some_and(|schema| schema.satisfiability() == Satisfiability::No)
+}
+
+/// Whether the writer has each of the reader's constraints, or a narrower one. Both are results of [`schema`]. This is quicker
+/// than [`covers`], which also proves nothing about limits beyond `i64`.
+pub fn implies(writer: &Value, reader: &Value) -> bool {
+    fn parts(schema: &Value) -> impl Iterator<Item = &Map<String, Value>> {
+        schema["allOf"].as_array().into_iter().flatten().filter_map(Value::as_object)
+    }
+    let is_ordered = |low: &Value, high: &Value| match [low, high].map(|limit| limit.as_number()?.as_i128()) {
+        [Some(low), Some(high)] => low <= high,
+        _ => low == high || low.as_f64() < high.as_f64(),
+    };
+    let is_implied = |(keyword, limit): (&String, &Value)| {
+        parts(writer).filter_map(|part| part.get(keyword)).any(|own| match keyword.as_str() {
+            "minimum" | "exclusiveMinimum" | "minLength" => is_ordered(limit, own),
+            "maximum" | "exclusiveMaximum" | "maxLength" => is_ordered(own, limit),
+            "type" => own == limit || own == "integer",
+            "if" => false,
+            _ => own == limit,
+        })
+    };
+    !has_reference(reader)
+        && reader.get("not").is_none()
+        && (writer == reader || parts(reader).flatten().all(is_implied))
+}
+
+fn has_reference(schema: &Value) -> bool {
     match schema {
         Value::Object(members) => members.contains_key("$ref") || members.values().any(has_reference),
         Value::Array(members) => members.iter().any(has_reference),
@@ -89,6 +118,22 @@ pub fn schema(shape: &Shape<'_>) -> Value {
     let kind = json!({ "type": if is_integer(shape) { "integer" } else { shape.kind.name() } });
     let parts = parts.filter(|part| !part.is_empty()).map(Value::Object);
     json!({ "allOf": Vec::from_iter(std::iter::once(kind).chain(parts)) })
+}
+
+/// The same, with the lengths to which its formats limit a string.
+pub fn with_implied_length(shape: &Shape<'_>) -> Value {
+    let lengths = shape.keyword("format").filter_map(|format| match format.as_str()? {
+        "uuid" => Some((36, 36)),
+        "date" => Some((10, 10)),
+        "ipv4" => Some((7, 15)),
+        "ipv6" | "ip" => Some((2, 45)),
+        "hostname" => Some((1, 255)),
+        // a local part of 64 characters, `@` and a host name
+        "email" => Some((3, 320)),
+        _ => None,
+    });
+    let limits = lengths.map(|(least, most)| json!({ "minLength": least, "maxLength": most }));
+    json!({ "allOf": Vec::from_iter(limits.chain([schema(shape)])) })
 }
 
 pub fn is_integer(shape: &Shape<'_>) -> bool {

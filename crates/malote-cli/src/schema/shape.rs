@@ -105,6 +105,12 @@ pub enum Key<'a> {
 }
 
 impl<'a> Part<'a> {
+    /// Whether the shape is another variant of this part's `oneOf`.
+    pub fn excludes(&self, other: &Shape<'_>) -> bool {
+        self.variant.is_some()
+            && other.parts.iter().any(|same| std::ptr::eq(self.schema, same.schema) && self.variant != same.variant)
+    }
+
     fn members(self, keyword: &str) -> impl Iterator<Item = (&'a str, &'a Value)> {
         let members = self.schema.get(keyword).and_then(Value::as_object);
         members.into_iter().flatten().map(|(name, schema)| (name.as_str(), schema))
@@ -138,9 +144,7 @@ impl<'a> Shape<'a> {
 
     /// Whether the two are different variants of one `oneOf`, which rejects a value that fits both.
     pub fn is_rival_of(&self, other: &Self) -> bool {
-        self.parts.iter().filter(|part| part.variant.is_some()).any(|part| {
-            other.parts.iter().any(|same| std::ptr::eq(part.schema, same.schema) && part.variant != same.variant)
-        })
+        self.parts.iter().any(|part| part.excludes(other))
     }
 
     pub fn required(&self) -> BTreeSet<&'a str> {
@@ -160,15 +164,16 @@ impl<'a> Shape<'a> {
     /// Whether a writer writes fields that it does not declare: it says so, or it is a map without declared fields.
     pub fn is_open(&self) -> bool {
         let has = |keyword| self.keyword(keyword).next().is_some();
-        has("additionalProperties") || has("unevaluatedProperties") || !(has("properties") || has("patternProperties"))
+        let is_map = !has("properties") && !has("patternProperties");
+        (is_map || has("additionalProperties") || has("unevaluatedProperties"))
+            && self.counts("maxProperties").all(|most| most > 0)
     }
 
     /// Whether it declares fields, and allows any others without describing them. Such a writer is taken not to use the
     /// names that only its reader declares; otherwise no optional field could ever be added.
     pub fn is_lenient(&self) -> bool {
-        let is_any = |schema: &&Value| *schema == true || schema.as_object().is_some_and(Map::is_empty);
         self.keyword("properties").next().is_some()
-            && self.field(Key::Other).iter().all(is_any)
+            && self.field(Key::Other).iter().all(|schema| *schema == true)
             && self.patterns().is_empty()
     }
 
@@ -214,11 +219,22 @@ impl<'a> Shape<'a> {
         self.parts.iter().filter_map(of).collect()
     }
 
+    pub fn counts(&self, keyword: &str) -> impl Iterator<Item = usize> {
+        self.keyword(keyword).filter_map(Value::as_f64).map(|count| count as usize)
+    }
+
+    /// The least and the greatest number of fields.
+    pub fn size(&self) -> (usize, usize) {
+        (
+            self.counts("minProperties").fold(self.required().len(), usize::max),
+            self.counts("maxProperties").min().unwrap_or(usize::MAX),
+        )
+    }
+
     /// The least and the greatest number of items.
     pub fn length(&self) -> (usize, usize) {
-        let counts = |keyword| self.keyword(keyword).filter_map(Value::as_f64).map(|count| count as usize);
         let end = Some(self.prefix()).filter(|prefix| self.item(*prefix).contains(&&Value::Bool(false)));
-        (counts("minItems").max().unwrap_or(0), counts("maxItems").chain(end).min().unwrap_or(usize::MAX))
+        (self.counts("minItems").max().unwrap_or(0), self.counts("maxItems").chain(end).min().unwrap_or(usize::MAX))
     }
 }
 

@@ -13,15 +13,17 @@ const SHOWN: usize = 8;
 
 /// A field's path, such as `lines[].sku`, `pair[0]` or `tags.*`.
 pub fn path(trail: &[Step<'_>]) -> String {
-    trail.iter().fold(String::new(), |path, step| {
-        let dot = if path.is_empty() { "" } else { "." };
-        match step.to {
-            Place::Field(Key::Name(name)) => format!("{path}{dot}{name}"),
-            Place::Field(_) => format!("{path}{dot}*"),
-            Place::Position(index) => format!("{path}[{index}]"),
-            Place::Items(_) => format!("{path}[]"),
-        }
-    })
+    trail.iter().fold(String::new(), |path, step| child(&path, step.to))
+}
+
+pub fn child(path: &str, place: Place<'_>) -> String {
+    let dot = if path.is_empty() { "" } else { "." };
+    match place {
+        Place::Field(Key::Name(name)) => format!("{path}{dot}{name}"),
+        Place::Field(_) => format!("{path}{dot}*"),
+        Place::Position(index) => format!("{path}[{index}]"),
+        Place::Items(_) => format!("{path}[]"),
+    }
 }
 
 /// A name without letter case and separators.
@@ -111,8 +113,12 @@ fn described(shape: &Shape<'_>) -> String {
         ("minLength", "with a length of at least"),
         ("maxLength", "with a length of at most"),
     ];
-    let limits =
-        phrases.into_iter().filter_map(|(keyword, phrase)| Some(format!(" {phrase} {}", merged.get(keyword)?)));
+    let limits = phrases.into_iter().filter_map(|(keyword, phrase)| {
+        Some(format!(
+            " {phrase} {}",
+            merged.get(keyword).or_else(|| merged["allOf"].as_array()?.iter().find_map(|part| part.get(keyword)))?
+        ))
+    });
     let patterns = shape.keyword("pattern").filter_map(Value::as_str).filter(|_| shape.kind == Kind::String);
     let patterns = patterns.map(|pattern| match pattern.chars().count() {
         ..=60 => format!(" matching /{pattern}/"),

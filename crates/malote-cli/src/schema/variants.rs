@@ -8,9 +8,25 @@ use super::{
     trail::{Finding, Place, Step},
 };
 use serde_json::Value;
-use std::{collections::BTreeSet, rc::Rc};
+use std::{cmp::Reverse, collections::BTreeSet, rc::Rc};
 
 impl<'a> Walk<'a> {
+    /// Whether an earlier variant of the writer's own union accepts this one. That is no effect of a change, and the order of
+    /// such a union does not select a variant.
+    pub(super) fn is_shadowed_in_baseline(
+        &mut self,
+        written: &Rc<Shape<'a>>,
+        earlier: &[Rc<Shape<'a>>],
+    ) -> Result<bool, TooComplex> {
+        let Some(baseline) = self.baseline.as_mut().filter(|_| written.kind == Kind::Object) else { return Ok(false) };
+        for other in earlier.iter().filter(|other| other.kind == Kind::Object) {
+            if !baseline.variant(written, other, &[])?.iter().any(Finding::is_rejection) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Whether two objects share a required field, and none of those tells them apart by its listed values.
     pub(super) fn has_same_tag(&self, written: &Shape<'a>, read: &Shape<'a>) -> Result<bool, TooComplex> {
         let shared = &written.required() & &read.required();
@@ -26,6 +42,32 @@ impl<'a> Walk<'a> {
         Ok(!shared.is_empty())
     }
 
+    /// The tuples in which no position contradicts the writer's, or all if there are none. Tagged tuples without `minItems` are
+    /// not disjoint: they share the empty array.
+    pub(super) fn tuples_with_same_tag(
+        &self,
+        written: &Shape<'a>,
+        all: Vec<Rc<Shape<'a>>>,
+    ) -> Result<Vec<Rc<Shape<'a>>>, TooComplex> {
+        let mut same = Vec::new();
+        for read in &all {
+            let differs = (0..written.prefix().min(written.length().1)).try_fold(false, |differs, index| {
+                Ok(differs || self.have_no_common_value(&written.item(index), &read.item(index))?)
+            })?;
+            same.extend((!differs).then(|| read.clone()));
+        }
+        Ok(if same.is_empty() { all } else { same })
+    }
+
+    /// Whether their types or listed values tell them apart.
+    fn have_no_common_value(&self, written: &[&'a Value], read: &[&'a Value]) -> Result<bool, TooComplex> {
+        let (from, to) = (self.writer.shapes(written)?, self.reader.shapes(read)?);
+        self.reader.spend(5 + from.len() * to.len())?;
+        let differ =
+            |from: &Shape, to: &Shape| from.kind != to.kind || have_disjoint_values(from, to) || is_excluded(from, to);
+        Ok(from.iter().all(|from| to.iter().all(|to| differ(from, to))))
+    }
+
     /// Whether it is certain that the reader's shape has none of the writer's values. Both have the same kind.
     pub(super) fn are_disjoint(&self, written: &Shape<'a>, read: &Shape<'a>) -> Result<bool, TooComplex> {
         self.reader.spend(1)?;
@@ -35,13 +77,7 @@ impl<'a> Walk<'a> {
                 for name in written.required().union(&read.required()) {
                     let Some(from) = written.written(Key::Name(name)) else { return Ok(true) };
                     // not `field`: another variant may evaluate what this one does not
-                    let (from, to) =
-                        (self.writer.shapes(&from)?, self.reader.shapes(&read.evaluated(Key::Name(name)))?);
-                    self.reader.spend(5 + from.len() * to.len())?;
-                    let differ = |from: &Rc<Shape>, to: &Rc<Shape>| {
-                        from.kind != to.kind || have_disjoint_values(from, to) || is_excluded(from, to)
-                    };
-                    if from.iter().all(|from| to.iter().all(|to| differ(from, to))) {
+                    if self.have_no_common_value(&from, &read.evaluated(Key::Name(name)))? {
                         return Ok(true);
                     }
                 }
@@ -56,6 +92,12 @@ impl<'a> Walk<'a> {
     }
 }
 
+/// Ranks the variants that reject a value. The intended one differs deep within it, or in few places.
+pub fn distance(findings: &[Finding<'_>]) -> impl Ord + use<> {
+    let depths = findings.iter().filter(|finding| finding.is_rejection()).map(|finding| finding.trail.len());
+    (Reverse(depths.clone().min()), depths.count())
+}
+
 /// An untagged union takes the first variant that fits, although a later one may have more of the object's fields.
 pub fn mark_shadowed(findings: &mut [Finding<'_>], depth: usize, later: &[Rc<Shape<'_>>]) {
     let names: BTreeSet<_> = later.iter().flat_map(|variant| variant.names()).collect();
@@ -64,7 +106,7 @@ pub fn mark_shadowed(findings: &mut [Finding<'_>], depth: usize, later: &[Rc<Sha
     {
         if matches!(finding.trail[depth..], [Step { to: Place::Field(Key::Name(name)), .. }] if names.contains(name)) {
             finding.why =
-                "is lost: an earlier variant of the consumer's union accepts the payload, and ignores it".to_owned();
+                "is lost: another variant of the consumer's union accepts the payload, and ignores it".to_owned();
             (finding.problem, finding.unmatched) = (Problem::Shadowed, None);
         }
     }

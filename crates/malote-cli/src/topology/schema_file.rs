@@ -3,105 +3,124 @@
 use crate::{
     input::files::{Files, canonical},
     output::CommandError,
+    schema::bundle::{Document, External, bundle},
 };
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::{
+    collections::{HashMap, HashSet},
     io::ErrorKind,
     path::{Path, PathBuf},
 };
+use url::Url;
 
 const MAX_FILES: usize = 1000;
+const EXTENSIONS: [&str; 3] = ["json", "yaml", "yml"];
 
 /// Reads `FILE` or `FILE#/POINTER`. Other files become definitions of the result.
 pub fn load(folder: &Path, name: &str, files: &dyn Files) -> Result<Option<Value>, CommandError> {
-    let (file, pointer) = name.split_once("#/").map_or((name, None), |(file, pointer)| (file, Some(pointer)));
+    let (file, pointer) = name.find("#/").map_or((name, None), |at| (&name[..at], Some(&name[at + 1..])));
     let file = folder.join(file);
     let Some(text) = files.text(&file).map_err(|error| CommandError::new(file.display(), error))? else {
         return Ok(None);
     };
-    let mut bundle =
-        Bundle { files, paths: vec![canonical(&file)], unread: vec![parse(&file, &text)?], is_part: pointer.is_some() };
-    let mut schemas = Vec::new();
-    while let Some(mut schema) = bundle.unread.get_mut(schemas.len()).map(Value::take) {
-        bundle.follow(&mut schema, schemas.len())?;
-        schemas.push(schema);
-    }
-    let mut root = match pointer {
-        Some(pointer) => json!({ "$ref": format!("#{}/{pointer}", bundle.location(0)) }),
-        None => schemas[0].take(),
+    let (mut search, mut found) = (Search { files, ids: HashMap::new() }, HashSet::new());
+    let mut retrieve = |reference: &External<'_>| {
+        let document = search.find(reference)?;
+        found.extend(document.as_ref().map(|document| document.location.clone()));
+        match found.len() {
+            ..=MAX_FILES => Ok(document),
+            _ => Err(CommandError::new(file.display(), format!("refers to more than {MAX_FILES} files"))),
+        }
     };
-    for (index, mut schema) in schemas.into_iter().enumerate().skip(usize::from(pointer.is_none())) {
-        // its references now start at the root
-        schema.as_object_mut().map(|keywords| keywords.remove("$id"));
-        let definitions = root.as_object_mut().map(|root| root.entry("$defs").or_insert_with(|| json!({})));
-        if let Some(Value::Object(definitions)) = definitions {
-            definitions.insert(format!("file{index}"), schema);
-        }
-    }
-    Ok(Some(root))
+    bundle(parse(&file, &text)?, pointer, &mut retrieve).map(Some)
 }
 
-fn parse(file: &Path, text: &str) -> Result<Value, CommandError> {
-    serde_json::from_str(text).map_err(|error| CommandError::new(file.display(), format!("not valid JSON: {error}")))
+fn parse(file: &Path, text: &str) -> Result<Document, CommandError> {
+    let failed = |why: String| CommandError::new(file.display(), why);
+    let content = serde_json::from_str(text).or_else(|error| match has_extension(file, &EXTENSIONS[1..]) {
+        true => parse_yaml(text),
+        false => Err(format!("not valid JSON: {error}")),
+    });
+    let location = Url::from_file_path(canonical(file)).map_err(|()| failed("has no absolute path".into()))?;
+    Ok(Document { location, content: content.map_err(failed)? })
 }
 
-struct Bundle<'f> {
+#[cfg(feature = "contracts")]
+fn parse_yaml(text: &str) -> Result<Value, String> {
+    // as in YAML 1.2, `NO` and `on` are strings
+    let options = serde_saphyr::options! { strict_booleans: true, with_snippet: false };
+    let message = |error: serde_saphyr::Error| error.render_with_formatter(&serde_saphyr::UserMessageFormatter);
+    serde_saphyr::from_str_with_options(text, options).map_err(|error| format!("not valid YAML: {}", message(error)))
+}
+
+#[cfg(not(feature = "contracts"))]
+fn parse_yaml(_: &str) -> Result<Value, String> {
+    Err("reading YAML requires a build with the feature `contracts`".into())
+}
+
+fn has_extension(file: &Path, extensions: &[&str]) -> bool {
+    file.extension().is_some_and(|own| extensions.iter().any(|extension| own.eq_ignore_ascii_case(extension)))
+}
+
+struct Search<'f> {
     files: &'f dyn Files,
-    paths: Vec<PathBuf>,
-    /// The content of each path, until its references are followed.
-    unread: Vec<Value>,
-    /// Whether the schema is only a part of the first file.
-    is_part: bool,
+    /// The schema files of each searched folder, with their URIs.
+    ids: HashMap<PathBuf, Vec<(PathBuf, Url)>>,
 }
 
-impl Bundle<'_> {
-    /// The JSON pointer of a file in the result.
-    fn location(&self, index: usize) -> String {
-        if index == 0 && !self.is_part { String::new() } else { format!("/$defs/file{index}") }
+impl Search<'_> {
+    fn find(&mut self, External { name, uri, referrer }: &External<'_>) -> Result<Option<Document>, CommandError> {
+        let Ok(own) = referrer.location.to_file_path() else { return Ok(None) };
+        // `file://money.json` formally names a host, but is written for a relative path
+        let name = name.strip_prefix("file://").or(name.strip_prefix("file:")).unwrap_or(name);
+        let named = (!name.contains(':') && !name.starts_with('/')).then(|| own.with_file_name(name));
+        if let Some(document) = named.map(|path| self.read(&path)).transpose()?.flatten() {
+            return Ok(Some(document));
+        }
+        // files are usually laid out like their URIs
+        let relative = referrer.uri().make_relative(uri);
+        let expected = relative.and_then(|relative| referrer.location.join(&relative).ok()?.to_file_path().ok());
+        let spellings = |path: &PathBuf| ["", "json", "yaml", "yml"].map(|it| path.with_added_extension(it));
+        for path in expected.iter().flat_map(spellings) {
+            if let Some(document) = self.read(&path)?.filter(|it| [*uri, &it.location].contains(&&it.uri())) {
+                return Ok(Some(document));
+            }
+        }
+        for folder in expected.iter().chain([&own]).filter_map(|path| path.parent()) {
+            if let Some(path) = self.declaring(folder, uri)? {
+                return self.read(&path);
+            }
+        }
+        Ok(None)
     }
 
-    /// Rewrites the references in a part of the file `own`.
-    fn follow(&mut self, schema: &mut Value, own: usize) -> Result<(), CommandError> {
-        match schema {
-            Value::Array(members) => members.iter_mut().try_for_each(|member| self.follow(member, own)),
-            Value::Object(members) => {
-                if let Some(Value::String(reference)) = members.get_mut("$ref") {
-                    let (file, fragment) = reference.split_once('#').unwrap_or((reference, ""));
-                    let index = if file.is_empty() { Some(own) } else { self.include(own, file)? };
-                    let is_pointer = fragment.is_empty() || fragment.starts_with('/');
-                    if let Some(index) = index {
-                        *reference =
-                            format!("#{}{fragment}", if is_pointer { self.location(index) } else { String::new() });
-                    }
-                }
-                members.values_mut().try_for_each(|member| self.follow(member, own))
-            }
-            _ => Ok(()),
+    /// The file in a folder that has this `$id`.
+    fn declaring(&mut self, folder: &Path, uri: &Url) -> Result<Option<PathBuf>, CommandError> {
+        let ids = self.ids.entry(folder.to_owned()).or_insert_with(|| {
+            let paths = self.files.list(folder).into_iter().filter(|path| has_extension(path, &EXTENSIONS));
+            // the folder may have files of any kind
+            let uri = |path: &Path| Some(parse(path, &self.files.peek(path)?).ok()?.uri());
+            paths.filter_map(|path| uri(&path).map(|uri| (canonical(&path), uri))).collect()
+        });
+        let mut paths: Vec<_> = ids.iter().filter(|(_, id)| id == uri).map(|(path, _)| path.clone()).collect();
+        paths.sort();
+        paths.dedup();
+        match &paths[..] {
+            [one, other, ..] => Err(CommandError::new(
+                one.display(),
+                format!("has the same $id as {}, so a $ref to {uri} is ambiguous", other.display()),
+            )),
+            _ => Ok(paths.pop()),
         }
     }
 
-    /// Returns the index of a file. A name that is no file may be an `$id` within the document.
-    fn include(&mut self, from: usize, name: &str) -> Result<Option<usize>, CommandError> {
-        if name.contains(':') || name.starts_with('/') {
-            return Ok(None);
+    fn read(&self, path: &Path) -> Result<Option<Document>, CommandError> {
+        const ABSENT: [ErrorKind; 3] = [ErrorKind::NotFound, ErrorKind::IsADirectory, ErrorKind::NotADirectory];
+        let path = canonical(path);
+        match self.files.text(&path) {
+            Ok(text) => text.map(|text| parse(&path, &text)).transpose(),
+            Err(error) if ABSENT.contains(&error.kind()) => Ok(None),
+            Err(error) => Err(CommandError::new(path.display(), error)),
         }
-        let path = canonical(&self.paths[from].with_file_name(name));
-        if let Some(known) = self.paths.iter().position(|known| *known == path) {
-            return Ok(Some(known));
-        }
-        let text = match self.files.text(&path) {
-            Ok(Some(_)) if self.paths.len() == MAX_FILES => {
-                return Err(CommandError::new(
-                    self.paths[0].display(),
-                    format!("refers to more than {MAX_FILES} files"),
-                ));
-            }
-            Ok(Some(text)) => text,
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(CommandError::new(path.display(), error)),
-            _ => return Ok(None),
-        };
-        self.unread.push(parse(&path, &text)?);
-        self.paths.push(path);
-        Ok(Some(self.paths.len() - 1))
     }
 }

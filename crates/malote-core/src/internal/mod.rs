@@ -3,6 +3,8 @@
 //! [`Inspect::internal`](crate::inspect::Inspect::internal) gives access. A store written elsewhere has none of this, and
 //! whatever depends on it is reported as unknown.
 
+#[cfg(feature = "schemars")]
+mod adjacent_tags;
 mod adopted;
 mod calls;
 mod checkpoint;

@@ -27,7 +27,7 @@ pub trait WithoutSchema {
 impl<T> WithoutSchema for Probe<T> {}
 
 #[cfg(feature = "schemars")]
-impl<T: schemars::JsonSchema> Probe<T> {
+impl<T: schemars::JsonSchema + serde::de::DeserializeOwned> Probe<T> {
     /// Returns the type's schema.
     pub fn schema(&self, direction: Direction) -> Option<Value> {
         use schemars::{Schema, generate::SchemaSettings, transform::RecursiveTransform};
@@ -46,7 +46,15 @@ impl<T: schemars::JsonSchema> Probe<T> {
             Direction::Write => settings.for_serialize(),
             Direction::Read => settings.for_deserialize().with_transform(RecursiveTransform(forbid_content)),
         };
-        Some(settings.into_generator().into_root_schema_for::<T>().into())
+        let mut schema = settings.into_generator().into_root_schema_for::<T>().into();
+        if direction == Direction::Read {
+            super::adjacent_tags::mark(&mut schema, &|payload| {
+                // a hand-written deserializer may panic on a placeholder
+                let error = std::panic::catch_unwind(|| T::deserialize(payload).err().map(|error| error.to_string()));
+                error.unwrap_or_else(|_| Some(String::new()))
+            });
+        }
+        Some(schema)
     }
 }
 

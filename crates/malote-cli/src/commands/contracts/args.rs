@@ -46,7 +46,7 @@ pub struct Check {
 /// Compare two JSON Schema files of one event, in both directions
 ///
 /// Exit code 0 if a consumer of either version can read all that a producer of the other writes; 1 if not, or if that cannot
-/// be decided. FILE#/POINTER selects a schema within a file.
+/// be decided. Files may be JSON or YAML. FILE#/POINTER selects a schema within a file.
 #[derive(clap::Args)]
 pub struct Diff {
     /// The earlier schema

@@ -8,7 +8,7 @@ use super::{
 use crate::{
     input::files::Current,
     output::{self, CommandError, Exit},
-    schema::{History, Schema, compare},
+    schema::{Schema, compare_versions},
     topology::schema_file,
 };
 use serde_json::json;
@@ -17,14 +17,11 @@ use std::path::Path;
 impl Diff {
     pub fn run(&self) -> Result<Exit, CommandError> {
         let (old, new) = (load(&self.old)?, load(&self.new)?);
-        let findings = |writer, reader| -> Vec<_> {
-            // each version has all its fields, so none is ignored on purpose
-            let differences = compare(writer, reader, &History { pairs: vec![(&old, &old)], writers: Vec::new() });
+        let [backward, forward] = compare_versions(&old, &new).map(|differences| -> Vec<_> {
             // the advice is for services; here the verdict gives it
             let finding = |difference| Finding { advice: String::new(), ..Finding::of(difference, Subject::default()) };
             differences.into_iter().map(finding).collect()
-        };
-        let (backward, forward) = (findings(&old, &new), findings(&new, &old));
+        });
         let passes = |findings: &[Finding]| findings.iter().all(|finding| finding.severity != Severity::Error);
         let (is_backward, is_forward) = (passes(&backward), passes(&forward));
         if self.json {

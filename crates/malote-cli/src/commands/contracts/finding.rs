@@ -98,7 +98,7 @@ impl Problem {
             Self::Rejected => "rejected",
             Self::Renamed { .. } => "renamed",
             Self::Rounded | Self::MayRound => "rounded",
-            Self::Undecided => "undecided",
+            Self::Undecided | Self::Content => "undecided",
             Self::Unwritten => "unwritten",
             Self::Dropped => "dropped",
             Self::Shadowed => "shadowed",
@@ -133,6 +133,7 @@ fn advice(problem: &Problem, field: &str, is_earlier: bool) -> String {
             "State the consumer's restriction in the producer's schema too, or check it by hand and waive this"
                 .to_owned()
         }
+        Problem::Content => "Give the consumer's variant this content and deploy that first. If its `content` has another name, waive this".to_owned(),
         Problem::Shadowed => "Put the variant with more fields first, or tag the union".to_owned(),
         Problem::CatchAll { is_lost: true } => "Keep the variant's name in the JSON on both sides, or waive this".to_owned(),
         Problem::Dropped => "Remove it from the consumer first, or waive this if the consumer can do without it".to_owned(),

@@ -31,6 +31,10 @@ impl Files for Tracked {
         self.0.borrow_mut().insert(canonical(path));
         Ok(text)
     }
+
+    fn peek(&self, path: &Path) -> Option<String> {
+        Current.peek(path)
+    }
 }
 
 /// Returns the version at a reference, then those before it on its own branch. What cannot be checked goes to `notes`.
@@ -182,7 +186,7 @@ impl Repository {
         let mut content = Vec::new();
         output.take(size + 1).read_to_end(&mut content)?;
         content.pop();
-        Ok(Some(content))
+        Ok(header.contains(" blob ").then_some(content))
     }
 }
 
@@ -200,14 +204,29 @@ struct Commit<'r> {
     read: RefCell<BTreeSet<PathBuf>>,
 }
 
+impl Commit<'_> {
+    fn content(&self, path: &Path) -> io::Result<Option<String>> {
+        match self.repository.relative(&canonical(path)) {
+            Some(name) => self.repository.blob(self.commit, &name)?.map(|bytes| files::decoded(&bytes)).transpose(),
+            None => Current.text(path),
+        }
+    }
+}
+
 impl Files for Commit<'_> {
     fn text(&self, path: &Path) -> io::Result<Option<String>> {
-        let path = canonical(path);
-        let text = match self.repository.relative(&path) {
-            Some(name) => self.repository.blob(self.commit, &name)?.map(|bytes| files::decoded(&bytes)).transpose()?,
-            None => Current.text(&path)?,
-        };
-        self.read.borrow_mut().extend(text.is_some().then_some(path));
+        let text = self.content(path)?;
+        self.read.borrow_mut().extend(text.is_some().then(|| canonical(path)));
         Ok(text)
+    }
+
+    fn peek(&self, path: &Path) -> Option<String> {
+        self.content(path).ok()?
+    }
+
+    fn list(&self, folder: &Path) -> Vec<PathBuf> {
+        let Some(name) = self.repository.relative(&canonical(folder)) else { return Current.list(folder) };
+        let names = self.repository.git(&["ls-tree", "-z", "--name-only", &format!("{}:{name}", self.commit)]);
+        names.unwrap_or_default().split_terminator('\0').map(|name| folder.join(name)).collect()
     }
 }

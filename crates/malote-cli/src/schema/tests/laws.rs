@@ -1,6 +1,6 @@
 //! On random pairs: "compatible" holds for every payload, and every example really breaks.
 
-use super::{Problem, failures, random};
+use super::{Problem, Schema, failures, random};
 use fastrand::Rng;
 use serde_json::Value;
 
@@ -23,6 +23,11 @@ fn a_verdict_agrees_with_a_plain_validator() {
         }
         let (writes, reads) = (validator(&writer), validator(&reader));
         let case = || format!("seed {seed}\nwriter {writer}\nreader {reader}");
+        let mut sides = [(&writer, &writes), (&reader, &reads)].into_iter();
+        if let Some((empty, validator)) = sides.find(|(schema, _)| Schema::new(schema).is_err()) {
+            assert!(!(0..PAYLOADS).any(|_| validator.is_valid(&random::payload(rng, empty, empty, 8))), "{}", case());
+            continue;
+        }
         let mut failures = failures(&writer, &reader);
         // a validator cannot see a loss; rust_types.rs checks those
         failures.retain(|failure| !failure.problem.is_loss());

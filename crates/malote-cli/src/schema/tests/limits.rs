@@ -98,7 +98,7 @@ fn a_keyword_with_any_value_does_not_panic() {
         let sound = random::document(rng);
         let mut odd = sound.clone();
         let mut places = Vec::new();
-        crate::schema::dialect::each_subschema(&mut odd, &mut |at, _| places.push(at.to_owned()));
+        crate::schema::keywords::each_subschema(&mut odd, &mut |at, _| places.push(at.to_owned()));
         let place = odd.pointer_mut(&places[rng.usize(..places.len())]).expect("a schema");
         place[KEYWORDS[rng.usize(..KEYWORDS.len())]] = values[rng.usize(..15)].clone();
         if let (Ok(sound), Ok(odd)) = (Schema::new(&sound), Schema::new(&odd)) {

@@ -1,8 +1,10 @@
 //! The comparison against a plain validator, against serde, and on schemas as other tools write them.
 
+mod annotations;
 mod dialects;
 mod laws;
 mod limits;
+mod normalization;
 mod random;
 mod rust_types;
 

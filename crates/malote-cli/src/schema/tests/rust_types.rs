@@ -137,6 +137,9 @@ pairs! {
     wider_small_integer: "", "a: rejected",
         struct { a: u8 },
         struct { a: u16 };
+    wider_unsigned_integer: "", "a: rejected",
+        struct { a: u32 },
+        struct { a: u64 };
     signed_integer: "a: rejected", "a: rejected",
         struct { a: u64 },
         struct { a: i64 };
@@ -254,4 +257,58 @@ pairs! {
     any_value: "", "a: rejected",
         struct { a: i64 },
         struct { a: Value };
+}
+
+/// A name, and a type that has the enum `T` somewhere.
+macro_rules! unit_variants {
+    ($($name:ident: $(#$meta:tt)* $kind:ident $body:tt;)+) => { $(
+        #[test]
+        fn $name() {
+            #[derive(Serialize, Deserialize, JsonSchema)]
+            $(#$meta)* $kind Outer<T> $body
+            malote::event!(Outer<Content> = "a", Outer<Adjacent> = "a", Outer<Internal> = "a"; key = |_| "key");
+            agrees::<Outer<Content>, Outer<Internal>>("");
+            agrees::<Outer<Internal>, Outer<Adjacent>>("");
+            rejects_content::<Outer<Content>, Outer<Adjacent>>();
+        }
+    )+ };
+}
+
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "by", content = "of")]
+enum Content {
+    Card(u16),
+    Cash,
+}
+
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "by", content = "of")]
+enum Adjacent {
+    Card,
+    Cash,
+}
+
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "by")]
+enum Internal {
+    Card,
+    Cash,
+}
+
+fn rejects_content<W: Event, R: Event>() {
+    let (writer, rng) = (W::derived_schema(Direction::Write).expect("derived"), &mut Rng::with_seed(1));
+    let mut written = (0..400).filter_map(|_| through::<W>(&random::payload(rng, &writer, &writer, 8)));
+    assert!(written.any(|payload| through::<R>(&payload).is_none()));
+    let failures = failures(&writer, &R::derived_schema(Direction::Read).expect("derived"));
+    assert!(summary(&failures).ends_with("of: content"), "{failures:?}");
+}
+
+unit_variants! {
+    unit_variants_as_the_payload: #[serde(transparent)] struct { way: T };
+    unit_variants_in_a_field: struct { id: char, way: Option<T> };
+    unit_variants_in_collections: struct { ways: BTreeMap<u32, Vec<(bool, T)>> };
+    unit_variants_flattened: struct { id: Uuid, price: Money, #[serde(flatten)] way: T };
+    unit_variants_in_a_variant: enum { Free, Paid(T) };
+    unit_variants_in_a_tagged_variant: #[serde(tag = "state")] enum { Free, Paid { way: T } };
+    unit_variants_in_an_untagged_variant: #[serde(untagged)] enum { Free(bool), Paid { id: String, way: T } };
 }

@@ -2,6 +2,7 @@
 
 mod changes;
 mod declared;
+mod files;
 mod history;
 mod stored;
 
