@@ -35,6 +35,15 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (19, "notify", include_str!("../sql/migrations/0019_notify.sql")),
     (20, "suspended", include_str!("../sql/migrations/0020_suspended.sql")),
     (21, "declarations", include_str!("../sql/migrations/0021_declarations.sql")),
+    (
+        22,
+        "arguments",
+        concat!(
+            include_str!("../sql/migrations/0022_checks.sql"),
+            include_str!("../sql/migrations/0022_ids.sql"),
+            include_str!("../sql/migrations/0022_publish.sql")
+        ),
+    ),
 ];
 
 /// The version of the tables that this library knows.

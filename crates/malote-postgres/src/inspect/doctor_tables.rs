@@ -29,6 +29,7 @@ const TABLES: &[&str] = &[
     "custody",
     "run",
     "scheduled",
+    "given_id",
     "audit",
     "saga",
     "saga_log",

@@ -25,6 +25,8 @@ mod order;
 mod plans;
 mod polls;
 mod publish;
+mod publish_arguments;
+mod publish_ids;
 mod replication;
 mod restore;
 mod sagas;

@@ -20,6 +20,7 @@ on_postgres!(
     an_invalid_event_is_refused_with_its_cause,
     an_event_has_a_correlation_id_and_keeps_its_trace,
     an_event_begins_and_ends_a_flow,
+    a_given_id_takes_effect_once_even_if_the_publisher_forgets_it,
     whatever_is_accepted_is_delivered,
 );
 
@@ -98,6 +99,18 @@ async fn an_event_begins_and_ends_a_flow(store: Postgres) {
     serve(service().await.on(with(Log::default(), hear::<malote::postgres::Tx>))).await.stop().await;
     call(&store, "'ping.v1', '{}', 'untracked'").await.unwrap();
     assert!(!stuck_keys(&store).await.contains(&"untracked".into()));
+}
+
+async fn a_given_id_takes_effect_once_even_if_the_publisher_forgets_it(store: Postgres) {
+    let (running, received) = serve_receiver(&store).await;
+    for id in ["evt_1", "evt_1", "evt_2"] {
+        call(&store, &format!(r#"'ping.v1', '{{"key": "k", "n": 1}}', 'k', id => '{id}'"#)).await.unwrap();
+        // as after a restore
+        sqlx::raw_sql("DELETE FROM malote.given_id").execute(store.pool()).await.unwrap();
+    }
+    let events = received.until(|all| all.len() >= 2).await;
+    assert_eq!(Vec::from_iter(events.iter().map(|event| &*event.headers[0].1)), ["evt_1", "evt_2"]);
+    running.stop().await;
 }
 
 fn pick<'a>(rng: &mut fastrand::Rng, choices: &[&'a str]) -> &'a str {
