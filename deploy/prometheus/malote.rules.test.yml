@@ -442,6 +442,21 @@ tests:
               summary: 'No process of ledger consumes some of its partitions.'
               runbook: docs/operating/alarms.md#malotepartitionsunowned
 
+  - name: a routing mistake that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="unmatched_subscription", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="undeclared_event", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteRouting, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteRouting
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'A type or topic of ledger seems to be wrong: events may be skipped.'
+              runbook: docs/operating/alarms.md#maloterouting
+
   - name: a finding of the kind paused that lasts, and one that has cleared
     interval: 1m
     input_series:

@@ -269,6 +269,15 @@ groups:
           summary: 'No process of {{ $labels.service }} consumes some of its partitions.'
           runbook: docs/operating/alarms.md#malotepartitionsunowned
 
+      - alert: MaloteRouting
+        expr: max by (service) (malote_findings{kind=~"misrouted_event|undelivered_type|unmatched_subscription|undeclared_event"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A type or topic of {{ $labels.service }} seems to be wrong: events may be skipped.'
+          runbook: docs/operating/alarms.md#maloterouting
+
       - alert: MaloteConsumerPaused
         expr: max by (service) (malote_findings{kind="paused"}) > 0
         for: 1h

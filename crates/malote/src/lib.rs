@@ -201,6 +201,7 @@ mod outbox;
 mod pause;
 mod relay;
 mod retention;
+mod routing;
 mod runtime;
 pub mod saga;
 mod service;

@@ -2,19 +2,21 @@
 //!
 //! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
-use crate::{Health, State, service::Service, snapshot, supervise::sleep_in_steps, telemetry};
+use crate::{Health, State, routing::RoutingWriter, service::Service, snapshot, supervise::sleep_in_steps, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{FlowStatus, Status, UnhandledType},
     internal::{
         SuspendedType,
         diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
+        routing::Routing,
     },
     saga::Status as SagaStatus,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
     convert::Infallible,
+    pin::pin,
     sync::Arc,
     time::Duration,
 };
@@ -23,6 +25,8 @@ use tokio_util::sync::CancellationToken;
 
 /// The time limit of a request to the broker.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a shutdown waits for the last event counts to be stored.
+const FINAL_WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The last known state of the broker, and of the service's consumer group if it was read.
 type BrokerState = (Broker, Option<snapshot::Group>);
@@ -43,7 +47,7 @@ impl<S: ServiceStore> Observer<S> {
         // concurrently, so that an unavailable broker does not delay the store's metrics
         let broker = watch::Sender::new((Broker::NotChecked, None));
         tokio::select! {
-            ended = self.poll_store(health, heartbeat, &broker) => {
+            ended = Box::pin(self.poll_and_write(health, heartbeat, &broker)) => {
                 // the other kinds keep their last values, so that their alarms do not clear
                 ended.inspect_err(|_| record_finding(&self.service.name, Kind::DatabaseUnreadable, 1))
             }
@@ -66,7 +70,8 @@ impl<S: ServiceStore> Observer<S> {
         }
     }
 
-    async fn poll_store(
+    /// Writes beside the polls, which must not wait for SQLite's write lock.
+    async fn poll_and_write(
         &self,
         health: &Health,
         heartbeat: impl Fn(),
@@ -74,11 +79,33 @@ impl<S: ServiceStore> Observer<S> {
     ) -> Result<(), StoreError> {
         telemetry::metrics::begin(&self.service.name);
         self.service.store_flow_rules().await?;
+        let (routing, polls) = watch::channel(Routing::default());
+        let polling = self.poll_store(health, heartbeat, broker, routing);
+        let Some(writer) = RoutingWriter::start(&self.service).await else { return polling.await };
+        let mut writing = pin!(writer.run(polls));
+        tokio::select! {
+            ended = polling => ended?,
+            () = &mut writing => return Ok(()),
+        }
+        let _ = tokio::time::timeout(FINAL_WRITE_TIMEOUT, writing).await;
+        Ok(())
+    }
+
+    async fn poll_store(
+        &self,
+        health: &Health,
+        heartbeat: impl Fn(),
+        broker: &watch::Sender<BrokerState>,
+        routing: watch::Sender<Routing>,
+    ) -> Result<(), StoreError> {
         let mut known = BTreeSet::from([self.service.name.to_string()]);
         let (mut sagas, mut types, mut suspended) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         while !self.stop.is_cancelled() {
             let service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
+            if service.knows(Part::Routing) {
+                routing.send_replace(service.routing.clone());
+            }
             let status = &service.status;
             if let Some(sagas) = self.service.sagas.as_ref().filter(|_| !self.service.settings.only_relay) {
                 let state = sagas.coordinator().check_versions(&status.sagas);

@@ -13,6 +13,7 @@ use crate::{
     any_handler::{self, AnyHandler},
     batch_effect,
     decoder::Decoder,
+    routing::TrafficMeter,
     saga::{self, ReplyTo, Sagas},
     sidecar::Application,
     work_poll::WorkPoll,
@@ -56,6 +57,11 @@ pub struct Service<S: Store> {
     topology: ServiceTopology,
     pub(crate) contracts: Contracts,
     pub(crate) work: WorkPoll,
+    pub(crate) traffic: Arc<TrafficMeter>,
+    /// Warnings about a sidecar's settings, each with its fix.
+    pub(crate) warnings: Vec<String>,
+    /// Types that a sidecar's settings declare as consumed, but leave out of those to deliver.
+    pub(crate) undelivered: Vec<EventType>,
 }
 
 /// Runs before every handler and effect; see [`Service::guard`].
@@ -106,6 +112,9 @@ impl<S: Store> Service<S> {
             topology: ServiceTopology { name: name.into(), ..ServiceTopology::default() },
             contracts: Contracts::default(),
             work: WorkPoll::default(),
+            traffic: TrafficMeter::new(name),
+            warnings: Vec::new(),
+            undelivered: Vec::new(),
         }
     }
 

@@ -184,6 +184,7 @@ impl Args {
         let stop = CancellationToken::new();
         let (verifier, verified) = sources::verifier(&self.database, transport.clone()).await?;
         let verification = (!self.verify_every.is_zero()).then(|| verifier.spawn(self.verify_every, stop.clone()));
+        let topology = sources::with_declarations(topology, &list).await;
         let topics: BTreeSet<String> =
             topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
         let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
@@ -192,7 +193,9 @@ impl Args {
         if index.is_none() {
             say("malote: no event index; pass --transport URL to build one");
         } else if indexing.is_none() && self.transport.is_some() {
-            say("malote: no flow document lists any topics, so no events are indexed (see malote map --help)");
+            say(
+                "malote: no declaration or flow document lists any topics, so no events are indexed (see malote map --help)",
+            );
         }
         print(&format!("The console is at http://{at}{base_path}. Ctrl-C stops it.\n"))?;
         if let Some(token) = token {

@@ -10,15 +10,20 @@ use crate::{
     settings::demo,
     topology::Documents,
 };
+use futures::future::join_all;
 use malote::{Transport, inspect::Inspect, topology::Topology};
 use malote_console::{facts::Service, index::Index, verify::Verifier};
+use malote_core::internal::routing::deployed_topology;
 use std::{
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError},
+    time::Duration,
 };
 
 /// The index's name, in the folder of a demonstration or the current one.
 const INDEX: &str = "console.db";
+/// How long the start of the console waits for a database's declarations.
+const DECLARATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Selects the event index.
 #[derive(clap::Args)]
@@ -113,6 +118,17 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
 /// The services' topology; an empty one where nobody has left a document.
 pub fn topology() -> Result<Topology, CommandError> {
     Documents::find().ok().flatten().map_or_else(|| Ok(Topology::default()), |found| Ok(found.load(&Current)?.flow))
+}
+
+/// Adds the stored declarations of the services that no flow document describes. The pages report unreadable databases.
+pub async fn with_declarations(mut documents: Topology, services: &[Service]) -> Topology {
+    let reads = services.iter().map(|service| async move {
+        let read = async { service.store().await.ok()?.internal()?.routing().await.ok() };
+        tokio::time::timeout(clock::timeout(DECLARATION_TIMEOUT), read).await.ok()?
+    });
+    let deployed = deployed_topology(&documents, join_all(reads).await.iter().flatten());
+    documents.services.extend(deployed.services.into_iter().skip(documents.services.len()));
+    documents
 }
 
 /// A verifier for the selected services, with connections of its own.

@@ -23,6 +23,7 @@ mod relay_init;
 mod relay_page;
 mod relay_reset;
 mod relay_run;
+mod routing;
 mod sagas;
 mod settings;
 mod show;

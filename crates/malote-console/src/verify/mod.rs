@@ -104,6 +104,7 @@ fn replay_arguments(repair: &Repair) -> String {
     let mut words = vec![format!("replay --consumer {}", quoted(&repair.consumer))];
     words.extend(repair.kind.as_ref().map(|kind| format!("--type {}", quoted(kind))));
     words.push(format!("--topic {}", quoted(&repair.topic)));
+    words.extend(repair.to_topic.as_ref().map(|topic| format!("--to-topic {}", quoted(topic))));
     words.push(format!("--since {} --until {}", time(repair.since), time(repair.until)));
     words.extend((repair.most > REPLAY_ROWS).then(|| format!("--limit {}", repair.most.min(u32::MAX.into()))));
     words.extend(repair.although_forgotten.then(|| "--force-expired".to_owned()));

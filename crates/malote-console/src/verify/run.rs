@@ -8,8 +8,12 @@ use crate::{facts::Service, secrets::redacted};
 use futures::future::join_all;
 use malote::inspect::Inspect;
 use malote_core::{
-    internal::{Extent, InternalStore, ReleaseRow},
-    verify::{CatchUp, Comparison, Consumer, ConsumerStore, Coverage, Lookup, Unknown, consumers},
+    internal::{
+        Extent, InternalStore, ReleaseRow,
+        routing::{Routing, deployed_topology},
+    },
+    topology::Topology,
+    verify::{Comparison, Consumer, ConsumerStore, Coverage, Lookup, RoutingCheck, Unknown, consumers},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::time::{Instant, sleep, timeout};
@@ -26,6 +30,7 @@ struct OpenStore<'v> {
     internal: &'v dyn InternalStore,
     extent: Extent,
     releases: Vec<ReleaseRow>,
+    routing: Routing,
     relays: Vec<String>,
     has_adopted_tables: bool,
 }
@@ -33,7 +38,7 @@ struct OpenStore<'v> {
 struct Run<'r> {
     verifier: &'r Verifier,
     stores: &'r [OpenStore<'r>],
-    comparison: Comparison,
+    comparison: Comparison<'r>,
     progress: Progress<'r>,
     /// The first error of each service or consumer.
     errors: BTreeMap<String, String>,
@@ -50,25 +55,32 @@ pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) ->
             Err(error) => _ = errors.insert(service.name.clone(), error),
         }
     }
-    let consumers = find_consumers(verifier, &stores);
-    let comparison = Comparison::new(consumers.clone(), verifier.listed);
+    let deployed = deployed_topology(&verifier.topology, stores.iter().map(|store| &store.routing));
+    let consumers = find_consumers(&deployed, &stores);
+    let routing = RoutingCheck::new(stores.iter().map(|store| (store.service, &store.routing)).collect());
+    let comparison = Comparison::new(consumers.clone(), verifier.listed).with_routing(routing);
     let (progress, failed) = (Progress::new(verifier), BTreeSet::new());
     let mut run = Run { verifier, stores: &stores, comparison, progress, errors, failed };
     run.scan_all(on_step).await;
     run.await_pending(on_step).await;
     let mut report = run.finish();
-    coverage(verifier, &stores, &consumers).complete(&mut report);
+    coverage(verifier, &deployed, &stores, &consumers).complete(&mut report);
     report
 }
 
-fn coverage<'a>(verifier: &'a Verifier, stores: &'a [OpenStore<'_>], consumers: &'a [Consumer]) -> Coverage<'a> {
+fn coverage<'a>(
+    verifier: &'a Verifier,
+    deployed: &'a Topology,
+    stores: &'a [OpenStore<'_>],
+    consumers: &'a [Consumer],
+) -> Coverage<'a> {
     let mut with_store: BTreeSet<&str> = verifier.services.iter().map(|service| service.name.as_str()).collect();
     for store in stores {
         with_store.extend(store.releases.iter().map(|release| release.consumer.as_str()));
         with_store.extend(store.relays.iter().map(String::as_str));
     }
     let (is_single_store, is_for_all) = (verifier.services.len() == 1, verifier.publisher.is_none());
-    Coverage { topology: &verifier.topology, consumers, with_store, is_single_store, is_for_all }
+    Coverage { topology: &verifier.topology, deployed, consumers, with_store, is_single_store, is_for_all }
 }
 
 async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
@@ -80,19 +92,20 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         internal,
         extent: verifier.query(internal.extent()).await?,
         releases: verifier.query(internal.all_releases()).await?,
+        routing: verifier.query(internal.routing()).await?,
         relays: verifier.query(inspect.relays()).await?.into_iter().map(|relay| relay.name).collect(),
         has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
     })
 }
 
-fn find_consumers(verifier: &Verifier, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
+fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
     let stores = stores.iter().enumerate().map(|(index, OpenStore { service, extent, releases, .. })| ConsumerStore {
         index,
         service,
         extent,
         releases,
     });
-    consumers(&verifier.topology, &stores.collect::<Vec<_>>())
+    consumers(topology, &stores.collect::<Vec<_>>())
 }
 
 impl OpenStore<'_> {
@@ -170,7 +183,7 @@ impl<'r> Run<'r> {
             }
         }
         self.failed.insert(lookup.consumer);
-        self.comparison.record(lookup, Vec::new(), |_| CatchUp::Unknown);
+        self.comparison.record_unreadable(lookup);
     }
 
     /// Looks pending events up again until none is left or the time is up.

@@ -25,6 +25,7 @@ mod pauses;
 mod polls;
 mod receipts;
 mod requests;
+pub mod routing;
 pub mod schemas;
 mod start;
 mod stored;
@@ -63,6 +64,7 @@ pub trait InternalStore:
     + Offsets
     + Pauses
     + Requests
+    + routing::RoutingStore
     + StoredMessages
     + TextEncoding
     + Send
@@ -81,6 +83,7 @@ impl<S> InternalStore for S where
         + Offsets
         + Pauses
         + Requests
+        + routing::RoutingStore
         + StoredMessages
         + TextEncoding
         + Send

@@ -1,6 +1,6 @@
 //! Queries that keep an idle process quiet on a database server.
 
-use super::{IncidentRow, Pause, SuspendedType};
+use super::{IncidentRow, Pause, SuspendedType, routing::Routing};
 use crate::{
     Schedule,
     inspect::{Backlog, FlowStatus, InspectFuture, Status, TableRelay, UnhandledType},
@@ -60,6 +60,8 @@ pub struct Overview {
     pub backlogs: Vec<Backlog>,
     /// Overdue and late flows.
     pub flows: Vec<FlowStatus>,
+    /// Declarations and traffic.
+    pub routing: Routing,
     /// Open incidents.
     pub incidents: Vec<IncidentRow>,
     /// Paused consumers.

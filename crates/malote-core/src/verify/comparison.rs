@@ -7,12 +7,12 @@
 //! ```
 
 use super::{
-    CatchUp, Consumer, Report, Unknown, Verdict,
+    CatchUp, Consumer, Report, RoutingCheck, Unknown, Verdict,
     event::{Event, Stage},
     report::{OutboxSummary, Tally},
 };
 use crate::{
-    Admission, Identity,
+    Admission, EventType, Identity,
     internal::{Extent, InboxEntry, OutboxEntry, Period},
 };
 use std::{
@@ -24,7 +24,8 @@ use std::{
 pub(super) const MAX_ABSENT: usize = if cfg!(test) { 200 } else { 50_000 };
 
 /// Compares outboxes with inboxes, a page at a time.
-pub struct Comparison {
+pub struct Comparison<'a> {
+    routing: RoutingCheck<'a>,
     consumers: Vec<Consumer>,
     outboxes: Vec<(Extent, OutboxSummary)>,
     absent: HashMap<(usize, Identity), Absent>,
@@ -50,9 +51,9 @@ pub struct Lookup {
 }
 
 impl Lookup {
-    /// The topics of its events.
+    /// The topics of its events that the consumer reads.
     pub fn topics(&self) -> BTreeSet<&str> {
-        self.events.iter().map(|event| &*event.topic).collect()
+        self.events.iter().filter(|event| event.expected_on.is_none()).map(|event| &*event.topic).collect()
     }
 
     /// The inbox rows to read.
@@ -61,16 +62,22 @@ impl Lookup {
     }
 }
 
-impl Comparison {
+impl<'a> Comparison<'a> {
     /// Starts a comparison that lists up to `listed` missing events.
     pub fn new(consumers: Vec<Consumer>, listed: usize) -> Self {
         Self {
+            routing: RoutingCheck::default(),
             consumers,
             outboxes: Vec::new(),
             absent: HashMap::new(),
             renamed: BTreeSet::new(),
             tally: Tally::new(listed),
         }
+    }
+
+    /// Also reports events that miss a consumer through a mistake in the routing.
+    pub fn with_routing(self, routing: RoutingCheck<'a>) -> Self {
+        Self { routing, ..self }
     }
 
     /// The consumers.
@@ -90,15 +97,25 @@ impl Comparison {
             (0..self.consumers.len()).map(|consumer| Lookup { consumer, events: Vec::new() }).collect();
         for entry in page {
             let Some(event) = self.read(outbox, entry) else { continue };
-            let mut has_consumer = false;
-            for (consumer, lookup) in self.consumers.iter().zip(&mut lookups).filter(|(of, _)| event.is_for(of)) {
+            let mut has_consumer = self.consumers.iter().any(|consumer| event.is_for(consumer));
+            let kind = EventType { name: event.kind.clone(), topic: event.topic.clone() };
+            let misrouted = match event.only_for {
+                None => self.routing.add(&self.outboxes[outbox].1.service, kind, has_consumer),
+                Some(_) => &[],
+            };
+            for (consumer, lookup) in self.consumers.iter().zip(&mut lookups) {
+                let event = match misrouted.iter().find(|(name, _)| *name == consumer.name) {
+                    Some((_, topic)) => Arc::new(event.misrouted(topic)),
+                    None if event.is_for(consumer) => event.clone(),
+                    None => continue,
+                };
                 has_consumer = true;
                 match consumer.store {
                     None => self.tally.add(&event, lookup.consumer, Verdict::Unknown),
                     _ if event.written_at < consumer.horizon => {
                         self.tally.add(&event, lookup.consumer, Verdict::TooOld)
                     }
-                    _ => lookup.events.push(event.clone()),
+                    _ => lookup.events.push(event),
                 }
             }
             self.outboxes[outbox].1.without_consumer += u64::from(!has_consumer);
@@ -134,7 +151,9 @@ impl Comparison {
             match event.find(&inbox) {
                 Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
                 None => {
-                    let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], catch_up(&event.topic));
+                    // a misrouted event is in no backlog
+                    let progress = if event.expected_on.is_some() { CatchUp::Done } else { catch_up(&event.topic) };
+                    let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], progress);
                     if verdict == Verdict::Missing && event.may_have_former_source(&inbox) {
                         self.renamed.insert(event.outbox);
                         verdict = Verdict::Unknown;
@@ -142,6 +161,14 @@ impl Comparison {
                     self.record_absent(event, lookup.consumer, verdict);
                 }
             }
+        }
+    }
+
+    /// Records a lookup whose inbox could not be read.
+    pub fn record_unreadable(&mut self, lookup: Lookup) {
+        for event in lookup.events {
+            let verdict = event.explain_absence(&self.consumers[lookup.consumer], CatchUp::Unknown);
+            self.record_absent(event, lookup.consumer, verdict);
         }
     }
 
@@ -188,6 +215,8 @@ impl Comparison {
                       database's name. A replay that includes them repeats their effects";
         let renamed = self.renamed.iter().map(|outbox| self.outboxes[*outbox].1.service.clone());
         unknown.extend(renamed.map(|name| Unknown { name, reason: reason.into() }));
-        self.tally.report(&self.consumers, self.outboxes, unknown, notes)
+        let mut report = self.tally.report(&self.consumers, self.outboxes, unknown, notes);
+        self.routing.complete(&mut report);
+        report
     }
 }

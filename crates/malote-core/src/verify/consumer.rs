@@ -6,7 +6,10 @@
 use crate::{
     Release,
     inspect::Replay,
-    internal::{Extent, ReleaseRow},
+    internal::{
+        Extent, ReleaseRow, pattern,
+        routing::similarity::{almost_matches, is_version},
+    },
     topology::{ServiceTopology, Topology},
 };
 use chrono::{DateTime, TimeDelta, Utc};
@@ -103,8 +106,16 @@ impl ConsumerStore<'_> {
         types.filter(|kind| Release::handle(&releases, kind)).cloned().collect()
     }
 
-    fn first_handled(&self, consumer: &str, kind: &str) -> Option<DateTime<Utc>> {
-        let releases = self.releases_of(consumer).filter(|release| release.types.iter().any(|known| known == kind));
+    /// Includes releases with a mistake in place of this subscription: a misspelling, or the name of its topic.
+    fn first_handled(&self, consumer: &str, kind: &str, topic: Option<&str>) -> Option<DateTime<Utc>> {
+        let latest = self.releases_of(consumer).max_by_key(|release| release.since)?;
+        let was_mistake = |former: &String| {
+            let name = former.split('=').next().unwrap_or(former);
+            !latest.types.contains(former)
+                && (almost_matches(name, kind) || (topic == Some(name) && !is_version(name, kind)))
+        };
+        let is_meant = |known: &String| known == kind || was_mistake(known);
+        let releases = self.releases_of(consumer).filter(|release| release.types.iter().any(is_meant));
         releases.map(|release| release.since).min()
     }
 
@@ -129,30 +140,44 @@ fn before(at: DateTime<Utc>, delta: TimeDelta) -> DateTime<Utc> {
 impl Consumer {
     fn new(name: &str, declared: Option<&ServiceTopology>, store: Option<&ConsumerStore<'_>>) -> Self {
         let declared_types: BTreeSet<String> =
-            declared.iter().flat_map(|service| &service.routes).map(|route| route.consumes.name.clone()).collect();
+            declared.iter().flat_map(|service| &service.routes).map(|route| pattern::key(&route.consumes)).collect();
         let recorded = store.map(|store| store.types(name)).filter(|types| !types.is_empty());
         let handler = |kind: &String| {
             // the topology may be older than the deployed release
             let declared = declared.filter(|_| declared_types.contains(kind) || kind == SAGA_NOTICE);
             let topics = declared.map(|service| service.topics().into_iter().collect());
-            (kind.clone(), Handler { since: store.and_then(|store| store.first_handled(name, kind)), topics })
+            let mut subscriptions = declared.iter().flat_map(|service| &service.routes).map(|route| &route.consumes);
+            let topic = subscriptions.find(|of| pattern::key(of) == *kind).map(|of| &*of.topic);
+            (kind.clone(), Handler { since: store.and_then(|store| store.first_handled(name, kind, topic)), topics })
         };
+        let mut handlers: BTreeMap<_, _> = recorded.as_ref().unwrap_or(&declared_types).iter().map(handler).collect();
+        // a type that a pattern has replaced keeps the date of its own first handler
+        for kind in store.into_iter().flat_map(|store| store.releases_of(name)).flat_map(|release| &release.types) {
+            let patterns = handlers.keys().filter(|key| pattern::covers(key, None, kind));
+            let topics: BTreeSet<_> = patterns.filter_map(|key| Some(key.rsplit_once('=')?.1.to_owned())).collect();
+            if !topics.is_empty() && !handlers.contains_key(kind) {
+                handlers.insert(kind.clone(), Handler { topics: Some(topics), ..handler(kind).1 });
+            }
+        }
         Self {
             name: name.to_owned(),
             store: store.map(|store| store.index),
             horizon: store.map_or(DateTime::<Utc>::MIN_UTC, ConsumerStore::horizon),
-            handlers: recorded.as_ref().unwrap_or(&declared_types).iter().map(handler).collect(),
+            handlers,
         }
+    }
+
+    fn handlers_of(&self, kind: &str, topic: &str) -> impl Iterator<Item = &Handler> {
+        self.handlers.iter().filter(move |(key, _)| pattern::covers(key, Some(topic), kind)).map(|(_, handler)| handler)
     }
 
     /// Whether it handles this type on this topic.
     pub(super) fn receives(&self, kind: &str, topic: &str) -> bool {
-        let handler = self.handlers.get(kind);
-        handler.is_some_and(|handler| handler.topics.as_ref().is_none_or(|topics| topics.contains(topic)))
+        self.handlers_of(kind, topic).any(|handler| handler.topics.as_ref().is_none_or(|topics| topics.contains(topic)))
     }
 
     /// Whether it got its handler for this type only after `at`.
-    pub(super) fn lacked_handler(&self, kind: &str, at: DateTime<Utc>) -> bool {
-        self.handlers.get(kind).and_then(|handler| handler.since).is_some_and(|since| at < since)
+    pub(super) fn lacked_handler(&self, kind: &str, topic: &str, at: DateTime<Utc>) -> bool {
+        self.handlers_of(kind, topic).map(|handler| handler.since).min().flatten().is_some_and(|since| at < since)
     }
 }

@@ -8,6 +8,8 @@ use std::collections::BTreeSet;
 pub struct Coverage<'a> {
     /// The declared services; it may be empty.
     pub topology: &'a Topology,
+    /// The same with the stored declarations.
+    pub deployed: &'a Topology,
     /// All consumers.
     pub consumers: &'a [Consumer],
     /// The services that have a store: by its name, or by the consumers and relays that have run on it.
@@ -26,7 +28,10 @@ impl Coverage<'_> {
         }
         let only = report.outboxes.first().filter(|_| self.is_single_store);
         let Some(name) = only.map(|outbox| outbox.service.clone()) else { return };
-        if self.needs_other_stores(report) {
+        // a stored declaration may omit what its service emits, so it can only show that one store is enough
+        let deployed = Self { topology: self.deployed, with_store: self.with_store.clone(), ..*self };
+        let emits = deployed.declared().any(|service| service.all_emitted().next().is_some());
+        if self.needs_other_stores(report) && (!emits || deployed.needs_other_stores(report)) {
             let reason = "no other store is configured, and it has events from or for other services; list their stores \
                           in malote.toml, and leave out --store and MALOTE_STORE; or list a flow document there that \
                           declares those events terminal";

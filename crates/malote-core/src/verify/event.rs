@@ -47,7 +47,7 @@ pub(super) enum Stage {
 }
 
 /// An outbox row, reduced to what the comparison needs.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Event {
     /// The index of its outbox.
     pub outbox: usize,
@@ -61,6 +61,8 @@ pub(super) struct Event {
     pub time: DateTime<Utc>,
     /// The consumer that a replay has addressed it to.
     pub only_for: Option<String>,
+    /// The topic on which its consumer expects it, if that is another.
+    pub expected_on: Option<String>,
     /// The inbox rows that may record it.
     pub rows: Vec<Admission>,
     stage: Stage,
@@ -94,10 +96,16 @@ impl Event {
             written_at,
             time,
             only_for,
+            expected_on: None,
             rows,
             stage,
             has_default_source,
         }
+    }
+
+    /// This event, for a consumer that expects it on `topic`.
+    pub fn misrouted(&self, topic: &str) -> Self {
+        Self { expected_on: Some(topic.to_owned()), ..self.clone() }
     }
 
     pub fn is_for(&self, consumer: &Consumer) -> bool {
@@ -129,7 +137,7 @@ impl Event {
             (Stage::Unpublished, _) | (_, CatchUp::Behind) => Verdict::Pending,
             (_, CatchUp::Unknown) => Verdict::Unknown,
             _ if self.time < consumer.horizon => Verdict::TooOld,
-            _ if consumer.lacked_handler(&self.kind, self.written_at) => Verdict::BeforeHandler,
+            _ if consumer.lacked_handler(&self.kind, &self.topic, self.written_at) => Verdict::BeforeHandler,
             _ => Verdict::Missing,
         }
     }

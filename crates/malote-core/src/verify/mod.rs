@@ -15,6 +15,7 @@ mod consumer;
 mod coverage;
 mod event;
 mod report;
+mod routing;
 #[cfg(test)]
 mod tests;
 
@@ -24,3 +25,4 @@ pub use consumer::{Consumer, ConsumerStore, consumers};
 pub use coverage::Coverage;
 pub use event::Verdict;
 pub use report::{Counts, MissingEvent, OutboxSummary, Outcome, Repair, Report, Route, Unknown};
+pub use routing::RoutingCheck;

@@ -242,3 +242,12 @@ proptest! {
         prop_assert_eq!(report.missing.iter().map(|event| event.id.as_u128()).collect::<Vec<_>>(), lost);
     }
 }
+
+#[test]
+fn a_loss_from_before_a_subscription_was_corrected_or_became_a_pattern_is_missing() {
+    for (former, current, missing) in [("paid", "p*=paid", 1), ("Paid", "paid", 1), ("sent", "*=paid", 0)] {
+        let releases = [release("ledger", &[former], 1000, 1), release("ledger", &[current], 0, 0)];
+        let report = compare(found(&Topology::default(), &releases), 1, vec![entry(1, 1)], &[], CatchUp::Done);
+        assert_eq!((report.total.missing, report.total.before_handler), (missing, 1 - missing), "{former}");
+    }
+}

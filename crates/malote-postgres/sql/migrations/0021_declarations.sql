@@ -15,7 +15,7 @@ CREATE TABLE malote.declaration (
     started_at  timestamptz NOT NULL DEFAULT malote.clock(),
     renewed_at  timestamptz NOT NULL DEFAULT malote.clock(),
     PRIMARY KEY (service, id)
-);
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 CREATE TABLE malote.traffic (
     service    text        NOT NULL,
@@ -29,7 +29,7 @@ CREATE TABLE malote.traffic (
     first_at   timestamptz NOT NULL,
     last_at    timestamptz NOT NULL,
     PRIMARY KEY (service, activity, topic, type)
-);
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- Consumers of an existing outbox may rely on the default topic, whatever is declared.
 INSERT INTO malote.setting (name, value)
@@ -81,6 +81,8 @@ BEGIN
         RETURN coalesce(topic, type);
     ELSIF EXISTS (SELECT FROM malote.declaration GROUP BY service HAVING bool_and(emits = '{}')) THEN
         RETURN coalesce(topic, type);
+    ELSIF NOT malote.is_strict_mode(NULL) THEN
+        RETURN coalesce(topic, type);
     ELSIF declared = '[]' THEN
         RAISE invalid_parameter_value USING MESSAGE = format('event type "%s" is not declared', type),
             HINT = format('Correct the type, or add it to the service''s "emits". Declared types: %s.',
@@ -94,10 +96,14 @@ BEGIN
 END
 $$;
 
--- Whether all services that emit this type are strict; or all services, if none declares it.
+-- Whether all services that emit this type are strict; or all services, if none declares it. A consumer without a
+-- declaration runs an earlier release, which is not strict.
 CREATE FUNCTION malote.is_strict_mode(type text) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT coalesce(bool_and(strict_mode) FILTER (WHERE emits ? type), bool_and(strict_mode), false) FROM malote.declaration
+    SELECT coalesce(bool_and(strict_mode) FILTER (WHERE emits ? type), bool_and(strict_mode) AND NOT EXISTS (
+               SELECT FROM malote.release WHERE seen_at > malote.clock() - interval '7 days'
+                                            AND consumer NOT IN (SELECT service FROM malote.declaration)), false)
+      FROM malote.declaration
 $$;
 
 -- They belong to the owner of the tables, even if a superuser migrates.

@@ -39,6 +39,8 @@ const TABLES: &[&str] = &[
     "setting",
     "skipped",
     "release",
+    "declaration",
+    "traffic",
     "flow",
     "recovered",
     "incident",

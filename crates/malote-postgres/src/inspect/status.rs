@@ -9,7 +9,7 @@ use crate::{
 };
 use malote_core::{
     inspect::{Holder, LeaderProcess, OutboxStatus, RelayStatus, Status},
-    internal::Overview,
+    internal::{Overview, routing::Routing},
     rows::{Columns, Unreadable},
     saga::{self, SagaCount},
 };
@@ -39,7 +39,16 @@ impl Inner {
             ("incidents", sql.list_incidents.with(&[("$1", &max_incidents.to_string())])),
             ("pauses", sql.list_pauses.clone()),
         ]);
+        parts.extend(self.routing_parts());
         overview(&self.fetch_combined(&parts).await?).map_err(sqlx::Error::Decode)
+    }
+
+    pub(crate) async fn routing(&self) -> Result<Routing, sqlx::Error> {
+        routing(&self.fetch_combined(&self.routing_parts()).await?).map_err(sqlx::Error::Decode)
+    }
+
+    fn routing_parts(&self) -> [Part; 2] {
+        [("declarations", self.sql.list_declarations.clone()), ("traffic", self.sql.list_traffic.clone())]
     }
 
     fn status_parts(&self) -> Vec<Part> {
@@ -91,9 +100,14 @@ fn overview(parts: &Combined) -> Result<Overview, Unreadable> {
         table_relays,
         backlogs: parts.all("backlogs")?,
         flows: parts.all("flows")?,
+        routing: routing(parts)?,
         incidents: parts.all("incidents")?,
         pauses: parts.all("pauses")?,
     })
+}
+
+fn routing(parts: &Combined) -> Result<Routing, Unreadable> {
+    Ok(Routing { declarations: parts.all("declarations")?, traffic: parts.all("traffic")? })
 }
 
 fn status(parts: &Combined) -> Result<Status, Unreadable> {

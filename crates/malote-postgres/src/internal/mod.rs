@@ -10,6 +10,7 @@ mod outbox;
 mod pauses;
 mod polls;
 mod requests;
+mod routing;
 mod stored;
 
 pub(crate) use outbox::bind_anchor;

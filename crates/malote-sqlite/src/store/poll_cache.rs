@@ -15,7 +15,7 @@
 
 use super::Sqlite;
 use crate::fsync::LastWrite;
-use malote_core::{Schedule, StoreError, inspect::Status, relay::Cursor};
+use malote_core::{Schedule, StoreError, inspect::Status, internal::routing::Routing, relay::Cursor};
 use sqlx::Connection;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -51,6 +51,7 @@ pub(super) struct PollCache {
     pub(super) suspended: Cached<()>,
     pub(super) acts: Cached<()>,
     pub(super) status: Cached<Status>,
+    pub(super) routing: Cached<Routing>,
     pub(super) types: Cached<()>,
     /// Where the relay of this process was when it renewed its lease.
     cursor: Mutex<Option<Cursor>>,

@@ -66,6 +66,7 @@ impl<S: Store> Relay<S> {
             producer: producer.clone(),
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
+            traffic: service.traffic.clone(),
             declared: settings.declares_topics.then(|| service.topology().emitted_topics().into_iter().collect()),
         };
         let (senders, events) = TopicSenders::new(context, &self.heartbeat, settings.backoff);

@@ -4,7 +4,7 @@
 
 use super::counters::Counters;
 use super::sender::{SenderEvent, SenderMessage, send_all};
-use crate::supervise::Heartbeat;
+use crate::{routing::TrafficMeter, supervise::Heartbeat};
 use malote_core::{Row, Transport, internal::Producer, retry::Backoff};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -22,6 +22,7 @@ pub(super) struct SendContext {
     pub producer: Option<Arc<dyn Producer>>,
     pub deadline: Duration,
     pub counters: Counters,
+    pub traffic: Arc<TrafficMeter>,
     /// The topics to create on first use; `None` for all.
     pub declared: Option<BTreeSet<String>>,
 }

@@ -39,6 +39,8 @@ pub(crate) struct Settings {
     pub only_relay: bool,
     /// Whether the topology has all that the service publishes. If not, a topic is created on first use.
     pub declares_topics: bool,
+    /// Whether suspected mistakes in the set-up are errors.
+    pub strict_mode: bool,
     /// The relay's settings.
     pub sending: crate::relay::RelaySettings,
     /// Polling intervals and internal time limits.
@@ -73,6 +75,7 @@ impl Default for Settings {
             relay: true,
             only_relay: false,
             declares_topics: true,
+            strict_mode: false,
             sending: crate::relay::RelaySettings::default(),
             timing,
         }
@@ -166,6 +169,13 @@ impl<S: Store> Service<S> {
     /// Sets the backoff used while the store or the transport is unavailable. Defaults to 50 ms, growing to 10 s.
     pub fn backoff(mut self, backoff: Backoff) -> Self {
         self.settings.backoff = backoff;
+        self
+    }
+
+    /// Treats suspected mistakes in the set-up as errors. They fail `malote status --check`, and the SQL function
+    /// `malote.publish()` refuses a type or topic that the service does not [declare](Self::emits).
+    pub fn strict_mode(mut self) -> Self {
+        self.settings.strict_mode = true;
         self
     }
 

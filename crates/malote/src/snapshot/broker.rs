@@ -7,6 +7,7 @@ use malote_core::{
     internal::{
         PartitionOwner,
         diagnosis::{Broker, Part, ServiceSnapshot, Unknown},
+        routing::deployed_topology,
     },
     topology::Topology,
 };
@@ -62,8 +63,13 @@ pub(crate) async fn read_owners(transport: &dyn Transport, group: &str, topics: 
 }
 
 async fn read_group(transport: &dyn Transport, service: &mut ServiceSnapshot, topology: &Topology, timeout: Duration) {
-    let Some(topics) = topology.services.iter().find(|of| of.name == service.name).map(|of| of.topics()) else {
-        let why = Unknown::Unavailable("no flow document names its topics (see `malote map --help`)");
+    let topology = deployed_topology(topology, [&service.routing]);
+    let named = |name: &str| topology.services.iter().find(|of| of.name == name);
+    // a store that is given by its URL is named after its database
+    let only = service.routing.latest().next().filter(|_| service.routing.latest().count() == 1);
+    let declared = named(&service.name).or_else(|| named(only?.service()));
+    let Some((group, topics)) = declared.map(|of| (&of.name, of.topics())) else {
+        let why = Unknown::Unavailable("no stored declaration or flow document names its topics");
         service.unknown.extend([(Part::Lag, why.clone()), (Part::Owners, why)]);
         return;
     };
@@ -71,21 +77,21 @@ async fn read_group(transport: &dyn Transport, service: &mut ServiceSnapshot, to
         (service.partitions, service.is_backlog_live) = (Some(Vec::new()), true);
         return;
     }
-    let lag = request(transport, transport.waiting(&service.name, &topics), timeout);
-    let (lag, owners) = join(lag, read_owners(transport, &service.name, &topics, timeout)).await;
+    let lag = request(transport, transport.waiting(group, &topics), timeout);
+    let (lag, owners) = join(lag, read_owners(transport, group, &topics, timeout)).await;
     match lag.map_err(Unknown::Failed).and_then(|lag| lag.ok_or(UNSUPPORTED)) {
-        Ok(lag) => set_backlog(service, &lag),
+        Ok(lag) => set_backlog(service, group, &lag),
         Err(why) => drop(service.unknown.insert(Part::Lag, why)),
     }
     service.partitions = owners.map_err(|why| service.unknown.insert(Part::Owners, why)).ok();
 }
 
 /// Replaces the reported backlog with the sum over all partitions. Keeps the reported age if the broker has none.
-fn set_backlog(service: &mut ServiceSnapshot, lag: &[PartitionBacklog]) {
-    let reported = service.backlogs.extract_if(.., |backlog| backlog.consumer == service.name).next();
+fn set_backlog(service: &mut ServiceSnapshot, group: &str, lag: &[PartitionBacklog]) {
+    let reported = service.backlogs.extract_if(.., |backlog| backlog.consumer == group).next();
     let oldest = lag.iter().filter_map(|partition| partition.age).max().map(|age| age.as_secs_f64());
     service.backlogs.extend((!lag.is_empty()).then(|| Backlog {
-        consumer: service.name.clone(),
+        consumer: group.to_owned(),
         messages: lag.iter().map(|partition| partition.unread.records).sum(),
         oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     }));

@@ -13,7 +13,7 @@ pub use service::read_service;
 
 use futures::future::join;
 use malote_core::{
-    internal::diagnosis::{Limits, ServiceSnapshot, Snapshot},
+    internal::diagnosis::{ServiceSnapshot, Snapshot},
     topology::Topology,
 };
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub type Services = (Vec<ServiceSnapshot>, Vec<(String, String)>);
 
 /// Awaits `services`, which calls [`read_service`] for each database, and reads the broker meanwhile.
 ///
-/// The topology names the topics of each service. `timeout` applies to each request to the broker.
+/// The topology names the topics of services without a stored declaration. `timeout` applies to each request to the broker.
 pub async fn gather(
     services: impl Future<Output = Services>,
     access: &BrokerAccess,
@@ -32,5 +32,5 @@ pub async fn gather(
 ) -> Snapshot {
     let ((mut services, unreachable), broker) = join(services, access.state(timeout)).await;
     access.read_groups(&broker, &mut services, topology, timeout).await;
-    Snapshot { services, unreachable, broker, limits: Limits::default() }
+    Snapshot { services, unreachable, broker, ..Snapshot::default() }
 }

@@ -17,6 +17,7 @@ mod busy;
 mod claim;
 mod consumer;
 mod crashes;
+mod declarations;
 mod dumps;
 mod edge;
 mod effects;

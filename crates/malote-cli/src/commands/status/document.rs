@@ -2,8 +2,12 @@
 
 use super::findings::Printer;
 use malote_console::secrets::redacted;
-use malote_core::internal::diagnosis::{Broker, Finding, Part, ServiceSnapshot, Snapshot};
+use malote_core::internal::{
+    diagnosis::{Broker, Finding, Part, ServiceSnapshot, Snapshot},
+    routing::{Declaration, Traffic},
+};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 pub fn of(snapshot: &Snapshot, findings: &[Finding], printer: &Printer<'_>) -> Vec<Value> {
     let broker = match &snapshot.broker {
@@ -33,6 +37,8 @@ fn state(service: &ServiceSnapshot) -> Value {
         ("backlogs", json!(service.backlogs)),
         ("unhandled", json!(service.unhandled)),
         ("suspended", json!(service.knows(Part::Suspended).then_some(&service.suspended))),
+        ("declarations", service.routing.declared().map(declaration).collect()),
+        ("traffic", service.routing.traffic.iter().map(traffic).collect()),
         ("flows", json!(service.flows)),
         ("stuck_flows", json!(service.stuck_flows)),
         ("incidents", json!(service.knows(Part::Incidents).then_some(&service.incidents))),
@@ -42,6 +48,26 @@ fn state(service: &ServiceSnapshot) -> Value {
         document[name] = value;
     }
     document
+}
+
+fn declaration(declaration: &Declaration) -> Value {
+    json!({
+        "service": declaration.service(),
+        "strict_mode": declaration.strict_mode,
+        "consumes": BTreeSet::from_iter(declaration.subscriptions()),
+        "emits": BTreeSet::from_iter(declaration.emitted()),
+    })
+}
+
+fn traffic(row: &Traffic) -> Value {
+    json!({
+        "service": row.service,
+        "activity": row.activity.as_str(),
+        "topic": row.event.topic,
+        "type": row.event.name,
+        "events": row.events,
+        "last_seconds": row.last.as_secs_f64(),
+    })
 }
 
 fn finding(finding: &Finding, printer: &Printer<'_>) -> Value {

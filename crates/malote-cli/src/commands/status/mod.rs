@@ -8,6 +8,7 @@ use crate::{
     connect::{database::DatabaseArgs, sources, store::Store, transport},
     input::{clock, when},
     output::{self, CommandError, Exit, ServiceRow, say, watch::Watch},
+    settings,
 };
 use malote::{
     snapshot::{BrokerAccess, gather, read_service},
@@ -87,7 +88,7 @@ impl Args {
         let unreachable = results.failed.into_iter().map(|failed| (failed.service, failed.row)).collect();
         let snapshot = gather(async { (services, unreachable) }, &broker, &topology, clock::timeout(BROKER_TIMEOUT));
         let limits = Limits { age: self.max_age, dead: self.max_dead, stuck: self.max_stuck };
-        Ok(Snapshot { limits, ..snapshot.await })
+        Ok(Snapshot { limits, strict_mode: settings::is_strict_mode(), ..snapshot.await })
     }
 
     /// Standard error says why a check fails, and what the figures of a JSON document lack.

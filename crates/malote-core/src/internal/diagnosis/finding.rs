@@ -7,7 +7,7 @@ pub struct Finding {
     pub service: Option<String>,
     /// What it is about.
     pub kind: Kind,
-    /// That of its kind, or a warning if it is within the [limits](super::Limits).
+    /// That of its kind, or a warning if it is within the [limits](super::Limits). Strict mode may raise it.
     pub severity: Severity,
     /// What was found, with its figures.
     pub summary: String,
@@ -98,6 +98,10 @@ kinds! {
     OutboxStopped = "outbox_stopped", Critical;
     /// An open incident.
     Incident = "incident", Critical;
+    /// A type is published on a topic that its consumer does not read.
+    MisroutedEvent = "misrouted_event", Critical;
+    /// A sidecar does not deliver a type that its service declares.
+    UndeliveredType = "undelivered_type", Critical;
     /// Events are not published in time.
     OutboxLag = "outbox_lag", Critical;
     /// Scheduled messages are not sent in time.
@@ -118,6 +122,12 @@ kinds! {
     ServiceDown = "service_down", Warning;
     /// No process publishes the service's events.
     NoRelay = "no_relay", Warning;
+    /// A subscription matches none of the events that it was probably meant for.
+    UnmatchedSubscription = "unmatched_subscription", Warning;
+    /// A published type or its topic is not declared.
+    UndeclaredEvent = "undeclared_event", Warning;
+    /// A process has started with questionable settings.
+    SettingsWarning = "settings_warning", Warning;
     /// A consumer is paused.
     Paused = "paused", Warning;
     /// No member of the consumer group owns a partition.
@@ -165,6 +175,10 @@ impl Finding {
     fn with_command(mut self, words: &[&str], is_for_service: bool) -> Self {
         self.commands.push(Command { words: words.iter().map(|&word| word.to_owned()).collect(), is_for_service });
         self
+    }
+
+    pub(super) fn critical_if(self, is_strict: bool) -> Self {
+        if is_strict { Self { severity: Severity::Critical, ..self } } else { self }
     }
 
     pub(super) fn warning_if(self, is_tolerated: bool) -> Self {

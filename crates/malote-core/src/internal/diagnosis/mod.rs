@@ -10,6 +10,7 @@
 //! `malote doctor` are another type, [`inspect::Finding`](crate::inspect::Finding).
 
 mod finding;
+mod routing;
 mod rules;
 mod snapshot;
 #[cfg(test)]
@@ -32,6 +33,7 @@ pub fn diagnose(snapshot: &Snapshot) -> Vec<Finding> {
     for service in &snapshot.services {
         findings.extend(rules::service(service, snapshot));
     }
+    findings.extend(routing::findings(snapshot));
     findings.sort_by_key(|finding| (Reverse(finding.severity), finding.kind));
     findings
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
-    internal::{IncidentRow, PartitionOwner, Pause, SuspendedType},
+    internal::{IncidentRow, PartitionOwner, Pause, SuspendedType, routing::Routing},
     saga,
 };
 use serde::Serialize;
@@ -19,6 +19,15 @@ pub struct Snapshot {
     pub broker: Broker,
     /// What is tolerated.
     pub limits: Limits,
+    /// Whether suspected mistakes are critical, whatever the services declare.
+    pub strict_mode: bool,
+}
+
+impl Snapshot {
+    /// Whether strict mode applies to a service's database.
+    pub fn is_strict(&self, service: &ServiceSnapshot) -> bool {
+        self.strict_mode || service.routing.latest().map(|declaration| declaration.strict_mode).min() == Some(true)
+    }
 }
 
 /// Up to these limits, a finding is only a warning.
@@ -72,6 +81,8 @@ pub struct ServiceSnapshot {
     pub flows: Vec<FlowStatus>,
     /// The flows that are overdue for longest.
     pub stuck_flows: Vec<FlowRow>,
+    /// The declarations and the traffic in its database.
+    pub routing: Routing,
     /// Its open incidents.
     pub incidents: Vec<IncidentRow>,
     /// Its paused consumers.
@@ -99,6 +110,8 @@ pub enum Part {
     Backlogs,
     /// [`ServiceSnapshot::flows`] and [`ServiceSnapshot::stuck_flows`].
     Flows,
+    /// [`ServiceSnapshot::routing`].
+    Routing,
     /// The backlog on the broker.
     Lag,
     /// [`ServiceSnapshot::partitions`].
@@ -117,6 +130,7 @@ impl Part {
             Self::Processes => "processes",
             Self::Backlogs => "reported backlogs",
             Self::Flows => "overdue flows",
+            Self::Routing => "declarations",
             Self::Lag => "consumer lag",
             Self::Owners => "partition owners",
             Self::AdoptedTables => "the backlog of an existing table",

@@ -26,6 +26,10 @@ pub struct Report {
     pub missing: Vec<MissingEvent>,
     /// The replays that deliver all missing events.
     pub repairs: Vec<Repair>,
+    /// Events that probably miss a consumer through a mistake in the routing. [`Self::unknown`] or a note names it.
+    pub unmatched: u64,
+    /// Other events that are neither declared nor consumed.
+    pub undeclared: u64,
     /// What could not be read.
     pub unknown: Vec<Unknown>,
     /// What else was not compared, or needs explaining.
@@ -175,6 +179,8 @@ pub struct Repair {
     pub consumer: String,
     /// The topic.
     pub topic: String,
+    /// The topic to replay to, if the consumer reads another.
+    pub to_topic: Option<String>,
     /// The type, if all missing events have the same.
     #[serde(rename = "type")]
     pub kind: Option<String>,

@@ -8,13 +8,20 @@ impl Report {
     /// The result in one sentence.
     pub fn headline(&self) -> String {
         let are = |n| if n == 1 { "1 event is".to_owned() } else { format!("{n} events are") };
+        let unhandled = self.undeclared + self.total.before_handler;
         match (self.outcome, self.total.arrived()) {
             (Outcome::Missing, _) => format!("{} missing.", are(self.total.missing)),
+            _ if self.unmatched > 0 => {
+                format!("{} may be missing through a mistake in the routing.", events(self.unmatched))
+            }
             (Outcome::Unknown, _) => "Whether events are missing is unknown: not everything could be read.".into(),
             (Outcome::Pending, _) => format!(
                 "{} pending: not published yet, or possibly in a backlog. No other event is missing.",
                 are(self.total.pending)
             ),
+            (Outcome::Complete, _) if unhandled > 0 => {
+                format!("{} not handled, as the notes explain. No other event is missing.", are(unhandled))
+            }
             (Outcome::Complete, 0) => "There were no events to compare.".into(),
             (Outcome::Complete, 1) => "Nothing is missing: 1 delivery was checked.".into(),
             (Outcome::Complete, n) => format!("Nothing is missing: {n} deliveries were checked."),

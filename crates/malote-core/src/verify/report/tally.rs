@@ -18,11 +18,14 @@ pub(in crate::verify) struct Tally {
     total: Counts,
     routes: BTreeMap<(usize, usize), Counts>,
     /// By outbox, consumer and topic: order holds within a topic, so one replay must cover all its types.
-    losses: BTreeMap<(usize, usize, String), Loss>,
+    losses: BTreeMap<(usize, usize, Topics), Loss>,
     /// The first missing events, by outbox, position and consumer.
     listed: BTreeMap<(usize, i64, usize), MissingEvent>,
     max_listed: usize,
 }
+
+/// The topic of an event, and the one on which its consumer expects it, if that is another.
+type Topics = (String, Option<String>);
 
 struct Loss {
     events: u64,
@@ -51,7 +54,8 @@ impl Tally {
     fn add_loss(&mut self, event: &Event, consumer: usize) {
         let at = event.written_at;
         let new = || Loss { events: 0, kind: Some(event.kind.clone()), first: at, last: at, oldest: at };
-        let loss = self.losses.entry((event.outbox, consumer, event.topic.clone())).or_insert_with(new);
+        let topics = (event.topic.clone(), event.expected_on.clone());
+        let loss = self.losses.entry((event.outbox, consumer, topics)).or_insert_with(new);
         loss.events += 1;
         loss.kind.take_if(|kind| *kind != event.kind);
         (loss.first, loss.last) = (loss.first.min(at), loss.last.max(at));
@@ -94,8 +98,8 @@ impl Tally {
             let (service, consumer) = names(outbox, consumer);
             MissingEvent { service, consumer, ..event }
         };
-        let repair = |((outbox, consumer, topic), loss): ((usize, usize, String), Loss)| {
-            loss.repair(&outboxes[outbox], &consumers[consumer].name, topic)
+        let repair = |((outbox, consumer, topics), loss): ((usize, usize, Topics), Loss)| {
+            loss.repair(&outboxes[outbox], &consumers[consumer].name, topics)
         };
         let routes: Vec<_> = self.routes.into_iter().map(route).collect();
         let missing = self.listed.into_iter().map(listed).collect();
@@ -109,17 +113,29 @@ impl Tally {
             _ => Outcome::Complete,
         };
         let outboxes = outboxes.into_iter().map(|(_, summary)| summary).collect();
-        Report { outcome, total: self.total, outboxes, routes, missing, repairs, unknown, notes }
+        Report {
+            outcome,
+            total: self.total,
+            outboxes,
+            routes,
+            missing,
+            repairs,
+            unmatched: 0,
+            undeclared: 0,
+            unknown,
+            notes,
+        }
     }
 }
 
 impl Loss {
-    fn repair(self, (extent, summary): &(Extent, OutboxSummary), consumer: &str, topic: String) -> Repair {
+    fn repair(self, (extent, summary): &(Extent, OutboxSummary), consumer: &str, (topic, to_topic): Topics) -> Repair {
         let later = |at: DateTime<Utc>, delta| at.checked_add_signed(delta).unwrap_or(at);
         Repair {
             service: summary.service.clone(),
             consumer: consumer.to_owned(),
             topic,
+            to_topic,
             kind: self.kind,
             events: self.events,
             // SQLite stores milliseconds

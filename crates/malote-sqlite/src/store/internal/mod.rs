@@ -9,6 +9,7 @@ mod open_flows;
 mod outbox;
 mod pauses;
 mod requests;
+mod routing;
 mod stored;
 
 impl malote_core::internal::TextEncoding for crate::Sqlite {}

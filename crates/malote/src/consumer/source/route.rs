@@ -5,7 +5,7 @@ use crate::consumer::{
     Consumer,
     message::{RoutedMessage, Suspicion},
 };
-use malote_core::{Delivery, RecordOffset, ServiceStore, Store};
+use malote_core::{Delivery, RecordOffset, ServiceStore, Store, internal::routing::Activity};
 use std::ops::ControlFlow;
 
 /// The routed records of one fetch.
@@ -38,9 +38,14 @@ impl<S: ServiceStore> Consumer<S> {
             self.retry_store(|| Box::pin(self.refresh_releases())).await?;
             let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
             others.iter().for_each(|message| self.report_skipped(message));
+            self.service
+                .traffic
+                .count(others.iter().filter_map(|of| Some((Activity::Skipped, &*of.lane.topic, of.kind()?))));
             ignored.extend(others.iter().filter_map(|message| message.offset().cloned()));
             messages = ours;
         }
+        let received = messages.iter().filter_map(|of| Some((Activity::Received, &*of.lane.topic, &*of.route?.kind)));
+        self.service.traffic.count(received);
         messages.iter_mut().for_each(|message| message.check_encoding(&self.service));
         self.examine_suspects(&mut messages).await?;
         ControlFlow::Continue(RoutedFetch { messages, ignored })

@@ -1,0 +1,131 @@
+//! What a process consumes and emits, as stored in its database.
+
+use super::Routing;
+use crate::{
+    EventType,
+    internal::pattern,
+    rows::{Columns, FromRow, Unreadable},
+    topology::{ServiceTopology, Topology},
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::time::Duration;
+use uuid::Uuid;
+
+/// The declaration of a process.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Declaration {
+    /// Its service's topology, without saga definitions.
+    pub topology: ServiceTopology,
+    /// The id of its [`Release`](crate::Release).
+    pub release: Uuid,
+    /// Whether suspected mistakes are errors.
+    pub strict_mode: bool,
+    /// Warnings about its settings, each with its fix.
+    pub warnings: Vec<String>,
+    /// Types that a sidecar's settings declare as consumed, but leave out of those to deliver.
+    pub undelivered: Vec<EventType>,
+}
+
+/// A row of the table `declaration`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoredDeclaration {
+    /// [`Declaration::id`], as computed by the release that stored it.
+    pub id: Uuid,
+    /// Its content.
+    pub declaration: Declaration,
+    /// The time since it was renewed.
+    pub age: Duration,
+}
+
+impl Declaration {
+    /// How often a declaration is renewed while its service has others.
+    pub const RENEWAL: Duration = Duration::from_secs(20);
+    /// How often the only declaration of a service is renewed.
+    const SOLE_RENEWAL: Duration = Duration::from_secs(24 * 3600);
+
+    /// The name of its service.
+    pub fn service(&self) -> &str {
+        &self.topology.name
+    }
+
+    /// Its stored form.
+    pub fn json(&self) -> String {
+        json!(self).to_string()
+    }
+
+    /// A hash of its content.
+    pub fn id(&self) -> Uuid {
+        Uuid::new_v5(&Uuid::NAMESPACE_OID, self.json().as_bytes())
+    }
+
+    /// The types that it may publish.
+    pub fn emitted(&self) -> impl Iterator<Item = &EventType> {
+        self.topology.all_emitted()
+    }
+
+    /// The types and patterns that it consumes.
+    pub fn subscriptions(&self) -> impl Iterator<Item = &EventType> {
+        self.topology.routes.iter().map(|route| &route.consumes)
+    }
+
+    /// A type is handled on any topic that the process reads, a pattern only on its own.
+    pub(super) fn handles(&self, event: &EventType) -> bool {
+        let on_topic = || self.subscriptions().filter(|of| of.topic == event.topic);
+        on_topic().any(|of| pattern::matches(&of.name, &event.name))
+            || (on_topic().next().is_some() && self.subscriptions().any(|of| of.name == event.name))
+    }
+}
+
+impl Routing {
+    /// Whether a running process has to store its declaration again.
+    pub fn needs_renewal(&self, service: &str, id: Uuid) -> bool {
+        let stored = || self.declarations.iter().filter(|stored| stored.declaration.service() == service);
+        let interval = if stored().count() > 1 { Declaration::RENEWAL } else { Declaration::SOLE_RENEWAL };
+        stored().find(|stored| stored.id == id).is_none_or(|own| own.age >= interval)
+    }
+
+    /// Whether some service has several declarations, as in a rolling deploy.
+    pub fn is_changing(&self) -> bool {
+        self.by_service().any(|all| all.len() > 1)
+    }
+}
+
+/// Adds stored declarations to the topology of the flow documents. A document may differ from what is deployed, so stored routes
+/// replace its routes.
+pub fn deployed_topology<'a>(documents: &Topology, stores: impl IntoIterator<Item = &'a Routing>) -> Topology {
+    let mut services = documents.services.clone();
+    for all in stores.into_iter().flat_map(Routing::by_service) {
+        let stored = || all.iter().map(|stored| &stored.declaration.topology);
+        let name = all[0].declaration.service();
+        let index = services.iter().position(|service| service.name == name).unwrap_or_else(|| {
+            services.push(ServiceTopology { name: name.to_owned(), ..ServiceTopology::default() });
+            services.len() - 1
+        });
+        let service = &mut services[index];
+        if stored().any(|stored| !stored.routes.is_empty()) {
+            service.routes.clear();
+        }
+        for stored in stored() {
+            add_missing(&mut service.routes, &stored.routes);
+            add_missing(&mut service.emits, &stored.emits);
+            add_missing(&mut service.terminal, &stored.terminal);
+        }
+    }
+    Topology { services }
+}
+
+fn add_missing<T: Clone + PartialEq>(all: &mut Vec<T>, more: &[T]) {
+    for item in more {
+        if !all.contains(item) {
+            all.push(item.clone());
+        }
+    }
+}
+
+impl FromRow for StoredDeclaration {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { id: row.get("id")?, declaration: row.json("content")?, age: row.get("age")? })
+    }
+}

@@ -1,0 +1,61 @@
+//! The tables `malote_declaration` and `malote_traffic`.
+
+use crate::store::{
+    Sqlite, WriterKind, failed,
+    record::{Query, text},
+    relay::millis,
+};
+use malote_core::{
+    StoreError,
+    inspect::InspectFuture,
+    internal::routing::{Declaration, Routing, RoutingStore, Traffic},
+};
+use serde_json::{Value, json};
+use sqlx::query;
+use std::time::Duration;
+
+impl RoutingStore for Sqlite {
+    fn save_declaration<'a>(&'a self, declaration: &'a Declaration, is_start: bool) -> InspectFuture<'a, ()> {
+        let for_own =
+            |sql: &'static str| query(sql).bind(text(declaration.service())).bind(declaration.id().to_string());
+        let prune = for_own(include_str!("../../../sql/prune_declarations.sql")).bind(millis(Declaration::RENEWAL));
+        let save = for_own(include_str!("../../../sql/save_declaration.sql")).bind(declaration.release.to_string());
+        let mut statements = vec![prune, save.bind(declaration.json()).bind(is_start)];
+        statements.extend(is_start.then(|| query(include_str!("../../../sql/clear_undeclared.sql"))));
+        Box::pin(write(self, "storing the declaration", statements))
+    }
+
+    fn save_traffic<'a>(&'a self, service: &'a str, counts: &'a [Traffic]) -> InspectFuture<'a, ()> {
+        let rows = counts.iter().map(|Traffic { activity, event, events, is_undeclared, first, last, .. }| {
+            let (topic, kind) = (text(&event.topic), text(&event.name));
+            json!([activity.as_str(), topic, kind, events, is_undeclared, millis(*first), millis(*last)])
+        });
+        let save = query(include_str!("../../../sql/save_traffic.sql")).bind(text(service));
+        let save = save.bind(Value::from_iter(rows).to_string()).bind(Traffic::MAX_ROWS as i64);
+        Box::pin(write(self, "storing event counts", vec![save, query(include_str!("../../../sql/prune_traffic.sql"))]))
+    }
+
+    fn routing(&self) -> InspectFuture<'_, Routing> {
+        let doing = "reading declarations and event counts";
+        Box::pin(self.cached(&self.0.poll_cache.routing, "", |routing, by| Some(aged(routing, by)), async move {
+            Ok(Routing {
+                declarations: self.find(doing, query(include_str!("../../../sql/list_declarations.sql"))).await?,
+                traffic: self.find(doing, query(include_str!("../../../sql/list_traffic.sql"))).await?,
+            })
+        }))
+    }
+}
+
+async fn write(store: &Sqlite, doing: &'static str, statements: Vec<Query<'_>>) -> Result<(), StoreError> {
+    let mut tx = store.lock_unsynced(WriterKind::Task).await?;
+    for statement in statements {
+        statement.execute(&mut *tx).await.map_err(failed(doing))?;
+    }
+    tx.commit(doing, || ()).await
+}
+
+fn aged(mut routing: Routing, by: Duration) -> Routing {
+    routing.declarations.iter_mut().for_each(|stored| stored.age += by);
+    routing.traffic.iter_mut().for_each(|row| (row.first, row.last) = (row.first + by, row.last + by));
+    routing
+}

@@ -1,0 +1,124 @@
+//! Stores the declaration of a process, and counts the types that it publishes, receives and skips.
+//!
+//! The observer's poll reads both tables, so a process writes only when something has changed.
+
+use crate::Service;
+use malote_core::{
+    Envelope, Release, ServiceStore, StoreError, chain,
+    inspect::ONLY_FOR,
+    internal::{
+        InternalStore,
+        routing::{Activity, Declaration, Novelty, Routing, TrafficCounter},
+    },
+    topology::ServiceTopology,
+};
+use std::{
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Instant,
+};
+use tokio::sync::watch;
+
+/// The counts of one service in this process.
+pub(crate) struct TrafficMeter {
+    service: Arc<str>,
+    counter: Mutex<TrafficCounter>,
+}
+
+impl TrafficMeter {
+    pub(crate) fn new(service: &str) -> Arc<Self> {
+        Arc::new(Self { service: service.into(), counter: Mutex::default() })
+    }
+
+    fn counter(&self) -> MutexGuard<'_, TrafficCounter> {
+        self.counter.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Counts events, each given by its topic and type. Logs the first skipped event of each.
+    pub(crate) fn count<'e>(&self, events: impl Iterator<Item = (Activity, &'e str, &'e str)>) {
+        let (service, now, mut counter) = (&*self.service, Instant::now(), self.counter());
+        for (activity, topic, kind) in events {
+            match counter.add(activity, topic, kind, now) {
+                Some(Novelty::NewType) if activity == Activity::Skipped => {
+                    tracing::info!(service, topic, r#type = kind, "skipping a type that no subscription matches");
+                }
+                Some(Novelty::Overflow) => {
+                    let activity = activity.as_str();
+                    tracing::warn!(service, topic, "some {activity} types are not tracked: too many, or too long");
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(crate) fn count_published(&self, batch: &[Envelope]) {
+        self.count(batch.iter().map(|event| {
+            let is_replay = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
+            (if is_replay { Activity::Replayed } else { Activity::Published }, &*event.topic, &*event.kind)
+        }));
+    }
+}
+
+/// Writes both tables for one process. A failure is logged, and does not stop the service.
+pub(crate) struct RoutingWriter<'s> {
+    store: &'s dyn InternalStore,
+    meter: &'s TrafficMeter,
+    /// `None` for a standalone relay, which does not know its service.
+    declaration: Option<Declaration>,
+    is_failing: bool,
+}
+
+impl<'s> RoutingWriter<'s> {
+    /// Stores the declaration. Returns `None` for a store that malote does not ship.
+    pub(crate) async fn start<S: ServiceStore>(service: &'s Service<S>) -> Option<Self> {
+        let store = service.store.internal()?;
+        let declaration = (!service.settings.only_relay).then(|| Declaration {
+            topology: ServiceTopology { sagas: Vec::new(), ..service.topology().clone() },
+            release: Release::id(&service.types()),
+            strict_mode: service.settings.strict_mode,
+            warnings: service.warnings.clone(),
+            undelivered: service.undelivered.clone(),
+        });
+        let mut writer = Self { store, meter: &service.traffic, declaration, is_failing: false };
+        if let Some(declaration) = &writer.declaration {
+            let saved = store.save_declaration(declaration, true).await;
+            writer.report(saved);
+        }
+        Some(writer)
+    }
+
+    /// Writes what is due after each poll, and the remaining counts when the polls end.
+    pub(crate) async fn run(mut self, mut polls: watch::Receiver<Routing>) {
+        loop {
+            let is_last = polls.changed().await.is_err();
+            let routing = polls.borrow_and_update().clone();
+            let written = self.write(&routing, is_last).await;
+            self.report(written);
+            if is_last {
+                return;
+            }
+        }
+    }
+
+    async fn write(&self, routing: &Routing, is_last: bool) -> Result<(), StoreError> {
+        let (service, now) = (&*self.meter.service, Instant::now());
+        if let Some(own) = self.declaration.as_ref().filter(|own| !is_last && routing.needs_renewal(service, own.id()))
+        {
+            self.store.save_declaration(own, false).await?;
+        }
+        // during a deploy, events are compared with the old declaration before it expires
+        let is_due = is_last || routing.is_changing() || self.meter.counter().is_due(now);
+        let counts = if is_due { self.meter.counter().unsaved(service, routing, now) } else { Vec::new() };
+        if !counts.is_empty() {
+            self.store.save_traffic(service, &counts).await?;
+            self.meter.counter().mark_saved(&counts);
+        }
+        Ok(())
+    }
+
+    fn report(&mut self, result: Result<(), StoreError>) {
+        let was_failing = std::mem::replace(&mut self.is_failing, result.is_err());
+        if let (Err(error), false) = (result, was_failing) {
+            tracing::warn!(service = %self.meter.service, "routing mistakes may go unreported: {}", chain(&error));
+        }
+    }
+}
