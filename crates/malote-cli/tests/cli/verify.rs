@@ -51,7 +51,7 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     let report = cli.json_of(1, "verify --limit 2");
     assert_eq!(counts(&report), json!({"handled": 1, "missing": 3}));
     assert_eq!(column(&report["missing"], "key"), ["b", "b"]);
-    assert_eq!(counts(&cli.json_of(2, "verify --since 'in 1h'")), json!({}));
+    assert_eq!(counts(&cli.json("verify --since 'in 1h'")), json!({}));
     let (text, _) = cli.ends(1, "verify --limit 1");
     assert!(text.contains("and 2 more") && text.contains("3 events are missing."), "{text}");
 
