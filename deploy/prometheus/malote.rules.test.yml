@@ -412,6 +412,21 @@ tests:
               summary: 'The positions in the outbox of ledger went back, and its relay publishes nothing.'
               runbook: docs/operating/alarms.md#maloteoutboxstopped
 
+  - name: an identity conflict, and a wait that may end by itself
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="identity_conflict", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="identity_pending", severity="warning"}', values: '0 1x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteHeldBack, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteHeldBack
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'A process of ledger is held back by its identity check.'
+              runbook: docs/operating/alarms.md#maloteheldback
+
   - name: a finding of the kind broker_unreachable that lasts, and one that has cleared
     interval: 1m
     input_series:

@@ -251,6 +251,15 @@ groups:
           summary: 'The positions in the outbox of {{ $labels.service }} went back, and its relay publishes nothing.'
           runbook: docs/operating/alarms.md#maloteoutboxstopped
 
+      - alert: MaloteHeldBack
+        expr: max by (service) (malote_findings{kind=~"identity_conflict|identity_contested|consumer_choice"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A process of {{ $labels.service }} is held back by its identity check.'
+          runbook: docs/operating/alarms.md#maloteheldback
+
       - alert: MaloteBrokerUnreachable
         expr: max by (service) (malote_findings{kind="broker_unreachable"}) > 0
         for: 1m

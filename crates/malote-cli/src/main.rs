@@ -97,6 +97,7 @@ enum Command {
     Pause(pause::Args),
     /// Resume a paused consumer
     Resume(pause::Args),
+    Identity(identity::Args),
     Erase(erase::Args),
     Prune(prune::Args),
     Migrate(migrate::Args),
@@ -171,6 +172,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Resolve(args) => args.run().await,
             Command::Pause(args) => args.run(Switch::Pause).await,
             Command::Resume(args) => args.run(Switch::Resume).await,
+            Command::Identity(args) => args.run().await,
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,
             Command::Migrate(args) => migrate::run(&args).await,

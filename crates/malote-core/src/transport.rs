@@ -93,6 +93,12 @@ pub trait Transport: Send + Sync + 'static {
         None
     }
 
+    /// Where processes claim their stores' identities, if the transport supports that.
+    #[doc(hidden)]
+    fn claims(&self) -> Option<&dyn crate::internal::identity::ClaimRegistry> {
+        None
+    }
+
     /// Joins `group` and starts delivering `topics`. A group without a position starts at the
     /// oldest record.
     fn subscribe<'a>(

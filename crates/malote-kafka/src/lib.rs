@@ -31,6 +31,7 @@
 //! # }
 //! ```
 
+mod claims;
 mod config;
 mod lag;
 mod log;
@@ -44,7 +45,7 @@ pub use config::{Builder, ConfigError, OAuthToken};
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Tracked},
+    internal::{PartitionOwner, Tracked, identity::ClaimRegistry},
 };
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -63,6 +64,7 @@ pub(crate) struct KafkaShared {
     config: Builder,
     topics: Topics,
     readers: lag::LagReaders,
+    claims: claims::Claims,
     /// Records that the next publishers send singly, since one of them may be at fault; see
     /// [`publisher`].
     suspects: Arc<AtomicUsize>,
@@ -89,9 +91,11 @@ impl Kafka {
     pub(crate) fn start(config: Builder) -> Result<Self, ConfigError> {
         let topics = Topics::new(&config)?;
         config.check()?;
-        let (readers, suspects, assignments) = Default::default();
+        let (readers, claims, suspects, assignments) = Default::default();
         let read_ahead = subscription::ReadAhead::of_process();
-        Ok(Self { shared: Arc::new(KafkaShared { config, topics, readers, suspects, assignments, read_ahead }) })
+        Ok(Self {
+            shared: Arc::new(KafkaShared { config, topics, readers, claims, suspects, assignments, read_ahead }),
+        })
     }
 
     /// The configured partition count, or else that of new topics.
@@ -149,7 +153,12 @@ impl Transport for Kafka {
 
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         let shared = self.shared.clone();
+        shared.claims.forget_cluster();
         Box::pin(async move { Ok(Box::new(publisher::KafkaPublisher::start(shared).await?) as Box<dyn Publisher>) })
+    }
+
+    fn claims(&self) -> Option<&dyn ClaimRegistry> {
+        Some(&*self.shared)
     }
 
     fn subscribe<'a>(

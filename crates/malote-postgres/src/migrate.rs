@@ -44,6 +44,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
             include_str!("../sql/migrations/0022_publish.sql")
         ),
     ),
+    (23, "identities", include_str!("../sql/migrations/0023_identities.sql")),
 ];
 
 /// The version of the tables that this library knows.

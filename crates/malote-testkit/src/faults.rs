@@ -193,6 +193,10 @@ impl Transport for Faulty {
         })
     }
 
+    fn claims(&self) -> Option<&dyn malote_core::internal::identity::ClaimRegistry> {
+        self.inner.claims()
+    }
+
     fn subscribe<'a>(
         &'a self,
         group: &'a str,

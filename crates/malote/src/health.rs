@@ -49,6 +49,7 @@ impl State {
 pub struct Health {
     parts: Arc<Mutex<BTreeMap<String, PartHealth>>>,
     changed: Arc<watch::Sender<()>>,
+    is_private: bool,
 }
 
 /// The state a part has reported, and its latest failure.
@@ -57,6 +58,7 @@ struct PartHealth {
     failure: Option<RecentFailure>,
     outage: Outage,
     is_auxiliary: bool,
+    held_back: Option<String>,
 }
 
 /// A part's latest failure, until it expires.
@@ -91,6 +93,29 @@ impl Health {
     /// Adds a part that does not count for readiness.
     pub(crate) fn add_auxiliary(&self, part: &str) {
         self.lock().insert(part.to_owned(), PartHealth { is_auxiliary: true, ..PartHealth::new() });
+    }
+
+    pub(crate) fn set_held_back(&self, part: &str, why: Option<String>) {
+        self.lock().entry(part.to_owned()).or_insert_with(PartHealth::new).held_back = why;
+    }
+
+    /// Marks a handle whose `/ready` has a port of its own, and so may name databases and hosts.
+    #[doc(hidden)]
+    pub fn on_private_port(self) -> Self {
+        Self { is_private: true, ..self }
+    }
+
+    /// Like [`held_back`](Self::held_back), for `/ready`, which may be part of a public router.
+    #[doc(hidden)]
+    pub fn held_back_for_clients(&self) -> Vec<String> {
+        let general = "The identity check holds a service back. Run `malote status` for both sides and the remedy.";
+        self.held_back().into_iter().map(|why| if self.is_private { why } else { general.to_owned() }).collect()
+    }
+
+    /// Returns why identity checks hold services back. Unlike errors, these texts never contain data.
+    #[doc(hidden)]
+    pub fn held_back(&self) -> Vec<String> {
+        self.lock().values().filter_map(|part| part.held_back.clone()).collect()
     }
 
     /// Logs a reminder if a part's outage is due for one.
@@ -177,7 +202,7 @@ fn log_failure(part: &str, notice: Notice, why: &str, level: Level) {
 
 impl PartHealth {
     fn new() -> Self {
-        Self { reported: State::Starting, failure: None, outage: Outage::NONE, is_auxiliary: false }
+        Self { reported: State::Starting, failure: None, outage: Outage::NONE, is_auxiliary: false, held_back: None }
     }
 
     fn record(&mut self, state: &State, backoff: Backoff, now: Instant) {

@@ -194,6 +194,7 @@ pub mod edge;
 mod flow_rules;
 mod gathering;
 mod health;
+mod identity;
 mod janitor;
 mod no_connection;
 mod observer;

@@ -100,7 +100,7 @@ impl Runtime {
     /// Adds a relay for an existing outbox table. It appears as `name` in metrics and readiness.
     pub fn with_claim_relay<C: ClaimSource>(mut self, name: &str, relay: AdoptedRelay<C>) -> Self {
         let (name, relay) = (Arc::<str>::from(name), Arc::new(relay));
-        self.starts.push(Box::new(move |tasks, context| start_claims(&name, &relay, tasks, context.stall)));
+        self.starts.push(Box::new(move |tasks, context| start_claims(&name, &relay, tasks, *context)));
         self
     }
 

@@ -35,10 +35,12 @@ use std::{
 
 /// A service: its database, its transport, and the handlers of its messages.
 ///
-/// Its name is also its consumer group and the `source` of its events, so it has to stay the same. Run it with a
+/// Its name is also its consumer group and the `source` of its events, so a change needs `malote identity`. Run it with a
 /// [`Runtime`](crate::Runtime); any number of processes may run the same service.
 pub struct Service<S: Store> {
     pub(crate) name: Arc<str>,
+    /// The first name of a renamed consumer.
+    pub(crate) original_name: Arc<std::sync::OnceLock<String>>,
     pub(crate) store: S,
     pub(crate) transport: Arc<dyn Transport>,
     pub(crate) routes: HashMap<String, Registration<S>>,
@@ -97,6 +99,7 @@ impl<S: Store> Service<S> {
     pub fn new(name: &str, store: S, transport: Arc<dyn Transport>) -> Self {
         Self {
             name: name.into(),
+            original_name: Arc::default(),
             store,
             transport,
             routes: HashMap::new(),
@@ -376,6 +379,11 @@ impl<S: Store> Service<S> {
     /// Identifies this release: the types it handles, and the flows whose end it detects.
     pub(crate) fn types(&self) -> Vec<String> {
         self.routes.keys().cloned().chain(self.expectations.iter().map(Expectation::mark)).collect()
+    }
+
+    /// The name from which idempotency keys are derived, which a rename does not change.
+    pub(crate) fn key_name(&self) -> &str {
+        self.original_name.get().map_or(&self.name, String::as_str)
     }
 
     /// Returns the retry policy for messages of this type.

@@ -260,6 +260,17 @@ impl Heartbeat {
         self.report(State::Working);
     }
 
+    /// Reports that the task waits to start.
+    pub(crate) fn starting(&self) {
+        self.report(State::Starting);
+    }
+
+    /// Sets the state without a probation period, with the reason that `/ready` shows.
+    pub(crate) fn set_held_back(&self, state: State, why: Option<String>) {
+        self.0.health.set_held_back(&self.0.name, why);
+        self.0.health.set(&self.0.name, state);
+    }
+
     /// Reports that another process does the work.
     pub(crate) fn standby(&self) {
         self.report(State::Standby);

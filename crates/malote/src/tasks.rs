@@ -5,6 +5,7 @@ use crate::{
     AdoptedRelay, Timing,
     backlog::BacklogMonitor,
     consumer::{Consumer, Engine},
+    identity::{IdentityCheck, IdentityGate, Role, Subject},
     janitor::Janitor,
     observer::Observer,
     pause::{PauseGate, StartTask},
@@ -17,6 +18,7 @@ use crate::{
 };
 use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, internal::delivery::Origin, retry::Backoff};
 use std::{sync::Arc, time::Duration};
+use tokio::sync::Mutex;
 
 /// What the tasks of all services share.
 #[derive(Clone, Copy)]
@@ -41,11 +43,19 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     let patient = attempt.max(stall * 20);
     let part = |task, limit| Part { service: service.name.clone(), task, limit, backoff: service.settings.backoff };
     let shared_service = || service.clone();
-    let mut tasks = StoreTasks { tasks, store: &service.store, pause: PauseGate::new(service.clone()) };
+    let subject = service.store.internal().map(|store| Subject {
+        name: service.name.clone(),
+        types: service.routes.keys().filter(|_| !service.settings.only_relay).cloned().collect(),
+        original_name: service.original_name.clone(),
+        store: store.identities(),
+        transport: service.transport.clone(),
+    });
+    let identity = check_identity(tasks, part("identity", stall), subject, timing);
+    let mut tasks = StoreTasks { tasks, identity, store: &service.store, pause: PauseGate::new(service.clone()) };
     if service.settings.relay {
         let (service, limit) = (shared_service(), stall.max(service.settings.lease * 2));
         let position = Position::new(service.store.clone(), |store| Some(store));
-        tasks.keep(part("relay", limit), move |heartbeat| {
+        tasks.keep_gated(part("relay", limit), Role::Relay, move |heartbeat| {
             relay(service.clone(), position.clone(), process_id, heartbeat)
         });
     }
@@ -64,32 +74,57 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
         }
         let engine = Engine::new(shared_service(), process_id);
         let shared_engine = engine.clone();
-        tasks.keep_delivering(part("consumer", attempt), application.clone(), move |heartbeat| {
+        tasks.keep_delivering(part("consumer", attempt), Role::Consumer, application.clone(), move |heartbeat| {
             consume(shared_engine.clone(), heartbeat)
         });
-        tasks.keep_delivering(part("retries", attempt), application, move |heartbeat| retry(engine.clone(), heartbeat));
+        tasks.keep_delivering(part("retries", attempt), Role::Local, application, move |heartbeat| {
+            retry(engine.clone(), heartbeat)
+        });
         let service = shared_service();
-        tasks.keep_unless_paused(part("backlog", stall), move |heartbeat| monitor_backlog(service.clone(), heartbeat));
+        tasks.keep_unless_paused(part("backlog", stall), Role::Local, move |heartbeat| {
+            monitor_backlog(service.clone(), heartbeat)
+        });
     }
     if let Some(sagas) = &service.sagas {
         let (coordinator, limit) = (sagas.coordinator().clone(), service.settings.retry.deadline);
         let work = service.work.clone();
-        tasks.keep(part("sagas", stall.max(limit.saturating_mul(2))), move |heartbeat| {
+        tasks.keep_gated(part("sagas", stall.max(limit.saturating_mul(2))), Role::Local, move |heartbeat| {
             let worker = ActionWorker::new(coordinator.clone(), limit, timing.saga_poll, work.clone(), heartbeat);
             async move { Ok(worker.run().await?) }
         });
     }
     let service = shared_service();
-    tasks.keep_unless_paused(part("timers", stall), move |heartbeat| fire_timers(service.clone(), heartbeat));
+    tasks.keep_unless_paused(part("timers", stall), Role::Local, move |heartbeat| {
+        fire_timers(service.clone(), heartbeat)
+    });
     let (service, janitor) = (shared_service(), part("janitor", patient));
     tasks.tasks.mark_auxiliary(&janitor);
     tasks.keep(janitor, move |heartbeat| run_janitor(service.clone(), process_id, heartbeat));
+}
+
+/// Starts the identity check, and returns the gate that it controls.
+fn check_identity(tasks: &mut Supervisor, part: Part, subject: Option<Subject>, timing: Timing) -> IdentityGate {
+    let Some(subject) = subject else {
+        tracing::info!(service = %part.service, "identity not checked: the identity tables are missing or not accessible");
+        return IdentityGate::open();
+    };
+    let gate = IdentityGate::default();
+    let check = Arc::new(Mutex::new(IdentityCheck::new(subject, gate.clone(), timing)));
+    tasks.keep(part, move |heartbeat| {
+        let check = check.clone();
+        async move {
+            check.lock().await.run(&heartbeat).await;
+            Ok(())
+        }
+    });
+    gate
 }
 
 /// Starts tasks that use a store.
 struct StoreTasks<'a, S: ServiceStore> {
     tasks: &'a mut Supervisor,
     store: &'a S,
+    identity: IdentityGate,
     pause: Arc<PauseGate<S>>,
 }
 
@@ -103,27 +138,37 @@ impl<S: ServiceStore> StoreTasks<'_, S> {
         self.tasks.keep(part, move |heartbeat| until_failover(store.clone(), Box::pin(start(heartbeat))));
     }
 
+    /// The same for a task that the identity check can hold back.
+    fn keep_gated<F>(&mut self, part: Part, role: Role, start: impl Fn(Heartbeat) -> F + Send + Sync + 'static)
+    where
+        F: Future<Output = Ended> + Send + 'static,
+    {
+        let (gate, start): (_, StartTask) = (self.identity.clone(), Arc::new(move |beat| Box::pin(start(beat))));
+        self.keep(part, move |heartbeat| gate.clone().run(role, heartbeat, start.clone()));
+    }
+
     /// The same for a task that rests while an operator has paused the consumer.
-    fn keep_unless_paused<F>(&mut self, part: Part, start: impl Fn(Heartbeat) -> F + Send + Sync + 'static)
+    fn keep_unless_paused<F>(&mut self, part: Part, role: Role, start: impl Fn(Heartbeat) -> F + Send + Sync + 'static)
     where
         F: Future<Output = Ended> + Send + 'static,
     {
         let (pause, start): (_, StartTask) = (self.pause.clone(), Arc::new(move |beat| Box::pin(start(beat))));
-        self.keep(part, move |heartbeat| pause.clone().run(heartbeat, start.clone()));
+        self.keep_gated(part, role, move |heartbeat| pause.clone().run(heartbeat, start.clone()));
     }
 
     /// The same for a task that also rests while a sidecar's application is down.
     fn keep_delivering<F>(
         &mut self,
         part: Part,
+        role: Role,
         application: Option<Availability>,
         start: impl Fn(Heartbeat) -> F + Send + Sync + 'static,
     ) where
         F: Future<Output = Ended> + Send + 'static,
     {
-        let Some(application) = application else { return self.keep_unless_paused(part, start) };
+        let Some(application) = application else { return self.keep_unless_paused(part, role, start) };
         let start: StartTask = Arc::new(move |beat| Box::pin(start(beat)));
-        self.keep_unless_paused(part, move |heartbeat| application.clone().while_up(heartbeat, start.clone()));
+        self.keep_unless_paused(part, role, move |heartbeat| application.clone().while_up(heartbeat, start.clone()));
     }
 }
 
@@ -145,17 +190,21 @@ pub(crate) fn start_claims<C: ClaimSource>(
     name: &Arc<str>,
     relay: &Arc<AdoptedRelay<C>>,
     tasks: &mut Supervisor,
-    stall: Duration,
+    TaskContext { stall, timing, .. }: TaskContext,
 ) {
     let part = |task, limit| Part { service: name.clone(), task, limit, backoff: Backoff::default() };
     let (service, publishing) = (name.clone(), relay.clone());
-    // a batch may use the transport's whole timeout
-    tasks.keep(part("relay", stall + relay.longest()), move |heartbeat| {
+    let gate = check_identity(tasks, part("identity", stall), relay.identity(name.clone()), timing);
+    let publish: StartTask = Arc::new(move |heartbeat| {
         let (service, relay) = (service.clone(), publishing.clone());
-        async move {
+        Box::pin(async move {
             relay.run(&service, heartbeat.stop(), Some(&heartbeat)).await;
             Ok(())
-        }
+        })
+    });
+    // a batch may use the transport's whole timeout
+    tasks.keep(part("relay", stall + relay.longest()), move |heartbeat| {
+        gate.clone().run(Role::Relay, heartbeat, publish.clone())
     });
     let (service, watched) = (name.clone(), relay.clone());
     tasks.keep(part("observer", stall), move |heartbeat| {

@@ -60,6 +60,12 @@ pub struct Timing {
     pub outage_grace: Duration,
     /// How long the list of a service's releases is cached. A new release waits twice as long before it consumes.
     pub release_cache: Duration,
+    /// The interval between renewals of a process's claim on its store's identity.
+    pub identity_poll: Duration,
+    /// How long a claim lasts.
+    pub identity_lease: Duration,
+    /// How long a rival's claim must last to prove that it is renewed, and then be gone before a takeover.
+    pub identity_grace: Duration,
     /// The default of [`Service::lease`](crate::Service::lease).
     pub lease: Duration,
     /// How long tasks have to stop once running handlers and calls have ended, unless [`Runtime::grace`](crate::Runtime::grace)
@@ -105,6 +111,9 @@ impl Timing {
         janitor_interval: HOUR,
         outage_grace: Duration::from_millis(200),
         release_cache: Duration::from_millis(100),
+        identity_poll: Duration::from_secs(1),
+        identity_lease: Duration::from_secs(3),
+        identity_grace: Duration::from_secs(4),
         lease: HOUR,
         grace: Duration::from_secs(60),
         handler_grace: Duration::MAX,
@@ -146,6 +155,9 @@ impl Default for Timing {
             janitor_interval: Duration::from_secs(60),
             outage_grace: malote_core::deadlines::SETTLED,
             release_cache: Duration::from_millis(500),
+            identity_poll: Duration::from_secs(5),
+            identity_lease: Duration::from_secs(12),
+            identity_grace: Duration::from_secs(15),
             lease: Duration::from_secs(5),
             grace: Duration::from_secs(5),
             handler_grace: Duration::MAX,

@@ -9,6 +9,7 @@ pub mod dead;
 pub mod demo;
 pub mod doctor;
 pub mod erase;
+pub mod identity;
 #[cfg(not(files_only))]
 pub mod log;
 pub mod map;

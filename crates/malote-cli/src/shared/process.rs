@@ -22,7 +22,7 @@ pub async fn serve(
         };
         CommandError::new("--http", format!("cannot listen on {address}: {error}{hint}"))
     })?;
-    let routes = edge::with_fallbacks(edge::health_routes(health));
+    let routes = edge::with_fallbacks(edge::health_routes(health.on_private_port()));
     let at = listener.local_addr().map_or_else(|_| address.to_owned(), |at| at.to_string());
     tracing::info!("/health, /ready and /metrics are served at http://{at}");
     Ok(Some(tokio::spawn(edge::serve(listener, routes, stop.clone()))))

@@ -14,7 +14,7 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.complains(2, "log", &["run `malote log migrate`"]);
     cli.prints(1, "doctor", &["malote log migrate"]);
     cli.prints(0, "log migrate --sql --schema events", &["CREATE TABLE \"events\".batch"]);
-    cli.prints(0, "log migrate", &["2 migrations applied"]);
+    cli.prints(0, "log migrate", &["3 migrations applied"]);
     cli.prints(0, "log retention 3d", &["at least 3days"]);
     cli.prints(0, "doctor", &["log retention", "no group blocks it"]);
 

@@ -11,6 +11,7 @@ mod databases;
 mod diagnosis;
 mod documented;
 mod former_names;
+mod identity;
 mod input;
 mod layout;
 mod log;

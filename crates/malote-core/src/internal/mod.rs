@@ -14,6 +14,7 @@ pub mod diagnosis;
 mod encoding;
 mod failover;
 mod group;
+pub mod identity;
 mod incidents;
 mod lanes;
 pub mod log;
@@ -58,6 +59,7 @@ pub trait InternalStore:
     + Failovers
     + Deliveries
     + HasPolls
+    + identity::Identities
     + Incidents
     + Lanes
     + OpenFlows
@@ -77,6 +79,7 @@ impl<S> InternalStore for S where
         + Failovers
         + Deliveries
         + HasPolls
+        + identity::Identities
         + Incidents
         + Lanes
         + OpenFlows

@@ -46,6 +46,9 @@ pub struct StoredOffset {
 }
 
 impl StoredOffset {
+    /// The owner of an offset that a renamed consumer has inherited, and its new group has not committed.
+    pub const INHERITED: i64 = 0;
+
     /// Whether the database still has everything that `owner` committed, whose last save was `saved`. After a change of
     /// server the offset proves nothing, because the commits that followed the last save may be lost.
     pub fn is_intact(&self, owner: i64, saved: i64) -> bool {

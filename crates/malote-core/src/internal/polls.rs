@@ -66,6 +66,8 @@ pub struct Overview {
     pub incidents: Vec<IncidentRow>,
     /// Paused consumers.
     pub pauses: Vec<Pause>,
+    /// The results of identity checks.
+    pub registrations: Vec<super::identity::Registration>,
 }
 
 /// The outbox positions whose writers were asked to notify the relay. Empty if writers have taken them all already.

@@ -44,6 +44,7 @@ impl Start {
         let PartitionState { group, first, end, .. } = *state;
         let recent = state.recent.min(end).max(first);
         let same_topic = stored.and_then(|stored| Some(stored.topic_id.as_ref()? == state.topic_id.as_ref()?));
+        let is_inherited = stored.is_some_and(|stored| stored.owner == StoredOffset::INHERITED);
         let stored = stored.map(|stored| stored.offset);
         let known = [stored, group.map(GroupOffset::offset)].into_iter().flatten();
         let (lowest, reached) = (known.clone().min().unwrap_or(first), known.max().unwrap_or(first));
@@ -60,6 +61,7 @@ impl Start {
                 (lowest.min(end), Some(Jump::WentBack(reached)), lowest)
             }
             _ if truncated => (reset.unwrap_or(lowest.min(recent)), Some(Jump::Truncated(reached)), first),
+            (Some(stored), _) if is_inherited => (stored, None, stored),
             (None, None) => (first, None, first),
             (None, Some(Tracked(group))) if group > 0 => (group.min(recent), Some(Jump::NotStored(group)), group),
             (Some(stored), None) if (same_topic.is_none() || state.group_follows_log) && stored > first => {

@@ -97,6 +97,11 @@ pub trait ClaimSource: Send + Sync + 'static {
     fn standing(&self) -> impl Future<Output = Result<Option<TableStatus>, StoreError>> + Send {
         async { Ok(None) }
     }
+    /// The identity tables of the table's database, if it has them.
+    #[doc(hidden)]
+    fn identities(&self) -> Option<std::sync::Arc<dyn crate::internal::identity::Identities>> {
+        None
+    }
     /// Where the log's receipts are stored, if they can be.
     #[doc(hidden)]
     fn receipt_store(&self) -> Option<&dyn crate::internal::ReceiptStore> {

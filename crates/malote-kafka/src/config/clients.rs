@@ -21,6 +21,11 @@ impl Builder {
         Ok(())
     }
 
+    /// A setting of the user's.
+    pub(crate) fn setting(&self, key: &str) -> Option<&str> {
+        self.settings.get(key).map(String::as_str)
+    }
+
     /// Applies the user's settings, except those that begin with one of `not`.
     fn apply_user_settings(&self, config: &mut ClientConfig, not: &[&str]) {
         for (key, value) in &self.settings {

@@ -254,7 +254,8 @@ impl Builder {
         self
     }
 
-    /// Sets the client id for the broker's logs and quotas. Defaults to `malote`.
+    /// Sets the client id for the broker's logs and quotas. Defaults to `malote`, and for a service's consumer to
+    /// `malote.claim-…`, which identifies its database. With another id, a second database under its name goes unnoticed.
     pub fn client_id(self, id: impl Into<String>) -> Self {
         self.set("client.id", id)
     }

@@ -50,6 +50,10 @@ impl KafkaSubscription {
             topics.iter().map(|topic| shared.topics.count(topic).unwrap_or(shared.config.default_partitions())).sum();
         let read_ahead = shared.read_ahead.take();
         let mut config = shared.config.consumer(group, read_ahead.of_each(partitions));
+        if let Some(client_id) = shared.claims.client_id(group) {
+            config.set("client.id", client_id);
+        }
+        shared.claims.forget_cluster();
         let events = Events::new(config.get("debug").is_some());
         if tracked {
             crate::config::track(&mut config);

@@ -39,7 +39,7 @@ use malote_core::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, Class, DeadLetter, GivenUpBy, ReadRow, StoreError,
     TableStatus,
     inspect::LeaderProcess,
-    internal::{Receipt, ReceiptStore, UnmarkedRows},
+    internal::{Receipt, ReceiptStore, UnmarkedRows, identity::Identities},
     wire::verbatim::is_topic,
 };
 use mark::Marking;
@@ -76,6 +76,7 @@ pub struct Adopted {
     /// Whether malote's tables can record the publishing process.
     names_process: bool,
     records_incidents: bool,
+    has_identity: bool,
     /// The table's insert and delete counts when it was adopted.
     before: (i64, i64),
     seen: Arc<Seen>,
@@ -162,6 +163,7 @@ impl Adopted {
             force_row_security: adoption.force_row_security,
             time_mark: if let Marking::Time(column) = roles.marking { Some(column.clone()) } else { None },
             names_process: about.try_get("names_process")?,
+            has_identity: about.try_get("has_identity")?,
             records_incidents: about.try_get("records_incidents")?,
             before: (0, 0),
             seen: Arc::default(),
@@ -380,6 +382,10 @@ impl ClaimSource for Adopted {
         }
         let recorded = self.inner.say_who_publishes(&self.name, process, leads).await;
         recorded.map_err(|error| self.inner.failed("recording the relay of an adopted table", error))
+    }
+
+    fn identities(&self) -> Option<Arc<dyn Identities>> {
+        self.has_identity.then(|| Postgres { inner: self.inner.clone() }.identities())
     }
 
     fn receipt_store(&self) -> Option<&dyn ReceiptStore> {

@@ -45,6 +45,9 @@ const TABLES: &[&str] = &[
     "recovered",
     "incident",
     "consumer_offset",
+    "store_identity",
+    "registration",
+    "consumer_name",
     "pause",
     "token_key",
 ];

@@ -38,6 +38,7 @@ impl Inner {
             ("flows", counted(&sql.status_flows)),
             ("incidents", sql.list_incidents.with(&[("$1", &max_incidents.to_string())])),
             ("pauses", sql.list_pauses.clone()),
+            ("registrations", sql.list_registrations.clone()),
         ]);
         parts.extend(self.routing_parts());
         overview(&self.fetch_combined(&parts).await?).map_err(sqlx::Error::Decode)
@@ -103,6 +104,7 @@ fn overview(parts: &Combined) -> Result<Overview, Unreadable> {
         routing: routing(parts)?,
         incidents: parts.all("incidents")?,
         pauses: parts.all("pauses")?,
+        registrations: parts.all("registrations")?,
     })
 }
 

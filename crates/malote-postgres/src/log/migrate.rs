@@ -33,6 +33,7 @@ const MIGRATIONS: &[(&str, &[&str])] = &[
             include_str!("../../sql/log/0002_privileges.sql"),
         ],
     ),
+    ("log_identities", &[include_str!("../../sql/log/0003_identities.sql")]),
 ];
 
 /// The delay before a migration that could not lock a table is retried.

@@ -11,6 +11,7 @@
 mod admin;
 mod builder;
 mod call;
+mod claims;
 mod database;
 mod groups;
 mod member;
@@ -29,7 +30,7 @@ use database::Database;
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked},
+    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked, identity::ClaimRegistry},
 };
 use std::{
     sync::{Arc, Once},
@@ -154,6 +155,10 @@ impl Transport for Log {
     }
 
     fn receipts(&self) -> Option<&dyn ReceiptIssuer> {
+        Some(&*self.0)
+    }
+
+    fn claims(&self) -> Option<&dyn ClaimRegistry> {
         Some(&*self.0)
     }
 

@@ -120,11 +120,12 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
     }
 }
 
-/// Adds the columns of `add_tracking.sql` if they are missing, and commits.
+/// Adds the columns of `add_tracking.sql` and the tables of `add_claims.sql` if they are missing, and commits.
 fn add_tracking(tx: rusqlite::Transaction<'_>) -> rusqlite::Result<()> {
     if !tx.prepare("SELECT 1 FROM pragma_table_info('topic') WHERE name = 'uid'")?.exists([])? {
         tx.execute_batch(include_str!("../../sql/embedded/add_tracking.sql"))?;
     }
+    tx.execute_batch(include_str!("../../sql/embedded/add_claims.sql"))?;
     tx.commit()
 }
 

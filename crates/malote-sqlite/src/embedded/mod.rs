@@ -17,6 +17,7 @@
 //! serialises them, and each detects the others' commits by the file's change counter.
 
 mod append;
+mod claims;
 mod control;
 mod groups;
 mod heartbeat;
@@ -32,12 +33,15 @@ mod writer;
 use malote_core::{
     BoxFuture, Envelope, PartitionBacklog, PartitionLag, Publisher, Report, Reports, Subscription, TopicRetention,
     Transport, TransportError,
-    internal::{PartitionOwner, Tracked},
+    internal::{
+        PartitionOwner, Tracked,
+        identity::{ClaimRegistry, TransportIdentity},
+    },
     wire,
 };
 use member::Member;
 use std::{path::Path, sync::Arc, time::Duration};
-use tokio::sync::oneshot;
+use tokio::sync::{OnceCell, oneshot};
 
 /// The embedded log. Clones share it.
 #[derive(Clone)]
@@ -47,6 +51,7 @@ struct LogInner {
     settings: Builder,
     writer: queue::JobQueue,
     members: members::LocalMembers,
+    identity: OnceCell<TransportIdentity>,
 }
 
 /// How to open an [`Embedded`].
@@ -110,7 +115,7 @@ impl Builder {
         let opened = tokio::task::spawn_blocking(move || {
             let members = members::LocalMembers::default();
             let writer = writer::start(&path, &self, &members)?;
-            Ok(Embedded(Arc::new(LogInner { settings: self, writer, members })))
+            Ok(Embedded(Arc::new(LogInner { settings: self, writer, members, identity: OnceCell::new() })))
         });
         opened.await.map_err(|stopped| TransportError::transient(doing, stopped))?
     }
@@ -207,6 +212,10 @@ impl Transport for Embedded {
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         let publisher: Box<dyn Publisher> = Box::new(LogPublisher { log: self.clone() });
         Box::pin(async move { Ok(publisher) })
+    }
+
+    fn claims(&self) -> Option<&dyn ClaimRegistry> {
+        Some(&*self.0)
     }
 
     fn subscribe<'a>(

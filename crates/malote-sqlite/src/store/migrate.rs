@@ -25,6 +25,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (14, "pauses", include_str!("../../sql/migrations/0014_pauses.sql")),
     (15, "suspended", include_str!("../../sql/migrations/0015_suspended.sql")),
     (16, "declarations", include_str!("../../sql/migrations/0016_declarations.sql")),
+    (17, "identities", include_str!("../../sql/migrations/0017_identities.sql")),
 ];
 
 /// The version of the tables that this library knows.

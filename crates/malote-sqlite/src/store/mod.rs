@@ -63,7 +63,7 @@ use std::{
     error::Error,
     path::PathBuf,
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicI64, Ordering},
     },
     time::Duration,
@@ -77,6 +77,7 @@ pub struct Sqlite(Arc<Inner>);
 
 struct Inner {
     path: PathBuf,
+    instance: OnceLock<String>,
     /// The single write connection, used only with a permit; its options; and its transaction's state.
     writer: Arc<Mutex<Option<SqliteConnection>>>,
     options: SqliteConnectOptions,
@@ -185,6 +186,7 @@ impl Builder {
             synced_up_to: AtomicI64::new(0),
             wal: Wal::of(&path),
             path,
+            instance: OnceLock::new(),
             writer: Arc::default(),
             options,
             writing: tx_guard::TxGuard::default(),

@@ -9,6 +9,10 @@ use malote_sqlite::Embedded;
 use rusqlite::{Connection, StatementStatus};
 use std::path::Path;
 
+/// Files with several statements, which seldom run.
+const SCRIPTS: &[&str] =
+    &["schema.sql", "add_tracking.sql", "add_claims.sql", "migrations.sql", "rename_consumer.sql", "detach_store.sql"];
+
 /// The statements of a folder that are compiled again when their values change.
 fn compiled_again(folder: &str, database: &Path) -> Vec<String> {
     let connection = Connection::open(database).unwrap();
@@ -17,7 +21,7 @@ fn compiled_again(folder: &str, database: &Path) -> Vec<String> {
     for file in Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).read_dir().unwrap() {
         let file = file.unwrap().path();
         let name = file.file_name().unwrap().to_str().unwrap().to_owned();
-        if file.is_dir() || ["schema.sql", "add_tracking.sql", "migrations.sql"].contains(&&*name) {
+        if file.is_dir() || SCRIPTS.contains(&&*name) {
             continue;
         }
         let text = std::fs::read_to_string(&file).unwrap();

@@ -72,7 +72,9 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         let content = Content::decode(&place.topic, &record);
         let event = content.envelope();
         let only_for = event.and_then(|event| event.headers.iter().find(|(name, _)| name == ONLY_FOR));
-        if only_for.is_some_and(|(_, consumer)| **consumer != *engine.service.name) {
+        if only_for
+            .is_some_and(|(_, consumer)| **consumer != *engine.service.name && **consumer != *engine.service.key_name())
+        {
             return Err(place);
         }
         // an unreadable record has a lane to itself

@@ -36,7 +36,9 @@ async fn ready(extract::State(health): extract::State<Health>) -> Response {
         return Body(json!({"status": "ready", "parts": parts})).into_response();
     }
     let detail = "Not every part is at work; `parts` says which, and the log says why.";
-    Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).with("parts", parts).into_response()
+    let problem = Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).with("parts", parts);
+    let held_back = health.held_back_for_clients();
+    if held_back.is_empty() { problem } else { problem.with("held_back", held_back) }.into_response()
 }
 
 /// The state as one word. Reasons go to the log only, because they may reveal internals.

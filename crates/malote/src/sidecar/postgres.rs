@@ -16,7 +16,12 @@ use malote_postgres::{
     Postgres, Tx,
     tokens::{self, Attempt, TokenKey},
 };
-use std::{collections::HashMap, error::Error, sync::Arc, time::Duration};
+use std::{
+    collections::HashMap,
+    error::Error,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
 use tokio::{
     sync::Mutex,
     time::{Instant, timeout_at},
@@ -63,6 +68,7 @@ pub fn mount(
     let Subscriptions { events, commands, at_least_once, timeout, by_type } = subscriptions;
     let application = PostgresApplication {
         service: service.name.clone(),
+        original_name: service.original_name.clone(),
         outbox: service.outbox(),
         availability: Availability::new(endpoint.clone(), timeout),
         endpoint,
@@ -87,6 +93,7 @@ pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
 
 struct PostgresApplication {
     service: Arc<str>,
+    original_name: Arc<OnceLock<String>>,
     outbox: Outbox<Postgres>,
     endpoint: Arc<dyn Endpoint>,
     availability: Availability,
@@ -153,9 +160,10 @@ impl PostgresApplication {
         if Instant::now() + timeout > deadline {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
+        let name = self.original_name.get().map_or(consumer, String::as_str);
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
-            None => Uuid::new_v5(&event.id, format!("{consumer}\n{}", event.source).as_bytes()).to_string(),
+            None => Uuid::new_v5(&event.id, format!("{name}\n{}", event.source).as_bytes()).to_string(),
         };
         let sent = Instant::now();
         let failure = match self.endpoint.send(Request { event, idempotency_key, token, trace, timeout }).await {

@@ -7,6 +7,7 @@ use malote_core::{
     internal::{
         PartitionOwner,
         diagnosis::{Broker, Part, ServiceSnapshot, Unknown},
+        identity::TransportIdentity,
         routing::deployed_topology,
     },
     topology::Topology,
@@ -34,6 +35,12 @@ impl BrokerAccess {
             Self::Failed(why) => Broker::Unreachable(why.clone()),
             Self::Transport(transport) => read_reachability(&**transport, timeout).await,
         }
+    }
+
+    /// Without it, the services' transports are still compared with each other.
+    pub(super) async fn identity(&self, broker: &Broker, timeout: Duration) -> Option<TransportIdentity> {
+        let (Self::Transport(transport), Broker::Reachable) = (self, broker) else { return None };
+        request(&**transport, transport.claims()?.identity(), timeout).await.ok()?
     }
 
     /// Adds each service's backlog and partition owners, if the broker is reachable.

@@ -32,5 +32,6 @@ pub async fn gather(
 ) -> Snapshot {
     let ((mut services, unreachable), broker) = join(services, access.state(timeout)).await;
     access.read_groups(&broker, &mut services, topology, timeout).await;
-    Snapshot { services, unreachable, broker, ..Snapshot::default() }
+    let transport = access.identity(&broker, timeout).await;
+    Snapshot { services, unreachable, broker, transport, ..Snapshot::default() }
 }

@@ -48,8 +48,19 @@ pub(crate) async fn observe(
 }
 
 fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
-    let Overview { status, unhandled, suspended, settings, table_relays, backlogs, flows, routing, incidents, pauses } =
-        overview;
+    let Overview {
+        status,
+        unhandled,
+        suspended,
+        settings,
+        table_relays,
+        backlogs,
+        flows,
+        routing,
+        incidents,
+        pauses,
+        registrations,
+    } = overview;
     let (name, processes) = (name.to_owned(), processes(&status.relays, &settings, table_relays));
     ServiceSnapshot {
         name,
@@ -62,6 +73,7 @@ fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
         routing,
         incidents,
         pauses,
+        registrations,
         ..Default::default()
     }
 }
@@ -84,6 +96,7 @@ async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<Ser
             service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS).await).unwrap_or_default();
             service.pauses = known(unknown, Part::Pauses, store.pauses().await).unwrap_or_default();
             service.routing = known(unknown, Part::Routing, store.routing().await).unwrap_or_default();
+            service.registrations = known(unknown, Part::Identities, store.registrations().await).unwrap_or_default();
             let suspended = store.suspended(Status::COUNTED as u32 + 1).await;
             service.suspended = known(unknown, Part::Suspended, suspended).unwrap_or_default();
         }

@@ -26,6 +26,7 @@ mod error_conversions;
 mod first_service;
 mod flows;
 mod frozen;
+mod identities;
 mod identity;
 mod idle;
 mod janitor;

@@ -18,6 +18,8 @@ mod recovery;
 #[allow(dead_code)]
 #[path = "../../../../crates/malote/tests/runtime/releases/rollout.rs"]
 mod rollout;
+#[path = "../../../../crates/malote/tests/runtime/identities/takeover.rs"]
+mod takeover;
 
 use malote::{Transport, kafka::Kafka, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{
@@ -31,6 +33,18 @@ fn connect(bootstrap: &str, prefix: &str, partitions: u32) -> Arc<dyn Transport>
     // the shortest session that the broker allows
     let kafka = Kafka::builder(bootstrap).partitions(partitions).session(Duration::from_secs(6)).connect().unwrap();
     Arc::new(Prefixed { inner: kafka, prefix: prefix.into() })
+}
+
+mod own_broker {
+    use super::{common::TestStore, takeover::*, *};
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_copied_file_waits_for_a_takeover_on_kafka() {
+        let Some(broker) = servers::Kafka::start_or_skip() else { return };
+        let kafka = Kafka::builder(broker.bootstrap()).partitions(4).session(Duration::from_secs(6)).connect().unwrap();
+        let (store, path) = Sqlite::shared("ledger").await.unwrap();
+        Box::pin(a_copy_waits_for_a_takeover(store, async || copy_file(&path).await, Arc::new(kafka))).await;
+    }
 }
 
 /// The entry point of a process that calls until it is killed.

@@ -91,6 +91,7 @@ impl Gate {
             Ok(whole) => self.report.recovered(kind, target, whole - ended),
             Err(open) => self.report.violations.push(format!("no recovery from {kind:?} {target}: {open:#?}")),
         }
+        self.report.violations.extend(std::mem::take(&mut self.operator.false_alarms));
         if let Some(mut hung) = self.hung_primary.take() {
             hung.kill9().expect("it dies");
         }

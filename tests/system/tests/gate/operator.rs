@@ -1,15 +1,31 @@
 //! An operator who follows docs/operating/recovery.md, and does nothing that the command has not asked for.
 
 use serde_json::Value;
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 use system_tests::System;
 
 const CONFIRMED: [&str; 3] = ["--reason", "the gate", "--yes"];
+/// Findings about mistakes in the setup, which no fault may cause.
+const SETUP_FINDINGS: &[&str] = &[
+    "identity_conflict",
+    "identity_contested",
+    "consumer_choice",
+    "different_transports",
+    "misrouted_event",
+    "undelivered_type",
+    "unmatched_subscription",
+    "undeclared_event",
+    "settings_warning",
+];
 
 #[derive(Default)]
 pub struct Operator {
     /// What was reported, by kind: incidents, and `missing` for events.
     pub reports: BTreeMap<String, u64>,
+    pub false_alarms: BTreeSet<String>,
     can_verify: Option<bool>,
 }
 
@@ -34,6 +50,8 @@ impl Operator {
     pub fn attend(&mut self, system: &System) -> Vec<String> {
         let (code, status) = json(system, &["status", "--check"]);
         let findings = || list(&status).flat_map(|service| list(&service["findings"]));
+        let alarms = findings().filter(|finding| SETUP_FINDINGS.iter().any(|kind| finding["kind"] == *kind));
+        self.false_alarms.extend(alarms.map(|finding| format!("false {}: {}", finding["kind"], finding["summary"])));
         let mut open = Vec::new();
         if code != Some(0) {
             let summaries = Vec::from_iter(findings().map(|finding| &finding["summary"]));

@@ -94,6 +94,10 @@ macro_rules! kinds {
 kinds! {
     /// The broker does not answer.
     BrokerUnreachable = "broker_unreachable", Critical;
+    /// The service is held back, because another database uses its identity.
+    IdentityConflict = "identity_conflict", Critical;
+    /// A new consumer name waits for an operator's choice.
+    ConsumerChoice = "consumer_choice", Critical;
     /// The outbox's positions went back, and the relay waits for a reset.
     OutboxStopped = "outbox_stopped", Critical;
     /// An open incident.
@@ -120,6 +124,12 @@ kinds! {
     Unreadable = "unreadable", Unknown;
     /// No process of the service runs.
     ServiceDown = "service_down", Warning;
+    /// The service is held back, and may still start by itself.
+    IdentityPending = "identity_pending", Warning;
+    /// Another database waits for this one's identity.
+    IdentityContested = "identity_contested", Warning;
+    /// Services use different transports.
+    DifferentTransports = "different_transports", Warning;
     /// No process publishes the service's events.
     NoRelay = "no_relay", Warning;
     /// A subscription matches none of the events that it was probably meant for.

@@ -10,6 +10,7 @@
 //! `malote doctor` are another type, [`inspect::Finding`](crate::inspect::Finding).
 
 mod finding;
+mod identity;
 mod routing;
 mod rules;
 mod snapshot;
@@ -30,6 +31,7 @@ pub const SAGA_CODE_SECONDS: f64 = 180.0;
 pub fn diagnose(snapshot: &Snapshot) -> Vec<Finding> {
     let mut findings = Vec::from_iter(rules::broker(snapshot));
     findings.extend(snapshot.unreachable.iter().map(|(service, why)| rules::database(service, why)));
+    findings.extend(identity::findings(snapshot));
     for service in &snapshot.services {
         findings.extend(rules::service(service, snapshot));
     }

@@ -104,7 +104,7 @@ fn has_standalone_relay(service: &ServiceSnapshot) -> bool {
 }
 
 fn down(service: &ServiceSnapshot) -> Option<Finding> {
-    if !service.is_down() {
+    if !service.is_down() || super::identity::is_held_back(service) {
         return None;
     }
     let summary = match service.processes.leader() {

@@ -2,7 +2,11 @@
 
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
-    internal::{IncidentRow, PartitionOwner, Pause, SuspendedType, routing::Routing},
+    internal::{
+        IncidentRow, PartitionOwner, Pause, SuspendedType,
+        identity::{Registration, TransportIdentity},
+        routing::Routing,
+    },
     saga,
 };
 use serde::Serialize;
@@ -17,6 +21,8 @@ pub struct Snapshot {
     pub unreachable: Vec<(String, String)>,
     /// The broker.
     pub broker: Broker,
+    /// The identity of the configured transport, if known.
+    pub transport: Option<TransportIdentity>,
     /// What is tolerated.
     pub limits: Limits,
     /// Whether suspected mistakes are critical, whatever the services declare.
@@ -89,6 +95,8 @@ pub struct ServiceSnapshot {
     pub pauses: Vec<Pause>,
     /// Paused consumers that the running service does not have, such as a former name.
     pub ineffective_pauses: Vec<String>,
+    /// The identity checks of the services that run on its database.
+    pub registrations: Vec<Registration>,
     /// The partitions that it consumes, with their owners; `None` if unknown.
     pub partitions: Option<Vec<PartitionOwner>>,
     /// The parts that are unknown. Their fields above are empty.
@@ -112,6 +120,8 @@ pub enum Part {
     Flows,
     /// [`ServiceSnapshot::routing`].
     Routing,
+    /// [`ServiceSnapshot::registrations`].
+    Identities,
     /// The backlog on the broker.
     Lag,
     /// [`ServiceSnapshot::partitions`].
@@ -131,6 +141,7 @@ impl Part {
             Self::Backlogs => "reported backlogs",
             Self::Flows => "overdue flows",
             Self::Routing => "declarations",
+            Self::Identities => "identities",
             Self::Lag => "consumer lag",
             Self::Owners => "partition owners",
             Self::AdoptedTables => "the backlog of an existing table",

@@ -56,7 +56,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// The key is the same for every attempt, and differs between sources that use the same event id. Which source owns
     /// the plain id is committed before the call, since the process may die during it.
     async fn idempotency_key(&self, envelope: &Envelope) -> Result<IdempotencyKey, ExecutionError> {
-        let name = &self.service.name;
+        let name = self.service.key_name();
         let mut id = envelope.id;
         if !is_sealed(envelope) {
             let mut tx = self.begin().await?;

@@ -25,7 +25,7 @@ use super::{
     counters::Counters,
     sender::{refusal, unreadable},
 };
-use crate::{SystemClock, supervise::Heartbeat};
+use crate::{SystemClock, identity::Subject, supervise::Heartbeat};
 use leader_record::LeaderRecord;
 use losses::Losses;
 use malote_core::{
@@ -116,6 +116,12 @@ impl<C: ClaimSource> AdoptedRelay<C> {
             () = &mut run => {}
             _ = stop => { token.cancel(); run.await; }
         }
+    }
+
+    /// `None` if the table's database has no identity.
+    pub(crate) fn identity(&self, name: Arc<str>) -> Option<Subject> {
+        let (store, transport) = (self.source.identities()?, self.transport.clone());
+        Some(Subject { name, types: Vec::new(), original_name: Arc::default(), store, transport })
     }
 
     /// How long a batch may take.

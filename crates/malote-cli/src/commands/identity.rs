@@ -1,0 +1,137 @@
+//! `malote identity`.
+
+use crate::{
+    connect::database::{DatabaseArgs, Service},
+    output::{self, CommandError, Exit, plain, say},
+    shared::confirm::{ActionArgs, action_failed, not_blank},
+};
+use malote::StoreError;
+use malote_core::internal::{
+    diagnosis::Kind,
+    identity::{Identities, IdentityAction},
+};
+use serde_json::json;
+
+/// Resolve a conflict between two databases, or confirm a new service name
+///
+/// A service is held back while another database uses its identity, or when its name is new and a stopped consumer of its
+/// database has handled the same types. `malote status` shows which. Running processes follow the decision within seconds.
+#[derive(clap::Args)]
+pub struct Args {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(clap::Subcommand)]
+enum Command {
+    /// Make this database the active one, and hold back the other
+    ///
+    /// Applies to all services in this database that are running, or start within 10 minutes.
+    Takeover(Options),
+    /// Make a copy independent of its original
+    ///
+    /// It can then run beside the original under another service name. It also publishes the pending and scheduled events
+    /// that were copied.
+    Detach(Options),
+    /// Continue a stopped consumer under a new name, without repeating anything
+    ///
+    /// Moves its offsets, inbox, parked messages and dead letters in one transaction.
+    Continue {
+        /// The new service name
+        #[arg(value_parser = not_blank)]
+        name: String,
+        /// The earlier consumer
+        #[arg(long, value_name = "NAME", value_parser = not_blank)]
+        from: String,
+        #[command(flatten)]
+        options: Options,
+    },
+    /// Start a name as a new consumer, which handles all events on its topics
+    New {
+        /// The new service name
+        #[arg(value_parser = not_blank)]
+        name: String,
+        #[command(flatten)]
+        options: Options,
+    },
+}
+
+#[derive(clap::Args)]
+struct Options {
+    #[command(flatten)]
+    action: ActionArgs,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let (action, name, options) = match &self.command {
+            Command::Takeover(options) => (IdentityAction::Takeover, None, options),
+            Command::Detach(options) => (IdentityAction::Detach, None, options),
+            Command::Continue { name, from, options } => (IdentityAction::Continue(from.clone()), Some(name), options),
+            Command::New { name, options } => (IdentityAction::New, Some(name), options),
+        };
+        let service = options.open(name).await?;
+        let exit = options.execute(&service, name.unwrap_or(&service.name), &action).await;
+        service.store.close().await;
+        exit
+    }
+}
+
+impl Options {
+    async fn open(&self, name: Option<&String>) -> Result<Service, CommandError> {
+        let mut services = self.database.services().await?;
+        let names = Vec::from_iter(services.iter().map(|(name, _)| name.as_str())).join(", ");
+        if services.len() > 1 {
+            services.retain(|(service, _)| Some(service) == name);
+        }
+        let service = self.database.open_these(services).await?.pop();
+        service.ok_or_else(|| CommandError::new("--service", format!("specify a service: {names}")))
+    }
+
+    async fn execute(&self, service: &Service, name: &str, action: &IdentityAction) -> Result<Exit, CommandError> {
+        let store = service.store.inspect().internal();
+        let store = store.ok_or_else(|| CommandError::new(&service.name, "its store has no identity"))?;
+        let (audit, dry, effect) = (self.action.act()?, self.action.is_dry(), effect(action, name, &store.location()));
+        let check = async || refusal(store, name, action).await.map_err(|error| service.failure(&error));
+        let mut refused = check().await?;
+        if refused.is_none() && !dry {
+            if let Some(exit) = self.action.confirm(&effect, action.name())? {
+                return Ok(exit);
+            }
+            refused = check().await?;
+        }
+        if refused.is_none() && !dry {
+            let changed = store.change_identity(&audit, name, action).await;
+            changed.map_err(|error| action_failed(&self.database, &service.name, &error))?;
+        }
+        match &refused {
+            _ if self.action.is_json() => output::json(&json!({
+                "act": action.name(), "dry_run": dry, "done": u8::from(refused.is_none()), "service": service.name,
+                "refused": Vec::from_iter(refused.iter().map(|why| json!({"service": service.name, "why": why}))),
+            }))?,
+            Some(why) => say(&format!("malote: refused: {why}")),
+            None => output::tell(&format!("{}{}\n", if dry { "dry run: " } else { "" }, plain(&effect)))?,
+        }
+        Ok(if refused.is_some() { Exit::Refused } else { Exit::Fine })
+    }
+}
+
+async fn refusal(store: &dyn Identities, name: &str, action: &IdentityAction) -> Result<Option<String>, StoreError> {
+    let problems = store.registrations().await?.into_iter().filter(|it| it.name == name).filter_map(|it| it.problem);
+    let stopped = problems.filter(|problem| problem.is(Kind::ConsumerChoice)).find_map(|problem| problem.earlier);
+    Ok(action.refusal(name, &store.consumer_histories(name).await?, stopped.as_deref()))
+}
+
+fn effect(action: &IdentityAction, name: &str, database: &str) -> String {
+    match action {
+        IdentityAction::Takeover => format!("{database} takes over; any other database with its identity is held back"),
+        IdentityAction::Detach => format!("{database} gets its own store ID, and is independent of its original"),
+        IdentityAction::Continue(earlier) => format!(
+            "{name} continues {earlier}, with its offsets, inbox, parked messages and dead letters. On the PostgreSQL log, \
+             remove the old group with `malote log forget` once {name} is running"
+        ),
+        IdentityAction::New => format!("{name} starts as a new consumer, and handles all events on its topics"),
+    }
+}

@@ -1,0 +1,151 @@
+//! Decides whether a process may run beside the processes of other databases.
+
+use super::{Claim, Problem, StoreIdentity};
+use crate::internal::diagnosis::Kind;
+use std::time::{Duration, Instant};
+
+/// How many former instances a process remembers.
+const MAX_FORMER: usize = 16;
+
+/// One process's claim, and what it has seen of its rivals.
+pub struct Claimant {
+    /// The current claim.
+    pub claim: Claim,
+    /// Longer than the claim of a dead process lasts.
+    grace: Duration,
+    /// Whether a takeover can announce itself, and wait for its rivals to stop.
+    can_evict: bool,
+    /// Instances that this process has seen replaced. Its peers may not have noticed yet.
+    former: Vec<i64>,
+    is_forced: bool,
+    conflict: Option<Conflict>,
+}
+
+struct Conflict {
+    rival: Claim,
+    since: Instant,
+    /// Whether the rival has outlived the grace period, and so was running.
+    is_confirmed: bool,
+    vacant_since: Option<Instant>,
+}
+
+impl Claimant {
+    /// Creates an inactive claimant.
+    pub fn new(claim: Claim, grace: Duration, can_evict: bool) -> Self {
+        Self { claim, grace, can_evict, former: Vec::new(), is_forced: false, conflict: None }
+    }
+
+    /// Follows the store. If the instance changes under an active process, the new one succeeds the old one.
+    pub fn observe(&mut self, store: &StoreIdentity) {
+        let claim = &mut self.claim;
+        if claim.is_active && claim.instance != store.instance {
+            self.former.insert(0, claim.instance);
+            self.former.truncate(MAX_FORMER);
+            claim.term = claim.term.saturating_add(1);
+        }
+        if claim.store != store.id || (store.takeover.is_some() && !self.is_forced) {
+            self.conflict = None;
+        }
+        (claim.store, claim.instance) = (store.id, store.instance);
+        claim.term = claim.term.max(store.takeover.unwrap_or(0));
+        self.is_forced = store.takeover.is_some();
+    }
+
+    /// Records a failed check. A rival may have been unable to renew its claim, so the vacancy starts again.
+    pub fn interrupt(&mut self) {
+        if let Some(conflict) = &mut self.conflict {
+            conflict.vacant_since = None;
+        }
+    }
+
+    /// Updates the claim, and returns why the process must wait.
+    pub fn decide(&mut self, claims: &[Claim], now: Instant) -> Option<Problem> {
+        let allied_term = self.allies(claims).map(|ally| ally.term).max();
+        self.claim.term = self.claim.term.max(allied_term.unwrap_or(0));
+        if let Some(rival) = self.winner(claims) {
+            self.record_conflict(rival, now);
+            (self.claim.is_active, self.claim.term) = (false, 0);
+            self.former.clear();
+            return self.problem();
+        }
+        if self.is_forced {
+            let must_evict = self.can_evict && (!self.claim.is_active || self.conflict.is_some());
+            let rival = self.rivals(claims).next().filter(|_| must_evict);
+            if let Some(rival) = rival.filter(|rival| !self.record_conflict(rival, now)) {
+                self.claim.is_active = true;
+                let summary =
+                    format!("{} is taking over, and waits for {} to stop", self.claim.database, rival.database);
+                return Some(Problem::new(Kind::IdentityPending, summary));
+            }
+        } else if let Some(conflict) = self.conflict.as_mut().filter(|it| it.is_confirmed && allied_term.is_none()) {
+            // a restart of the original must not hand its identity to a waiting copy
+            if now.saturating_duration_since(*conflict.vacant_since.get_or_insert(now)) < self.grace {
+                return self.problem();
+            }
+        }
+        (self.claim.is_active, self.conflict) = (true, None);
+        // outranks a process that has started unchecked
+        self.claim.term = self.claim.term.max(1);
+        None
+    }
+
+    /// Returns the rival to which this process must yield. A newcomer yields to every rival.
+    pub fn winner<'c>(&self, claims: &'c [Claim]) -> Option<&'c Claim> {
+        let own = &self.claim;
+        let term = self.allies(claims).map(|ally| ally.term).fold(own.term, i64::max);
+        self.rivals(claims).find(|rival| {
+            let holds = |ally: &Claim| !shares_group(own, rival) || shares_group(own, ally);
+            let is_incumbent = self.is_forced || self.allies(claims).any(holds);
+            !is_incumbent || (rival.term, rival.instance) > (term, own.instance)
+        })
+    }
+
+    /// Reports another database that waits for this one's identity.
+    pub fn contender(&self, claims: &[Claim]) -> Option<Problem> {
+        let other = claims.iter().find(|other| !other.is_active && self.competes_with(other))?;
+        Some(Problem::new(Kind::IdentityContested, describe(other, &self.claim)))
+    }
+
+    fn allies<'c>(&self, claims: &'c [Claim]) -> impl Iterator<Item = &'c Claim> {
+        let own = &self.claim;
+        claims.iter().filter(|it| it.is_active && it.instance == own.instance && (own.is_active || it.id != own.id))
+    }
+
+    fn rivals<'c>(&self, claims: &'c [Claim]) -> impl Iterator<Item = &'c Claim> {
+        claims.iter().filter(|other| other.is_active && self.competes_with(other))
+    }
+
+    fn competes_with(&self, other: &Claim) -> bool {
+        let own = &self.claim;
+        let is_superseded = other.id == own.id || (self.former.contains(&other.instance) && other.term < own.term);
+        other.instance != own.instance && !is_superseded && (other.store == own.store || shares_group(own, other))
+    }
+
+    /// Returns whether the conflict is confirmed.
+    fn record_conflict(&mut self, rival: &Claim, now: Instant) -> bool {
+        let since = self.conflict.as_ref().map_or(now, |conflict| conflict.since);
+        let is_confirmed = now.saturating_duration_since(since) >= self.grace;
+        self.conflict = Some(Conflict { rival: rival.clone(), since, is_confirmed, vacant_since: None });
+        is_confirmed
+    }
+
+    /// An unconfirmed rival with the same store ID may be a process that was killed before a restore or a restart.
+    fn problem(&self) -> Option<Problem> {
+        let Conflict { rival, is_confirmed, .. } = self.conflict.as_ref()?;
+        let is_certain = *is_confirmed || rival.store != self.claim.store;
+        let kind = if is_certain { Kind::IdentityConflict } else { Kind::IdentityPending };
+        Some(Problem::new(kind, describe(&self.claim, rival)))
+    }
+}
+
+fn shares_group(a: &Claim, b: &Claim) -> bool {
+    a.consumes && b.consumes && a.service == b.service
+}
+
+fn describe(held: &Claim, active: &Claim) -> String {
+    let cause = match held.store == active.store {
+        true => format!("it has the same store ID as {}, where {:?} is active", active.database, active.service),
+        false => format!("{} consumes under the same name", active.database),
+    };
+    format!("{:?} is held back on {}: {cause}", held.service, held.database)
+}

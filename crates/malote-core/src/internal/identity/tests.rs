@@ -1,0 +1,159 @@
+use super::*;
+use crate::internal::diagnosis::Kind;
+use std::time::{Duration, Instant};
+
+const GRACE: Duration = Duration::from_secs(15);
+
+fn store(id: i64, instance: i64) -> StoreIdentity {
+    StoreIdentity { id, instance, ..StoreIdentity::default() }
+}
+
+fn process(service: &str, consumes: bool, identity: &StoreIdentity) -> Claimant {
+    let claim = Claim { id: fastrand::i64(..), service: service.into(), consumes, ..Claim::default() };
+    let mut process = Claimant::new(claim, GRACE, true);
+    process.observe(identity);
+    process
+}
+
+fn active(identity: &StoreIdentity) -> Claimant {
+    let mut process = process("ledger", true, identity);
+    assert_eq!(process.decide(&[], Instant::now()), None);
+    process
+}
+
+fn claims(processes: &[&Claimant]) -> Vec<Claim> {
+    processes.iter().map(|process| process.claim.clone()).collect()
+}
+
+fn kind(problem: Option<Problem>) -> String {
+    problem.map(|problem| problem.kind).unwrap_or_default()
+}
+
+#[test]
+fn a_newcomer_waits_only_for_another_instance_with_its_store_or_its_group() {
+    let original = claims(&[&active(&store(1, 1))]);
+    for (name, consumes, identity, expected) in [
+        ("ledger", true, store(1, 1), ""),
+        ("other", true, store(1, 1), ""),
+        ("other", true, store(2, 2), ""),
+        ("ledger", false, store(2, 2), ""),
+        ("ledger", true, store(2, 2), "identity_conflict"),
+        ("ledger", true, store(1, 2), "identity_pending"),
+        ("other", false, store(1, 2), "identity_pending"),
+    ] {
+        let problem = process(name, consumes, &identity).decide(&original, Instant::now());
+        assert_eq!(kind(problem), expected, "{name} {identity:?}");
+    }
+}
+
+#[test]
+fn another_service_of_the_database_gives_no_right_to_a_group() {
+    let mut all = claims(&[&active(&store(1, 1)), &active(&store(2, 2))]);
+    all[1].service = "other".into();
+    assert!(process("ledger", true, &store(2, 2)).decide(&all, Instant::now()).is_some());
+}
+
+#[test]
+fn a_restore_starts_when_a_dead_claim_expires_and_a_copy_outwaits_a_restart() {
+    let (original, start) = (claims(&[&active(&store(1, 1))]), Instant::now());
+    let [mut restored, mut copy] = [2, 3].map(|instance| process("ledger", true, &store(1, instance)));
+    assert!(restored.decide(&original, start).is_some() && copy.decide(&original, start).is_some());
+    assert_eq!(restored.decide(&[], start + GRACE), None);
+
+    assert_eq!(kind(copy.decide(&original, start + GRACE)), "identity_conflict");
+    assert!(copy.decide(&[], start + GRACE * 2).is_some());
+    copy.interrupt();
+    assert!(copy.decide(&[], start + GRACE * 3).is_some());
+    assert_eq!(copy.decide(&[], start + GRACE * 4), None);
+}
+
+#[test]
+fn a_failover_delays_only_processes_that_remain_on_the_former_primary() {
+    let (mut first, mut second, now) = (active(&store(1, 9)), active(&store(1, 9)), Instant::now());
+    first.observe(&store(1, 2));
+    assert_eq!(first.decide(&claims(&[&second]), now), None);
+    let both = claims(&[&first, &second]);
+    assert_eq!(process("ledger", true, &store(1, 2)).decide(&both, now), None);
+    assert!(second.decide(&both, now).is_some());
+    second.observe(&store(1, 2));
+    assert_eq!(second.decide(&both, now), None);
+}
+
+#[test]
+fn one_of_two_simultaneous_starts_yields_and_a_lapsed_claim_has_no_priority() {
+    let (mut low, mut high, now) = (active(&store(1, 1)), active(&store(1, 2)), Instant::now());
+    let both = claims(&[&low, &high]);
+    assert!(low.decide(&both, now).is_some() && high.decide(&both, now).is_none());
+    assert!(high.decide(&both[..1], now).is_some());
+}
+
+#[test]
+fn the_latest_takeover_wins_and_waits_for_its_rival_to_stop() {
+    let forced = |instance, at| StoreIdentity { takeover: Some(at), ..store(1, instance) };
+    let (mut old, mut new, now) = (active(&forced(9, 100)), process("ledger", true, &forced(2, 200)), Instant::now());
+    assert!(new.decide(&claims(&[&old]), now).is_some() && new.claim.is_active);
+    assert!(new.decide(&claims(&[&old, &new]), now).is_some());
+    assert!(old.decide(&claims(&[&old, &new]), now).is_some());
+    assert_eq!(new.decide(&claims(&[&old, &new]), now), None);
+    assert!(new.contender(&claims(&[&old])).is_some_and(|problem| problem.is(Kind::IdentityContested)));
+}
+
+fn mail(kind: &str) -> ConsumerHistory {
+    ConsumerHistory { name: "mail".into(), types: vec![kind.into()], has_handled: true, ..Default::default() }
+}
+
+#[test]
+fn a_new_name_waits_only_for_a_stopped_consumer_of_its_types() {
+    for (earlier, own, waits) in [
+        ("order.paid", "order.paid", true),
+        ("order.paid", "order.sent", false),
+        ("order.paid", "order.*=orders", true),
+        ("order.*=orders", "order.paid", true),
+        ("order.*=orders", "*.v1=orders", true),
+        ("order.*=orders", "refund.*=orders", false),
+        ("*=orders", "*=refunds", false),
+        ("malote.saga.given-up.v1", "malote.saga.given-up.v1", false),
+    ] {
+        let (mut check, start) = (NameCheck::default(), Instant::now());
+        let mut decide = |earlier, now| kind(check.decide(("mailer", &[own.into()]), &[earlier], now, GRACE));
+        assert_eq!(decide(mail(earlier), start) == "identity_pending", waits, "{earlier} {own}");
+        assert_eq!(decide(mail(earlier), start + GRACE / 2) == "consumer_choice", waits);
+        assert_eq!(decide(ConsumerHistory { has_handled: false, ..mail(earlier) }, start + GRACE), "");
+        assert_eq!(decide(ConsumerHistory { activity: 1, ..mail(earlier) }, start + GRACE), "");
+    }
+}
+
+#[test]
+fn a_rollback_does_not_release_the_new_name_but_a_slow_report_does() {
+    for is_legacy in [false, true] {
+        let (mut check, start) = (NameCheck::default(), Instant::now());
+        let waits = [(0, start), (0, start + GRACE), (1, start + GRACE * 4)].map(|(activity, now)| {
+            let earlier = ConsumerHistory { activity, is_legacy, ..mail("a") };
+            check.decide(("mailer", &["a".into()]), &[earlier], now, GRACE).is_some()
+        });
+        assert_eq!(waits, [true, true, !is_legacy]);
+    }
+}
+
+#[test]
+fn a_copy_that_has_started_unchecked_yields() {
+    let (mut original, mut copy) = (active(&store(1, 1)), process("ledger", true, &store(1, 2)));
+    copy.claim.is_active = true;
+    let (both, now) = (claims(&[&original, &copy]), Instant::now());
+    assert!(original.decide(&both, now).is_none() && copy.decide(&both, now).is_some());
+}
+
+#[test]
+fn an_unsafe_choice_is_refused() {
+    let action = IdentityAction::Continue("mail".into());
+    let killed = [ConsumerHistory { has_partitions: true, ..mail("a") }];
+    assert_eq!(action.refusal("mailer", &[mail("a")], None), None);
+    assert_eq!(action.refusal("mailer", &killed, Some("mail")), None);
+    assert!(action.refusal("mailer", &killed, None).is_some());
+    assert!(action.refusal("mailer", &[], None).is_some());
+    assert!(action.refusal("mail", &[mail("a")], None).is_some());
+    assert!(action.refusal("mailer", &[ConsumerHistory { has_open_sagas: true, ..mail("a") }], None).is_some());
+    let heir = [ConsumerHistory { original: Some("post".into()), ..mail("a") }];
+    assert!(IdentityAction::New.refusal("post", &heir, None).is_some());
+    assert_eq!(IdentityAction::New.refusal("mailer", &heir, None), None);
+}

@@ -1,0 +1,10 @@
+-- The store's identity, as service $1 needs it.
+SELECT i.id, instance, n.original, n.successor,
+       CASE WHEN takeover_instance = instance AND takeover_at > malote.clock() - interval '10 minutes'
+            THEN (extract(epoch FROM takeover_at) * 1000)::int8 END AS takeover,
+       to_json(ARRAY(SELECT service FROM malote.registration WHERE consumes GROUP BY service ORDER BY max(seen_at) DESC))::text AS consumers,
+       EXISTS (SELECT FROM malote.registration
+                WHERE earlier IS NOT NULL AND seen_at > malote.clock() - interval '30 seconds')
+           OR EXISTS (SELECT FROM malote.registration WHERE service = $1 AND withdrawn AND seen_at > malote.clock() - interval '150 seconds') AS is_probed,
+       n.consumer IS NOT NULL OR EXISTS (SELECT FROM malote.release WHERE consumer = $1) AS is_known
+  FROM ({instance}) AS server, malote.store_identity i LEFT JOIN malote.consumer_name n ON n.consumer = $1

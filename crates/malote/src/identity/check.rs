@@ -1,0 +1,308 @@
+//! The task that renews a service's claim, and opens or closes its gate.
+
+use super::{Access, IdentityGate};
+use crate::{State, Timing, relay::this_process, supervise::Heartbeat};
+use malote_core::{
+    Transport, chain,
+    internal::{
+        diagnosis::Kind,
+        identity::{
+            Claim, ClaimRegistry, Claimant, Identities, NameCheck, Problem, Registration, StoreIdentity, renamed,
+        },
+    },
+};
+use std::{
+    error::Error,
+    sync::{Arc, OnceLock},
+    time::{Duration, Instant},
+};
+use tokio::time::{sleep, timeout};
+
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
+/// The time limit of optional writes. On SQLite, a handler may hold the write lock.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How often an unchanged registration is refreshed.
+const REFRESH: Duration = Duration::from_secs(60);
+
+/// The service whose identity is checked.
+pub(crate) struct Subject {
+    pub name: Arc<str>,
+    /// The types that it consumes.
+    pub types: Vec<String>,
+    /// Receives the consumer's first name, if it was renamed.
+    pub original_name: Arc<OnceLock<String>>,
+    pub store: Arc<dyn Identities>,
+    pub transport: Arc<dyn Transport>,
+}
+
+pub(crate) struct IdentityCheck {
+    subject: Subject,
+    gate: IdentityGate,
+    timing: Timing,
+    host: String,
+    claimant: Claimant,
+    /// `None` once the name is accepted.
+    name_check: Option<NameCheck>,
+    /// The claim that the consumer's membership carries, and its generation.
+    membership: (Claim, u64),
+    registration: Registration,
+    /// When the registration was stored; `None` if it is due.
+    registered: Option<Instant>,
+    /// Why the process is held back.
+    hold: Option<Problem>,
+}
+
+/// What the claims on the transport mean for this process.
+enum Verdict {
+    Run(Option<Problem>),
+    Wait(Problem),
+}
+
+impl IdentityCheck {
+    pub(crate) fn new(subject: Subject, gate: IdentityGate, timing: Timing) -> Self {
+        let (name, consumes) = (subject.name.to_string(), !subject.types.is_empty());
+        let claim = Claim { id: fastrand::i64(1..), service: name.clone(), consumes, ..Claim::default() };
+        let session = subject.transport.claims().and_then(ClaimRegistry::membership);
+        let grace = timing.identity_grace.saturating_add(session.unwrap_or_default());
+        Self {
+            claimant: Claimant::new(claim, grace, session.is_none()),
+            host: this_process().host,
+            name_check: consumes.then(NameCheck::default),
+            membership: Default::default(),
+            registration: Registration { name, consumes, ..Registration::default() },
+            registered: None,
+            hold: None,
+            subject,
+            gate,
+            timing,
+        }
+    }
+
+    /// Runs until the shutdown, and then withdraws the claim, so that a move or a restore need not wait for it.
+    pub(crate) async fn run(&mut self, heartbeat: &Heartbeat) {
+        let store = self.subject.store.clone();
+        let checking = async {
+            loop {
+                let round = async {
+                    self.round(heartbeat).await;
+                    sleep(self.interval()).await;
+                };
+                tokio::select! { () = round => {}, () = store.failed_over() => {} }
+            }
+        };
+        heartbeat.idle(heartbeat.stop().run_until_cancelled(checking)).await;
+        self.gate.drained().await;
+        let withdraw =
+            async { self.subject.transport.claims()?.announce(&self.claimant.claim, Duration::ZERO).await.ok() };
+        let _ = timeout(WRITE_TIMEOUT, futures::future::join(withdraw, store.deregister(&self.registration))).await;
+    }
+
+    /// A process that may start soon checks more often. The jitter separates two databases that have yielded to each other.
+    fn interval(&self) -> Duration {
+        match self.gate.access() {
+            Access::Granted(_) => self.timing.identity_poll,
+            _ if self.reports(Kind::IdentityConflict) => self.timing.identity_poll,
+            _ => self.timing.identity_poll.mul_f64(0.1 + fastrand::f64() / 5.0),
+        }
+    }
+
+    /// A failed check neither stops a running process nor releases one that is held back.
+    async fn round(&mut self, heartbeat: &Heartbeat) {
+        let before = self.registration.clone();
+        let access = self.check().await.unwrap_or_else(|failure| {
+            self.claimant.interrupt();
+            match self.gate.access() {
+                Access::Undecided | Access::Unavailable(_) | Access::NoTransport(_) => failure,
+                decided => decided,
+            }
+        });
+        if !matches!(access, Access::Unavailable(_)) {
+            self.register(&before).await;
+        }
+        let (name, problem) = (&self.subject.name, self.registration.problem.as_ref());
+        match problem.filter(|problem| before.problem.as_ref().is_none_or(|before| before.kind != problem.kind)) {
+            Some(new) if new.is(Kind::IdentityContested) => tracing::warn!(service = %name, "{}", new.message(name)),
+            Some(new) if new.is(Kind::IdentityPending) || new.is(Kind::NotChecked) => {
+                tracing::info!(service = %name, "{}", new.message(name));
+            }
+            // logged as the part's failure
+            _ => {}
+        }
+        let state = match &self.hold {
+            Some(hold) if !hold.is(Kind::IdentityPending) => State::Failing(hold.message(name)),
+            _ if matches!(access, Access::Granted(_)) => State::Working,
+            _ => State::Starting,
+        };
+        heartbeat.set_held_back(state, self.hold.as_ref().map(|hold| hold.message(name)));
+        self.gate.set(access);
+    }
+
+    async fn check(&mut self) -> Result<Access, Access> {
+        let (verdict, choice) = match self.read_store_while_contested().await.map_err(Access::Unavailable)? {
+            None if self.hold.is_some() => return Err(Access::HeldBack),
+            None => (self.unchecked("the identity tables are missing or not accessible; run `malote migrate`"), None),
+            Some(store) => {
+                let choice = self.check_name(&store).await.map_err(Access::Unavailable)?;
+                let failure = if choice.is_some() { Access::Unavailable } else { Access::NoTransport };
+                (self.check_transport(&store).await.map_err(failure)?, choice)
+            }
+        };
+        let (access, hold, notice) = match verdict {
+            Verdict::Wait(conflict) => (Access::HeldBack, Some(conflict), None),
+            Verdict::Run(_) if choice.is_some() => (Access::RelayOnly, choice, None),
+            Verdict::Run(notice) => (Access::Granted(self.membership.1), None, notice),
+        };
+        (self.registration.problem, self.hold) = (hold.clone().or(notice), hold);
+        Ok(access)
+    }
+
+    fn reports(&self, kind: Kind) -> bool {
+        self.registration.problem.as_ref().is_some_and(|problem| problem.is(kind))
+    }
+
+    /// An unavailable store lets its claim lapse, so that its replacement can start. A copy that was already waiting is none.
+    async fn read_store_while_contested(&mut self) -> Result<Option<StoreIdentity>, String> {
+        let (transport, claim, timing) = (self.subject.transport.clone(), self.claimant.claim.clone(), self.timing);
+        let Some(registry) = transport.claims().filter(|_| self.reports(Kind::IdentityContested)) else {
+            return self.read_store().await;
+        };
+        let mut read = std::pin::pin!(self.read_store());
+        loop {
+            let _ = request(registry.renew(&claim, &[], timing.identity_lease)).await;
+            if let Ok(result) = timeout(timing.identity_poll, &mut read).await {
+                return result;
+            }
+        }
+    }
+
+    async fn read_store(&mut self) -> Result<Option<StoreIdentity>, String> {
+        let Subject { name, store, original_name, .. } = &self.subject;
+        let Some(identity) = request(store.identity(name)).await? else { return Ok(None) };
+        if let Some(original) = &identity.original {
+            original_name.get_or_init(|| original.clone());
+        }
+        if identity.is_probed || identity.instance != self.claimant.claim.instance {
+            self.registered = None;
+        }
+        self.claimant.observe(&identity);
+        self.claimant.claim.database = format!("{} (client {})", store.location(), self.host);
+        Ok(Some(identity))
+    }
+
+    async fn check_name(&mut self, identity: &StoreIdentity) -> Result<Option<Problem>, String> {
+        let Subject { name, types, store, .. } = &self.subject;
+        if let Some(successor) = identity.successor.as_ref().filter(|_| !types.is_empty()) {
+            return Ok(Some(renamed(name, successor)));
+        }
+        if let Some(check) = self.name_check.as_mut().filter(|_| !identity.is_known) {
+            let consumers = request(store.consumer_histories(name)).await?;
+            if let Some(wait) = check.decide((name, types), &consumers, Instant::now(), self.timing.identity_grace) {
+                return Ok(Some(wait));
+            }
+            // a rename may have committed between the two reads
+            let is_new = self.read_store().await?.is_some_and(|identity| !identity.is_known);
+            if let Some(other) = self.hold.as_ref().and_then(|hold| hold.earlier.as_ref()).filter(|_| is_new) {
+                tracing::warn!(service = %self.subject.name, "{other:?} is running, so this service starts as a second \
+                    consumer, and handles the same events from the beginning");
+            }
+        }
+        self.name_check = None;
+        Ok(None)
+    }
+
+    /// A transport that works, but cannot show claims, must not keep the service from starting.
+    async fn check_transport(&mut self, store: &StoreIdentity) -> Result<Verdict, String> {
+        let transport = self.subject.transport.clone();
+        let Some(registry) = transport.claims() else { return Ok(self.unchecked("not supported by the transport")) };
+        match self.claim(registry, store).await {
+            Err(why) if self.reports(Kind::IdentityContested) => return Err(why),
+            Err(_) if self.gate.access() != Access::HeldBack || store.takeover.is_some() => {}
+            result => return result,
+        }
+        request(transport.ensure(&[])).await?;
+        match self.claim(registry, store).await {
+            Err(why) => {
+                self.claimant.claim.is_active = true;
+                self.update_membership(registry).await?;
+                Ok(self.unchecked(&why))
+            }
+            verdict => verdict,
+        }
+    }
+
+    async fn claim(&mut self, registry: &dyn ClaimRegistry, store: &StoreIdentity) -> Result<Verdict, String> {
+        let (lease, id) = (self.timing.identity_lease, self.claimant.claim.id);
+        // on Kafka, each group costs a request to every broker
+        let is_member = self.registration.consumes && matches!(self.gate.access(), Access::Granted(_));
+        let is_due = self.registered.is_none_or(|at| at.elapsed() + self.timing.identity_poll >= REFRESH);
+        let groups = if is_member && !is_due { &[] } else { store.groups.as_slice() };
+        let mut roster = request(registry.renew(&self.claimant.claim, groups, lease)).await?;
+        if self.claimant.claim.is_active && self.claimant.winner(&roster.claims).is_some() {
+            // the rival may be a peer that has followed a failover since the store was read
+            let _ = self.read_store().await;
+        }
+        let mut wait = self.claimant.decide(&roster.claims, Instant::now());
+        let stored = roster.claims.iter().find(|claim| claim.id == id).map(|claim| claim.is_active);
+        if self.claimant.claim.is_active && stored != Some(true) && registry.membership().is_none() {
+            // of two databases that announce at once, at least one sees the other
+            request(registry.announce(&self.claimant.claim, lease)).await?;
+            roster = request(registry.renew(&self.claimant.claim, &store.groups, lease)).await?;
+            roster.claims.retain(|claim| claim.id != id);
+            wait = self.claimant.decide(&roster.claims, Instant::now());
+        }
+        self.registration.transport = roster.transport;
+        let Some(wait) = wait else {
+            self.update_membership(registry).await?;
+            let contender = self.claimant.contender(&roster.claims);
+            return Ok(roster.unchecked.map_or(Verdict::Run(contender), |why| self.unchecked(&why)));
+        };
+        self.gate.set(Access::HeldBack);
+        if !self.claimant.claim.is_active && stored != Some(false) {
+            // the winner starts once this claim is inactive, and reports it if it stays
+            let _ = timeout(self.timing.identity_poll, self.gate.drained()).await;
+            let lease = if wait.is(Kind::IdentityConflict) { lease } else { Duration::ZERO };
+            let _ = request(registry.announce(&self.claimant.claim, lease)).await;
+        }
+        Ok(Verdict::Wait(wait))
+    }
+
+    /// Makes the consumer rejoin if its membership carries an outdated claim.
+    async fn update_membership(&mut self, registry: &dyn ClaimRegistry) -> Result<(), String> {
+        let claim = &self.claimant.claim;
+        if registry.membership().is_some() {
+            request(registry.announce(claim, self.timing.identity_lease)).await?;
+            if self.membership.0 != *claim {
+                self.membership = (claim.clone(), self.membership.1 + 1);
+            }
+        }
+        Ok(())
+    }
+
+    fn unchecked(&self, why: &str) -> Verdict {
+        let summary = format!("identity of {:?} not checked: {why}", self.subject.name);
+        Verdict::Run(Some(Problem::new(Kind::NotChecked, summary)))
+    }
+
+    async fn register(&mut self, before: &Registration) {
+        let is_urgent = self.registration.problem.as_ref().is_some_and(|problem| !problem.is(Kind::NotChecked));
+        let interval = if is_urgent { self.timing.identity_poll } else { REFRESH };
+        self.registered.take_if(|at| self.registration != *before || at.elapsed() >= interval);
+        if self.registration.transport != before.transport {
+            // removes what killed processes have left about an earlier transport
+            let _ = timeout(WRITE_TIMEOUT, self.subject.store.deregister(&self.registration)).await;
+        }
+        if self.registered.is_none() {
+            match timeout(WRITE_TIMEOUT, self.subject.store.register(&self.registration)).await {
+                Ok(Ok(())) => self.registered = Some(Instant::now()),
+                _ => tracing::debug!(service = %self.subject.name, "could not store the result of the identity check"),
+            }
+        }
+    }
+}
+
+async fn request<T, E: Error + 'static>(call: impl Future<Output = Result<T, E>>) -> Result<T, String> {
+    match timeout(REQUEST_TIMEOUT, call).await {
+        Ok(result) => result.map_err(|error| chain(&error)),
+        Err(_) => Err(format!("checking the store's identity: no response within {REQUEST_TIMEOUT:?}")),
+    }
+}

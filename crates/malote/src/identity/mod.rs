@@ -1,0 +1,102 @@
+//! Holds a service back while another database uses its identity, or while its new name needs an operator's choice.
+//!
+//! `check.rs` is the task that asks store and transport, and [`malote_core::internal::identity`] decides. The other tasks run
+//! behind the [`IdentityGate`].
+
+mod check;
+
+pub(crate) use check::{IdentityCheck, Subject};
+
+use crate::{
+    pause::StartTask,
+    supervise::{Ended, Heartbeat},
+};
+use std::sync::Arc;
+use tokio::sync::{RwLock, watch};
+
+/// What a gated task does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Role {
+    Relay,
+    Consumer,
+    /// Works on the consumer's state, without the transport.
+    Local,
+}
+
+/// The result of the identity check.
+#[derive(Clone, Default, PartialEq, Eq)]
+enum Access {
+    #[default]
+    Undecided,
+    /// The first check has failed before any task could be permitted, with the error.
+    Unavailable(String),
+    /// The first check cannot reach the transport, with the error.
+    NoTransport(String),
+    HeldBack,
+    RelayOnly,
+    /// The number changes when the consumer must rejoin its group.
+    Granted(u64),
+}
+
+impl Access {
+    /// A task runs while this is `Some`, and restarts when it changes.
+    fn permit(&self, role: Role) -> Option<u64> {
+        match (self, role) {
+            (Self::Granted(generation), Role::Consumer) => Some(*generation),
+            (Self::Granted(_), _) | (Self::RelayOnly, Role::Relay) | (Self::NoTransport(_), Role::Local) => Some(0),
+            _ => None,
+        }
+    }
+}
+
+/// Starts and stops the tasks of one service.
+#[derive(Clone, Default)]
+pub(crate) struct IdentityGate {
+    access: watch::Sender<Access>,
+    /// Each running task holds a read lock.
+    running: Arc<RwLock<()>>,
+}
+
+impl IdentityGate {
+    /// The gate of a store that has no identity.
+    pub(crate) fn open() -> Self {
+        Self { access: watch::Sender::new(Access::Granted(0)), ..Self::default() }
+    }
+
+    /// Runs the task that `start` creates whenever its role is permitted. It is stopped as at a shutdown.
+    pub(crate) async fn run(self, role: Role, heartbeat: Heartbeat, start: StartTask) -> Ended {
+        let mut changes = self.access.subscribe();
+        while !heartbeat.stop().is_cancelled() {
+            let access = changes.borrow_and_update().clone();
+            let Some(permit) = access.permit(role) else {
+                match access {
+                    Access::Unavailable(why) | Access::NoTransport(why) => heartbeat.failing(why),
+                    _ => heartbeat.starting(),
+                }
+                heartbeat.idle(heartbeat.stop().run_until_cancelled(changes.changed())).await;
+                continue;
+            };
+            let (_running, stop) = (self.running.read().await, heartbeat.stop().child_token());
+            let mut task = start(heartbeat.stopped_by(stop.clone()));
+            tokio::select! {
+                ended = &mut task => return ended,
+                _ = changes.wait_for(|access| access.permit(role) != Some(permit)) => stop.cancel(),
+            }
+            task.await?;
+        }
+        Ok(())
+    }
+
+    fn access(&self) -> Access {
+        self.access.borrow().clone()
+    }
+
+    fn set(&self, access: Access) {
+        self.access.send_if_modified(|current| std::mem::replace(current, access.clone()) != access);
+    }
+
+    /// Waits until no task runs.
+    async fn drained(&self) {
+        drop(self.running.write().await);
+    }
+}
