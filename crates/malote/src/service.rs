@@ -56,7 +56,7 @@ pub struct Service<S: Store> {
     /// Declared by [`Service::convert`], until their later version has a handler.
     conversions: Vec<PendingConversion>,
     decoder: Decoder,
-    topology: ServiceTopology,
+    pub(crate) topology: ServiceTopology,
     pub(crate) contracts: Contracts,
     pub(crate) work: WorkPoll,
     pub(crate) traffic: Arc<TrafficMeter>,

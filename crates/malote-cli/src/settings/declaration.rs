@@ -23,8 +23,8 @@ pub struct Declared {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table such as { type = \"order.placed.v1\", schema = \"placed.json\" }")]
 pub struct Consumed {
-    /// The type name, such as order.placed.v1.
-    pub r#type: String,
+    /// The type, such as order.placed.v1, or a list of types. A pattern with `*` needs a topic.
+    pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
@@ -41,8 +41,8 @@ pub struct Consumed {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table such as { type = \"order.placed.v1\", schema = \"placed.json\" }")]
 pub struct Emitted {
-    /// The type name, such as order.placed.v1.
-    pub r#type: String,
+    /// The type, such as order.placed.v1, or a list of types.
+    pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
@@ -60,8 +60,8 @@ pub struct Emitted {
     expecting = "a table such as { type = \"stock.reserve.v1\", done = \"stock.reserved.v1\" }"
 )]
 pub struct Answer {
-    /// The type name, such as order.placed.v1.
-    pub r#type: String,
+    /// The command's type, or a list of types. A pattern with `*` needs a topic.
+    pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
@@ -70,4 +70,23 @@ pub struct Answer {
     pub done: String,
     /// The type of the reply on refusal.
     pub refused: Option<String>,
+    /// The topic of the replies [default: as for an emitted type]
+    pub reply_topic: Option<String>,
+}
+
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(untagged, expecting = "expected a type in quotes, or a list of them")]
+pub enum Types {
+    One(String),
+    List(Vec<String>),
+}
+
+impl Types {
+    pub fn iter(&self) -> std::slice::Iter<'_, String> {
+        match self {
+            Self::One(name) => std::slice::from_ref(name).iter(),
+            Self::List(names) => names.iter(),
+        }
+    }
 }

@@ -15,6 +15,7 @@ pub mod process;
 pub mod relay;
 pub mod sidecar;
 pub mod strict;
+pub mod subscription;
 pub mod values;
 
 pub use model::{Settings, TopologySettings};

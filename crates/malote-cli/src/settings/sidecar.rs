@@ -2,8 +2,6 @@
 
 use super::{limits::TypeLimits, values::age};
 use crate::input::when;
-use malote::EventType;
-use malote_core::wire::verbatim::is_topic;
 use serde::Deserialize;
 use std::{collections::BTreeMap, num::NonZeroU16, time::Duration};
 
@@ -15,10 +13,12 @@ pub struct Settings {
     /// The application's endpoint, such as http://127.0.0.1:8000/events. Without it, the sidecar only publishes
     #[arg(long, value_name = "URL", env = "MALOTE_TO", hide_env_values = true)]
     pub to: Option<String>,
-    /// An event type to deliver; may be repeated. The topic defaults to the type
+    /// Event types to deliver instead of those under `consumes`: a type, a comma-separated list, or a pattern with `*`. The
+    /// topic defaults to the type. May be repeated
     #[arg(long = "type", value_name = "TYPE[=TOPIC]")]
     pub types: Vec<String>,
-    /// The type of a saga's command, which the application answers with malote.reply(); may be repeated
+    /// Saga commands to deliver instead of those under `answers`, in the same form. The application answers with
+    /// malote.reply(). May be repeated
     #[arg(long = "command", value_name = "TYPE[=TOPIC]")]
     pub commands: Vec<String>,
     /// For a receiver without a database: a 2xx response counts as handled, and an event may arrive again
@@ -85,38 +85,5 @@ impl Settings {
             http: file.http,
             keep: self.keep.or(file.keep),
         }
-    }
-}
-
-/// Reads `TYPE[=TOPIC]`. A .NET type name may contain `=`; a topic cannot.
-pub fn event_type(text: &str) -> Result<EventType, String> {
-    let (name, topic) = text.rsplit_once('=').unwrap_or((text, text));
-    if name.trim().is_empty() || !is_topic(topic.trim()) {
-        return Err(format!(
-            "{text:?} is not TYPE or TYPE=TOPIC, where a topic has letters, digits, '.', '_' and '-'. Repeat the option for \
-             several types"
-        ));
-    }
-    Ok(EventType { name: name.trim().into(), topic: topic.trim().into() })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_type_is_read_back_or_refused() {
-        let mut random = fastrand::Rng::with_seed(37);
-        for _ in 0..2000 {
-            let mut word = || {
-                String::from_iter((0..random.usize(..4)).filter_map(|_| random.choice(['a', '.', '=', ',', ' ', 'é'])))
-            };
-            let (name, topic) = (word(), word().replace('=', ""));
-            let is_valid = !name.trim().is_empty() && is_topic(topic.trim());
-            let expected = is_valid.then(|| EventType { name: name.trim().into(), topic: topic.trim().into() });
-            assert_eq!(event_type(&format!("{name}={topic}")).ok(), expected);
-        }
-        assert_eq!(event_type("a.v1").unwrap().topic, "a.v1");
-        assert!(event_type("a.v1,b.v1").is_err());
     }
 }

@@ -1,83 +1,145 @@
-//! Adds the services that `malote.toml` declares to a map.
+//! Resolves the topics and patterns of the services that `malote.toml` declares, and adds them to a map.
 
 use super::schema_file;
 use crate::{
     input::files::Files,
     output::CommandError,
-    settings::{self, declaration::Declared},
+    settings::{
+        self,
+        declaration::{Answer, Declared},
+    },
 };
 use malote::{
     EventType,
-    topology::{Contract, Contracts, Map, Reaction, Route, ServiceTopology},
+    topology::{Contract, Contracts, Map, Reaction, Route, ServiceTopology, Topology},
 };
-use std::collections::HashMap;
+use malote_core::internal::pattern;
+use std::collections::{BTreeMap, HashMap};
 
-/// Adds the services to a map. A type without a topic has the one that other services use for it, or else its name.
-pub fn add(map: &mut Map, services: &[Declared], files: &dyn Files) -> Result<(), CommandError> {
+/// Returns the services' topologies. A type without a topic has the one that other services use for it, or else its name.
+pub fn resolve(flows: &Topology, services: &[Declared]) -> Vec<ServiceTopology> {
     let used =
-        map.flow.services.iter().flat_map(|of| of.all_emitted().chain(of.routes.iter().map(|route| &route.consumes)));
-    let mut topics: HashMap<_, _> = used.map(|event| (event.name.clone(), event.topic.clone())).collect();
+        flows.services.iter().flat_map(|of| of.all_emitted().chain(of.routes.iter().map(|route| &route.consumes)));
+    let mut topics: HashMap<_, _> = used.map(|event| (&event.name, &event.topic)).collect();
     for (kind, topic) in services.iter().flat_map(Declared::topics) {
-        topics.entry(kind.clone()).or_insert_with(|| topic.clone());
+        topics.entry(kind).or_insert(topic);
     }
-    for service in services {
+    services.iter().map(|service| service.topology(&topics)).collect()
+}
+
+/// Adds the services to a map, with each pattern replaced by the emitted types that it matches.
+pub fn add(map: &mut Map, services: &[Declared], files: &dyn Files) -> Result<(), CommandError> {
+    let topologies = resolve(&map.flow, services);
+    let emitted = Vec::from_iter(map.flow.services.iter().chain(&topologies).flat_map(|of| of.all_emitted()).cloned());
+    for (service, mut topology) in services.iter().zip(topologies) {
+        let matched = matched_types(&topology.routes, &emitted);
         let in_file = |why| CommandError::new(format!("{}: services.{}", settings::FILE, service.name), why);
-        map.add(service.topology(&topics), service.contracts(files).map_err(in_file)?);
+        let contracts = service.contracts(&matched, files).map_err(in_file)?;
+        let routes = topology.routes.iter().zip(matched);
+        topology.routes = routes
+            .flat_map(|(route, types)| types.into_iter().map(|consumes| Route { consumes, ..route.clone() }))
+            .collect();
+        map.add(topology, contracts);
     }
     Ok(())
 }
 
+/// The types that each route receives. As in a sidecar, an exact route takes precedence, and then the longest pattern. A pattern
+/// that matches nothing stays, so that the map reports it.
+fn matched_types(routes: &[Route], emitted: &[EventType]) -> Vec<Vec<EventType>> {
+    let consumed = || routes.iter().map(|route| &route.consumes);
+    let winner = |event: &EventType| {
+        consumed().filter(|own| covers(own, event)).max_by_key(|own| (own.name == event.name, own.name.len()))
+    };
+    let types = |own: &EventType| {
+        let matching = BTreeMap::from_iter(emitted.iter().filter(|it| covers(own, it)).map(|it| (&it.name, it)));
+        match pattern::is_pattern(&own.name) && !matching.is_empty() {
+            true => matching.into_values().filter(|event| winner(event) == Some(own)).cloned().collect(),
+            false => vec![own.clone()],
+        }
+    };
+    consumed().map(types).collect()
+}
+
+/// Whether a subscription includes this type on its topic.
+pub fn covers(subscription: &EventType, event: &EventType) -> bool {
+    subscription.topic == event.topic && pattern::matches(&subscription.name, &event.name)
+}
+
+impl Answer {
+    fn replies(&self) -> impl Iterator<Item = &String> {
+        [&self.done].into_iter().chain(&self.refused)
+    }
+}
+
 impl Declared {
-    /// The topics that it names, with their types.
-    fn topics(&self) -> impl Iterator<Item = (&String, &String)> {
+    /// Each type that it lists, with the topic that it gives there.
+    pub(super) fn types(&self) -> impl Iterator<Item = (&String, Option<&String>)> {
         let consumed = self.consumes.iter().map(|event| (&event.r#type, &event.topic));
         let emitted = self.emits.iter().map(|event| (&event.r#type, &event.topic));
         let commands = self.answers.iter().map(|command| (&command.r#type, &command.topic));
-        consumed.chain(emitted).chain(commands).filter_map(|(kind, topic)| Some((kind, topic.as_ref()?)))
+        let entries = consumed.chain(commands).chain(emitted);
+        let replies = self.answers.iter().flat_map(|it| it.replies().map(|kind| (kind, it.reply_topic.as_ref())));
+        let responses = self.consumes.iter().flat_map(|it| &it.emits).map(|kind| (kind, None));
+        entries
+            .flat_map(|(types, topic)| types.iter().map(|kind| (kind, topic.as_ref())))
+            .chain(replies)
+            .chain(responses)
     }
 
-    fn topology(&self, used: &HashMap<String, String>) -> ServiceTopology {
+    /// The topics that it names, with their types.
+    pub(super) fn topics(&self) -> impl Iterator<Item = (&String, &String)> {
+        self.types().filter(|(kind, _)| !pattern::is_pattern(kind)).filter_map(|(kind, topic)| Some((kind, topic?)))
+    }
+
+    /// The routes are those of `consumes`, then those of `answers`, one for each type.
+    fn topology(&self, used: &HashMap<&String, &String>) -> ServiceTopology {
         let own: HashMap<_, _> = self.topics().collect();
-        let event = |kind: &String| {
-            let topic = own.get(kind).copied().or(used.get(kind)).unwrap_or(kind);
+        let event = |kind: &String, topic: &Option<String>| {
+            let topic = topic.as_ref().or(own.get(kind).or(used.get(kind)).copied()).unwrap_or(kind);
             EventType { name: kind.clone(), topic: topic.clone() }
         };
-        let route = |kind, emits: Vec<&String>| Route {
-            consumes: event(kind),
-            by: Reaction::Handler,
-            emits: emits.into_iter().map(event).collect(),
-        };
-        let consumed = self.consumes.iter().map(|it| route(&it.r#type, it.emits.iter().collect()));
-        let commands =
-            self.answers.iter().map(|it| route(&it.r#type, [&it.done].into_iter().chain(&it.refused).collect()));
-        let routes: Vec<_> = consumed.chain(commands).collect();
-        let emitted = self.emits.iter().map(|it| event(&it.r#type));
-        ServiceTopology {
-            name: self.name.clone(),
-            emits: emitted.filter(|event| !routes.iter().any(|route| route.emits.contains(event))).collect(),
-            terminal: self.emits.iter().filter(|it| it.terminal).map(|it| event(&it.r#type)).collect(),
-            routes,
-            ..ServiceTopology::default()
+        let route = |consumes, emits: &Vec<EventType>| Route { consumes, by: Reaction::Handler, emits: emits.clone() };
+        let mut topology = ServiceTopology { name: self.name.clone(), ..ServiceTopology::default() };
+        for entry in &self.consumes {
+            let emits = entry.emits.iter().map(|kind| event(kind, &None)).collect();
+            topology.routes.extend(entry.r#type.iter().map(|kind| route(event(kind, &entry.topic), &emits)));
         }
+        for entry in &self.answers {
+            let replies = entry.replies().map(|kind| event(kind, &entry.reply_topic)).collect();
+            topology.routes.extend(entry.r#type.iter().map(|kind| route(event(kind, &entry.topic), &replies)));
+        }
+        for entry in &self.emits {
+            for emitted in entry.r#type.iter().map(|kind| event(kind, &entry.topic)) {
+                topology.terminal.extend(entry.terminal.then(|| emitted.clone()));
+                if !topology.routes.iter().any(|route| route.emits.contains(&emitted)) {
+                    topology.emits.push(emitted);
+                }
+            }
+        }
+        topology
     }
 
-    fn contracts(&self, files: &dyn Files) -> Result<Contracts, CommandError> {
+    /// `matched` has the types of each route.
+    fn contracts(&self, matched: &[Vec<EventType>], files: &dyn Files) -> Result<Contracts, CommandError> {
         let load = |schema: &Option<String>| match schema {
             Some(path) => schema_file::load(&self.folder, path, files),
             None => Ok(None),
         };
         let consumed = self.consumes.iter().map(|it| (&it.r#type, &it.schema, it.cannot_fail));
         let commands = self.answers.iter().map(|it| (&it.r#type, &it.schema, it.refused.is_none()));
-        let mut contracts = Contracts::default();
-        for (kind, schema, cannot_fail) in consumed.chain(commands) {
+        let (mut contracts, mut matched) = (Contracts::default(), matched.iter());
+        for (types, schema, cannot_fail) in consumed.chain(commands) {
             let mut contract = Contract::default();
             (contract.reads, contract.cannot_fail) = (load(schema)?, cannot_fail);
-            contracts.declare(kind, contract);
+            for event in matched.by_ref().take(types.iter().len()).flatten() {
+                contracts.declare(&event.name, contract.clone());
+            }
         }
-        for event in &self.emits {
+        for entry in &self.emits {
             let mut contract = Contract::default();
-            contract.writes = load(&event.schema)?;
-            contracts.declare(&event.r#type, contract);
+            contract.writes = load(&entry.schema)?;
+            entry.r#type.iter().for_each(|kind| contracts.declare(kind, contract.clone()));
         }
         Ok(contracts)
     }

@@ -1,6 +1,7 @@
 //! Loads the services' topology from flow documents and from the declarations in `malote.toml`.
 
 pub mod declared;
+pub mod delivery;
 mod documents;
 pub mod schema_file;
 

@@ -18,7 +18,7 @@ mod postgres;
 
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
-pub use postgres::{Subscriptions, TypeSettings, mount, mount_publisher};
+pub use postgres::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher};
 
 use crate::any_handler::CallResult;
 use malote_core::{

@@ -11,6 +11,7 @@ use malote_core::{
     internal::{Incident, delivery::Load},
     retry::Policy,
     saga::Address,
+    topology::ServiceTopology,
 };
 use malote_postgres::{
     Postgres, Tx,
@@ -88,6 +89,29 @@ pub fn mount(
 /// Makes `service` the sidecar of an application that only publishes.
 pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
     service.settings.declares_topics = false;
+    service
+}
+
+/// What a sidecar's settings declare about its application.
+pub struct Declaration {
+    /// The types that it consumes and emits.
+    pub topology: ServiceTopology,
+    /// Consumed types that the sidecar does not deliver.
+    pub undelivered: Vec<EventType>,
+    /// Warnings about the settings, each with its fix.
+    pub warnings: Vec<String>,
+}
+
+/// Adds a declaration to a mounted sidecar, which stores it. The subscriptions stay those of [`mount`].
+pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
+    let Declaration { topology: declared, undelivered, warnings } = declaration;
+    let topology = &mut service.topology;
+    (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
+    for route in declared.routes {
+        let own = topology.routes.iter_mut().find(|own| own.consumes == route.consumes);
+        own.map_or(&mut topology.emits, |own| &mut own.emits).extend(route.emits);
+    }
+    (service.undelivered, service.warnings) = (undelivered, warnings);
     service
 }
 

@@ -9,7 +9,7 @@ use crate::{
     input::files::Current,
     output::{CommandError, Exit, plain_lines, print, say},
     settings,
-    topology::Documents,
+    topology::{Documents, delivery::Delivery},
 };
 use clap::ValueEnum;
 use malote::topology::{Map, Topology};
@@ -57,7 +57,8 @@ enum Format {
 }
 
 pub fn run(args: &Args) -> Result<Exit, CommandError> {
-    let map = Documents::select(&args.files)?.load(&Current)?;
+    let documents = Documents::select(&args.files)?;
+    let map = documents.load(&Current)?;
     print(&match (&args.saga, &args.service) {
         (Some(saga), _) => render_saga(&map.flow, saga, args.format)?,
         (None, Some(service)) => render_service(&map, service, args.format)?,
@@ -66,9 +67,24 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
     let (faults, advice) = (map.check(), map.advice());
     faults.iter().for_each(|fault| say(&format!("malote: {fault}")));
     advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
+    let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
+    contradictions.iter().for_each(|contradiction| say(&format!("malote: warning: {contradiction}")));
     let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::get()?.strict));
-    let is_fine = faults.is_empty() && !is_refused;
+    let is_fine = faults.is_empty() && !is_refused && (contradictions.is_empty() || !settings::is_strict_mode());
     Ok(if is_fine { Exit::Fine } else { Exit::Wrong })
+}
+
+/// Compares each sidecar's section with its service's declaration.
+fn contradictions(settings: &settings::Settings) -> Vec<String> {
+    let sidecars = settings.services.iter().filter_map(|(name, service)| Some((name, service.sidecar.as_ref()?)));
+    let found = sidecars.flat_map(|(name, sidecar)| match Delivery::resolve(settings, name, sidecar) {
+        Ok(delivery) => {
+            let all = delivery.omissions().chain(delivery.contradictions.clone());
+            all.map(|why| format!("{}: services.{name}: {why}", settings::FILE)).collect()
+        }
+        Err(error) => vec![error.to_string()],
+    });
+    found.collect()
 }
 
 fn render(map: &Map, format: Format) -> Result<String, CommandError> {

@@ -9,22 +9,18 @@ use crate::{
         transport::{self, OpenTransport},
     },
     output::{CommandError, Exit},
-    settings::{
-        self,
-        limits::TypeLimits,
-        process::Process,
-        relay::KEEP,
-        sidecar::{Settings, event_type},
-    },
+    settings::{self, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
     shared::process,
+    topology::delivery::Delivery,
 };
 use malote::{
-    HandlerLimits, Health, Runtime, Service, State,
+    EventType, HandlerLimits, Health, Runtime, Service, State,
     postgres::Postgres,
     retry::{OnDeadLetter, Policy},
-    sidecar::{self, Subscriptions, TypeSettings},
+    sidecar::{self, Declaration, Subscriptions, TypeSettings},
     telemetry,
 };
+use malote_core::internal::pattern;
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -36,7 +32,7 @@ const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
 
 /// Run a service that is written in another language
 ///
-/// Publishes the outbox of the service's PostgreSQL database, and POSTs the listed types to the application: in order for each
+/// Publishes the outbox of the service's PostgreSQL database, and POSTs the consumed types to the application: in order for each
 /// key, with retries and dead letters. The application passes the header Malote-Attempt to the SQL function malote.admit() in
 /// its own transaction, so that each event takes effect once. Creates or updates malote's tables. Runs until SIGTERM or Ctrl-C.
 #[derive(clap::Args)]
@@ -62,7 +58,9 @@ impl Args {
         let settings = file.sidecar_of(&name, &self.settings)?;
         let http = file.http(self.process.http.as_deref(), settings.http.as_deref());
         let url = file.transport(self.process.transport.as_deref())?;
-        let subscriptions = subscriptions(&settings)?;
+        let mut delivery = Delivery::resolve(file, &name, &settings)?;
+        let declaration = declaration(&name, &settings, &mut delivery)?;
+        let subscriptions = subscriptions(&settings, delivery)?;
         let endpoint = endpoint(&settings, &subscriptions)?;
 
         let _telemetry = telemetry::init(&name);
@@ -80,7 +78,8 @@ impl Args {
             let service = configure(service.retry(policy(&settings, subscriptions.timeout)), &settings);
             let service = match endpoint {
                 Some(endpoint) => {
-                    let (types, commands) = (&settings.types, &settings.commands);
+                    let [types, commands] = [&subscriptions.events, &subscriptions.commands]
+                        .map(|all| Vec::from_iter(all.iter().map(|event| format!("{}={}", event.name, event.topic))));
                     tracing::info!(service = name, ?types, ?commands, "delivers to {}", endpoint.origin());
                     sidecar::mount(service, Arc::new(endpoint), subscriptions)
                 }
@@ -89,6 +88,7 @@ impl Args {
                     sidecar::mount_publisher(service)
                 }
             };
+            let service = sidecar::declare(service, declaration);
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
             let ended = runtime.with_health(health).with(service).run_until(stop.cancelled()).await;
             ended.map_err(|error| CommandError::new("sidecar", error))?;
@@ -102,19 +102,23 @@ impl Args {
     }
 }
 
-fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
-    let read = |option: &str, types: &[String]| {
-        types
-            .iter()
-            .map(|text| event_type(text).map_err(|why| CommandError::new(option, why)))
-            .collect::<Result<Vec<_>, _>>()
-    };
-    let (events, commands) = (read("--type", &settings.types)?, read("--command", &settings.commands)?);
-    let mut names: Vec<_> = events.iter().chain(&commands).map(|kind| &kind.name).collect();
-    names.sort_unstable();
-    if let Some(pair) = names.windows(2).find(|pair| pair[0] == pair[1]) {
-        return Err(CommandError::new("--type", format!("{} is listed twice", pair[0])));
+/// Reports the contradictions, and returns what the sidecar stores about its service.
+fn declaration(name: &str, settings: &Settings, delivery: &mut Delivery) -> Result<Declaration, CommandError> {
+    let report = |why: &str| settings::warn_or_refuse(format!("{}: services.{name}", settings::FILE), why);
+    let is_listed = !(settings.types.is_empty() && settings.commands.is_empty());
+    if settings.to.is_none() && !is_listed && delivery.subscriptions().next().is_some() {
+        report("the declared types are not delivered; set `to` (--to), or use `malote relay run` to publish only")?;
+        (delivery.events, delivery.commands) = Default::default();
     }
+    delivery.contradictions.iter().try_for_each(|why| report(why))?;
+    // omissions have a finding of their own
+    let warnings = settings::strict::warnings();
+    delivery.omissions().try_for_each(|why| report(&why))?;
+    Ok(Declaration { topology: delivery.declared.clone(), undelivered: delivery.undelivered.clone(), warnings })
+}
+
+fn subscriptions(settings: &Settings, delivery: Delivery) -> Result<Subscriptions, CommandError> {
+    let Delivery { mut events, mut commands, .. } = delivery;
     if settings.at_least_once && !commands.is_empty() {
         return Err(CommandError::new(
             "--command",
@@ -128,9 +132,7 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
     let mut by_type = HashMap::new();
     for (kind, limits) in &settings.limits {
         let section = format!("sidecar.limits.{kind:?}");
-        if !names.contains(&kind) {
-            return Err(CommandError::new(section, "this type is not listed in `types` or `commands`"));
-        }
+        subscribe_exactly(kind, [&mut events, &mut commands]).map_err(|why| CommandError::new(&section, why))?;
         let timeout = checked_timeout(&format!("{section}.timeout"), limits.timeout.unwrap_or(timeout))?;
         let own = type_settings(limits, policy(settings, timeout), timeout);
         if own.policy.backoff.first.is_zero() || own.policy.backoff.first > own.policy.backoff.most {
@@ -144,6 +146,21 @@ fn subscriptions(settings: &Settings) -> Result<Subscriptions, CommandError> {
         by_type.insert(kind.clone(), own);
     }
     Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout, by_type })
+}
+
+/// Limits belong to a subscription, so a type that only a pattern matches gets one.
+fn subscribe_exactly(kind: &str, lists: [&mut Vec<EventType>; 2]) -> Result<(), &'static str> {
+    if pattern::is_pattern(kind) {
+        return Err("limits apply to one type, not to a pattern; add a section for each type");
+    }
+    let subscriptions = lists.iter().enumerate().flat_map(|(list, all)| all.iter().map(move |own| (list, own)));
+    let (list, closest) = subscriptions
+        .filter(|(_, own)| pattern::matches(&own.name, kind))
+        .max_by_key(|(_, own)| (own.name == kind, own.name.len()))
+        .ok_or("this type is not listed in `consumes`, `answers`, `types` or `commands`")?;
+    let added = (closest.name != kind).then(|| EventType { name: kind.into(), topic: closest.topic.clone() });
+    lists[list].extend(added);
+    Ok(())
 }
 
 fn checked_timeout(setting: &str, timeout: Duration) -> Result<Duration, CommandError> {
@@ -170,6 +187,9 @@ fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Pos
     if let Some(mib) = settings.buffer_mib {
         service = service.buffer_bytes(usize::from(mib.get()) << 20);
     }
+    if settings::is_strict_mode() {
+        service = service.strict_mode();
+    }
     if settings.no_circuit_breaker { service.without_circuit_breaker() } else { service }
 }
 
@@ -179,7 +199,12 @@ fn endpoint(settings: &Settings, subscriptions: &Subscriptions) -> Result<Option
     let url = match &settings.to {
         None if consumes => return Err(CommandError::new("--to", "the application's endpoint is missing")),
         None => return Ok(None),
-        Some(_) if !consumes => return Err(CommandError::new("--to", "nothing to deliver; add --type or --command")),
+        Some(_) if !consumes => {
+            return Err(CommandError::new(
+                "--to",
+                "nothing to deliver; declare `consumes` or `answers` in malote.toml, or add --type or --command",
+            ));
+        }
         Some(url) => url,
     };
     let signer = settings.secrets.as_deref().map(Signer::new).transpose();

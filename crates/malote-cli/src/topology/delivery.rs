@@ -1,0 +1,142 @@
+//! The types that a sidecar delivers: those of its service's declaration, unless `types` or `commands` list them.
+
+use super::{
+    Documents,
+    declared::{self, covers},
+};
+use crate::{
+    input::files::Current,
+    output::CommandError,
+    settings::{FILE, Settings, sidecar, subscription},
+};
+use malote::{
+    EventType,
+    topology::{ServiceTopology, Topology},
+};
+use malote_core::internal::pattern;
+use std::collections::HashSet;
+
+#[derive(Default)]
+pub struct Delivery {
+    /// The service's declaration, with all topics.
+    pub declared: ServiceTopology,
+    pub events: Vec<EventType>,
+    pub commands: Vec<EventType>,
+    /// Declared subscriptions that `types` and `commands` omit.
+    pub undelivered: Vec<EventType>,
+    /// Other contradictions, each with its fix.
+    pub contradictions: Vec<String>,
+}
+
+impl Delivery {
+    pub fn resolve(settings: &Settings, name: &str, sidecar: &sidecar::Settings) -> Result<Self, CommandError> {
+        let mut delivery = Self::of_declaration(settings, name);
+        let (events, commands) = (parse("--type", &sidecar.types)?, parse("--command", &sidecar.commands)?);
+        let mut place = format!("{FILE}: services.{name}");
+        if !(events.is_empty() && commands.is_empty()) {
+            place = "--type".into();
+            delivery.replace(events, commands);
+        }
+        if sidecar.to.is_some() {
+            delivery.check_subscriptions().map_err(|why| CommandError::new(place, why))?;
+        }
+        Ok(delivery)
+    }
+
+    pub fn subscriptions(&self) -> impl Iterator<Item = &EventType> {
+        self.events.iter().chain(&self.commands)
+    }
+
+    /// A message for each undelivered type.
+    pub fn omissions(&self) -> impl Iterator<Item = String> {
+        self.undelivered.iter().map(|EventType { name, topic }| {
+            format!(
+                "{name} on topic {topic} is declared, but not delivered; remove `types` and `commands` (--type, --command) \
+                 from the sidecar, so that the declaration applies"
+            )
+        })
+    }
+
+    fn of_declaration(settings: &Settings, name: &str) -> Self {
+        let (listed, mut delivery) = (settings.topology(), Self::default());
+        let Some(index) = listed.declared.iter().position(|service| service.name == name) else { return delivery };
+        let own = &listed.declared[index];
+        // a sidecar's image may lack the flow documents, which matters only for default topics
+        let flows = Documents::of(&listed.flows).load(&Current).map(|map| map.flow).unwrap_or_else(|error| {
+            let has_topic = |kind| listed.declared.iter().flat_map(|of| of.topics()).any(|(other, _)| other == kind);
+            let unknown = own.types().find(|(kind, topic)| topic.is_none() && !has_topic(*kind));
+            delivery.contradictions.extend(unknown.map(|(kind, _)| {
+                format!("the topic of {kind} may be in a flow document that is unreadable ({error}); give it a `topic`")
+            }));
+            Topology::default()
+        });
+        let mut services = declared::resolve(&flows, &listed.declared);
+        delivery.declared = services.swap_remove(index);
+        delivery.events = delivery.declared.routes.iter().map(|route| route.consumes.clone()).collect();
+        delivery.commands = delivery.events.split_off(own.consumes.iter().map(|it| it.r#type.iter().len()).sum());
+        delivery.drop_invalid_emits();
+        delivery.check_topics(&[services, flows.services].concat());
+        delivery
+    }
+
+    /// They are not refused, since the application may well publish.
+    fn drop_invalid_emits(&mut self) {
+        let responses = self.declared.routes.iter_mut().map(|route| &mut route.emits);
+        for emits in responses.chain([&mut self.declared.emits]) {
+            emits.retain(|event| {
+                let mistake = match pattern::is_pattern(&event.name) {
+                    true => Some(format!("`emits` has the pattern {}; list each type", event.name)),
+                    false => subscription::check(event).err().map(|why| format!("in `emits`, {why}; set `topic`")),
+                };
+                self.contradictions.extend(mistake.clone());
+                mistake.is_none()
+            });
+        }
+    }
+
+    fn check_topics(&mut self, others: &[ServiceTopology]) {
+        let emitted = || others.iter().flat_map(|service| service.all_emitted().map(|event| (&service.name, event)));
+        for own in self.events.iter().chain(&self.commands).filter(|own| own.name != "*") {
+            if !emitted().any(|(_, event)| covers(own, event))
+                && let Some((service, event)) = emitted().find(|(_, event)| pattern::matches(&own.name, &event.name))
+            {
+                self.contradictions.push(format!(
+                    "{} is consumed from topic {}, but {service} emits {} on {}; use one topic",
+                    own.name, own.topic, event.name, event.topic
+                ));
+            }
+        }
+    }
+
+    /// The lists take precedence, as in releases whose sidecar did not read the declaration.
+    fn replace(&mut self, events: Vec<EventType>, commands: Vec<EventType>) {
+        let is_listed = |own: &&EventType| events.iter().chain(&commands).any(|listed| covers(listed, own));
+        self.undelivered = self.subscriptions().filter(|own| !is_listed(own)).cloned().collect();
+        for (listed, declared, key) in [(&events, &self.events, "consumes"), (&commands, &self.commands, "answers")] {
+            let is_declared = |it: &EventType| declared.iter().any(|own| covers(own, it) || covers(it, own));
+            let undeclared = listed.iter().filter(|it| !self.declared.routes.is_empty() && !is_declared(it));
+            self.contradictions.extend(undeclared.map(|EventType { name, topic }| {
+                format!("the sidecar delivers {name} on topic {topic}, which is not under `{key}`; declare it there, or remove it")
+            }));
+        }
+        (self.events, self.commands) = (events, commands);
+    }
+
+    fn check_subscriptions(&self) -> Result<(), String> {
+        let mut keys = HashSet::new();
+        self.subscriptions().try_for_each(|event| match keys.insert(pattern::key(event)) {
+            true => subscription::check(event),
+            false => Err(format!("{} is listed twice", event.name)),
+        })
+    }
+}
+
+fn parse(option: &str, values: &[String]) -> Result<Vec<EventType>, CommandError> {
+    let mut types = Vec::new();
+    for value in values {
+        let list = subscription::parse(value).map_err(|why| CommandError::new(option, why))?;
+        // lists may overlap
+        types.extend(Vec::from_iter(list.into_iter().filter(|event| !(value.contains(',') && types.contains(event)))));
+    }
+    Ok(types)
+}
