@@ -43,7 +43,7 @@ def execute(db, event):
     order = event["data"]["order"]
     row = db.execute("SELECT status FROM shipments WHERE order_id = %s FOR UPDATE", [order]).fetchone()
     kind, data = COMMANDS[event["type"]](db, event["data"], row and row[0])
-    db.execute("SELECT malote.reply(%s, %s, topic => 'order.replies.v1')", [kind, Json({"order": order, **data})])
+    db.execute("SELECT malote.reply(%s, %s)", [kind, Json({"order": order, **data})])
 
 
 class Handler(BaseHTTPRequestHandler):

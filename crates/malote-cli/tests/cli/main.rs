@@ -27,6 +27,7 @@ mod relay_run;
 mod routing;
 mod sagas;
 mod settings;
+mod setup;
 mod show;
 mod terminal;
 mod verify;

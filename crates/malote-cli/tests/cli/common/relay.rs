@@ -34,7 +34,7 @@ impl Relay {
         Self { child: command.stderr(log.reopen().expect("opened")).spawn().expect("starts"), log }
     }
 
-    fn log(&self) -> String {
+    pub fn log(&self) -> String {
         String::from_utf8_lossy(&fs::read(&self.log).expect("read")).into_owned()
     }
 
