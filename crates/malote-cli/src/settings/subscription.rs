@@ -8,7 +8,7 @@ pub fn parse(text: &str) -> Result<Vec<EventType>, String> {
     // .NET type names contain commas and `=`: "Shop.Placed, Shop, Version=1.0.0.0"
     let whole =
         single(text, None).ok().filter(|whole| whole.name.contains(',') && whole.name.contains(char::is_uppercase));
-    if whole.as_ref().is_some_and(|whole| [", ", "[", "Version="].iter().any(|mark| whole.name.contains(mark))) {
+    if whole.as_ref().is_some_and(|whole| is_dotnet_name(&whole.name)) {
         return Ok(Vec::from_iter(whole));
     }
     let (mut types, mut topic) = (Vec::new(), None);
@@ -17,9 +17,14 @@ pub fn parse(text: &str) -> Result<Vec<EventType>, String> {
         types.push(single(item, topic)?);
     }
     types.reverse();
-    // "Shop.Placed,Shop" may be either
+    // "Placed, Contracts" may be either
     types.extend(whole.filter(|whole| !whole.name.contains(['=', '*'])));
     Ok(types)
+}
+
+fn is_dotnet_name(name: &str) -> bool {
+    let is_in_assembly = |(class, assembly): (&str, &str)| class.starts_with(&format!("{}.", assembly.trim()));
+    name.contains('[') || name.contains("Version=") || name.split_once(',').is_some_and(is_in_assembly)
 }
 
 fn single(text: &str, topic: Option<&str>) -> Result<EventType, String> {
@@ -56,7 +61,8 @@ mod tests {
             ("a, b.* = t", "a@t | b.*@t"),
             ("a=s,b,c=t,d", "a@s | b@t | c@t | d@d"),
             ("Shop.Placed, Shop, Version=1.0=t", "Shop.Placed, Shop, Version=1.0@t"),
-            ("Placed,Paid=t", "Placed@t | Paid@t | Placed,Paid@t"),
+            ("Shop.Placed, Shop=t", "Shop.Placed, Shop@t"),
+            ("Placed, Paid=t", "Placed@t | Paid@t | Placed, Paid@t"),
         ] {
             assert_eq!(read(text).as_deref(), Some(expected));
         }

@@ -7,14 +7,14 @@ use super::{
 use crate::{
     input::files::Current,
     output::CommandError,
-    settings::{FILE, Settings, sidecar, subscription},
+    settings::{FILE, Settings, declaration::Declared, sidecar, subscription},
 };
 use malote::{
     EventType,
     topology::{ServiceTopology, Topology},
 };
 use malote_core::internal::pattern;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 #[derive(Default)]
 pub struct Delivery {
@@ -75,7 +75,9 @@ impl Delivery {
         delivery.events = delivery.declared.routes.iter().map(|route| route.consumes.clone()).collect();
         delivery.commands = delivery.events.split_off(own.consumes.iter().map(|it| it.r#type.iter().len()).sum());
         delivery.drop_invalid_emits();
-        delivery.check_topics(&[services, flows.services].concat());
+        services.extend(flows.services);
+        delivery.check_default_topics(own, &services);
+        delivery.check_topics(&services);
         delivery
     }
 
@@ -91,6 +93,30 @@ impl Delivery {
                 self.contradictions.extend(mistake.clone());
                 mistake.is_none()
             });
+        }
+    }
+
+    /// Reports omitted topics for which the default would be a guess.
+    fn check_default_topics(&mut self, own: &Declared, others: &[ServiceTopology]) {
+        let used =
+            || others.iter().flat_map(|of| of.all_emitted().chain(of.routes.iter().map(|route| &route.consumes)));
+        for (kind, _) in own.types().filter(|(kind, _)| own.topics().all(|(named, _)| named != *kind)) {
+            let topics = BTreeSet::from_iter(used().filter(|event| event.name == *kind).map(|event| &*event.topic));
+            if topics.len() > 1 {
+                self.contradictions
+                    .push(format!("{kind} is on the topics {}; give it a `topic`", Vec::from_iter(topics).join(", ")));
+            }
+        }
+        // a service that forwards a type would publish it into its own input
+        let has_topic =
+            |kind: &String| own.emits.iter().any(|it| it.topic.is_some() && it.r#type.iter().any(|name| name == kind));
+        let responses = self.declared.routes.iter_mut().flat_map(|route| &mut route.emits);
+        for event in responses.chain(&mut self.declared.emits) {
+            if event.topic != event.name && self.events.contains(event) && !has_topic(&event.name) {
+                self.contradictions
+                    .push(format!("{} is both consumed and emitted; give it a `topic` under `emits`", event.name));
+                event.topic.clone_from(&event.name);
+            }
         }
     }
 
@@ -110,14 +136,22 @@ impl Delivery {
 
     /// The lists take precedence, as in releases whose sidecar did not read the declaration.
     fn replace(&mut self, events: Vec<EventType>, commands: Vec<EventType>) {
-        let is_listed = |own: &&EventType| events.iter().chain(&commands).any(|listed| covers(listed, own));
+        let is_listed =
+            |own: &&EventType| events.iter().chain(&commands).any(|it| it.name == own.name || covers(it, own));
         self.undelivered = self.subscriptions().filter(|own| !is_listed(own)).cloned().collect();
         for (listed, declared, key) in [(&events, &self.events, "consumes"), (&commands, &self.commands, "answers")] {
-            let is_declared = |it: &EventType| declared.iter().any(|own| covers(own, it) || covers(it, own));
-            let undeclared = listed.iter().filter(|it| !self.declared.routes.is_empty() && !is_declared(it));
-            self.contradictions.extend(undeclared.map(|EventType { name, topic }| {
-                format!("the sidecar delivers {name} on topic {topic}, which is not under `{key}`; declare it there, or remove it")
-            }));
+            // a name with a comma may be the second reading of a list
+            let is_declared =
+                |it: &EventType| it.name.contains(',') || declared.iter().any(|own| covers(own, it) || covers(it, own));
+            for EventType { name, topic } in
+                listed.iter().filter(|it| !self.declared.routes.is_empty() && !is_declared(it))
+            {
+                let difference = match declared.iter().find(|own| own.name == *name) {
+                    Some(own) => format!("but `{key}` has it on {}; give both the publisher's topic", own.topic),
+                    None => format!("which is not under `{key}`; declare it there, or remove it"),
+                };
+                self.contradictions.push(format!("the sidecar delivers {name} on topic {topic}, {difference}"));
+            }
         }
         (self.events, self.commands) = (events, commands);
     }
@@ -135,8 +169,11 @@ fn parse(option: &str, values: &[String]) -> Result<Vec<EventType>, CommandError
     let mut types = Vec::new();
     for value in values {
         let list = subscription::parse(value).map_err(|why| CommandError::new(option, why))?;
-        // lists may overlap
-        types.extend(Vec::from_iter(list.into_iter().filter(|event| !(value.contains(',') && types.contains(event)))));
+        // .NET names may share an assembly, which is then read as a type twice
+        let may_repeat = value.contains(',') && value.contains(char::is_uppercase);
+        let is_new =
+            |event: &EventType| !(may_repeat && types.iter().any(|it| pattern::key(it) == pattern::key(event)));
+        types.extend(Vec::from_iter(list.into_iter().filter(is_new)));
     }
     Ok(types)
 }

@@ -4,7 +4,7 @@
 //! also stored as a setting, which stays.
 
 use super::{Consumer, message::RoutedMessage};
-use malote_core::{Release, ServiceStore, StoreError};
+use malote_core::{Release, ServiceStore, StoreError, internal::pattern};
 use std::{
     collections::{BTreeSet, HashMap},
     sync::{Mutex, MutexGuard, PoisonError},
@@ -53,10 +53,12 @@ impl<S: ServiceStore> Consumer<S> {
     /// Counts and logs a message that no release handles, if one did.
     pub(super) fn report_skipped(&self, message: &RoutedMessage<'_, S>) {
         let mut known = self.former_types.known();
-        let Some((kind, logged)) = message.unhandled().and_then(|kind| Some((kind, known.get_mut(kind)?))) else {
+        let (service, topic, Some(kind)) = (&self.service.name, &message.lane.topic, message.unhandled()) else {
             return;
         };
-        let (service, topic) = (&self.service.name, &message.lane.topic);
+        let Some((kind, logged)) = known.iter_mut().find(|(key, _)| pattern::covers(key, Some(topic), kind)) else {
+            return;
+        };
         let labels = [("consumer", service.to_string()), ("type", kind.to_owned())];
         metrics::counter!("malote_skipped_messages_total", &labels).increment(1);
         if super::releases::is_due(logged, LOG_INTERVAL) {

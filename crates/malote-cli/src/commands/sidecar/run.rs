@@ -159,6 +159,12 @@ fn subscribe_exactly(kind: &str, lists: [&mut Vec<EventType>; 2]) -> Result<(), 
         .max_by_key(|(_, own)| (own.name == kind, own.name.len()))
         .ok_or("this type is not listed in `consumes`, `answers`, `types` or `commands`")?;
     let added = (closest.name != kind).then(|| EventType { name: kind.into(), topic: closest.topic.clone() });
+    // an exact subscription holds on every topic that the sidecar reads
+    if added.is_some() && lists.iter().any(|all| all.iter().any(|own| own.topic != closest.topic)) {
+        return Err(
+            "only a pattern matches this type, and the sidecar reads several topics; also subscribe to the type itself",
+        );
+    }
     lists[list].extend(added);
     Ok(())
 }

@@ -11,7 +11,7 @@ const IN_SETTINGS: &[(&str, &str, &str)] = &[
     ("at_least_once = true", "attempts = \"1000\"", "without quotes"),
     ("at_least_once = true", "transport = \"embedded:log\"", "it belongs under [relay]"),
     ("at_least_once = true", "types = [\"order.placed.v1=orders\"]", "remove `types`"),
-    ("at_least_once = true", "types = [\"order.placed.v1\", \"order.paid.v1\"]", "declare it there, or remove it"),
+    ("at_least_once = true", "types = [\"order.placed.v1\", \"order.paid.v1\"]", "give both the publisher's topic"),
     ("at_least_once = true", "commands = [\"order.*=orders\"]", "not under `answers`"),
     ("at_least_once = true", "limits.\"order.plced.v1\".attempts = 2", "not listed in `consumes`"),
     ("[services.stock.sidecar]", "[services.stok.sidecar]", "services.stok: `store` is missing"),
@@ -23,6 +23,8 @@ const IN_SETTINGS: &[(&str, &str, &str)] = &[
     (CONSUMES, "consumes = [{ type = \"order.*\" }]", "needs a topic"),
     (CONSUMES, "consumes = [{ type = \"order.paid.v1\", topic = \"order\" }]", "on orders; use one topic"),
     (CONSUMES, "consumes = [{ type = [\"order.paid.v1\", \"order.paid.v1\"] }]", "listed twice"),
+    ("consumes =", "emits = [{ type = 'order.paid.v1' }]\nconsumes =", "give it a `topic` under `emits`"),
+    ("emits = [", "emits = [{ type = 'order.paid.v1', topic = 'eu' }, ", "on the topics eu, orders; give it a `topic`"),
     ("consumes =", "emits = [{ type = \"stock.*\", topic = \"stock\" }]\nconsumes =", "list each type"),
 ];
 
