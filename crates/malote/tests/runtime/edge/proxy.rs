@@ -24,7 +24,7 @@ pub enum Break {
     /// The next COMMIT is not carried over.
     BeforeCommit = 2,
     /// The next COMMIT gets no response, and its connection stays open, as on a primary that hangs.
-    HangAtCommit = 3,
+    Hang = 3,
 }
 
 #[derive(Clone)]
@@ -96,7 +96,7 @@ async fn carry(client: TcpStream, server: String, Proxy { stalled, abandoned, br
                 let message = &asked[..length];
                 let commits = message.windows(6).any(|text| text == b"COMMIT");
                 let breaking = if commits { breaks.swap(0, Ordering::SeqCst) } else { 0 };
-                if breaking == Break::HangAtCommit as u8 {
+                if breaking == Break::Hang as u8 {
                     drop((from_server, to_server));
                     let _ = from_client.read(&mut asked).await;
                     abandoned.send_replace(true);

@@ -62,7 +62,7 @@ async fn a_commit_that_hangs_releases_its_connection() {
         let hasty = EdgeFixture::over(fixture.store.clone(), Setup { limits, ..setup }, layer).await;
         let (abandoned, once) = (proxy.abandoned.subscribe(), std::sync::Once::new());
         *hasty.state.before_commit.lock().unwrap() =
-            Some(Box::new(move || once.call_once(|| proxy.breaks(Break::HangAtCommit))));
+            Some(Box::new(move || once.call_once(|| proxy.breaks(Break::Hang))));
         // on a slow machine, a request can time out before its commit
         let repeat = async || (hasty.pay("k", PAY).await, *abandoned.borrow()).1;
         wait_until("the commit is abandoned", repeat, |is_abandoned| *is_abandoned).await;
