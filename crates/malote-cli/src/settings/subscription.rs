@@ -75,8 +75,11 @@ mod tests {
     fn a_list_is_read_back_or_refused() {
         let mut random = fastrand::Rng::with_seed(37);
         for count in (1..4).cycle().take(5000) {
-            let mut word =
-                || String::from_iter((0..random.usize(..4)).filter_map(|_| random.choice("aab.* é".chars())));
+            let mut word = || {
+                String::from_iter(
+                    (0..random.usize(..4)).filter_map(|_| random.choice(['a', 'a', 'b', '.', '*', ' ', 'é'])),
+                )
+            };
             let (topic, names) = (word(), Vec::from_iter((0..count).map(|_| word())));
             let is_valid = names.iter().all(|name| !name.trim().is_empty()) && is_topic(topic.trim());
             let expected = Vec::from_iter(names.iter().map(|name| format!("{}@{}", name.trim(), topic.trim())));
