@@ -46,6 +46,17 @@ pub fn check(EventType { name, topic }: &EventType) -> Result<(), String> {
     }
 }
 
+/// Returns the fix if a name has another system's syntax for patterns or lists. It is valid, and matches only itself.
+pub fn foreign_syntax(name: &str) -> Option<&'static str> {
+    let has_wildcard = name.split(['.', '/', ':']).any(|part| ["#", "+", ">", "%"].contains(&part));
+    let is_url = name.contains("://");
+    if has_wildcard || (!is_url && name.contains(['{', '?', '|', '^', '(', '\\'])) {
+        return Some("the only wildcard is `*`");
+    }
+    let is_list = name.contains([',', ';', '=']) && !is_url && !name.contains(char::is_uppercase);
+    is_list.then_some("write several types as type = [\"a\", \"b\"], and the topic as `topic`")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

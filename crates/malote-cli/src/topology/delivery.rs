@@ -37,6 +37,10 @@ impl Delivery {
             place = "--type".into();
             delivery.replace(events, commands);
         }
+        let literal = |it: &EventType| {
+            Some(format!("{:?} is taken literally; {}", it.name, subscription::foreign_syntax(&it.name)?))
+        };
+        delivery.contradictions.splice(..0, Vec::from_iter(delivery.subscriptions().filter_map(literal)));
         if sidecar.to.is_some() {
             delivery.check_subscriptions().map_err(|why| CommandError::new(place, why))?;
         }
@@ -123,12 +127,19 @@ impl Delivery {
     fn check_topics(&mut self, others: &[ServiceTopology]) {
         let emitted = || others.iter().flat_map(|service| service.all_emitted().map(|event| (&service.name, event)));
         for own in self.events.iter().chain(&self.commands).filter(|own| own.name != "*") {
-            if !emitted().any(|(_, event)| covers(own, event))
-                && let Some((service, event)) = emitted().find(|(_, event)| pattern::matches(&own.name, &event.name))
-            {
+            if emitted().map(|(_, event)| event).chain(self.declared.all_emitted()).any(|event| covers(own, event)) {
+                continue;
+            }
+            let on_topic = emitted().map(|(_, event)| event).filter(|event| event.topic == own.topic);
+            if let Some((service, event)) = emitted().find(|(_, event)| pattern::matches(&own.name, &event.name)) {
                 self.contradictions.push(format!(
                     "{} is consumed from topic {}, but {service} emits {} on {}; use one topic",
                     own.name, own.topic, event.name, event.topic
+                ));
+            } else if let Some(nearest) = on_topic.min_by_key(|event| strsim::osa_distance(&event.name, &own.name)) {
+                self.contradictions.push(format!(
+                    "no service emits {} on topic {}; did you mean {}? If not, add it to its publisher's `emits`",
+                    own.name, own.topic, nearest.name
                 ));
             }
         }

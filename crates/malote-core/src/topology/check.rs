@@ -13,7 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 #[non_exhaustive]
 pub enum TopologyError {
     /// An event has no consumer.
-    #[error("{service} emits {event}, which has no consumer; add a handler, or declare it with .terminal::<…>()")]
+    #[error(
+        "{service} emits {event}, which has no consumer; add a handler, or declare it with .terminal::<…>(), or `terminal = true` in malote.toml"
+    )]
     Unconsumed {
         /// The emitting service.
         service: String,
@@ -65,7 +67,7 @@ pub enum TopologyError {
     /// A consumed event has no producer.
     #[error(
         "{service} consumes {event}, which has no publisher; add the publishing service, or declare it there with \
-         .emits::<…>()"
+         .emits::<…>(), or `emits` in malote.toml"
     )]
     Unemitted {
         /// The consuming service.

@@ -5,7 +5,9 @@ CREATE TABLE malote.given_id (
     event_id   uuid        NOT NULL UNIQUE,
     -- four bytes for the key, and four for the payload and the due time
     checksum   bytea       NOT NULL,
-    expires_at timestamptz NOT NULL
+    expires_at timestamptz NOT NULL,
+    -- the hash with the resolved topic: one call may name the declared topic, and its repeat omit it
+    resolved   bytea       UNIQUE
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE INDEX given_id_expiry ON malote.given_id (expires_at);
 
@@ -34,7 +36,7 @@ GRANT SELECT, INSERT ON malote.publisher_given_id TO PUBLIC;
 -- The id is NULL if the event needs a generated one.
 CREATE FUNCTION malote.claim_id(
     given text, source text, topic text, type text, key text, payload bytea, due_at timestamptz, keeps_uuid boolean, is_header boolean,
-    OUT id uuid, OUT is_repeat boolean
+    destination text, OUT id uuid, OUT is_repeat boolean
 ) LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     given_uuid constant uuid := CASE WHEN given ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN given END;
@@ -42,6 +44,8 @@ DECLARE
         to_json(ARRAY[source, topic, type, coalesce(given_uuid::text, given)])::text, 'UTF8')), 'hex');
     -- version 8; consumers deduplicate by it, so it must never change
     own_hash constant uuid := left(digits, 12) || '8' || substr(digits, 13, 3) || '8' || substr(digits, 16, 15);
+    own_resolved constant bytea := substr(sha256(convert_to(
+        to_json(ARRAY[source, destination, type, coalesce(given_uuid::text, given)])::text, 'UTF8')), 1, 16);
     key_hash constant bytea := sha256(convert_to(coalesce(key, ''), 'UTF8'));
     content_hash constant bytea := sha256(sha256(payload) || coalesce(timestamptz_send(due_at), ''));
     own_checksum constant bytea := substr(key_hash, 1, 4) || substr(content_hash, 1, 4);
@@ -49,13 +53,14 @@ DECLARE
     first record;
 BEGIN
     FOREACH id IN ARRAY ARRAY[coalesce(CASE WHEN keeps_uuid THEN given_uuid END, own_hash), own_hash] LOOP
-        INSERT INTO malote.publisher_given_id (hash, event_id, checksum, expires_at)
-        VALUES (own_hash, id, own_checksum, greatest(now(), due_at) + interval '30 days') ON CONFLICT DO NOTHING;
+        INSERT INTO malote.publisher_given_id (hash, event_id, checksum, expires_at, resolved)
+        VALUES (own_hash, id, own_checksum, greatest(now(), due_at) + interval '30 days', own_resolved) ON CONFLICT DO NOTHING;
         is_repeat := NOT FOUND;
         IF NOT is_repeat THEN
             RETURN;
         END IF;
-        SELECT g.event_id, g.checksum, g.header_may_repeat INTO first FROM malote.publisher_given_id g WHERE g.hash = own_hash;
+        SELECT g.event_id, g.checksum, g.header_may_repeat INTO first FROM malote.publisher_given_id g
+         WHERE g.hash = own_hash OR g.resolved = own_resolved;
         CONTINUE WHEN NOT FOUND;
         id := first.event_id;
         IF first.checksum = own_checksum THEN

@@ -170,7 +170,7 @@ BEGIN
             attributes.given_id, coalesce(attributes.source, current_database()::text), coalesce(topic, type), type, key, payload, due_at,
             -- otherwise it may be the id of an earlier event, and consumers would drop this one
             keeps_uuid => admission IS NULL AND (attributes.given_id IN (headers ->> 'correlationid', headers ->> 'causationid')) IS NOT TRUE,
-            is_header => id_argument IS NULL);
+            is_header => id_argument IS NULL, destination => destination);
         IF claim.is_repeat THEN
             RETURN claim.id;
         END IF;

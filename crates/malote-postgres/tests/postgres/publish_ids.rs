@@ -71,6 +71,17 @@ async fn a_repeat_is_recognised_after_the_declared_topic_has_changed() {
 }
 
 #[tokio::test]
+async fn a_repeat_may_name_or_omit_the_declared_topic() {
+    let Some(store) = open().await else { return };
+    execute(&store, &format!(r#"{STRICT_MODE}; UPDATE malote.declaration SET emits = '{{"a.v1": ["t"]}}'"#)).await;
+    for (first, repeat) in [("id => 'e'", "id => 'e', topic => 't'"), ("id => 'f', topic => 't'", "id => 'f'")] {
+        let id = call(&store, &format!("'a.v1', '1', {first}")).await.unwrap();
+        assert_eq!(call(&store, &format!("'a.v1', '1', {repeat}")).await, Ok(id));
+    }
+    assert_eq!(outbox(&store).await.len(), 2);
+}
+
+#[tokio::test]
 async fn another_source_type_or_topic_makes_another_event() {
     let Some(store) = open().await else { return };
     let events =

@@ -5,6 +5,7 @@
 
 mod cloud_event;
 mod endpoint;
+mod rename;
 mod run;
 mod signature;
 

@@ -1,6 +1,6 @@
 //! Starts a sidecar: checks the settings, waits for transport and database, and runs the service until SIGTERM.
 
-use super::{endpoint::HttpEndpoint, signature::Signer};
+use super::{endpoint::HttpEndpoint, rename, signature::Signer};
 use crate::{
     connect::{
         database::DatabaseArgs,
@@ -59,7 +59,7 @@ impl Args {
         let http = file.http(self.process.http.as_deref(), settings.http.as_deref());
         let url = file.transport(self.process.transport.as_deref())?;
         let mut delivery = Delivery::resolve(file, &name, &settings)?;
-        let declaration = declaration(&name, &settings, &mut delivery)?;
+        let mut declaration = declaration(&name, &settings, &mut delivery)?;
         let subscriptions = subscriptions(&settings, delivery)?;
         let endpoint = endpoint(&settings, &subscriptions)?;
 
@@ -72,6 +72,7 @@ impl Args {
         let opening = async {
             let transport = transport::reach(url.as_deref(), &health).await?;
             let store = open_store(&name, &server, &settings, &transport, &health).await?;
+            declaration.warnings.extend(rename::check(file, &name, &store, &subscriptions).await?);
             Ok(Service::new(&name, store, transport.transport))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {

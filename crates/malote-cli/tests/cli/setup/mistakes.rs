@@ -2,7 +2,7 @@
 
 use super::{CONSUMES, System};
 use crate::common::exit_code;
-use malote_testkit::servers;
+use malote_testkit::{servers, wait::wait_until};
 
 /// A replacement in `malote.toml`, and the fix.
 const IN_SETTINGS: &[(&str, &str, &str)] = &[
@@ -18,6 +18,13 @@ const IN_SETTINGS: &[(&str, &str, &str)] = &[
     ("[services.stock.sidecar]", "", "it belongs under [services.NAME.sidecar]"),
     ("to = \"${ENDPOINT}\"\nat_least_once = true", "", "set `to`"),
     ("${ENDPOINT}", "$ENDPOINT", "write ${NAME}"),
+    (CONSUMES, "consumes = [{ type = 'order.#', topic = 'external' }]", "the only wildcard is `*`"),
+    (CONSUMES, "consumes = [{ type = 'a.v1, b.v1', topic = 'external' }]", "write several types as"),
+    (
+        CONSUMES,
+        "consumes = [{ type = ['order.*', 'cart.cleared.v1'], topic = 'orders' }]",
+        "did you mean cart.emptied.v1?",
+    ),
     (CONSUMES, "", "declare `consumes`"),
     (CONSUMES, "consumes = [\"order.placed.v1\"]", "a table such as { type ="),
     (CONSUMES, "consumes = [{ type = \"order.*\" }]", "needs a topic"),
@@ -106,7 +113,7 @@ const LENIENT_SHOP: [&str; 2] = ["shop --strict-mode=false", "stock"];
 reported! {
     a_topic_given_as_a_type_is_reported: "", ["shop", "stock --type orders"], PAID => "orders is a topic, not a type";
     an_omitted_topic_is_reported: "", ["shop", "stock --type order.paid.v1"], PAID => "Subscribe on orders";
-    a_mistyped_pattern_is_reported: "", ["shop", "stock --type orders.*=orders"], PAID => "Subscribe to order.paid.v1";
+    a_mistyped_pattern_is_reported: "", ["shop", "stock --type orders.*=orders"], PAID => "Correct the pattern";
     a_mistyped_subscription_is_reported:
         "consumes = [{ type = 'order.piad.v1' }]", ["shop", "stock"], PAID => "Subscribe to order.paid.v1 on topic orders";
     an_undelivered_type_is_reported:
@@ -131,8 +138,10 @@ async fn a_renamed_service_is_reported() {
     let (_shop, stock) = tokio::join!(system.start("shop"), system.start("stock"));
     system.publish(PAID, 3).await.unwrap();
     system.until_received(3).await;
-    stock.stop();
+    wait_until("the inbox has them", async || system.cli.output("verify").status.success(), |is_done| *is_done).await;
     system.cli.write("malote.toml", super::SETTINGS.replace("services.stock", "services.warehouse"));
+    assert_refused(&system, "warehouse", "identity continue warehouse --from stock");
+    stock.stop();
     let _renamed = system.spawn("warehouse");
     system.until_reported("identity continue").await;
     assert_eq!(system.until_received(3).await.len(), 3);

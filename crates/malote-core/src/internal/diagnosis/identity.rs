@@ -33,6 +33,10 @@ pub(super) fn is_held_back(service: &ServiceSnapshot) -> bool {
     problems.any(|problem| problem.is(Kind::IdentityConflict) || problem.is(Kind::IdentityPending))
 }
 
+pub(super) fn awaits_choice(service: &ServiceSnapshot) -> bool {
+    service.registrations.iter().filter_map(|it| it.problem.as_ref()).any(|problem| problem.is(Kind::ConsumerChoice))
+}
+
 impl Problem {
     /// The summary and the remedy as one text, for the log and `/ready`.
     pub fn message(&self, service: &str) -> String {

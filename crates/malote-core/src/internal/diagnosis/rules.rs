@@ -231,6 +231,7 @@ fn backlogs(service: &ServiceSnapshot, broker: &Broker) -> Vec<Finding> {
     }
     let advice = match service.is_down() {
         true => "The service is not running.",
+        false if super::identity::awaits_choice(service) => "The consumer is held back.",
         false => {
             "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, or a \
              sidecar's application is down. The service's /ready and its log name the error. If there is none, \

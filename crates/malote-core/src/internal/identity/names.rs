@@ -36,6 +36,12 @@ pub struct ConsumerHistory {
 }
 
 impl ConsumerHistory {
+    /// Whether it may still be running, and a new name with these subscriptions would repeat all that it has handled.
+    pub fn may_be_renamed_to(&self, types: &[String]) -> bool {
+        let is_covered = |own: &String| types.iter().any(|new| overlap(new, own));
+        self.has_handled && self.may_run() && self.types.iter().all(is_covered)
+    }
+
     fn may_run(&self) -> bool {
         self.has_lease || self.has_partitions || self.is_registered
     }

@@ -11,10 +11,10 @@ fn normalized(name: &str) -> String {
     name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// Whether two names differ at most in letter case, separators and one edit that changes no number.
+/// Whether two names differ at most in letter case, separators, and a plural or one edit that changes no number.
 pub(crate) fn is_misspelling(one: &str, other: &str) -> bool {
     let (one, other) = (normalized(one), normalized(other));
-    one == other
+    one.trim_end_matches('s') == other.trim_end_matches('s')
         || (one.len().min(other.len()) >= MIN_LENGTH
             && one.len().abs_diff(other.len()) <= char::MAX_LEN_UTF8
             && one.matches(char::is_numeric).eq(other.matches(char::is_numeric))

@@ -50,9 +50,9 @@ pub(crate) enum Cause {
     TopicAsType,
     /// It is a misspelling or another version of the event's type.
     Type,
-    /// The whole topic is skipped, and its publisher declares no such type.
+    /// Many events of the topic are skipped, and its publisher declares no such type.
     NoPublisher,
-    /// The whole topic is skipped, and the subscribed type may just be rare.
+    /// Many are skipped, but the subscribed type may just be rare or new.
     Unknown,
 }
 
@@ -150,8 +150,12 @@ impl<'a> System<'a> {
         if last.is_some() || subscription.topic != event.topic {
             return None;
         }
-        let skipped = consumer.skipped_entirely(&event.topic)?;
         let is_declared = || self.emitted().any(|declared| declared.topic == event.topic);
+        let Some(skipped) = consumer.skipped_entirely(&event.topic) else {
+            // consumers are deployed first, so a single type may be ahead of its publisher
+            let cause = if is_pattern(&subscription.name) { Cause::NoPublisher } else { Cause::Unknown };
+            return (consumer.skipped(&event.topic) >= BUSY && is_declared()).then_some(cause);
+        };
         match subscription.name == event.topic {
             true => Some(Cause::TopicAsType),
             false => (skipped >= BUSY).then(|| if is_declared() { Cause::NoPublisher } else { Cause::Unknown }),
@@ -205,7 +209,11 @@ impl<'a> Subscriber<'a> {
         let mut seen = on_topic(Activity::Received).chain(on_topic(Activity::Skipped));
         let has_matched = self.subscriptions().any(|of| of.topic == topic && self.received(of).next().is_some());
         let handles_any = has_matched || seen.any(|row| self.handles(&row.event));
-        (!handles_any).then(|| on_topic(Activity::Skipped).map(|row| row.events).sum())
+        (!handles_any).then(|| self.skipped(topic))
+    }
+
+    fn skipped(&self, topic: &str) -> u64 {
+        self.traffic(Activity::Skipped).filter(|row| row.event.topic == topic).map(|row| row.events).sum()
     }
 }
 

@@ -7,6 +7,7 @@ use super::{Finding, Kind, Snapshot};
 use crate::{
     EventType,
     internal::{
+        pattern::is_pattern,
         routing::{Activity, Cause, Mismatch, Routing, Subscriber, System, Traffic, similarity::distance},
         text::{age, count},
     },
@@ -15,7 +16,7 @@ use std::collections::BTreeMap;
 
 /// The default limit of `malote replay`.
 const REPLAY_ROWS: u64 = 1_000;
-/// How many undeclared types of a database get a finding of their own.
+/// How many skipped or undeclared types are named.
 const NAMED_TYPES: usize = 10;
 const DELIVER_ALL: &str = "Remove `types` and `commands` from the sidecar's settings, and --type and --command from its \
                            options, so that it delivers all that the service declares.";
@@ -90,6 +91,10 @@ fn missed_events(system: &System<'_>, consumer: &str, mismatch: Mismatch<'_>, ro
             Kind::UnmatchedSubscription,
             format!("{topic} is a topic, not a type. Subscribe to {name}={topic}, or to *={topic} for all its types."),
         ),
+        Cause::Type | Cause::NoPublisher if is_pattern(subscribed) => {
+            let types = Vec::from_iter(rows.iter().take(NAMED_TYPES).map(|row| &*row.event.name)).join(", ");
+            (Kind::UnmatchedSubscription, format!("Correct the pattern; the types that it misses include {types}."))
+        }
         Cause::Type => {
             (Kind::UnmatchedSubscription, format!("Subscribe to {name} on topic {topic}, or correct its publisher."))
         }
@@ -98,10 +103,10 @@ fn missed_events(system: &System<'_>, consumer: &str, mismatch: Mismatch<'_>, ro
             format!("No known service emits {subscribed}. Subscribe to the intended type; the nearest is {name}."),
         ),
         Cause::Unknown => {
-            let summary = format!("{subscribed} has not occurred on topic {topic}, where {consumer} skips all events");
-            let advice = format!(
-                "It may be rare or mistyped; the nearest type is {name}. Its publisher's declaration would tell."
-            );
+            let summary =
+                format!("{subscribed} has not occurred on topic {topic}, where {consumer} skips other events");
+            let advice =
+                format!("No known service declares it. It may be rare, new or mistyped; the nearest type is {name}.");
             return Some(Finding::new(Kind::NotChecked, summary).advice(advice));
         }
     };

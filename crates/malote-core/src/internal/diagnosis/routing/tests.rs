@@ -61,7 +61,9 @@ fn each_mistake_is_one_finding_that_names_its_fix() {
         ("c on:placed.v2=t skipped:placed.v1=t", "to placed.v1 on"),
         ("c on:placed=t skipped:placed.v1=t", "to placed.v1 on"),
         ("c on:placed.v1=t received:placed.v1=t@900 skipped:placed.v2=t", "to placed.v2 on"),
-        ("c on:orders.*=t skipped:order.placed=t", "to order.placed on"),
+        ("c on:orders.*=t skipped:order.placed=t skipped:order.paid=t", "include order.placed, order.paid"),
+        ("c on:carts.*=t skipped:cart.left=t on:a=t received:a=t", "include cart.left"),
+        ("c on:basket.*=t skipped:cart.left=t on:a=t received:a=t | p emits:cart.left=t", "include cart.left"),
         ("c on:plcaed | p published:placed", "to placed on topic placed"),
         ("c on:created=t skipped:placed=t | p emits:placed=t published:placed=t", "nearest is placed"),
     ];
@@ -139,8 +141,11 @@ fn a_healthy_or_corrected_system_has_no_finding() {
 
 #[test]
 fn a_type_that_may_be_rare_is_only_a_note() {
-    let found = findings("c on:refunded=t skipped:placed=t", true);
-    assert_eq!(Vec::from_iter(found.iter().map(|of| of.severity)), [Severity::Info]);
+    for setup in
+        ["c on:refunded=t skipped:placed=t", "c on:new=t on:a=t received:a=t skipped:b=t | p emits:a=t emits:b=t"]
+    {
+        assert_eq!(Vec::from_iter(findings(setup, true).iter().map(|of| of.severity)), [Severity::Info], "{setup}");
+    }
 }
 
 #[test]
