@@ -102,8 +102,10 @@ impl System {
         let Role { program, argument, .. } = Role::named(role);
         let name = self.register(role);
         let mut settings = self.environment();
-        // with a static identity a restart moves no partitions
-        settings.push(("MALOTE_KAFKA_INSTANCE".into(), name.clone()));
+        // with a static identity a restart moves no partitions; a test that sets the variable gets dynamic members instead
+        if settings.extract_if(.., |(variable, _)| variable == "MALOTE_KAFKA_INSTANCE").count() == 0 {
+            settings.push(("MALOTE_KAFKA_INSTANCE".into(), name.clone()));
+        }
         let (ready, http) = if role == "provider" { ("/health", "PROVIDER_HTTP") } else { ("/ready", "MALOTE_HTTP") };
         self.fleet.add(&name, ready, move |address| {
             let mut command = command(program, &settings);

@@ -50,6 +50,8 @@ async fn until_no_backlog<S: TestStore>(store: &S) {
 async fn a_stale_backlog_is_forgotten_though_the_first_write_times_out() {
     let (store, checks) = (Sqlite::fresh("idle").await.unwrap(), Log::default());
     store.keep_backlog("idle", 1, Duration::from_secs(60)).await.unwrap();
+    // as after an earlier run: the first start of all needs the write lock
+    malote_core::internal::identity::Identities::identity(&store, "idle").await.unwrap();
     let noted = checks.clone();
     let log = Faulty::none(log().await).telling(move |_, _, _| {
         noted.add(());

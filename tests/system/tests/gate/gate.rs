@@ -63,7 +63,10 @@ impl Gate {
             Vec::from_iter(services().into_iter().filter(|service| !foreign.contains(service))).repeat(replicas);
         let store = format!("{}?connections={CONNECTION_BUDGET}", backend.databases());
         let batches = if seed % 2 == 1 { "true" } else { "false" };
-        let settings = [SETTINGS, &[("MALOTE_STORE", &store), ("MALOTE_BATCHES", batches)]].concat();
+        // only dynamic members claim their databases
+        let settings =
+            [SETTINGS, &[("MALOTE_KAFKA_INSTANCE", ""), ("MALOTE_STORE", &store), ("MALOTE_BATCHES", batches)]]
+                .concat();
         let mut system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
         system.add_polyglot(foreign, sidecars::OPTIONS).await;
         postgres.replicate();
