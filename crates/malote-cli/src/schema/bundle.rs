@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use url::Url;
 
 /// Keywords whose values are data, in which `$ref` and `$id` mean nothing.
-const DATA: [&str; 5] = ["const", "enum", "default", "example", "examples"];
+pub const DATA: [&str; 5] = ["const", "enum", "default", "example", "examples"];
 /// Keywords whose members are named schemas.
 pub const MAPS: [&str; 4] = ["properties", "patternProperties", "dependentSchemas", "dependencies"];
 /// The same, for schemas that apply only by reference. The last two are OpenAPI's and AsyncAPI's.
-const DEFINITIONS: [&str; 4] = ["$defs", "definitions", "schemas", "messages"];
+pub const DEFINITIONS: [&str; 4] = ["$defs", "definitions", "schemas", "messages"];
 
 /// The drafts of JSON Schema, by their number or year.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -223,11 +223,14 @@ impl Bundle {
     }
 }
 
-/// A schema's `$ref`, and those of its variants that its discriminator repeats, each with its relative pointer.
+/// A schema's `$ref`, and its discriminator's references to variants or children, each with its relative pointer.
 fn references(schema: &Value) -> Vec<(String, &str)> {
     let variants = || ["oneOf", "anyOf"].into_iter().filter_map(|union| schema[union].as_array()).flatten();
     let mapping = schema["discriminator"]["mapping"].as_object().into_iter().flat_map(Map::iter);
-    let mapping = mapping.filter(|(_, target)| variants().any(|variant| variant["$ref"] == **target));
+    let is_child = |target: &str| variants().next().is_none() && target.contains(['#', '/', '.']);
+    let mapping = mapping.filter(|(_, target)| {
+        target.as_str().is_some_and(is_child) || variants().any(|variant| variant["$ref"] == **target)
+    });
     let mapping = mapping.filter_map(|(tag, target)| Some((child("/discriminator/mapping", tag), target.as_str()?)));
     mapping.chain(schema["$ref"].as_str().map(|text| ("/$ref".to_owned(), text))).collect()
 }

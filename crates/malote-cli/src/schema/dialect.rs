@@ -2,6 +2,7 @@
 
 use super::{
     bundle::{Document, bundle},
+    inheritance::{EXACT, Hierarchy, tag_values},
     keywords::{self, Object, each_subschema},
     refs,
     shape::Role,
@@ -30,8 +31,10 @@ pub const INTEGER_WIDTHS: [(&str, i64, u64); 10] = [
 /// The payload's schema and all that it refers to, as numbered definitions without annotations.
 pub struct Definitions {
     schemas: Object,
-    /// The JSON pointer of each in the original document.
-    origins: Vec<String>,
+    /// The JSON pointer of each in the original document, and whether it is the union of that schema's children.
+    origins: Vec<(String, bool)>,
+    /// The keywords that describe the payload but are not compared, by JSON pointer.
+    pub ignored: Object,
 }
 
 impl Definitions {
@@ -42,17 +45,25 @@ impl Definitions {
         if let Some(reference) = document["$ref"].as_str() {
             document.pointer(&refs::pointer(&document, reference)?).map(check_is_schema).transpose()?;
         }
-        let mut all = Self { schemas: Object::new(), origins: vec![String::new()] };
-        let (mut numbers, mut count) = (HashMap::from([(String::new(), 0)]), 0);
-        while let Some(origin) = all.origins.get(all.schemas.len()) {
-            let mut definition = document.pointer(origin).cloned().unwrap_or_default();
-            keywords::strip(&mut definition, refs::enclosing_draft(&document, origin));
+        let hierarchy = Hierarchy::of(&document);
+        let entry = (String::new(), hierarchy.is_parent(""));
+        let mut all = Self { schemas: Object::new(), origins: vec![entry.clone()], ignored: Object::new() };
+        let (mut numbers, mut count) = (HashMap::from([(entry, 0)]), 0);
+        while let Some((origin, is_union)) = all.origins.get(all.schemas.len()) {
+            let mut definition = if *is_union {
+                hierarchy.union(origin)?
+            } else {
+                let mut own = document.pointer(origin).cloned().unwrap_or_default();
+                keywords::strip(&mut own, refs::enclosing_draft(&document, origin), origin, &mut all.ignored);
+                hierarchy.prepare(origin, &mut own);
+                own
+            };
             let mut error = None;
             each_subschema(&mut definition, &mut |_, schema| {
                 count += 1;
                 // while references still have the names that its mapping uses
                 require_discriminator(schema);
-                error = error.take().or_else(|| all.link(schema, &document, &mut numbers).err());
+                error = error.take().or_else(|| all.link(schema, &document, &hierarchy, &mut numbers).err());
             });
             error.map_or(Ok(()), Err)?;
             if count > MAX_SCHEMAS {
@@ -68,13 +79,17 @@ impl Definitions {
         &mut self,
         schema: &mut Object,
         document: &Value,
-        numbers: &mut HashMap<String, usize>,
+        hierarchy: &Hierarchy<'_>,
+        numbers: &mut HashMap<(String, bool), usize>,
     ) -> Result<(), String> {
         if let Some(keyword) = ["$dynamicRef", "$recursiveRef"].into_iter().find(|name| schema.contains_key(*name)) {
             return Err(format!("{keyword} is not supported; use $ref"));
         }
+        let is_exact = schema.remove(EXACT).is_some();
         let Some(Value::String(reference)) = schema.get_mut("$ref") else { return Ok(()) };
-        let number = numbers.entry(refs::pointer(document, reference)?).or_insert_with_key(|origin| {
+        let pointer = refs::pointer(document, reference)?;
+        let is_union = !is_exact && hierarchy.is_parent(&pointer);
+        let number = numbers.entry((pointer, is_union)).or_insert_with_key(|origin| {
             self.origins.push(origin.clone());
             self.origins.len() - 1
         });
@@ -102,7 +117,7 @@ impl Definitions {
     pub fn original(&self, pointer: &str) -> Option<String> {
         let within = pointer.strip_prefix("/$defs/")?;
         let (number, rest) = within.split_at(within.find('/').unwrap_or(within.len()));
-        Some(self.origins.get(number.parse::<usize>().ok()?)?.clone() + rest)
+        Some(self.origins.get(number.parse::<usize>().ok()?)?.0.clone() + rest)
     }
 }
 
@@ -177,9 +192,7 @@ fn require_discriminator(schema: &mut Object) {
     let name = |reference: &Value| Some(reference.as_str()?.rsplit('/').next()?.to_owned());
     let mut tags = HashMap::<_, Vec<_>>::new();
     for (key, target) in discriminator["mapping"].as_object().into_iter().flatten() {
-        // keys are text, also where the tag is a number or a boolean
-        let parsed = serde_json::from_str::<Value>(&key.to_lowercase()).ok();
-        tags.entry(name(target)).or_default().extend([json!(key)].into_iter().chain(parsed));
+        tags.entry(name(target)).or_default().extend(tag_values(key));
     }
     for variant in variants.iter_mut().filter_map(Value::as_object_mut) {
         let tags = variant.get("$ref").and_then(|reference| tags.get(&Some(name(reference)?)));

@@ -27,8 +27,11 @@ pub const APPLICATORS: [&str; 15] = [
 /// OpenAPI's and malote's keywords. They apply in every draft, also beside `$ref`.
 const EXTENSIONS: [&str; 6] = ["nullable", "x-nullable", "discriminator", "x-aliases", "x-other", "x-adjacent-tag"];
 
+/// Annotations that describe the data within a string.
+pub const CONTENT: [&str; 3] = ["contentEncoding", "contentMediaType", "contentSchema"];
+
 /// The first draft in which a keyword restricts a value.
-fn introduced(keyword: &str) -> Option<Draft> {
+pub fn introduced(keyword: &str) -> Option<Draft> {
     Some(match keyword {
         "const" | "contains" | "propertyNames" => Draft::V6,
         "if" | "then" | "else" => Draft::V7,
@@ -43,8 +46,9 @@ fn introduced(keyword: &str) -> Option<Draft> {
     })
 }
 
-/// Removes annotations, definitions, and the keywords that a schema's draft ignores.
-pub fn strip(schema: &mut Value, outer: Draft) {
+/// Removes annotations, definitions, and the keywords that a schema's draft ignores. Those that describe the payload
+/// are added to `ignored`, by JSON pointer.
+pub fn strip(schema: &mut Value, outer: Draft, at: &str, ignored: &mut Object) {
     let draft = outer.within(schema);
     let ignores_siblings = draft.ignores_siblings(schema);
     let Value::Object(keywords) = schema else { return };
@@ -52,8 +56,14 @@ pub fn strip(schema: &mut Value, outer: Draft) {
         true => keyword == "$ref",
         false => introduced(keyword).is_some_and(|first| first <= draft),
     };
-    keywords.retain(|keyword, _| applies(keyword) || EXTENSIONS.contains(&keyword.as_str()));
-    subschemas(keywords).into_iter().for_each(|(_, inner)| strip(inner, draft));
+    keywords.retain(|keyword, value| {
+        let is_kept = applies(keyword) || EXTENSIONS.contains(&keyword.as_str());
+        if !is_kept && (introduced(keyword).is_some() || CONTENT.contains(&keyword.as_str())) {
+            ignored.insert(child(at, keyword), value.take());
+        }
+        is_kept
+    });
+    subschemas(keywords).into_iter().for_each(|(step, inner)| strip(inner, draft, &format!("{at}{step}"), ignored));
 }
 
 /// Reduces the spellings of a constraint to one. Malformed keywords stay, for the validator to report.

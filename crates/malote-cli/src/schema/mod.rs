@@ -16,6 +16,7 @@ mod conditions;
 mod dialect;
 mod empty;
 mod equal;
+mod inheritance;
 mod keywords;
 mod past;
 mod payload;
@@ -47,6 +48,7 @@ const MAX_PER_FIELD: usize = 3;
 pub struct Schema {
     as_writer: Prepared,
     as_reader: Prepared,
+    ignored: keywords::Object,
 }
 
 /// A schema in draft 2020-12, with JSON pointers as its only references.
@@ -122,7 +124,21 @@ impl Schema {
         let definitions = Definitions::of(document)?;
         let as_writer = Prepared::new(&definitions, Role::Writer)?;
         empty::check(&as_writer.root)?;
-        Ok(Self { as_writer, as_reader: Prepared::new(&definitions, Role::Reader)? })
+        Ok(Self { as_writer, as_reader: Prepared::new(&definitions, Role::Reader)?, ignored: definitions.ignored })
+    }
+
+    /// Returns a note for each keyword that differs in a new version but is not compared.
+    pub fn ignored_changes(&self, new: &Self) -> Vec<String> {
+        let added = new.ignored.keys().filter(|at| !self.ignored.contains_key(*at));
+        let changed = self.ignored.keys().filter(|at| self.ignored.get(*at) != new.ignored.get(*at));
+        let note = |at: &String| {
+            let why = match keywords::CONTENT.iter().any(|keyword| at.ends_with(keyword)) {
+                true => "the content of a string is not compared",
+                false => "the draft in `$schema` ignores it there",
+            };
+            format!("{:?} differs, but {why}", at.strip_prefix("/$defs/file0").unwrap_or(at))
+        };
+        changed.chain(added).take(MAX_DIFFERENCES).map(note).collect()
     }
 
     /// Returns the field for which this reader rejects a payload, and why. Neither contains a value of the payload.

@@ -24,11 +24,13 @@ impl Diff {
         });
         let passes = |findings: &[Finding]| findings.iter().all(|finding| finding.severity != Severity::Error);
         let (is_backward, is_forward) = (passes(&backward), passes(&forward));
+        let notes = old.ignored_changes(&new);
         if self.json {
             output::json(&json!({
                 "compatible": is_backward && is_forward,
                 "backward": { "compatible": is_backward, "findings": backward },
                 "forward": { "compatible": is_forward, "findings": forward },
+                "notes": notes,
             }))?;
         } else {
             let is_undecided = |findings: &[Finding]| {
@@ -43,7 +45,8 @@ impl Diff {
             let paragraphs = directions
                 .iter()
                 .flat_map(|(findings, heading)| findings.iter().map(|finding| paragraph(finding, heading)));
-            output::tell(&(paragraphs.collect::<String>() + verdict + "\n"))?;
+            let notes = notes.iter().map(|note| format!("note: {note}\n\n"));
+            output::tell(&(paragraphs.chain(notes).collect::<String>() + verdict + "\n"))?;
         }
         Ok(if is_backward && is_forward { Exit::Fine } else { Exit::Wrong })
     }

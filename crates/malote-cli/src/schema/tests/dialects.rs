@@ -165,3 +165,19 @@ fn rounding_fails_where_a_schema_states_the_precision() {
         assert_eq!(summary(&failures(&with(writer), &with(reader))), expected);
     }
 }
+
+#[test]
+fn a_changed_keyword_that_is_not_compared_gets_a_note() {
+    for (draft, keyword) in [(7, "contentEncoding"), (7, "contentSchema"), (7, "required"), (4, "const")] {
+        let [old, new] = ["a", "b"].map(|value| {
+            let uri = format!("http://json-schema.org/draft-0{draft}/schema#");
+            let mut schema = json!({ "$schema": uri, "type": "string", "title": value, keyword: [value], "any": {} });
+            if keyword == "required" {
+                schema["$ref"] = json!("#/any");
+            }
+            Schema::new(&schema).expect("a schema")
+        });
+        assert!(matches!(&old.ignored_changes(&new)[..], [note] if note.contains(keyword)), "{keyword}");
+        assert!(old.ignored_changes(&old).is_empty());
+    }
+}

@@ -2,6 +2,7 @@
 
 mod annotations;
 mod dialects;
+mod inheritance;
 mod laws;
 mod limits;
 mod normalization;
