@@ -42,6 +42,9 @@ pub async fn a_copy_waits_for_a_takeover<S: TestStore>(
 ) {
     let (heard, heard_by_copy) = (Log::default(), Log::default());
     let first = serve_with(TIMING, listener("ledger", &original, &log, &heard)).await;
+    // on Kafka, a process is ready before it has joined its group, and only a member has a claim
+    ask(&original, [ping("joined", 0)]).await;
+    heard.until(|all| !all.is_empty()).await;
     let copy = copy().await;
     ask(&copy, [ping("copy", 0)]).await;
     let others = [spawn(listener("other", &copy, &log, &heard_by_copy)), spawn(asker(&copy, &log))];
@@ -53,7 +56,7 @@ pub async fn a_copy_waits_for_a_takeover<S: TestStore>(
     }
     let replica = serve_with(TIMING, listener("ledger", &original, &log, &heard)).await;
     ask(&original, (1..=20).map(|n| ping(&n.to_string(), n))).await;
-    assert!(!heard.until(|all| all.len() >= 20).await.contains(&ping("copy", 0)));
+    assert!(!heard.until(|all| all.len() >= 21).await.contains(&ping("copy", 0)));
     assert!(heard_by_copy.all().is_empty() && !second.health.is_ready());
     assert_eq!(original.count("SELECT count(*) FROM malote.incident").await, 0);
     stop_all(others).await;
