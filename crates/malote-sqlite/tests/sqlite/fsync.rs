@@ -37,6 +37,9 @@ async fn nothing_leaves_that_is_not_on_the_disk() {
     break_fsync(&path);
     // it may be there after a restart or not, and so nobody hears of it
     assert_eq!(answer_request(&store, &request("after")).await.unwrap_err().class, Class::Unknown);
+    // a failed sync is permanent; without the file, a new connection would fail the reads for another reason
+    fs::remove_dir(path.with_extension("db-wal")).unwrap();
+    fs::rename(path.with_extension("away"), path.with_extension("db-wal")).unwrap();
     assert!(store.read(&window(1, 10)).await.is_err(), "the relay would hand it on");
     assert!(
         store.claim(&request("after"), &[1; 32], Uuid::now_v7(), LONG).await.is_err(),
