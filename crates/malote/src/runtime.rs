@@ -85,7 +85,11 @@ impl Runtime {
 
     /// Adds a service.
     pub fn with<S: ServiceStore>(mut self, mut service: Service<S>) -> Self {
-        self.map.add(service.topology().clone(), service.contracts.clone());
+        // a sidecar checks its own declaration, in which a type or pattern may have several topics
+        let is_sidecar = !service.settings.declares_topics && !service.settings.only_relay;
+        if !is_sidecar {
+            self.map.add(service.topology().clone(), service.contracts.clone());
+        }
         self.faults.extend(service.mistakes());
         let (name, store) = (service.name.clone(), service.store.clone());
         self.read_only_checks.push(Box::new(move |retry| Box::pin(fail_if_read_only(name, store, retry))));

@@ -72,6 +72,8 @@ impl Args {
         let opening = async {
             let transport = transport::reach(url.as_deref(), &health).await?;
             let store = open_store(&name, &server, &settings, &transport, &health).await?;
+            // and again until the runtime has registered its tasks
+            health.set(&retry::database(&name), State::Starting);
             declaration.warnings.extend(rename::check(file, &name, &store, &subscriptions).await?);
             Ok(Service::new(&name, store, transport.transport))
         };
@@ -91,7 +93,11 @@ impl Args {
             };
             let service = sidecar::declare(service, declaration);
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
-            let ended = runtime.with_health(health).with(service).run_until(stop.cancelled()).await;
+            let running = async {
+                health.set(&retry::database(&name), State::Working);
+                stop.cancelled().await;
+            };
+            let ended = runtime.with_health(health.clone()).with(service).run_until(running).await;
             ended.map_err(|error| CommandError::new("sidecar", error))?;
         }
         if let Some(serving) = serving {

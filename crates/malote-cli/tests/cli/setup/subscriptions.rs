@@ -28,7 +28,10 @@ async fn a_rolling_deploy_to_a_pattern_loses_nothing_and_raises_no_finding() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pattern_holds_only_on_its_topic() {
     let Some(system) = System::new().await else { return };
-    system.edit(CONSUMES, "consumes = [{ type = '*', topic = 'returns' }, { type = 'order.paid.v1' }]");
+    // one pattern, and one type, may be on several topics
+    let declaration = "consumes = [{ type = '*', topic = 'eu' }, { type = '*', topic = 'us' }, { type = 'order.paid.v1', topic = 'orders' }]
+                       emits = [{ type = 'order.paid.v1', topic = 'audit' }]";
+    system.edit(CONSUMES, declaration);
     let _sidecars = tokio::join!(system.start("shop"), system.start("stock"));
     system.publish("(ARRAY['order.placed.v1', 'order.paid.v1'])[n], '{}', 'k'", 2).await.unwrap();
     assert_eq!(system.until_received(1).await, ["order.paid.v1"]);
