@@ -51,7 +51,8 @@ struct LogInner {
     settings: Builder,
     writer: queue::JobQueue,
     members: members::LocalMembers,
-    identity: OnceCell<TransportIdentity>,
+    /// Wrapped, so that `Embedded` stays unwind safe; a panic leaves the cell empty.
+    identity: std::panic::AssertUnwindSafe<OnceCell<TransportIdentity>>,
 }
 
 /// How to open an [`Embedded`].
@@ -115,7 +116,7 @@ impl Builder {
         let opened = tokio::task::spawn_blocking(move || {
             let members = members::LocalMembers::default();
             let writer = writer::start(&path, &self, &members)?;
-            Ok(Embedded(Arc::new(LogInner { settings: self, writer, members, identity: OnceCell::new() })))
+            Ok(Embedded(Arc::new(LogInner { settings: self, writer, members, identity: Default::default() })))
         });
         opened.await.map_err(|stopped| TransportError::transient(doing, stopped))?
     }
