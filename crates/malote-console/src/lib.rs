@@ -12,6 +12,8 @@
 
 pub mod access;
 pub mod acts;
+#[doc(hidden)]
+pub mod documents;
 pub mod facts;
 pub mod failures;
 pub mod index;

@@ -2,13 +2,14 @@
 
 use crate::{
     connect::store::Store,
-    output::{CommandError, Exit, Rank, rows::OutboxEntry, say},
+    output::{CommandError, Exit, Rank, rows::RankedOutboxEntry, say},
     shared::{filters::Filters, listing::Listing, prefixes},
 };
 use malote::{
     inspect::{Filter, RowKind},
     snapshot::read_service,
 };
+use malote_console::documents::OutboxEntry;
 use std::collections::HashSet;
 
 /// List outbox events: pending ones first, then the newest
@@ -46,14 +47,13 @@ impl Args {
                     rows
                 }
             };
-            let refused = inspect.refused(&rows.iter().map(|row| row.seq).collect::<Vec<_>>()).await?;
-            let written = rows.into_iter().map(|row| {
-                let refused = refused.contains(&row.seq);
+            let written = OutboxEntry::read(inspect, rows).await?.into_iter().map(|entry| {
+                let row = &entry.row;
                 let rank = match self.pending {
                     true => Rank::oldest(0, row.created_at),
-                    false => Rank::newest(u8::from(row.published || refused), row.created_at),
+                    false => Rank::newest(u8::from(row.published || entry.refused), row.created_at),
                 };
-                OutboxEntry { row, refused, rank }
+                RankedOutboxEntry { entry, rank }
             });
             Ok(written.collect())
         };

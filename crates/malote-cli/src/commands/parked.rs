@@ -2,10 +2,7 @@
 
 use crate::{
     connect::store::{Store, details},
-    output::{
-        CommandError, Exit,
-        rows::{ParkedEntry, first_failure},
-    },
+    output::{CommandError, Exit},
     shared::{
         causes,
         filters::{FailureFilters, Filters},
@@ -13,13 +10,12 @@ use crate::{
         prefixes,
     },
 };
-use chrono::TimeDelta;
 use malote::{
     StoreError,
     inspect::{ParkedRow, RowKind, Status},
 };
+use malote_console::documents::ParkedEntry;
 use malote_core::inspect::RetryLimits;
-use std::collections::HashMap;
 
 /// List failed messages awaiting a retry, oldest first, with the number queued behind each
 #[derive(clap::Args)]
@@ -75,26 +71,6 @@ fn heads(rows: Vec<ParkedRow>) -> Vec<(ParkedRow, u64)> {
 
 /// Adds each message's first failure and its retry limits.
 async fn with_attempts(store: &Store, rows: Vec<(ParkedRow, u64)>) -> Result<Vec<ParkedEntry>, StoreError> {
-    let failed: Vec<_> = rows.iter().filter(|(row, _)| row.attempts > 0).map(|(row, _)| row.what.clone()).collect();
-    let failed_attempts = store.inspect().failed_attempts(&failed).await?;
-    let failed_attempts: HashMap<_, _> =
-        failed_attempts.iter().map(|of| ((&*of.consumer, &*of.what), &of.history)).collect();
     let limits = RetryLimits::of(details("retry limits", store.inspect().settings(RetryLimits::PREFIX).await));
-    let each = rows.into_iter().map(|(row, behind)| {
-        let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
-        let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));
-        // no limit applies while it waits for a handler, or for its circuit breaker
-        let limits =
-            limits.filter(|_| row.attempts > 0 && !matches!(row.class.as_deref(), Some("unhandled" | "suspended")));
-        let end = limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
-        ParkedEntry {
-            first_at: first.map(|(at, _)| at),
-            first_error: first.map(|(_, why)| why.to_owned()),
-            most_attempts: limits.map(|(limit, _)| limit),
-            given_up_at: end,
-            behind,
-            row,
-        }
-    });
-    Ok(each.collect())
+    ParkedEntry::read(store.inspect(), rows, &limits).await
 }

@@ -28,7 +28,10 @@ use terminal_size::{Width, terminal_size};
 
 pub use comfy_table::{Cell, Color};
 pub use exit::{CommandError, Exit};
-pub use malote_console::text::{age, count, plain, quoted};
+pub use malote_console::{
+    documents::ServiceRow,
+    text::{age, count, plain, quoted},
+};
 
 /// The longest text in a cell of a listing, in characters.
 const MAX_CELL: usize = 80;
@@ -71,20 +74,6 @@ impl Rank {
     /// The newest first: of what is over.
     pub fn newest(urgency: u8, at: DateTime<Utc>) -> Self {
         Self(urgency, -at.timestamp_millis())
-    }
-}
-
-/// A row, and the service that it comes from.
-#[derive(Serialize)]
-pub struct ServiceRow<T> {
-    pub service: String,
-    #[serde(flatten)]
-    pub row: T,
-}
-
-impl<T> ServiceRow<T> {
-    pub fn all(service: String, rows: Vec<T>) -> impl Iterator<Item = Self> {
-        rows.into_iter().map(move |row| Self { service: service.clone(), row })
     }
 }
 

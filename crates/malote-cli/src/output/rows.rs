@@ -1,38 +1,33 @@
 //! How each kind of row is shown to people. Scripts get all of it.
 
 use crate::output::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
-use chrono::{DateTime, Utc};
-use malote::inspect::{
-    AuditRow, DeadRow, Finding, OutboxRow, ParkedRow, Refused, RelayStatus, ScheduledRow, Severity, TableRelay,
-};
+use malote::inspect::{AuditRow, DeadRow, Finding, Refused, RelayStatus, ScheduledRow, Severity, TableRelay};
 use malote::saga::{SagaRow, Status};
-use malote_core::{
-    History,
-    inspect::{LeaderProcess, without_key},
-};
+use malote_console::documents::{OutboxEntry, ParkedEntry, first_failure};
+use malote_core::inspect::{LeaderProcess, without_key};
 use serde::Serialize;
 
-/// A row of the outbox, and whether it was refused.
+/// An outbox row, and its place in the table.
 #[derive(Serialize)]
-pub struct OutboxEntry {
+pub struct RankedOutboxEntry {
     #[serde(flatten)]
-    pub row: OutboxRow,
-    pub refused: bool,
+    pub entry: OutboxEntry,
     #[serde(skip)]
     pub rank: Rank,
 }
 
-impl TableRow for OutboxEntry {
+impl TableRow for RankedOutboxEntry {
     const HEAD: &'static [&'static str] = &["seq", "type", "key"];
     const NONE: &'static str = "no rows in the outbox";
     fn cells(&self) -> Vec<Cell> {
-        vec![Cell::new(self.row.seq), text(&self.row.kind), text(&self.row.key)]
+        let row = &self.entry.row;
+        vec![Cell::new(row.seq), text(&row.kind), text(&row.key)]
     }
     fn rank(&self) -> Rank {
         self.rank
     }
     fn details(&self) -> Vec<String> {
-        let Self { row, refused, .. } = self;
+        let OutboxEntry { row, refused } = &self.entry;
         let bytes = count(row.payload_bytes.cast_unsigned(), "byte");
         let state = match (refused, row.published) {
             (true, _) => "rejected and dead-lettered",
@@ -41,23 +36,6 @@ impl TableRow for OutboxEntry {
         };
         vec![format!("{state}, written {} ago, event {}, {bytes}", ago(row.created_at), row.id)]
     }
-}
-
-/// A parked message, and what its attempts and its consumer's policy say.
-#[derive(Serialize)]
-pub struct ParkedEntry {
-    #[serde(flatten)]
-    pub row: ParkedRow,
-    /// When it failed first, and why.
-    pub first_at: Option<DateTime<Utc>>,
-    pub first_error: Option<String>,
-    /// How many attempts there are at most; none where no process has said so.
-    pub most_attempts: Option<u32>,
-    /// After this time there is no further attempt.
-    pub given_up_at: Option<DateTime<Utc>>,
-    /// How many messages of its key wait behind it; for people, who see no rows for these.
-    #[serde(skip)]
-    pub behind: u64,
 }
 
 impl TableRow for ParkedEntry {
@@ -103,11 +81,6 @@ fn reasons(last: Option<&str>, first: Option<&str>) -> impl Iterator<Item = Stri
     // a history keeps the beginning of a reason
     let first = first.filter(|first| last.is_none_or(|last| !last.starts_with(first)));
     last.map(str::to_owned).into_iter().chain(first.map(|first| format!("first error: {first}")))
-}
-
-/// When and why it failed first.
-pub fn first_failure(history: &History) -> Option<(DateTime<Utc>, &str)> {
-    history.entries().iter().find(|entry| entry.attempt.is_some()).map(|entry| (entry.at, entry.why.as_str()))
 }
 
 impl TableRow for DeadRow {
@@ -283,9 +256,12 @@ impl TableRow for Refused {
 mod tests {
     use super::*;
     use crate::output::{ServiceRow, table_of};
-    use chrono::TimeDelta;
-    use malote::{Clock as _, SystemClock, inspect::LaneText};
-    use malote_core::saga::LegId;
+    use chrono::{DateTime, TimeDelta, Utc};
+    use malote::{
+        Clock as _, SystemClock,
+        inspect::{LaneText, OutboxRow, ParkedRow},
+    };
+    use malote_core::{History, saga::LegId};
     use uuid::Uuid;
 
     const ID: &str = "01a22fc8-21db-747c-be8e-9328325c925c";
@@ -304,18 +280,20 @@ mod tests {
         let due = SystemClock.now() + TimeDelta::seconds(3_590);
         let (kind, key, topic, id) = (TYPE.to_owned(), ID.to_owned(), TYPE.to_owned(), ID.to_owned());
         let widths = [
-            width(OutboxEntry {
-                row: OutboxRow {
-                    seq: 999_999,
-                    id: id.clone(),
-                    kind: kind.clone(),
-                    topic: topic.clone(),
-                    key: key.clone(),
-                    created_at: at,
-                    payload_bytes: 1,
-                    published: false,
+            width(RankedOutboxEntry {
+                entry: OutboxEntry {
+                    row: OutboxRow {
+                        seq: 999_999,
+                        id: id.clone(),
+                        kind: kind.clone(),
+                        topic: topic.clone(),
+                        key: key.clone(),
+                        created_at: at,
+                        payload_bytes: 1,
+                        published: false,
+                    },
+                    refused: false,
                 },
-                refused: false,
                 rank: Rank::default(),
             }),
             width(ParkedEntry {

@@ -1,6 +1,5 @@
 //! `malote status`: a line for each service, then the findings of the diagnosis, each with the command to run next.
 
-mod document;
 mod findings;
 mod tables;
 
@@ -14,6 +13,7 @@ use malote::{
     snapshot::{BrokerAccess, gather, read_service},
     topology::Topology,
 };
+use malote_console::documents;
 use malote_core::internal::diagnosis::{Finding, Kind, Limits, ServiceSnapshot, Severity, Snapshot, diagnose};
 use std::time::Duration;
 
@@ -59,7 +59,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let transport = args.transport.as_deref();
     let printer = findings::Printer { database: &args.database, unfiltered: &unfiltered, transport, several };
     if args.json {
-        output::json(&document::of(&snapshot, &findings, &printer))?;
+        output::json(&documents::status::of(&snapshot, &findings, |finding| printer.commands(finding)))?;
     } else if !snapshot.services.is_empty() {
         output::tell(&(tables::of(&snapshot) + &printer.text(&findings)))?;
     }

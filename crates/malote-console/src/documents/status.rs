@@ -1,7 +1,6 @@
-//! The output of `--json`: an object for each service whose database answered.
+//! The status document: an object for each service whose database answered.
 
-use super::findings::Printer;
-use malote_console::secrets::redacted;
+use crate::secrets::redacted;
 use malote_core::internal::{
     diagnosis::{Broker, Finding, Part, ServiceSnapshot, Snapshot},
     routing::{Declaration, Traffic},
@@ -9,7 +8,8 @@ use malote_core::internal::{
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-pub fn of(snapshot: &Snapshot, findings: &[Finding], printer: &Printer<'_>) -> Vec<Value> {
+/// `commands` writes the commands that a finding suggests.
+pub fn of(snapshot: &Snapshot, findings: &[Finding], commands: impl Fn(&Finding) -> Vec<String>) -> Vec<Value> {
     let broker = match &snapshot.broker {
         Broker::Unreachable(why) => Broker::Unreachable(redacted(why)),
         other => other.clone(),
@@ -19,7 +19,7 @@ pub fn of(snapshot: &Snapshot, findings: &[Finding], printer: &Printer<'_>) -> V
         let own = findings.iter().filter(|finding| finding.service.as_ref().is_none_or(|name| *name == service.name));
         let mut document = state(service);
         document["broker"] = json!(broker);
-        document["findings"] = own.map(|own| finding(own, printer)).collect();
+        document["findings"] = own.map(|own| finding(own, &commands(own))).collect();
         document
     });
     documents.collect()
@@ -70,12 +70,12 @@ fn traffic(row: &Traffic) -> Value {
     })
 }
 
-fn finding(finding: &Finding, printer: &Printer<'_>) -> Value {
+pub(crate) fn finding(finding: &Finding, commands: &[String]) -> Value {
     json!({
         "kind": finding.kind.as_str(),
         "severity": finding.severity.as_str(),
         "summary": redacted(&finding.summary),
         "advice": finding.advice,
-        "commands": printer.commands(finding),
+        "commands": commands,
     })
 }

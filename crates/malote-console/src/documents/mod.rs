@@ -1,0 +1,6 @@
+//! The JSON documents that the command and the API share. Fields may be added, but never changed or removed.
+
+mod rows;
+pub mod status;
+
+pub use rows::{OutboxEntry, ParkedEntry, ServiceRow, first_failure};
