@@ -235,7 +235,8 @@ impl IdentityCheck {
         // on Kafka, each group costs a request to every broker
         let is_member = self.registration.consumes && matches!(self.gate.access(), Access::Granted(_));
         let is_due = self.registered.is_none_or(|at| at.elapsed() + self.timing.identity_poll >= REFRESH);
-        let groups = if is_member && !is_due { &[] } else { store.groups.as_slice() };
+        // a process that has started unchecked has no term, and has not searched the other groups yet
+        let groups = if is_member && self.claimant.claim.term > 0 && !is_due { &[] } else { store.groups.as_slice() };
         let mut roster = request(registry.renew(&self.claimant.claim, groups, lease)).await?;
         if self.claimant.claim.is_active && self.claimant.winner(&roster.claims).is_some() {
             // the rival may be a peer that has followed a failover since the store was read

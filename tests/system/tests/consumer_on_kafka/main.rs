@@ -41,9 +41,10 @@ mod own_broker {
     #[tokio::test(flavor = "multi_thread")]
     async fn a_copied_file_waits_for_a_takeover_on_kafka() {
         let Some(broker) = servers::Kafka::start_or_skip() else { return };
-        let kafka = Kafka::builder(broker.bootstrap()).partitions(4).session(Duration::from_secs(6)).connect().unwrap();
+        let kafka = Kafka::builder(broker.bootstrap()).partitions(4).session(Duration::from_secs(6));
+        let clients = [kafka.clone(), kafka].map(|kafka| Arc::new(kafka.connect().unwrap()) as _);
         let (store, path) = Sqlite::shared("ledger").await.unwrap();
-        Box::pin(a_copy_waits_for_a_takeover(store, async || copy_file(&path).await, Arc::new(kafka))).await;
+        Box::pin(a_copy_waits_for_a_takeover(store, async || copy_file(&path).await, clients)).await;
     }
 }
 

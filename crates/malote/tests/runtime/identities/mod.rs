@@ -99,7 +99,8 @@ async fn a_log_without_claims_is_reported_as_not_checked() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_copied_file_waits_for_a_takeover() {
     let (store, path) = Sqlite::shared("ledger").await.unwrap();
-    Box::pin(a_copy_waits_for_a_takeover(store, async || copy_file(&path).await, log().await)).await;
+    let log = log().await;
+    Box::pin(a_copy_waits_for_a_takeover(store, async || copy_file(&path).await, [log.clone(), log])).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -113,7 +114,7 @@ async fn a_promoted_base_backup_waits_for_a_takeover() {
         standby.psql("postgres", "SELECT pg_promote()").unwrap();
         migrated(&standby.url("postgres")).await
     };
-    Box::pin(a_copy_waits_for_a_takeover(store, copy, log)).await;
+    Box::pin(a_copy_waits_for_a_takeover(store, copy, [log.clone(), log])).await;
 }
 
 async fn migrated(url: &str) -> Postgres {

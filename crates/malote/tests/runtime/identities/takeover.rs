@@ -34,11 +34,12 @@ pub async fn until_held_back(running: &Running) -> String {
     why.remove(0)
 }
 
-/// `copy` makes a copy of `original`, which has run before.
+/// `copy` makes a copy of `original`, which has run before. The copy has its own client of the transport, as another process
+/// would: a Kafka client holds one claim for each group, so with a shared one the copy could join under the original's claim.
 pub async fn a_copy_waits_for_a_takeover<S: TestStore>(
     original: S,
     copy: impl AsyncFn() -> S,
-    log: Arc<dyn Transport>,
+    [log, log_of_copy]: [Arc<dyn Transport>; 2],
 ) {
     let (heard, heard_by_copy) = (Log::default(), Log::default());
     let first = serve_with(TIMING, listener("ledger", &original, &log, &heard)).await;
@@ -47,8 +48,8 @@ pub async fn a_copy_waits_for_a_takeover<S: TestStore>(
     heard.until(|all| !all.is_empty()).await;
     let copy = copy().await;
     ask(&copy, [ping("copy", 0)]).await;
-    let others = [spawn(listener("other", &copy, &log, &heard_by_copy)), spawn(asker(&copy, &log))];
-    let second = spawn(listener("ledger", &copy, &log, &heard_by_copy));
+    let others = [spawn(listener("other", &copy, &log_of_copy, &heard_by_copy)), spawn(asker(&copy, &log_of_copy))];
+    let second = spawn(listener("ledger", &copy, &log_of_copy, &heard_by_copy));
     for held in others.iter().chain([&second]) {
         let why = until_held_back(held).await;
         let names = |store: &S| why.contains(&store.internal().unwrap().location());
