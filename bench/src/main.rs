@@ -27,6 +27,7 @@ mod latency;
 mod log;
 mod page;
 mod peers;
+mod redrive;
 mod relaying;
 mod rounds;
 mod sagas;
@@ -42,7 +43,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 19] = [
+const GROUPS: [(&str, &str); 20] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -58,6 +59,7 @@ const GROUPS: [(&str, &str); 19] = [
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
     ("bad-keys", "good keys beside failing ones, against none that fail"),
     ("catch-up", "everything, where each key has failed once, against none that has"),
+    ("redrive", "100,000 dead letters with one command, against release 0.3.0; its memory, and a kill halfway"),
     ("snapshot", "writing and publishing while somebody holds a snapshot, against none held"),
     ("large", "a relay's rate behind 20 million published rows, its memory before 2 million waiting"),
     ("browsing", "the console's slowest page with a million events, against none"),
@@ -97,6 +99,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         }
         "bad-keys" => both(bad_keys::measure::<Sqlite>(files).await?, bad_keys::measure::<Postgres>(postgres).await?),
         "catch-up" => both(bad_keys::catch_up::<Sqlite>(files).await?, bad_keys::catch_up::<Postgres>(postgres).await?),
+        "redrive" => redrive::measure(&server, files).await?,
         "snapshot" => snapshot::measure(&server).await?,
         "large" => large::measure(&server).await?,
         "browsing" => {

@@ -121,10 +121,7 @@ impl Scene<'_> {
     async fn peak_memory(&self, topic: &str) -> Fallible<f64> {
         let consumer = self.consumer(topic, Way::Sidecar).await?;
         consumer.until(BACKLOG).await?;
-        let pid = consumer.processes[0].id().ok_or("the sidecar has ended")?;
-        let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
-        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"));
-        Ok(peak.ok_or("the system reports no peak memory")?.parse::<f64>()? / 1024.0)
+        peers::peak_memory(&consumer.processes[0])
     }
 }
 

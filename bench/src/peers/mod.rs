@@ -32,6 +32,14 @@ pub fn start(command: &Command, folder: &Path) -> Fallible<Child> {
     Ok(tokio::process::Command::from(bound).kill_on_drop(true).spawn()?)
 }
 
+/// The peak memory of a running process, in MiB.
+pub fn peak_memory(process: &Child) -> Fallible<f64> {
+    let pid = process.id().ok_or("the process has ended")?;
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"));
+    Ok(peak.ok_or("the system reports no peak memory")?.parse::<f64>()? / 1024.0)
+}
+
 /// Has a peer rest while another works, and go on then.
 async fn suspended<T>(peer: &Child, work: impl Future<Output = Fallible<T>>) -> Fallible<T> {
     let pid = peer.id().ok_or("the peer has ended")?.to_string();
