@@ -11,6 +11,7 @@ use malote::{
     inspect::{DeadRow, ParkedRow},
     saga::SagaRow,
 };
+use malote_core::internal::text::APPLICATION_ERROR;
 use serde::Serialize;
 use std::{cmp::Reverse, collections::HashMap};
 use uuid::Uuid;
@@ -224,10 +225,12 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
     })
 }
 
-/// A reason without what differs from one message to the next: words with digits in them.
+/// A reason without its words with digits, which differ between messages. The name of an application's error stays.
 pub fn cause(reason: &str) -> String {
-    let word = |word| if str::contains(word, |c: char| c.is_ascii_digit()) { "…" } else { word };
-    reason.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
+    let name = reason.starts_with(APPLICATION_ERROR).then(|| APPLICATION_ERROR.split_whitespace().count());
+    let varies = |index, word: &str| Some(index) != name && word.contains(|c: char| c.is_ascii_digit());
+    let words = reason.split_whitespace().enumerate().map(|(index, word)| if varies(index, word) { "…" } else { word });
+    words.collect::<Vec<_>>().join(" ")
 }
 
 /// How many digits of a cause's name are typed.

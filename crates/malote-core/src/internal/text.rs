@@ -1,5 +1,8 @@
 //! Durations and counts in messages for people.
 
+/// Precedes the name that an application has given its error, in a failure's reason.
+pub const APPLICATION_ERROR: &str = "the application failed: ";
+
 /// Formats a duration in its two largest units.
 pub fn age(seconds: f64) -> String {
     // the cast saturates, and turns NaN into zero

@@ -75,6 +75,20 @@ async fn an_endpoint_that_refuses_every_event_is_not_ready() {
     scene.until_rows(DEAD, 0).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn dead_letters_are_grouped_by_the_error_that_the_application_names() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.ping_keys(0..3).await;
+    for error in ["E1: no account 7", "E2: no account 7", "E1: no account 8"] {
+        scene.next().await.answer(500, &[("malote-error", error)]);
+    }
+    scene.until_rows(DEAD, 3).await;
+    let groups = scene.malote(&["dead", "list", "--group", "--json"]).stdout;
+    let groups: Vec<serde_json::Value> = serde_json::from_slice(&groups).unwrap();
+    let counts = groups.iter().map(|group| (group["reason"].to_string().contains("E1"), group["count"].as_u64()));
+    assert_eq!(BTreeSet::from_iter(counts), [(true, Some(2)), (false, Some(1))].into());
+}
+
 /// With two slots, a 429 leaves one. Another status defers only its own event.
 #[tokio::test(flavor = "multi_thread")]
 async fn retry_after_slows_the_endpoint_only_with_429_or_503() {

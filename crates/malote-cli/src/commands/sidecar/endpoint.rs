@@ -5,7 +5,7 @@ use malote::{
     Failure, chain,
     sidecar::{Endpoint, FailedProbe, Request, Response},
 };
-use malote_core::BoxFuture;
+use malote_core::{BoxFuture, internal::text::APPLICATION_ERROR};
 use reqwest::{
     Certificate, Client, RequestBuilder, StatusCode, Url,
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
@@ -16,6 +16,7 @@ use tokio::net::TcpStream;
 
 /// A body is read only so that its connection can be reused.
 const MAX_BODY_BYTES: usize = 64 << 10;
+const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Below that of common servers, such as Gunicorn's 2 s, or a request could meet a connection that is being closed.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -155,20 +156,24 @@ fn is_gateway_error(status: StatusCode) -> bool {
 
 /// The body is never quoted: it may repeat the payload.
 fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Response {
-    let why = format!("the application answered {status}");
+    let error = header_text(headers, "malote-error").filter(|error| !error.is_empty());
+    let why = match &error {
+        Some(error) => format!("{APPLICATION_ERROR}{error} (status {})", status.as_u16()),
+        None => format!("the application answered {status}"),
+    };
     let delay = headers.get(RETRY_AFTER).and_then(|value| retry_after(value.to_str().ok()?, now));
-    match (headers.get("malote-reject"), delay) {
+    match (header_text(headers, "malote-reject"), delay) {
         (Some(reason), _) => {
-            // Python and Node write headers in Latin-1
-            let latin1 = |_| reason.as_bytes().iter().map(|byte| char::from(*byte)).collect();
-            let reason = str::from_utf8(reason.as_bytes()).map_or_else(latin1, str::to_owned);
-            Response::Failure(Failure::reject(format!("the application rejected it: {reason}")))
+            let error = error.map(|_| why + "; ").unwrap_or_default();
+            Response::Failure(Failure::reject(format!("{error}the application rejected it: {reason}")))
         }
-        _ if status.is_success() => Response::Success,
+        _ if status.is_success() && error.is_none() => Response::Success,
         (_, Some(delay)) if matches!(status.as_u16(), 429 | 503) => {
             Response::Overloaded(delay, format!("{why} with Retry-After"))
         }
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
+        // the handler has run, so neither a proxy nor the configuration is at fault
+        _ if error.is_some() => Response::Failure(Failure::retry(why)),
         // a 503 is the application's own, since it has passed the probe
         _ if matches!(status.as_u16(), 502 | 504) => Response::Lost(why),
         _ if status.is_redirection() => Response::Refused(why + &redirect_advice(headers)),
@@ -177,6 +182,16 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
             None => Response::Failure(Failure::retry(why)),
         },
     }
+}
+
+/// Reads a header as one bounded line of text.
+fn header_text(headers: &HeaderMap, name: &str) -> Option<String> {
+    let bytes = headers.get(name)?.as_bytes();
+    // Python and Node write headers in Latin-1
+    let latin1 = |_| bytes.iter().map(|byte| char::from(*byte)).collect();
+    let text = str::from_utf8(bytes).map_or_else(latin1, str::to_owned).replace(char::is_control, " ");
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    Some(if text.chars().count() > MAX_REASON_CHARS { format!("{text:.MAX_REASON_CHARS$}…") } else { text })
 }
 
 /// The likely cause of a status that every event gets.
@@ -245,6 +260,41 @@ mod tests {
             let headers = HeaderMap::from_iter([(LOCATION, HeaderValue::from_static(location))]);
             assert_eq!(is_moved(&url, StatusCode::FOUND, &headers), expected, "{location}");
             assert!(!is_moved(&url, StatusCode::CREATED, &headers));
+        }
+    }
+
+    fn named(error: &[u8]) -> HeaderMap {
+        HeaderMap::from_iter([("malote-error".parse().unwrap(), HeaderValue::from_bytes(error).unwrap())])
+    }
+
+    #[test]
+    fn any_header_is_read_as_one_bounded_line() {
+        let mut random = fastrand::Rng::with_seed(1);
+        for _ in 0..300 {
+            let bytes = (0..random.usize(..1000)).map(|_| random.u8(b' '..)).map(|b| if b == 0x7f { b'\t' } else { b });
+            let text = header_text(&named(&Vec::from_iter(bytes)), "malote-error").unwrap();
+            assert!(text.chars().count() <= MAX_REASON_CHARS + 1 && !text.contains(char::is_control), "{text:?}");
+        }
+        for bytes in [" não\thá".as_bytes(), b"n\xe3o h\xe1"] {
+            assert_eq!(header_text(&named(bytes), "malote-error").unwrap(), "não há");
+        }
+    }
+
+    #[test]
+    fn failures_are_grouped_by_their_named_error_under_any_status() {
+        let cause = |status, error: &str| match interpret(
+            StatusCode::from_u16(status).unwrap(),
+            &named(error.as_bytes()),
+            SystemTime::UNIX_EPOCH,
+        ) {
+            Response::Failure(Failure::Retry(reason)) => malote_console::failures::cause(&reason),
+            _ => panic!("{status} is not a failed attempt"),
+        };
+        for status in 200..600 {
+            assert_eq!(cause(status, "E1001: no account 7"), cause(500, "E1001: no account 8"));
+        }
+        for [one, other] in [["E1001", "E1002"], ["S3Error", "OAuth2Error"], ["no account", "no money"], ["a", " "]] {
+            assert_ne!(cause(500, one), cause(500, other));
         }
     }
 
