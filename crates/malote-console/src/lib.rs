@@ -11,6 +11,8 @@
 //! they [may](access).
 
 pub mod access;
+#[doc(hidden)]
+pub mod actions;
 pub mod acts;
 #[doc(hidden)]
 pub mod documents;

@@ -1,0 +1,106 @@
+//! The progress and the result of an action.
+
+use super::{Continuation, Id, Request};
+use serde::Serialize;
+use std::fmt;
+
+/// What a run has done so far. The command and the API print it as JSON.
+#[derive(Clone, Debug, Serialize)]
+pub struct Report {
+    /// The action's name.
+    pub act: &'static str,
+    /// Whether the run only checks the rows.
+    pub dry_run: bool,
+    /// Whether and how the run has ended.
+    pub state: RunState,
+    /// The number of selected rows at the start.
+    pub total: u64,
+    /// The number of rows changed, or that a dry run would change.
+    pub done: u64,
+    /// The first refused rows.
+    pub refused: Vec<Refusal>,
+    /// The number of refused rows.
+    pub refused_total: u64,
+    /// The number of rows that needed no action when the run reached them.
+    pub skipped: u64,
+    /// The number of rows that the run has not reached.
+    pub remaining: u64,
+    /// Continues the same request with the remaining rows.
+    pub continuation: Option<Continuation>,
+    /// Why the run failed.
+    pub error: Option<String>,
+}
+
+impl Report {
+    /// The report of a run that has not started.
+    pub fn new(request: &Request, dry_run: bool) -> Self {
+        Self {
+            act: request.action.name(),
+            dry_run,
+            state: RunState::Running,
+            total: 0,
+            done: 0,
+            refused: Vec::new(),
+            refused_total: 0,
+            skipped: 0,
+            remaining: 0,
+            continuation: request.continuation.clone(),
+            error: None,
+        }
+    }
+}
+
+/// The state of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RunState {
+    /// It is in progress.
+    Running,
+    /// It has processed every selected row.
+    Finished,
+    /// It has reached its limit, and rows remain.
+    Limited,
+    /// It was stopped.
+    Stopped,
+    /// The store has failed. Earlier batches stay committed.
+    Failed,
+}
+
+/// A row that an action refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Refusal {
+    /// The service.
+    pub service: String,
+    /// The row.
+    pub id: Id,
+    /// Why, and what to do instead.
+    pub why: String,
+    /// Whether `force_stale` overrides the refusal.
+    pub stale: bool,
+}
+
+/// A selected row, as a confirmation names it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Item {
+    /// The dead letter, outbox position, incident or saga.
+    pub id: Option<Id>,
+    /// The event ID, or the position of an unreadable record.
+    pub event: Option<String>,
+    /// The event type, saga definition or kind of incident; the topic of an unreadable record.
+    #[serde(rename = "type")]
+    pub kind: String,
+    /// The ordering key; for a saga, that of its commands.
+    pub key: Option<String>,
+    /// The last error, or the text of an incident.
+    pub reason: Option<String>,
+    /// The commands that a saga will send.
+    pub commands: Vec<String>,
+}
+
+impl fmt::Display for Item {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let key = self.key.as_ref().map(|key| format!(", key {key}")).unwrap_or_default();
+        let id = self.event.clone().or(self.id.map(|id| id.to_string())).unwrap_or_default();
+        write!(f, "{} {id}{key}", self.kind)
+    }
+}

@@ -1,0 +1,414 @@
+//! An action, its options, and the rows that it selects.
+
+use super::Continuation;
+use crate::{
+    acts::Verb,
+    failures::{CAUSE_DIGITS, cause, cause_id},
+    text::quoted,
+};
+use chrono::{DateTime, SecondsFormat, Utc};
+use malote::{
+    inspect::{Filter, Permission, Replay},
+    saga::{SagaAction, SagaFilter, Status},
+};
+use serde::{Deserialize, Serialize};
+use std::{
+    fmt,
+    num::{NonZeroU32, NonZeroU64},
+    str::FromStr,
+    time::Duration,
+};
+use uuid::Uuid;
+
+/// A repair action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Action {
+    /// Returns dead letters to their consumer or relay.
+    Redrive,
+    /// Deletes dead letters.
+    Discard,
+    /// Makes parked keys due now.
+    Retry,
+    /// Republishes outbox rows.
+    Replay,
+    /// Closes incidents.
+    Resolve,
+    /// Erases the failed messages of a key.
+    Erase,
+    /// Resends the commands of waiting or failed steps.
+    SagaRetry,
+    /// Marks a step as done.
+    SagaSkip,
+    /// Compensates the completed steps.
+    SagaCompensate,
+    /// Ends sagas without compensation.
+    SagaAbandon,
+}
+
+impl Action {
+    /// The permission that it requires.
+    pub fn needs(self) -> Permission {
+        if self == Self::Erase { Permission::Administer } else { Permission::Act }
+    }
+
+    /// Whether it applies to sagas.
+    pub fn is_saga(self) -> bool {
+        matches!(self, Self::SagaRetry | Self::SagaSkip | Self::SagaCompensate | Self::SagaAbandon)
+    }
+
+    /// Its subcommand.
+    pub fn command(self) -> &'static str {
+        self.words()[0]
+    }
+
+    /// Its name in the audit log and in reports.
+    pub fn name(self) -> &'static str {
+        self.command().trim_start_matches("dead ")
+    }
+
+    /// Its verb.
+    pub fn verb(self) -> &'static str {
+        self.name().trim_start_matches("saga ")
+    }
+
+    /// What it applies to, in the singular.
+    pub fn noun(self) -> &'static str {
+        self.words()[1]
+    }
+
+    /// Its past participle.
+    pub fn done(self) -> &'static str {
+        self.words()[2]
+    }
+
+    fn words(self) -> [&'static str; 3] {
+        match self {
+            Self::Redrive => ["dead redrive", "dead letter", "redriven"],
+            Self::Discard => ["dead discard", "dead letter", "discarded"],
+            Self::Retry => ["retry", "parked key", "scheduled for immediate retry"],
+            Self::Replay => ["replay", "row", "replayed"],
+            Self::Resolve => ["resolve", "incident", "resolved"],
+            Self::Erase => ["erase", "message", "erased"],
+            Self::SagaRetry => ["saga retry", "saga", "queued for retry"],
+            Self::SagaSkip => ["saga skip", "saga", "queued to skip the step"],
+            Self::SagaCompensate => ["saga compensate", "saga", "queued for compensation"],
+            Self::SagaAbandon => ["saga abandon", "saga", "queued to be abandoned"],
+        }
+    }
+
+    /// Whether it takes a filter or option, by its name on the command line.
+    fn accepts(self, option: &str) -> bool {
+        let failures = matches!(self, Self::Redrive | Self::Discard | Self::Retry);
+        match option {
+            "key" => failures || matches!(self, Self::Replay | Self::Erase),
+            "type" | "topic" | "since" | "until" => failures || matches!(self, Self::Replay | Self::Resolve),
+            "event" => failures || self == Self::Replay,
+            "by" | "class" => failures,
+            "cause" => failures || self.is_saga(),
+            "definition" | "version" | "status" | "older-than" | "at-step" => self.is_saga(),
+            "force-stale" => self == Self::Redrive,
+            "force-expired" | "to-topic" | "consumer" => self == Self::Replay,
+            "step" => matches!(self, Self::SagaRetry | Self::SagaSkip),
+            "reply" => self == Self::SagaSkip,
+            _ => self != Self::Erase,
+        }
+    }
+}
+
+impl From<Verb> for Action {
+    fn from(verb: Verb) -> Self {
+        match verb {
+            Verb::Retry => Self::Retry,
+            Verb::Redrive => Self::Redrive,
+            Verb::Discard => Self::Discard,
+            Verb::Erase => Self::Erase,
+            Verb::SagaRetry => Self::SagaRetry,
+            Verb::SagaSkip => Self::SagaSkip,
+            Verb::SagaCompensate => Self::SagaCompensate,
+            Verb::SagaAbandon => Self::SagaAbandon,
+        }
+    }
+}
+
+/// Identifies a row within its service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Id {
+    /// A dead letter, an incident or an outbox position.
+    Number(i64),
+    /// A saga, or the event at the head of a parked key.
+    Uuid(Uuid),
+}
+
+impl Id {
+    /// The ID, if it is a number.
+    pub fn number(self) -> Option<i64> {
+        if let Self::Number(number) = self { Some(number) } else { None }
+    }
+
+    /// The ID, if it is a UUID.
+    pub fn uuid(self) -> Option<Uuid> {
+        if let Self::Uuid(id) = self { Some(id) } else { None }
+    }
+}
+
+impl fmt::Display for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Number(number) => write!(f, "{number}"),
+            Self::Uuid(id) => write!(f, "{id}"),
+        }
+    }
+}
+
+impl FromStr for Id {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let id = text.parse().map(Self::Uuid).or_else(|_| text.parse().map(Self::Number));
+        id.map_err(|_| "expected a number or a UUID")
+    }
+}
+
+/// Selects rows: either `all`, or IDs and filters, all of which must match.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Selection {
+    /// Every row; of sagas, every stuck one.
+    pub all: bool,
+    /// Dead letters, incidents, sagas, or the events at the head of parked keys.
+    pub ids: Vec<Id>,
+    /// The event type, or the kind of an incident.
+    #[serde(rename = "type")]
+    pub kind: Option<String>,
+    /// The topic.
+    pub topic: Option<String>,
+    /// The ordering key.
+    pub key: Option<String>,
+    /// The event ID or correlation ID.
+    pub event: Option<String>,
+    /// A consumer's name, `consumer NAME` or `relay NAME`.
+    pub by: Option<String>,
+    /// The class of the last failure.
+    pub class: Option<String>,
+    /// A cause ID, or at least its first eight digits.
+    pub cause: Option<String>,
+    /// At or after this time.
+    pub since: Option<DateTime<Utc>>,
+    /// Before this time.
+    pub until: Option<DateTime<Utc>>,
+    /// The saga definition.
+    pub definition: Option<String>,
+    /// The version of the saga definition.
+    pub version: Option<u32>,
+    /// Saga statuses. Without IDs, the default is `stuck`.
+    pub status: Vec<Status>,
+    /// Sagas that wait or have failed at this step.
+    pub at_step: Option<String>,
+    /// Sagas that are unchanged for longer than this.
+    pub older_than_seconds: Option<u32>,
+    /// Only failed messages whose type is unknown, as in a group that is named after its topic.
+    #[serde(skip)]
+    pub untyped: bool,
+}
+
+impl From<Filter> for Selection {
+    fn from(Filter { ids, by, kind, topic, key, class, event, since, until, .. }: Filter) -> Self {
+        let ids = ids.into_iter().flatten().map(Id::Number).collect();
+        Self { ids, by, kind, topic, key, class, event, since, until, ..Self::default() }
+    }
+}
+
+impl Selection {
+    /// Whether it has an ID or a filter.
+    pub fn is_restricted(&self) -> bool {
+        *self != Self { all: self.all, ..Self::default() }
+    }
+
+    /// The message filters that a store applies.
+    pub fn filter(&self) -> Filter {
+        let Self { ids, by, kind, topic, key, class, event, since, until, .. } = self.clone();
+        let ids: Vec<i64> = ids.into_iter().filter_map(Id::number).collect();
+        let is_qualified = |by: &str| by.starts_with("consumer ") || by.starts_with("relay ");
+        let by = by.map(|by| if is_qualified(&by) { by } else { format!("consumer {by}") });
+        Filter {
+            ids: (!ids.is_empty()).then_some(ids),
+            by,
+            kind,
+            topic,
+            key,
+            class,
+            event,
+            since,
+            until,
+            pending: false,
+        }
+    }
+
+    pub(super) fn saga_filter(&self) -> SagaFilter {
+        let is_default = self.status.is_empty() && self.ids.is_empty();
+        SagaFilter {
+            definition: self.definition.clone(),
+            version: self.version,
+            statuses: if is_default { vec![Status::Stuck] } else { self.status.clone() },
+            older_than: self.older_than_seconds.map(|seconds| Duration::from_secs(seconds.into())),
+            step: self.at_step.clone(),
+        }
+    }
+
+    pub(super) fn has_cause(&self, reason: &str) -> bool {
+        self.cause.as_deref().is_none_or(|id| cause_id(&cause(reason)).to_string().starts_with(id))
+    }
+}
+
+/// An action on the rows of one service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Request {
+    /// The service.
+    pub service: String,
+    /// The action.
+    pub action: Action,
+    /// The rows.
+    pub select: Selection,
+    /// The maximum number of rows per second.
+    pub rate: Option<NonZeroU32>,
+    /// Stop after changing this many rows.
+    pub limit: Option<NonZeroU64>,
+    /// From a preview or an unfinished run. Excludes rows that were processed, or that appeared later.
+    pub continuation: Option<Continuation>,
+    /// Redrive even if a newer message with the same key has been handled.
+    #[serde(default)]
+    pub force_stale: bool,
+    /// Replay events older than the deduplication window.
+    #[serde(default)]
+    pub force_expired: bool,
+    /// Replay to this topic.
+    pub to_topic: Option<String>,
+    /// Replay for this consumer only.
+    pub consumer: Option<String>,
+    /// The saga step to retry or skip.
+    pub step: Option<String>,
+    /// The reply of a skipped step, as JSON text.
+    pub reply: Option<String>,
+}
+
+impl Request {
+    /// A request without options.
+    pub fn new(service: &str, action: Action, select: Selection) -> Self {
+        Self {
+            service: service.to_owned(),
+            action,
+            select,
+            rate: None,
+            limit: None,
+            continuation: None,
+            force_stale: false,
+            force_expired: false,
+            to_topic: None,
+            consumer: None,
+            step: None,
+            reply: None,
+        }
+    }
+
+    /// Validates the request. A filter that does not apply is an error, because ignoring it would select too much.
+    ///
+    /// # Errors
+    /// The first mistake.
+    pub fn check(&self) -> Result<(), String> {
+        let Self { action, select, .. } = self;
+        for (name, value) in self.options() {
+            if !action.accepts(name) {
+                return Err(format!("{name} does not apply to {}", action.name()));
+            }
+            if value.is_some_and(|value| value.contains('\0')) {
+                return Err(format!("{name} contains a NUL character"));
+            }
+        }
+        let is_valid_id = |id: &Id| match id {
+            Id::Number(_) => matches!(action, Action::Redrive | Action::Discard | Action::Resolve),
+            Id::Uuid(_) => action.is_saga() || *action == Action::Retry,
+        };
+        let is_cause =
+            |id: &str| id.len() >= CAUSE_DIGITS && id.chars().all(|c| matches!(c, '0'..='9' | 'a'..='f' | '-'));
+        let is_json = |text: &str| serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
+        let mistakes = [
+            (select.all && select.is_restricted(), "all cannot be combined with filters or IDs"),
+            (!select.all && !select.is_restricted(), "nothing is selected; pass all, IDs or a filter"),
+            (!select.ids.iter().all(is_valid_id), "this action does not take IDs of this kind"),
+            (!select.cause.as_deref().is_none_or(is_cause), "cause must have at least 8 hexadecimal digits"),
+            (*action == Action::SagaSkip && self.step.is_none(), "saga skip requires a step"),
+            (!self.reply.as_deref().is_none_or(is_json), "reply is not JSON"),
+            (
+                self.continuation.as_ref().is_some_and(|from| !from.fits(*action)),
+                "the continuation belongs to another action",
+            ),
+        ];
+        match mistakes.into_iter().find(|(is_made, _)| *is_made) {
+            Some((_, mistake)) => Err(mistake.to_owned()),
+            None => self.replay(true).check("replay").map_err(|error| error.source.to_string()),
+        }
+    }
+
+    /// The equivalent arguments of `malote`, without the service and the reason. A reply appears as a placeholder.
+    pub fn arguments(&self) -> String {
+        let mut words = vec![self.action.command().to_owned()];
+        words.extend(self.select.ids.iter().map(Id::to_string));
+        words.extend(self.options().into_iter().map(|(name, value)| match value {
+            None => format!("--{name}"),
+            Some(key) if self.action == Action::Erase => quoted(&key).to_string(),
+            Some(value) if value.starts_with('-') => format!("--{name}={}", quoted(&value)),
+            Some(value) => format!("--{name} {}", quoted(&value)),
+        }));
+        words.join(" ")
+    }
+
+    /// The filters and options that are set, by their names on the command line.
+    fn options(&self) -> Vec<(&'static str, Option<String>)> {
+        let select = &self.select;
+        let time = |at: DateTime<Utc>| at.to_rfc3339_opts(SecondsFormat::AutoSi, true);
+        let flags = [("all", select.all), ("force-stale", self.force_stale), ("force-expired", self.force_expired)];
+        let values = [
+            ("type", select.kind.clone()),
+            ("topic", select.topic.clone()),
+            ("key", select.key.clone()),
+            ("event", select.event.clone()),
+            ("by", select.filter().by),
+            ("class", select.class.clone()),
+            ("cause", select.cause.clone()),
+            ("since", select.since.map(time)),
+            ("until", select.until.map(time)),
+            ("definition", select.definition.clone()),
+            ("version", select.version.map(|version| version.to_string())),
+            ("at-step", select.at_step.clone()),
+            ("older-than", select.older_than_seconds.map(|seconds| format!("{seconds}s"))),
+            ("to-topic", self.to_topic.clone()),
+            ("consumer", self.consumer.clone()),
+            ("step", self.step.clone()),
+            ("reply", self.reply.as_ref().map(|_| "JSON".to_owned())),
+            ("rate", self.rate.map(|rate| rate.to_string())),
+            ("limit", self.limit.map(|limit| limit.to_string())),
+            ("continue", self.continuation.as_ref().map(Continuation::to_string)),
+        ];
+        let flags = flags.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| (name, None));
+        let statuses = select.status.iter().map(|status| ("status", Some(status.as_str().to_owned())));
+        flags.chain(statuses).chain(values.into_iter().filter(|(_, value)| value.is_some())).collect()
+    }
+
+    pub(super) fn replay(&self, dry: bool) -> Replay {
+        let (topic, consumer) = (self.to_topic.clone(), self.consumer.clone());
+        Replay { dry, topic, consumer, most: u32::MAX, although_forgotten: self.force_expired }
+    }
+
+    pub(super) fn saga_action(&self) -> SagaAction {
+        let step = self.step.clone();
+        match self.action {
+            Action::SagaSkip => SagaAction::Skip { step: step.unwrap_or_default(), answer: self.reply.clone() },
+            Action::SagaCompensate => SagaAction::Compensate,
+            Action::SagaAbandon => SagaAction::Abandon,
+            _ => SagaAction::Retry { step },
+        }
+    }
+}
