@@ -72,6 +72,14 @@ macro_rules! statements {
                     schema,
                 )),+ }
             }
+
+            #[allow(dead_code, reason = "only the store's statements are looked up by name")]
+            pub(crate) fn named(&self, name: &str) -> Option<&Statement> {
+                match name {
+                    $(stringify!($name) => Some(&self.$name),)+
+                    _ => None,
+                }
+            }
         }
     };
 }
@@ -170,6 +178,7 @@ statements!(Statements in "":
     hold_lane,
     increment_lane_dead,
     insert_audit,
+    insert_audit_entries,
     insert_dead_letter,
     insert_incident,
     insert_pause,
@@ -300,6 +309,7 @@ statements!(Statements in "":
     save_settings,
     save_traffic,
     schedule_lane_heads,
+    set_action_plans,
     set_inspect_limits,
     show_saga,
     skip_row,

@@ -20,6 +20,7 @@ mod lanes;
 pub mod log;
 mod offsets;
 mod open_flows;
+pub mod operator;
 mod outbox;
 pub mod pattern;
 mod pauses;
@@ -64,6 +65,7 @@ pub trait InternalStore:
     + Lanes
     + OpenFlows
     + Offsets
+    + operator::Executor
     + Pauses
     + Requests
     + routing::RoutingStore
@@ -84,6 +86,7 @@ impl<S> InternalStore for S where
         + Lanes
         + OpenFlows
         + Offsets
+        + operator::Executor
         + Pauses
         + Requests
         + routing::RoutingStore

@@ -7,6 +7,7 @@ mod incidents;
 mod lanes;
 mod offsets;
 mod open_flows;
+mod operator;
 mod outbox;
 mod pauses;
 mod polls;

@@ -35,6 +35,7 @@ mod retention;
 mod saga;
 mod settings;
 mod settle;
+mod statements;
 mod timer;
 mod tx;
 mod tx_guard;

@@ -1,0 +1,52 @@
+//! Operator queries and actions, written once for all stores. A store supplies an [`Executor`] and the SQL.
+
+mod action;
+mod executor;
+mod query;
+
+pub use action::Action;
+pub use executor::{Executor, RowSink, Transaction};
+pub use query::{Param, Query};
+
+use crate::{
+    StoreError,
+    inspect::Inspect,
+    rows::{Field, FromRow},
+};
+use executor::ColumnSink;
+
+/// An operator's handle on a store.
+#[derive(Clone, Copy)]
+pub struct Operator<'s>(&'s dyn Executor);
+
+impl<'s> Operator<'s> {
+    /// Wraps a store.
+    pub fn new(store: &'s dyn Executor) -> Self {
+        Self(store)
+    }
+
+    /// Returns `None` for a store that is not part of malote.
+    pub fn of(store: &'s dyn Inspect) -> Option<Self> {
+        let store = store.internal()?;
+        Some(Self(store))
+    }
+
+    /// Runs a read-only query, and decodes its rows.
+    pub async fn fetch<T: FromRow + Send>(self, doing: &str, query: Query) -> Result<Vec<T>, StoreError> {
+        let mut rows: Vec<T> = Vec::new();
+        self.0.run_query(doing, query, &mut rows).await?;
+        Ok(rows)
+    }
+
+    /// Runs a read-only query, and returns one of its columns.
+    pub async fn column<T: Field + Send>(
+        self,
+        doing: &str,
+        name: &'static str,
+        query: Query,
+    ) -> Result<Vec<T>, StoreError> {
+        let mut column = ColumnSink::<T> { name, values: Vec::new() };
+        self.0.run_query(doing, query, &mut column).await?;
+        Ok(column.values)
+    }
+}

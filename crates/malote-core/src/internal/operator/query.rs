@@ -1,0 +1,97 @@
+//! A named statement with its parameters.
+
+use chrono::{DateTime, Utc};
+use std::time::Duration;
+use uuid::Uuid;
+
+/// The statement in each store's `sql/NAME.sql`. Both take the same parameters and return the same columns.
+#[derive(Clone)]
+pub struct Query {
+    /// The file's name, without the extension.
+    pub name: &'static str,
+    /// `$1`, `$2` and so on.
+    pub params: Vec<Param>,
+    /// Whether to replace the statement's `ASC` by `DESC`.
+    pub descending: bool,
+}
+
+impl Query {
+    /// Names a statement.
+    pub fn new(name: &'static str) -> Self {
+        Self { name, params: Vec::new(), descending: false }
+    }
+
+    /// Adds the next parameter.
+    pub fn bind(mut self, param: impl Into<Param>) -> Self {
+        self.params.push(param.into());
+        self
+    }
+
+    /// Reverses the order of the rows.
+    pub fn descending(self) -> Self {
+        Self { descending: true, ..self }
+    }
+}
+
+/// A parameter; `None` is NULL. SQLite receives arrays as JSON.
+#[derive(Clone)]
+pub enum Param {
+    /// Text. The store replaces characters that its database cannot store.
+    Text(Option<String>),
+    /// An `int8`.
+    Int(Option<i64>),
+    /// A `float8`.
+    Float(Option<f64>),
+    /// A boolean.
+    Bool(Option<bool>),
+    /// Bytes.
+    Bytes(Option<Vec<u8>>),
+    /// A UUID; text on SQLite.
+    Uuid(Option<Uuid>),
+    /// A `timestamptz`; milliseconds on SQLite.
+    Time(Option<DateTime<Utc>>),
+    /// Microseconds as `float8`; milliseconds on SQLite.
+    Duration(Option<Duration>),
+    /// An `int8[]`.
+    Ints(Option<Vec<i64>>),
+    /// A `text[]`.
+    Texts(Option<Vec<String>>),
+    /// A `uuid[]`.
+    Uuids(Option<Vec<Uuid>>),
+}
+
+/// JSON text, for `json_to_recordset($1::json)` or `json_each($1)`. Its strings must not contain NUL.
+impl From<serde_json::Value> for Param {
+    fn from(json: serde_json::Value) -> Self {
+        Self::Text(Some(json.to_string()))
+    }
+}
+
+macro_rules! params {
+    ($($variant:ident: $($type:ty),+;)+) => {$($(
+        impl From<$type> for Param {
+            fn from(value: $type) -> Self {
+                Self::from(Some(value))
+            }
+        }
+        impl From<Option<$type>> for Param {
+            fn from(value: Option<$type>) -> Self {
+                Self::$variant(value.map(Into::into))
+            }
+        }
+    )+)+};
+}
+
+params! {
+    Text: String, &String, &str;
+    Int: i64, i32, u32;
+    Float: f64;
+    Bool: bool;
+    Bytes: &[u8];
+    Uuid: Uuid;
+    Time: DateTime<Utc>;
+    Duration: Duration;
+    Ints: Vec<i64>, &[i64];
+    Texts: Vec<String>, &[String];
+    Uuids: Vec<Uuid>, &[Uuid];
+}

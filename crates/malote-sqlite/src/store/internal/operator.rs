@@ -1,0 +1,122 @@
+//! Runs the statements of [`malote_core::internal::operator`].
+
+use crate::store::{Sqlite, WriterKind, failed, lock::Locked, outbox, record, relay::millis, statements};
+use futures::{TryStreamExt as _, stream::BoxStream};
+use malote_core::{
+    Envelope, Read,
+    inspect::InspectFuture,
+    internal::operator::{Executor, Param, Query, RowSink, Transaction},
+    relay::Window,
+};
+use serde_json::json;
+use sqlx::{AssertSqlSafe, sqlite::SqliteRow};
+
+impl Executor for Sqlite {
+    fn run_query<'a>(&'a self, doing: &'a str, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
+        Box::pin(async move {
+            let Some(query) = bind(query).map_err(failed(doing))? else { return Ok(()) };
+            decode(query.fetch(&self.0.readers), rows).await.map_err(failed(doing))
+        })
+    }
+
+    fn begin_action<'a>(&'a self, doing: &'a str) -> InspectFuture<'a, Box<dyn Transaction>> {
+        Box::pin(async move {
+            let tx = self.lock(WriterKind::Request).await?;
+            let tx = ActionTx { store: self.clone(), tx, doing: doing.to_owned(), appended: false };
+            Ok(Box::new(tx) as Box<dyn Transaction>)
+        })
+    }
+
+    fn read_events<'a>(&'a self, window: &'a Window) -> InspectFuture<'a, Read> {
+        Box::pin(outbox::read(self, window))
+    }
+
+    fn stored_key(&self, key: &str) -> String {
+        record::text(key)
+    }
+}
+
+struct ActionTx {
+    store: Sqlite,
+    tx: Locked,
+    doing: String,
+    appended: bool,
+}
+
+impl Transaction for ActionTx {
+    fn fetch<'a>(&'a mut self, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
+        Box::pin(async move {
+            let Some(query) = bind(query).map_err(failed(&self.doing))? else { return Ok(()) };
+            decode(query.fetch(&mut *self.tx), rows).await.map_err(failed(&self.doing))
+        })
+    }
+
+    fn execute(&mut self, query: Query) -> InspectFuture<'_, u64> {
+        Box::pin(async move {
+            let Some(query) = bind(query).map_err(failed(&self.doing))? else { return Ok(0) };
+            Ok(query.execute(&mut *self.tx).await.map_err(failed(&self.doing))?.rows_affected())
+        })
+    }
+
+    fn append<'a>(&'a mut self, events: &'a [Envelope]) -> InspectFuture<'a, ()> {
+        self.appended = true;
+        Box::pin(async move { outbox::append(&mut self.tx, events, None).await.map(drop) })
+    }
+
+    fn end(self: Box<Self>, commit: bool) -> InspectFuture<'static, ()> {
+        let Self { store, tx, doing, appended } = *self;
+        let wake = move || {
+            if appended {
+                store.wake();
+            }
+        };
+        Box::pin(async move { if commit { tx.commit(&doing, wake).await } else { tx.rollback(&doing).await } })
+    }
+}
+
+/// Returns `None` for a statement that SQLite does not need.
+fn bind(query: Query) -> Result<Option<record::Query<'static>>, sqlx::Error> {
+    let text = match statements::named(query.name) {
+        Some(text) => text,
+        None if statements::is_unneeded(query.name) => return Ok(None),
+        None => return Err(sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name))),
+    };
+    let statement: record::Query<'static> = sqlx::query(AssertSqlSafe(specialize(text, &query)));
+    Ok(Some(query.params.into_iter().fold(statement, |query, param| match param {
+        Param::Text(text) => query.bind(text.as_deref().map(record::text)),
+        Param::Int(number) => query.bind(number),
+        Param::Float(number) => query.bind(number),
+        Param::Bool(flag) => query.bind(flag),
+        Param::Bytes(bytes) => query.bind(bytes),
+        Param::Uuid(id) => query.bind(id.map(|id| id.to_string())),
+        Param::Time(time) => query.bind(time.map(|time| time.timestamp_millis())),
+        Param::Duration(duration) => query.bind(duration.map(millis)),
+        Param::Ints(numbers) => query.bind(numbers.map(|numbers| json!(numbers).to_string())),
+        Param::Texts(texts) => query.bind(texts.map(|texts| json!(texts).to_string())),
+        Param::Uuids(ids) => query.bind(ids.map(|ids| json!(ids).to_string())),
+    })))
+}
+
+/// Sets the order, and makes the selective filters that are set unconditional: SQLite uses no index for an optional one.
+fn specialize(text: &str, query: &Query) -> String {
+    let text = if query.descending { text.replace(" ASC", " DESC") } else { text.to_owned() };
+    match (query.name, query.params.as_slice()) {
+        ("list_dead" | "count_dead" | "page_dead", [Param::Ints(Some(_)), ..]) => text.replace("$1 IS NULL OR ", ""),
+        ("list_dead" | "count_dead", [_, _, _, _, Param::Text(Some(_)), ..]) => text.replace("$5 IS NULL OR ", ""),
+        ("list_audit", [_, _, _, Param::Time(Some(_)), ..]) => {
+            text.replace("$4 IS NULL OR ", "").replace("BY id", "BY +id")
+        }
+        _ => text,
+    }
+}
+
+/// Decodes each row while the connection's thread reads the next ones.
+async fn decode(
+    mut rows: BoxStream<'_, Result<SqliteRow, sqlx::Error>>,
+    sink: &mut dyn RowSink,
+) -> Result<(), sqlx::Error> {
+    while let Some(row) = rows.try_next().await? {
+        sink.accept(&record::Columns(&row)).map_err(sqlx::Error::Decode)?;
+    }
+    Ok(())
+}

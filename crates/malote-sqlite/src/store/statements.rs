@@ -1,0 +1,59 @@
+//! The statements that [`malote_core::internal::operator`] runs by name.
+
+/// Statements that only PostgreSQL needs, for row locks and adopted tables. Here they do nothing.
+pub(super) fn is_unneeded(name: &str) -> bool {
+    name.starts_with("lock_") || name.contains("_skipped_")
+}
+
+macro_rules! statements {
+    ($($name:ident,)+) => {
+        /// Returns the text of `sql/NAME.sql`.
+        pub(super) fn named(name: &str) -> Option<&'static str> {
+            match name {
+                $(stringify!($name) => Some(include_str!(concat!("../../sql/", stringify!($name), ".sql"))),)+
+                _ => None,
+            }
+        }
+    };
+}
+
+statements! {
+    complete_names,
+    erase_dead,
+    erase_flows,
+    erase_inbox,
+    erase_lanes,
+    erase_parked,
+    erase_recovered,
+    find_sagas,
+    insert_audit_entries,
+    insert_incident,
+    insert_pause,
+    last_position,
+    list_audit,
+    list_dead,
+    list_failed_attempts,
+    list_handled,
+    list_incidents,
+    list_open_acts,
+    list_outbox,
+    list_parked,
+    list_pauses,
+    list_payloads,
+    list_recovered,
+    list_refused,
+    list_requests,
+    list_saga_definitions,
+    list_saga_log,
+    list_sagas,
+    list_scheduled,
+    list_scheduled_by_id,
+    list_scheduled_by_key,
+    list_stuck_flows,
+    load_replay_limit,
+    remove_incidents,
+    remove_pause,
+    retry_now,
+    status_backlogs,
+    status_flows,
+}
