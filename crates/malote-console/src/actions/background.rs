@@ -1,9 +1,12 @@
 //! Runs that outlive the HTTP request that started them. They are kept in memory; the audit log is their durable record.
 
 use super::{Finished, Options, Report, Request, RunState, run};
-use crate::{acts::Watched, facts::Service};
+use crate::acts::Watched;
 use chrono::{DateTime, Utc};
-use malote::{Clock as _, SystemClock, inspect::AuditInfo};
+use malote::{
+    Clock as _, SystemClock,
+    inspect::{AuditInfo, Inspect},
+};
 use serde::Serialize;
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -56,7 +59,7 @@ impl Runs {
     ///
     /// # Errors
     /// When too many are running.
-    pub fn start(&self, service: Service, request: Request, audit: AuditInfo) -> Result<Uuid, Busy> {
+    pub fn start(&self, store: Arc<dyn Inspect>, request: Request, audit: AuditInfo) -> Result<Uuid, Busy> {
         let mut entries = self.entries();
         if entries.iter().filter(|entry| entry.is_running()).count() >= MAX_RUNNING {
             return Err(Busy);
@@ -78,16 +81,9 @@ impl Runs {
         });
         entries.push(Entry { status, stop: options.stop.clone() });
         tokio::spawn(async move {
-            match service.store().await {
-                Ok(store) => {
-                    let progress = |report: &Report| sender.send_modify(|status| status.report = report.clone());
-                    let Finished { report, watched, .. } = run(store, &request, &audit, &options, &progress).await;
-                    sender.send_modify(|status| (status.report, status.watched) = (report, Arc::new(watched)));
-                }
-                Err(why) => sender.send_modify(|status| {
-                    (status.report.state, status.report.error) = (RunState::Failed, Some(why));
-                }),
-            }
+            let progress = |report: &Report| sender.send_modify(|status| status.report = report.clone());
+            let Finished { report, watched, .. } = run(&*store, &request, &audit, &options, &progress).await;
+            sender.send_modify(|status| (status.report, status.watched) = (report, Arc::new(watched)));
         });
         Ok(id)
     }

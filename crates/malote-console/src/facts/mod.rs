@@ -195,4 +195,9 @@ impl Service {
     pub async fn store(&self) -> Result<&dyn Inspect, String> {
         self.store.get_or_try_init(|| (self.open)()).await.map(|store| &**store)
     }
+
+    /// Its database, for a background task.
+    pub(crate) async fn shared_store(&self) -> Result<Arc<dyn Inspect>, String> {
+        self.store.get_or_try_init(|| (self.open)()).await.cloned()
+    }
 }
