@@ -1,2 +1,4 @@
--- As matching.sql, for an index without a tally. It may read every event.
-SELECT coalesce(correlation, saga, key) FROM event WHERE ?1 IN ('', type) AND ?2 IN ('', source) ORDER BY at DESC LIMIT +?3
+-- As matching.sql, without the tally. With a type or source, it may read every event of the period.
+SELECT at, n, key, correlation, saga FROM event
+ WHERE ?1 IN ('', type) AND ?2 IN ('', source) AND at BETWEEN ?3 AND ?4 AND (+at, +n) <= (?4, ?5)
+ ORDER BY at DESC, n DESC

@@ -2,14 +2,17 @@
 
 use super::{Index, IndexError, event};
 use crate::facts::Event;
+use chrono::{DateTime, Utc};
 use rusqlite::{Connection, OptionalExtension as _, params};
 use std::{
     cmp::Reverse,
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeSet, HashMap, HashSet},
 };
 
 /// Events that are looked at for each line, at most: one flow may have thousands.
 const MAX_EVENTS_PER_FLOW: usize = 20;
+/// The events that one query scans for further flows.
+const MAX_SCANNED: usize = 20_000;
 
 /// A flow in a list.
 pub struct Line {
@@ -25,8 +28,11 @@ pub struct Line {
     pub names: BTreeSet<String>,
 }
 
-/// Which flows are listed.
-#[derive(Default)]
+/// An event's time in milliseconds, and its row number.
+pub(crate) type Position = (i64, i64);
+
+/// Which flows are listed. One event of a flow must match the type, the source and the period.
+#[derive(Clone, Default)]
 pub(crate) struct FlowFilter {
     /// Only those of the events and sagas with these ids.
     pub among: Option<Vec<String>>,
@@ -34,18 +40,42 @@ pub(crate) struct FlowFilter {
     pub kind: String,
     /// and from this source, unless it is empty.
     pub source: String,
+    pub since: Option<DateTime<Utc>>,
+    /// Exclusive.
+    pub until: Option<DateTime<Utc>>,
+    /// Continues a list at this position.
+    pub from: Option<Position>,
 }
 
 impl FlowFilter {
-    fn takes_any_event(&self) -> bool {
-        self.kind.is_empty() && self.source.is_empty()
+    fn since(&self) -> i64 {
+        self.since.map_or(i64::MIN, |at| at.timestamp_millis())
+    }
+
+    fn until(&self) -> i64 {
+        self.until.map_or(i64::MAX, |at| at.timestamp_millis())
+    }
+
+    /// Whether a name has a matching event after a position.
+    fn matches_after(&self, connection: &Connection, name: &str, (at, n): Position) -> rusqlite::Result<bool> {
+        let mut statement = connection.prepare_cached(include_str!("../../sql/check_event_exists.sql"))?;
+        statement.exists(params![name, self.kind, self.source, at, n, self.until()])
+    }
+
+    /// Whether an earlier page has the flow with these names.
+    fn was_listed(&self, connection: &Connection, names: &[String]) -> rusqlite::Result<bool> {
+        let Some(from) = self.from else { return Ok(false) };
+        names.iter().try_fold(false, |found, name| Ok(found || self.matches_after(connection, name, from)?))
     }
 }
 
 /// What a filter found.
 pub(crate) struct Found {
     pub lines: Vec<Line>,
-    pub has_more: bool,
+    /// The position of each line, in descending order.
+    pub positions: Vec<Position>,
+    /// Where the list continues.
+    pub next: Option<Position>,
     /// The filter's ids of which the index has no event.
     pub unindexed: Vec<String>,
 }
@@ -56,7 +86,7 @@ impl Index {
     /// # Errors
     /// When the index cannot be read.
     pub async fn flows(&self, most: usize) -> Result<(Vec<Line>, bool), IndexError> {
-        self.flows_of(FlowFilter::default(), most).await.map(|found| (found.lines, found.has_more))
+        self.flows_of(FlowFilter::default(), most).await.map(|found| (found.lines, found.next.is_some()))
     }
 
     /// The same for the flows that a filter chooses.
@@ -64,30 +94,26 @@ impl Index {
         self.run(false, move |connection| {
             // one snapshot, and one lock of the file for hundreds of statements
             let connection = &connection.transaction()?;
-            let mut list = FlowList { lines: Vec::new(), known: HashMap::new(), most, joins_keys: true };
+            let mut list = FlowList { most, joins_keys: filter.among.is_none(), ..FlowList::default() };
             let mut unindexed = Vec::new();
-            let has_more = match &filter.among {
-                Some(ids) => {
-                    list.joins_keys = false;
-                    list.add_among(connection, ids, &filter, &mut unindexed)?
-                }
-                None if filter.takes_any_event() => list.add_latest(connection)?,
+            let next = match &filter.among {
+                Some(ids) => list.add_among(connection, ids, &filter, &mut unindexed)?,
                 None => list.add_matching(connection, &filter)?,
             };
-            list.lines.sort_by_key(|line| Reverse(line.latest.at));
             for line in &mut list.lines {
                 begin(connection, line)?;
-                add_earlier(connection, line)?;
             }
-            Ok(Found { lines: list.lines, has_more, unindexed })
+            Ok(Found { lines: list.lines, positions: list.positions, next, unindexed })
         })
         .await
     }
 }
 
 /// Groups events into flows.
+#[derive(Default)]
 struct FlowList {
     lines: Vec<Line>,
+    positions: Vec<Position>,
     /// The line of each saga, conversation and key.
     known: HashMap<String, usize>,
     most: usize,
@@ -96,71 +122,76 @@ struct FlowList {
 }
 
 impl FlowList {
-    /// Returns whether there are more.
-    fn add_latest(&mut self, connection: &Connection) -> rusqlite::Result<bool> {
-        let mut statement = connection.prepare_cached(include_str!("../../sql/list_latest_events.sql"))?;
-        let max_events = self.most * MAX_EVENTS_PER_FLOW;
-        for (n, event) in statement.query_map([max_events as i64], event)?.enumerate() {
-            if !self.add(event?) || n + 1 == max_events {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Returns whether there are more.
-    fn add_matching(&mut self, connection: &Connection, filter: &FlowFilter) -> rusqlite::Result<bool> {
-        let max_events = self.most * MAX_EVENTS_PER_FLOW;
-        let mut matching = connection.prepare_cached(match connection.table_exists(None, "tally")? {
-            true => include_str!("../../sql/matching.sql"),
-            false => include_str!("../../sql/matching_untallied.sql"),
+    /// Returns where the list continues.
+    fn add_matching(&mut self, connection: &Connection, filter: &FlowFilter) -> rusqlite::Result<Option<Position>> {
+        let is_selective = !filter.kind.is_empty() || !filter.source.is_empty();
+        let mut matching =
+            connection.prepare_cached(match is_selective && connection.table_exists(None, "tally")? {
+                true => include_str!("../../sql/matching.sql"),
+                false => include_str!("../../sql/matching_untallied.sql"),
+            })?;
+        let (at, n) = filter.from.into_iter().fold((filter.until(), 0), Position::min);
+        let rows = matching.query_map(params![filter.kind, filter.source, filter.since(), at, n], |row| {
+            <(i64, i64, String, Option<String>, Option<String>)>::try_from(row)
         })?;
-        let (mut matched, mut kept) = (0, 0);
-        for name in matching.query_map(params![filter.kind, filter.source, max_events as i64], |row| row.get(0))? {
-            let name: String = name?;
-            matched += 1;
-            if self.known.contains_key(&name) {
-                continue;
+        let (mut loaded, mut listed_before) = (HashSet::new(), HashSet::new());
+        for (scanned, row) in rows.enumerate() {
+            let (at, n, key, correlation, saga) = row?;
+            if scanned == MAX_SCANNED {
+                return Ok(Some((at, n)));
             }
-            let events = newest(connection, &name)?;
-            kept += events.len();
-            if kept > max_events || !events.into_iter().all(|event| self.add(event)) {
-                return Ok(true);
+            let names = Vec::from_iter([correlation, saga, Some(key)].into_iter().flatten());
+            match names.iter().find_map(|name| self.known.get(name)).map(|line| &mut self.lines[*line]) {
+                // a busy key costs no further queries
+                Some(line) if line.events.len() >= MAX_EVENTS_PER_FLOW => line.names.extend(names),
+                None if names.iter().any(|name| listed_before.contains(name)) => {}
+                None if filter.was_listed(connection, &names)? => listed_before.extend(names),
+                _ => {
+                    if loaded.insert(names[0].clone()) && !self.add_all(newest(connection, &names[0])?, (at, n)) {
+                        return Ok(Some((at, n)));
+                    }
+                }
             }
         }
-        Ok(matched == max_events)
+        Ok(None)
     }
 
-    /// Returns whether there are more. Ids without an event go to `unindexed`.
+    /// Returns where the list continues. Ids without an event go to `unindexed`.
     fn add_among(
         &mut self,
         connection: &Connection,
         ids: &[String],
         filter: &FlowFilter,
         unindexed: &mut Vec<String>,
-    ) -> rusqlite::Result<bool> {
+    ) -> rusqlite::Result<Option<Position>> {
         let mut by_id = connection.prepare_cached(include_str!("../../sql/event.sql"))?;
-        let mut has = connection.prepare_cached(include_str!("../../sql/check_event_exists.sql"))?;
         let mut last_change = connection.prepare_cached(include_str!("../../sql/last_change.sql"))?;
         let mut flows = Vec::new();
         for id in ids {
-            match last_change.query_row([id], |row| <(String, i64)>::try_from(row)).optional()? {
-                Some((name, changed)) => flows.push((changed, name, id)),
+            match last_change.query_row([id], |row| <(String, i64, i64)>::try_from(row)).optional()? {
+                Some((name, at, n)) => flows.push(((at, n), name, id)),
                 None => unindexed.push(id.clone()),
             }
         }
-        flows.sort_by_key(|(changed, ..)| Reverse(*changed));
-        for (_, name, id) in flows {
-            if filter.takes_any_event() || has.exists([&name, &filter.kind, &filter.source])? {
+        flows.retain(|(position, ..)| filter.from.is_none_or(|from| *position <= from));
+        flows.sort_by_key(|(position, ..)| Reverse(*position));
+        for (position, name, id) in flows {
+            if filter.matches_after(connection, &name, (filter.since(), 0))? {
                 let found = by_id.query_row([id], event)?;
-                let mut events = newest(connection, &name)?;
-                events.retain(|event| event.id != found.id);
-                if ![found].into_iter().chain(events).all(|event| self.add(event)) {
-                    return Ok(true);
+                if !self.add_all([found].into_iter().chain(newest(connection, &name)?), position) {
+                    return Ok(Some(position));
                 }
             }
         }
-        Ok(false)
+        Ok(None)
+    }
+
+    /// Adds the events of one flow. Returns false if it needs a new line and the list is full.
+    fn add_all(&mut self, events: impl IntoIterator<Item = Event>, position: Position) -> bool {
+        let lines = self.lines.len();
+        let has_room = events.into_iter().all(|event| self.add(event));
+        self.positions.resize(self.lines.len(), position);
+        has_room || self.lines.len() > lines
     }
 
     /// Returns false if the event needs a new line and the list is full.
@@ -183,7 +214,9 @@ impl FlowList {
         if (event.at, event.id) > (line.latest.at, line.latest.id) {
             line.latest = event.clone();
         }
-        line.events.push(event);
+        if !line.events.iter().any(|known| known.id == event.id && known.source == event.source) {
+            line.events.push(event);
+        }
         true
     }
 }
@@ -200,17 +233,6 @@ fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
         }
     }
     Ok(events)
-}
-
-/// A list may be full before it reaches a flow's first events, on which the flow's state also depends.
-fn add_earlier(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {
-    let has_cause = |event: &Event| event.causation.is_none_or(|id| line.events.iter().any(|cause| cause.id == id));
-    if let Some(name) = line.events.iter().find(|event| !has_cause(event)).and_then(|event| event.correlation.clone()) {
-        let mut earlier = newest(connection, &name)?;
-        earlier.retain(|event| line.events.iter().all(|known| known.id != event.id));
-        line.events.extend(earlier);
-    }
-    Ok(())
 }
 
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {

@@ -9,7 +9,7 @@ mod rates;
 mod read;
 
 pub use flows::Line;
-pub(crate) use flows::{FlowFilter, Found};
+pub(crate) use flows::{FlowFilter, Position};
 pub(crate) use rates::Rate;
 pub use read::follow;
 

@@ -9,11 +9,11 @@ use super::{
 use crate::{
     acts::{ActRequest, Verb},
     facts::{Context, Facts, FlowLookup, look_up, read_reasons},
-    story::{self, Pending, PendingReason, Story},
+    story::{self, FlowState, Pending, PendingReason, Story},
     text::count,
 };
 use axum::{extract::Query, http::StatusCode, response::Response};
-use malote::{Clock as _, SystemClock, inspect::Permission};
+use malote::{Clock as _, SystemClock, inspect::Permission, saga::Status};
 use maud::{Markup, html};
 use serde::Deserialize;
 use serde_json::Value;
@@ -62,7 +62,7 @@ pub(super) async fn ask(console: &Console, id: &str) -> Result<(FlowLookup, Cont
 
 fn render(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
     html! {
-        h1.flow { span.id { (sanitize(&story.id)) } " " (badge(story.stands)) }
+        h1.flow { span.id { (sanitize(&story.id)) } " " (state(story, facts)) }
         p.headline { (sanitize(&story.headline)) "." }
         @for of in facts.services.iter().flat_map(|service| &service.sagas) {
             section.panel { h2 { "Saga " (sanitize(&of.saga.definition)) } (sagas::steps(&of.saga, of.outline.as_ref())) }
@@ -77,6 +77,18 @@ fn render(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
         section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(story)) }
         @for note in &story.notes { p.notice { (sanitize(note)) } }
         @if visit.may(Permission::Administer) { (erase(story, visit)) }
+    }
+}
+
+/// Only a flow that has succeeded gets a green tick.
+fn state(story: &Story, facts: &Facts) -> Markup {
+    let failure = match facts.services.iter().flat_map(|service| &service.sagas).next_back() {
+        Some(of) => (of.saga.status != Status::Completed).then(|| of.saga.status.as_str()),
+        None => story::failure(&facts.events).map(|_| "failed"),
+    };
+    match failure.filter(|_| story.stands == FlowState::Ended) {
+        Some(outcome) => layout::signed("badge warn", "✕", &format!("ended: {outcome}")),
+        None => badge(story.stands),
     }
 }
 

@@ -2,68 +2,54 @@
 
 use super::{
     Console, flow,
+    flow_list::{self, Flow, FlowQuery, ListError, OUTCOMES, STATES},
     layout::{self, flow_link, link, time},
     limit::Limit,
-    live::{self, Rows},
-    progress::{self, State, States},
+    live,
+    progress::State,
     sanitize,
     visit::Visit,
 };
-use crate::{
-    facts::{Context, FlowLookup, find, flow_of_lane, index_age},
-    index::{FlowFilter, Found, IndexError, Line},
-};
+use crate::facts::{Context, FlowLookup, find, index_age};
 use axum::{
     extract::Query,
     http::StatusCode,
     response::{IntoResponse as _, Redirect, Response},
 };
-use futures::{FutureExt as _, future::join};
 use malote::{Clock as _, SystemClock};
 use maud::{Markup, html};
 use serde::Deserialize;
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::collections::BTreeMap;
 
-/// A search, or filters; what is empty chooses all.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Search {
     q: String,
-    state: String,
-    service: String,
-    #[serde(rename = "type")]
-    kind: String,
     most: Limit,
 }
 
-/// The states to filter by, and their names for people.
-const STATES: [(&str, &str); 3] =
-    [("needs_person", "needs an operator"), ("retrying", "retrying"), ("overdue", "overdue")];
+/// The fields of a link to the same list at a cursor.
+fn fields<'a>(query: &'a FlowQuery, cursor: &'a str) -> Vec<(&'a str, &'a str)> {
+    let optional = [("outcome", &*query.outcome), ("since", &query.since), ("until", &query.until), ("cursor", cursor)];
+    let mut fields = vec![("state", &*query.state), ("service", &query.service), ("type", &query.kind)];
+    fields.extend(optional.into_iter().filter(|(_, value)| !value.is_empty()));
+    fields
+}
 
-impl Search {
-    fn filters(&self) -> [(&str, &str); 3] {
-        [("state", &self.state), ("service", &self.service), ("type", &self.kind)]
-    }
-
-    /// How many rows of each kind a service is asked for. Only dead letters and sagas come newest first, one for each
-    /// line, so that their list needs no more than it shows.
-    fn troubles_to_read(&self) -> u32 {
-        let shown = self.most.rows() as u32 + 1;
-        match (&*self.state, &*self.service, &*self.kind) {
-            ("", ..) => live::MAX_ROWS,
-            ("needs_person", "", "") => shown,
-            _ => shown.max(live::MAX_ROWS),
-        }
+/// How many rows of each kind a service is asked for. Only dead letters and sagas come newest first, one for each
+/// line, so that their list needs no more than it shows.
+fn failures_to_read(query: &FlowQuery, most: Limit) -> u32 {
+    let shown = most.rows() as u32 + 1;
+    match fields(query, "")[..] {
+        [(_, "needs_person"), (_, ""), (_, "")] => shown,
+        _ => shown.max(live::MAX_ROWS),
     }
 }
 
-pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response {
+pub(super) async fn page(visit: Visit, Query(search): Query<Search>, Query(query): Query<FlowQuery>) -> Response {
     let q = search.q.trim();
     if q.is_empty() {
-        return latest(&visit, &search).await;
+        return latest(&visit, &query, search.most).await;
     }
     // the flow's page asks for everything itself
     if let Ok(Some(name)) = find(q, visit.console.index.as_ref(), &visit.console.services).await {
@@ -103,103 +89,64 @@ pub(super) fn nothing(q: &str, silent: &[(String, String)], context: Option<&Con
     }
 }
 
-async fn latest(visit: &Visit, search: &Search) -> Response {
-    let Some(index) = &visit.console.index else {
-        let body = html! { h1 { "Flows" } p.empty { "No event index, so flows cannot be listed. Search still covers the services' databases." } };
-        return visit.page("/flows", "Flows", "", &body);
-    };
-    let read = search.troubles_to_read();
-    // shared, so that the plain list waits only once for a service that does not answer
-    let asked = live::rows(&visit.console, read).map(Arc::new).shared();
-    let names: Option<BTreeMap<String, String>> = match search.state.as_str() {
-        "" => None,
-        state if STATES.iter().all(|(known, _)| *known != state) => {
-            return visit.failed(StatusCode::BAD_REQUEST, "Invalid state. Use needs_person, retrying or overdue.");
+async fn latest(visit: &Visit, query: &FlowQuery, most: Limit) -> Response {
+    let read = failures_to_read(query, most);
+    let page = match flow_list::list_within(&visit.console, query, most.rows(), read).await {
+        Ok(page) => page,
+        Err(why @ ListError::NoIndex) => {
+            return visit.page("/flows", "Flows", "", &html! { h1 { "Flows" } p.empty { (why.to_string()) } });
         }
-        state => Some(asked.clone().await.0.iter().flat_map(|service| in_state(service, state)).collect()),
+        Err(ListError::Invalid(why)) => {
+            let body = html! { h1 { "Flows" } p.notice role="alert" { (why) } (filters(&visit.console, query)) };
+            return (StatusCode::BAD_REQUEST, visit.page("/flows", "Flows", "", &body)).into_response();
+        }
+        Err(ListError::Index(why)) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
     };
-    let among = names.as_ref().map(|names| names.keys().cloned().collect());
-    let filter = FlowFilter { among, kind: search.kind.clone(), source: search.service.clone() };
-    let listed = async {
-        let found = index.flows_of(filter, search.most.rows()).await?;
-        Ok::<_, IndexError>((progress::read(&visit.console, &found.lines).await, found))
-    };
-    let (answers, listed) = join(asked, listed).await;
-    let ((progress, unread), Found { lines, has_more, unindexed }) = match listed {
-        Ok(flows) => flows,
-        Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why.to_string()),
-    };
-    let unindexed: BTreeSet<_> = unindexed.iter().filter_map(|id| names.as_ref()?.get(id)).collect();
-    let (live, silent) = &*answers;
-    let is_partial = live.iter().any(|service| is_cut(service, &search.state, read));
-    let states = States::new(&visit.console.topology, live, progress);
-    let overdue = live.iter().filter_map(|service| Some((service.name.clone(), service.late.clone().err()?)));
-    // one error for each service
-    let silent: BTreeMap<_, _> = overdue.chain(unread).chain(silent.iter().cloned()).collect();
-    let silent = &Vec::from_iter(silent);
-    let stale = live::stale_index(&visit.console, live).await;
+    let (flows, unindexed, silent) = (&page.flows, &page.unindexed, &page.unreachable);
     let body = html! {
         (layout::heading("Flows", "Flows across all services, most recently changed first."))
         (layout::silent(silent))
-        (stale)
-        (filters(&visit.console, search))
+        (live::stale_notice(page.stale.as_deref()))
+        (filters(&visit.console, query))
         @if !unindexed.is_empty() {
             p.notice { "These flows are in this state but not indexed, so the other filters do not apply:" }
-            ul.samples { @for name in &unindexed { li { (flow_link(name)) } } }
+            ul.samples { @for name in unindexed { li { (flow_link(name)) } } }
         }
-        @if lines.is_empty() && unindexed.is_empty() {
-            @let among = if is_partial { format!(" among the first {read} rows of each service") } else { String::new() };
+        @if flows.is_empty() && unindexed.is_empty() {
+            @let among = if page.is_partial { format!(" among the first {read} rows of each service") } else { String::new() };
             (layout::none(&format!("No flows found{among}"), silent))
         }
-        @if !lines.is_empty() {
+        @if !flows.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
                     thead { tr { th { "Flow" } th { "State" } th { "Outcome or latest event" } th { "First event" } th { "Last change" } } }
-                    tbody { @for line in &lines { (row(line, &states.of(line))) } }
+                    tbody { @for flow in flows { (row(flow)) } }
                 }
             }
         }
-        @if has_more || is_partial { (search.most.cut(if is_partial { "a partial list" } else { "the latest flows" }, "/flows", &search.filters())) }
+        @if let Some(next) = page.next.as_ref().filter(|_| flows.len() < most.rows() && !page.is_partial) {
+            p.choice {
+                span.facts { "Older flows were not searched." }
+                a.button href=(layout::url("/flows", &fields(query, next))) { "Search older flows" }
+            }
+        } @else if page.next.is_some() || page.is_partial {
+            (most.cut(if page.is_partial { "a partial list" } else { "the latest flows" }, "/flows", &fields(query, &query.cursor)))
+        }
     };
     visit.page("/flows", "Flows", "", &body)
 }
 
-/// The ids of a service's events and sagas that are in one of [`STATES`], each with the name of its flow.
-fn in_state(service: &Rows, state: &str) -> Vec<(String, String)> {
-    match state {
-        "needs_person" => {
-            let flow = |row: &malote::inspect::DeadRow| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned();
-            let dead = service.dead.iter().map(|row| (row.what.clone(), flow(row)));
-            service.stuck.iter().map(|row| (row.id.to_string(), row.id.to_string())).chain(dead).collect()
-        }
-        "retrying" => {
-            let retried = service.parked.iter().filter(|row| !row.held);
-            retried.map(|row| (row.what.clone(), flow_of_lane(&row.lane.key).to_owned())).collect()
-        }
-        "overdue" => service.late.iter().flatten().map(|row| (row.event.to_string(), row.key.clone())).collect(),
-        _ => Vec::new(),
-    }
-}
-
-/// Whether a service may have more in a state than the `read` rows of each kind that it was asked for.
-fn is_cut(service: &Rows, state: &str, read: u32) -> bool {
-    let longest = match state {
-        "needs_person" => service.dead.len().max(service.stuck.len()),
-        "retrying" => service.parked.len(),
-        "overdue" => service.late.as_ref().map_or(0, Vec::len),
-        _ => 0,
-    };
-    longest >= read as usize
-}
-
-fn filters(console: &Console, search: &Search) -> Markup {
+fn filters(console: &Console, search: &FlowQuery) -> Markup {
     let services = console.services.iter().map(|service| (&*service.name, &*service.name));
     let kinds = console.topology.services.iter().flat_map(|service| service.all_emitted());
     html! {
         form.filter action="/flows" {
             label { "State" (select("state", &search.state, STATES.into())) }
+            label { "Outcome" (select("outcome", &search.outcome, OUTCOMES.map(|name| (name, name)).into())) }
             label { "Publisher" (select("service", &search.service, services.collect())) }
             label { "Event type" (select("type", &search.kind, kinds.map(|of| (&*of.name, &*of.name)).collect())) }
+            label { "From (age or UTC)" input name="since" value=(sanitize(&search.since)) placeholder="15m" autocomplete="off"; }
+            label { "To (age or UTC)" input name="until" value=(sanitize(&search.until)) placeholder="2026-01-31 14:00" autocomplete="off"; }
             button { "Filter" }
         }
     }
@@ -216,14 +163,15 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
     }
 }
 
-fn row(line: &Line, state: &State) -> Markup {
+fn row(flow: &Flow) -> Markup {
+    let event = sanitize(if let State::Failed(kind) = &flow.state { kind } else { &flow.last_event });
     html! {
         tr {
-            th scope="row" { (flow_link(&line.name)) }
-            td { (state.badge()) }
-            td { @if state.has_ended() { strong { (sanitize(&line.latest.kind)) } } @else { (sanitize(&line.latest.kind)) } }
-            td { (sanitize(&line.began_with)) }
-            td { (time(line.latest.at)) }
+            th scope="row" { (flow_link(&flow.id)) }
+            td { (flow.state.badge()) }
+            td { @if flow.state.has_ended() { strong { (event) } } @else { (event) } }
+            td { (sanitize(&flow.first_event)) }
+            td { (time(flow.changed_at)) }
         }
     }
 }

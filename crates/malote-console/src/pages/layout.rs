@@ -176,9 +176,14 @@ pub(super) fn back(to: &str, says: &str) -> Markup {
     html! { a href=(to) { (says) } }
 }
 
+/// A path with a query string.
+pub(super) fn url(path: &str, fields: &impl serde::Serialize) -> String {
+    format!("{path}?{}", serde_urlencoded::to_string(fields).unwrap_or_default())
+}
+
 /// Where a flow is shown.
 pub(super) fn link(id: &str) -> String {
-    format!("/flow?{}", serde_urlencoded::to_string([("id", id)]).unwrap_or_default())
+    url("/flow", &[("id", id)])
 }
 
 /// An id in a link to its flow.

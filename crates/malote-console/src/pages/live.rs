@@ -67,12 +67,19 @@ async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, Store
 
 /// A notice if the index lacks the latest events of a service; otherwise nothing.
 pub(super) async fn stale_index(console: &Console, live: &[Rows]) -> Markup {
-    let Some(index) = &console.index else { return Markup::default() };
-    let notice = staleness(index, live).await.unwrap_or_else(|error| Some(error.to_string()));
-    html! { @if let Some(notice) = notice { p.notice role="alert" { strong { "Flows and rates are incomplete: " } (sanitize(&notice)) "." } } }
+    stale_notice(staleness(console, live).await.as_deref())
 }
 
-async fn staleness(index: &Index, live: &[Rows]) -> Result<Option<String>, IndexError> {
+pub(super) fn stale_notice(notice: Option<&str>) -> Markup {
+    html! { @if let Some(notice) = notice { p.notice role="alert" { strong { "Flows and rates are incomplete: " } (sanitize(notice)) "." } } }
+}
+
+/// Why the index is incomplete, if it is.
+pub(super) async fn staleness(console: &Console, live: &[Rows]) -> Option<String> {
+    missing_events(console.index.as_ref()?, live).await.unwrap_or_else(|error| Some(error.to_string()))
+}
+
+async fn missing_events(index: &Index, live: &[Rows]) -> Result<Option<String>, IndexError> {
     let mut services = Vec::new();
     for (service, event) in live.iter().filter_map(|rows| Some((&*rows.name, rows.last_published?))) {
         if !index.contains(event).await? {

@@ -16,6 +16,7 @@ mod control;
 mod failures;
 mod findings;
 mod flow;
+pub(crate) mod flow_list;
 mod flows;
 mod graph;
 mod guard;

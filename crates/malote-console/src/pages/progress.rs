@@ -9,7 +9,7 @@ use super::{
 use crate::{
     facts::{Event, flow_of_lane},
     index::Line,
-    story::{FlowState, INBOX_RETENTION},
+    story::{FlowState, INBOX_RETENTION, failure},
 };
 use malote::{
     Clock as _, StoreError, SystemClock,
@@ -19,6 +19,7 @@ use malote::{
     topology::{Route, Topology},
 };
 use maud::Markup;
+use serde::{Serialize, Serializer};
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
@@ -33,11 +34,37 @@ pub(super) enum State {
     Saga(Status),
     /// All its events are handled, but a handler may have emitted another that the index lacks.
     Handled,
+    /// All its events are handled, and one of this type reports a failure.
+    Failed(String),
+}
+
+impl Serialize for State {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let name = match self {
+            Self::Flow(state) => return state.serialize(serializer),
+            Self::Overdue => "overdue",
+            Self::WaitsFor(_) => "waiting",
+            Self::Saga(status) => status.as_str(),
+            Self::Handled => "handled",
+            Self::Failed(_) => "failed",
+        };
+        serializer.serialize_str(name)
+    }
 }
 
 impl State {
     pub fn has_ended(&self) -> bool {
-        matches!(self, Self::Flow(FlowState::Ended) | Self::Saga(_))
+        matches!(self, Self::Flow(FlowState::Ended) | Self::Saga(_) | Self::Failed(_))
+    }
+
+    /// One of [`OUTCOMES`](super::flow_list::OUTCOMES).
+    pub fn outcome(&self) -> &'static str {
+        match self {
+            Self::Flow(FlowState::Ended) | Self::Saga(Status::Completed) => "succeeded",
+            Self::Saga(_) | Self::Failed(_) => "failed",
+            Self::Flow(FlowState::Unknown) | Self::Handled => "unknown",
+            Self::Flow(_) | Self::Overdue | Self::WaitsFor(_) => "unfinished",
+        }
     }
 
     pub fn badge(&self) -> Markup {
@@ -47,6 +74,7 @@ impl State {
             Self::WaitsFor(service) => layout::signed("badge warn", "…", &format!("waits for {}", sanitize(service))),
             Self::Saga(status) => sagas::status(*status),
             Self::Handled => layout::signed("badge", "✓", "handled"),
+            Self::Failed(_) => layout::signed("badge warn", "✕", "failed"),
         }
     }
 }
@@ -56,6 +84,8 @@ impl State {
 pub(super) struct Progress {
     /// Events that it has handled or discarded.
     received: HashSet<Uuid>,
+    dead: Vec<String>,
+    parked: Vec<String>,
     /// Only read if it lacks an event.
     is_down: bool,
     sagas: HashMap<Uuid, Status>,
@@ -86,9 +116,14 @@ async fn read_service(
     sagas: HashSet<Uuid>,
     keys: Vec<String>,
 ) -> Result<Progress, StoreError> {
-    let inbox = store.handled(&consumed).await?.into_iter();
-    let received = inbox.filter(|row| !matches!(&*row.state, "parked" | "dead")).map(|row| row.event).collect();
-    let mut progress = Progress { received, ..Progress::default() };
+    let mut progress = Progress::default();
+    for row in store.handled(&consumed).await? {
+        match &*row.state {
+            "dead" => progress.dead.push(row.event.to_string()),
+            "parked" => progress.parked.push(row.event.to_string()),
+            _ => progress.received.extend([row.event]),
+        }
+    }
     if consumed.iter().any(|event| !progress.received.contains(event)) {
         let processes = read_processes(store, &store.relays().await?).await;
         progress.is_down = processes.is_ok_and(|processes| processes.runs == Some(false));
@@ -131,7 +166,10 @@ impl<'a> States<'a> {
         let parked = parked.flat_map(|row| [&*row.what, flow_of_lane(&row.lane.key)].map(str::to_owned));
         let late = live.iter().flat_map(|service| service.late.iter().flatten());
         let late = late.flat_map(|row| [row.event.to_string(), row.key.clone()]).collect();
-        Self { topology, services, dead: dead.chain(stuck).collect(), parked: parked.collect(), late }
+        // `live` is a sample, so the listed events and sagas are also looked up
+        let dead = dead.chain(stuck).chain(services.values().flat_map(|of| of.dead.clone())).collect();
+        let parked = parked.chain(services.values().flat_map(|of| of.parked.clone())).collect();
+        Self { topology, services, dead, parked, late }
     }
 
     pub fn of(&self, line: &Line) -> State {
@@ -142,7 +180,9 @@ impl<'a> States<'a> {
         let waits = self.awaited(line);
         let down = waits.iter().flatten().find(|name| self.services.get(**name).is_some_and(|of| of.is_down));
         match down {
-            _ if has(&self.dead) => State::Flow(FlowState::NeedsPerson),
+            _ if has(&self.dead) || self.sagas(line).contains(&Some(Status::Stuck)) => {
+                State::Flow(FlowState::NeedsPerson)
+            }
             _ if has(&self.parked) => State::Flow(FlowState::Retrying),
             Some(service) => State::WaitsFor((*service).to_owned()),
             None if has(&self.late) => State::Overdue,
@@ -194,9 +234,10 @@ impl<'a> States<'a> {
         let are_sources_read = line.events.iter().all(|event| self.services.contains_key(&event.source));
         let may_go_on =
             || self.deliveries(line).iter().any(|(.., route, is_answered)| !is_answered && !route.emits.is_empty());
-        match self.sagas(line).first() {
-            Some(Some(status)) => State::Saga(*status),
+        match (self.sagas(line).first(), failure(&line.events)) {
+            (Some(Some(status)), _) => State::Saga(*status),
             _ if !is_described || !are_sources_read => State::Flow(FlowState::Unknown),
+            (_, Some(kind)) => State::Failed(kind.to_owned()),
             _ if may_go_on() => State::Handled,
             _ => State::Flow(FlowState::Ended),
         }

@@ -14,6 +14,7 @@ mod acts;
 mod evidence;
 mod expected;
 mod moments;
+mod outcome;
 mod pending;
 #[cfg(test)]
 mod tests;
@@ -22,6 +23,7 @@ pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
 pub(crate) use expected::steps_to_come;
 pub use moments::{Moment, MomentOutcome};
+pub(crate) use outcome::failure;
 pub(crate) use pending::INBOX_RETENTION;
 pub use pending::{Pending, PendingReason, saga_reason};
 

@@ -107,7 +107,9 @@ pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Moment> {
         for row in &service.dead {
             let kind = row.kind.as_deref().unwrap_or(&row.topic);
             moments.extend(attempts(service, &row.what, Some(kind), row.history.entries()));
-            let mut given_up = Moment::new(row.last_at, &service.name, "gave up", kind).of(id_of(&row.what));
+            // attempts are timed by the process, and the dead letter by the database
+            let at = row.history.entries().iter().map(|entry| entry.at).fold(row.last_at, DateTime::max);
+            let mut given_up = Moment::new(at, &service.name, "gave up", kind).of(id_of(&row.what));
             given_up.grade = MomentOutcome::Lost;
             given_up.detail = Some(format!("after {}: {}", count(row.attempts.into(), "attempt"), row.reason));
             moments.push(given_up);

@@ -231,3 +231,61 @@ async fn a_mistyped_filter_is_refused_with_what_is_wrong() {
         assert!(page.status == 400 && page.text.contains(says), "{filter}: {}", page.text);
     }
 }
+
+#[tokio::test]
+async fn flows_are_filtered_by_time_and_outcome() {
+    let shop = Shop::new().await;
+    let event = |key: &str, kind: &str, minute: i64| Envelope {
+        kind: kind.into(),
+        source: "shop".into(),
+        time: chrono::DateTime::from_timestamp(minute * 60, 0).unwrap(),
+        ..envelope(key)
+    };
+    let early = [event("a", "payment.failed", 1), event("b", "payment.settled", 2), event("c", "payment.failed", 3)];
+    // `d` has events on both sides of every page boundary
+    let long = [event("d", "payment.failed", 4), event("d", "payment.failed", 70)];
+    let later = (0..1_000).map(|n| event(&format!("later-{n}"), "payment.settled", 60));
+    shop.publish(early.into_iter().chain(long).chain(later)).await;
+    let emits =
+        ["payment.failed", "payment.settled"].map(|name| EventType { name: name.into(), topic: "things".into() });
+    let service = ServiceTopology { name: "shop".into(), emits: emits.into(), ..ServiceTopology::default() };
+    let browser = shop.browser(Topology { services: vec![service] });
+    for (filters, expected) in [
+        ("until=1970-01-01+00:03", "b a"),
+        ("since=1970-01-01+00:02&until=1970-01-01+00:04", "c b"),
+        ("since=1970-01-01+00:03&type=payment.failed", "d c"),
+        ("since=1h", ""),
+        ("outcome=succeeded&until=1970-01-01+00:30", "b"),
+        ("outcome=failed", "d c a"),
+    ] {
+        let (mut next, mut found) = (Some(format!("/flows?{filters}")), Vec::new());
+        while let Some(path) = next {
+            let page = browser.get(&path).await;
+            found.extend(page.links("/flow?id="));
+            next = page.links("/flows?").pop();
+        }
+        assert_eq!(found.join(" ").replace("/flow?id=", ""), expected, "{filters}");
+    }
+    for (path, ticks) in [("/flows?until=1970-01-01+00:04", 1), ("/flow?id=a", 0), ("/flow?id=b", 1)] {
+        assert_eq!(browser.get(path).await.text.matches("badge good").count(), ticks, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn a_busy_key_hides_no_other_flow() {
+    let shop = Shop::new().await;
+    shop.publish(["quiet"].into_iter().chain(["busy"; 1_100]).map(envelope)).await;
+    let listed = shop.browser(Topology::default()).get("/flows").await.links("/flow?");
+    assert_eq!(listed, ["/flow?id=busy", "/flow?id=quiet"]);
+}
+
+#[tokio::test]
+async fn a_dead_letter_follows_its_failure_although_the_clocks_differ() {
+    let (shop, event) = (Shop::new().await, envelope("order-17"));
+    shop.give_up([letter(&event)]).await;
+    shop.publish([event]).await;
+    shop.file().execute("UPDATE malote_dead SET last_at = last_at - 3600000", []).unwrap();
+    let page = shop.browser(Topology::default()).get("/flow?id=order-17").await.text;
+    let timeline = page.split_once("<h2>Timeline").unwrap().1;
+    assert!(timeline.find("attempt 1").unwrap() < timeline.find("gave up").unwrap(), "{timeline}");
+}
