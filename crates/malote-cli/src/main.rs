@@ -90,12 +90,15 @@ enum Command {
     Verify(verify::Args),
     Replay(replay::Args),
     Resolve(resolve::Args),
-    /// Pause a consumer in all its processes, for example during a repair
+    /// Pause a consumer, or one of its types, in all its processes
     ///
     /// Within a few seconds it stops fetching and retrying, and its deadlines are deferred. The service keeps publishing and
     /// stays ready. The pause survives restarts and lasts until `malote resume`.
+    ///
+    /// With --type, messages of that type are parked without using attempts, and later messages with their keys wait behind
+    /// them. Other messages and deadlines continue.
     Pause(pause::Args),
-    /// Resume a paused consumer
+    /// Resume a paused consumer or type
     Resume(pause::Args),
     Identity(identity::Args),
     Erase(erase::Args),

@@ -195,6 +195,8 @@ pub enum Class {
     Unhandled,
     /// Its handler's circuit breaker has opened: it waits until the handler works again.
     Suspended,
+    /// Its type is paused, or has a concurrency or rate limit: it waits for its turn.
+    Limited,
 }
 
 impl Class {
@@ -207,6 +209,7 @@ impl Class {
             Self::Final => "final",
             Self::Unhandled => "unhandled",
             Self::Suspended => "suspended",
+            Self::Limited => "limited",
         }
     }
 }
@@ -214,12 +217,12 @@ impl Class {
 impl std::str::FromStr for Class {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        [Self::Conflict, Self::Transient, Self::Unknown, Self::Final, Self::Unhandled, Self::Suspended]
+        [Self::Conflict, Self::Transient, Self::Unknown, Self::Final, Self::Unhandled, Self::Suspended, Self::Limited]
             .into_iter()
             .find(|class| class.as_str() == text)
             .ok_or_else(|| {
                 format!(
-                    "{text:?} is no class of failure: use conflict, transient, unknown, final, unhandled or suspended"
+                    "{text:?} is no class of failure: use conflict, transient, unknown, final, unhandled, suspended or limited"
                 )
             })
     }

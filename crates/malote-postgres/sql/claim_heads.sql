@@ -2,7 +2,7 @@
 -- each begins: one that kills the process has been counted. A statement of its own, so that it sees what was at
 -- the head when the lock was had. Second attempts take a token each; $4 are left. Of those of which a run has
 -- begun and not ended only the first is claimed, and none where $6 is false. What waited for a handler waits no more, and
--- has not failed while it did. The time limit also restarts after a suspension, and before the first failure.
+-- has not failed while it did. The time limit also restarts after a suspension or a limit, and before the first failure.
 -- `asked`: as in pin_lanes.sql.
 WITH lane AS MATERIALIZED (
     SELECT l.consumer, l.topic, l.key, l.due_at, head.n, head.attempts, head.begun,
@@ -28,7 +28,7 @@ WITH lane AS MATERIALIZED (
 ), head AS (
     UPDATE malote.parked p
        SET class = nullif(p.class, 'unhandled'), begun = p.begun + 1,
-           first_at = CASE WHEN p.class IN ('unhandled', 'suspended') OR (p.attempts, p.history) = (0, '[]') THEN NULL
+           first_at = CASE WHEN p.class IN ('unhandled', 'suspended', 'limited') OR (p.attempts, p.history) = (0, '[]') THEN NULL
                            ELSE p.first_at END
       FROM taken
      WHERE p.n = taken.n

@@ -26,7 +26,7 @@ WITH waiting AS MATERIALIZED (
     RETURNING l.topic, l.key, l.epoch
 ), counted AS (
     UPDATE malote.parked p SET class = nullif(p.class, 'unhandled'), begun = p.begun + 1,
-           first_at = CASE WHEN p.class IN ('unhandled', 'suspended') OR (p.attempts, p.history) = (0, '[]') THEN NULL
+           first_at = CASE WHEN p.class IN ('unhandled', 'suspended', 'limited') OR (p.attempts, p.history) = (0, '[]') THEN NULL
                            ELSE p.first_at END
       FROM taken WHERE p.n = taken.n
     RETURNING p.*

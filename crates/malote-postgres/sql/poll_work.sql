@@ -8,5 +8,6 @@ SELECT coalesce((SELECT min(due_at) FROM malote.lane WHERE consumer = $1) <= mal
           AND (SELECT min(type) FROM malote.parked WHERE consumer = $1 AND class = 'unhandled') IS NOT NULL
        OR (SELECT min(type) FROM malote.parked WHERE consumer = $1 AND class = 'suspended') IS NOT NULL AS retries,
        (SELECT min(id) FROM malote.saga_act WHERE done_at IS NULL) IS NOT NULL AS saga_actions,
-       EXISTS (SELECT FROM malote.pause WHERE consumer = $1) AS pause,
+       EXISTS (SELECT FROM malote.pause WHERE consumer = $1) OR EXISTS (SELECT FROM malote.type_limit WHERE consumer = $1)
+       OR (SELECT min(type) FROM malote.parked WHERE consumer = $1 AND class = 'limited') IS NOT NULL AS pause,
        (SELECT max(seq) FROM malote.outbox) AS outbox_top

@@ -12,6 +12,8 @@ WITH inbox AS (UPDATE malote.inbox SET consumer = $2 WHERE consumer = $1),
      release AS (UPDATE malote.release SET consumer = $2 WHERE consumer = $1),
      -- copied, or a paused process with the old name would resume
      pause AS (INSERT INTO malote.pause SELECT $2, at, actor, reason FROM malote.pause WHERE consumer = $1 ON CONFLICT DO NOTHING),
+     limits AS (UPDATE malote.type_limit SET consumer = $2
+                 WHERE consumer = $1 AND (type, paused) NOT IN (SELECT type, paused FROM malote.type_limit WHERE consumer = $2)),
      -- the owner is StoredOffset::INHERITED
      offsets AS (UPDATE malote.consumer_offset SET consumer = $2, owner = 0 WHERE consumer = $1),
      budget AS (DELETE FROM malote.budget WHERE consumer = $1),

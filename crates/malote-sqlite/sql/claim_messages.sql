@@ -1,11 +1,11 @@
 -- Counts that a run of the first messages of lanes begins, and reads them. What ends a run sets the count back.
 -- A first one that was tried before, or of which a run has begun and not ended, only where the lane says so; of several,
 -- only those that have not been tried, nor begun, and of $4 bytes together. What waited for a handler waits no more, and has not failed while it did.
--- The time limit also restarts after a suspension, and before the first failure.
+-- The time limit also restarts after a suspension or a limit, and before the first failure.
 -- $1 consumer, $2 [[topic, key, at most so many, tried may be, begun may be], …], $3 the most of all.
 UPDATE malote_parked
    SET class = nullif(class, 'unhandled'), begun = begun + 1,
-       first_at = CASE WHEN class IN ('unhandled', 'suspended') OR (attempts, history) = (0, '[]') THEN NULL ELSE first_at END
+       first_at = CASE WHEN class IN ('unhandled', 'suspended', 'limited') OR (attempts, history) = (0, '[]') THEN NULL ELSE first_at END
  WHERE n IN (
     SELECT n FROM (
         SELECT n, attempts, begun, lane, row_number() OVER line AS place, max(attempts + begun) OVER line AS tried,

@@ -12,6 +12,7 @@ UPDATE malote_release SET consumer = $2 WHERE consumer = $1;
 UPDATE malote_dead SET by = 'consumer ' || $2 WHERE by = 'consumer ' || $1;
 -- copied, or a paused process with the old name would resume
 INSERT OR IGNORE INTO malote_pause SELECT $2, at, actor, reason FROM malote_pause WHERE consumer = $1;
+UPDATE OR IGNORE malote_type_limit SET consumer = $2 WHERE consumer = $1;
 -- the owner is StoredOffset::INHERITED
 UPDATE malote_consumer_offset SET consumer = $2, owner = 0 WHERE consumer = $1;
 DELETE FROM malote_budget WHERE consumer = $1;

@@ -1,13 +1,14 @@
 //! Carries out an operator's pause: the tasks that handle messages stop as at a shutdown, and start again on resume.
 //!
-//! The consumer leaves its group meanwhile, so that the group's offsets can be changed.
+//! The consumer leaves its group meanwhile, so that the group's offsets can be changed. The same poll reads the pauses and
+//! limits of single types, which the delivery engine carries out.
 
 use crate::{
-    consumer::ANNOUNCE_INTERVAL,
+    consumer::{ANNOUNCE_INTERVAL, Engine},
     service::Service,
     supervise::{Ended, Heartbeat},
 };
-use malote_core::{BoxFuture, ServiceStore, StoreError, chain};
+use malote_core::{BoxFuture, ServiceStore, StoreError, chain, internal::Restrictions};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
@@ -20,15 +21,16 @@ pub(crate) type StartTask = Arc<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> +
 /// Whether a service's consumer is paused. Its tasks share the polls.
 pub(crate) struct PauseGate<S: ServiceStore> {
     service: Arc<Service<S>>,
+    engine: Option<Arc<Engine<S>>>,
     interval: Duration,
-    last_poll: Mutex<Option<(Instant, bool)>>,
+    last_poll: Mutex<Option<(Instant, Restrictions)>>,
     last_announcement: Mutex<Option<Instant>>,
 }
 
 impl<S: ServiceStore> PauseGate<S> {
-    pub(crate) fn new(service: Arc<Service<S>>) -> Arc<Self> {
+    pub(crate) fn new(service: Arc<Service<S>>, engine: Option<Arc<Engine<S>>>) -> Arc<Self> {
         let (last_poll, last_announcement) = (Mutex::new(None), Mutex::new(None));
-        Arc::new(Self { interval: service.settings.timing.pause_poll, service, last_poll, last_announcement })
+        Arc::new(Self { interval: service.settings.timing.pause_poll, service, engine, last_poll, last_announcement })
     }
 
     /// Runs the task that `start` creates whenever the consumer is not paused.
@@ -52,7 +54,7 @@ impl<S: ServiceStore> PauseGate<S> {
     }
 
     async fn until_resumed(&self, heartbeat: &Heartbeat) -> Result<(), StoreError> {
-        while self.is_paused().await? {
+        while self.poll().await?.is_paused {
             heartbeat.standby();
             heartbeat.idle(Box::pin(self.announce_if_due())).await;
             heartbeat.idle(sleep(self.interval)).await;
@@ -76,25 +78,34 @@ impl<S: ServiceStore> PauseGate<S> {
 
     /// A failed poll changes nothing: the task reports a database that is down itself.
     async fn until_paused(&self) {
-        while !matches!(self.is_paused().await, Ok(true)) {
+        loop {
+            let restrictions = self.poll().await.ok();
+            if restrictions.as_ref().is_some_and(|restrictions| restrictions.is_paused) {
+                return;
+            }
             sleep(self.interval).await;
-            self.service.work.wait_for(self.interval, |work| work.pause).await;
+            // the shared poll shows that there are restrictions, but not that the last one has ended
+            if restrictions == Some(Restrictions::default()) {
+                self.service.work.wait_for(self.interval, |work| work.pause).await;
+            }
         }
     }
 
-    async fn is_paused(&self) -> Result<bool, StoreError> {
-        let Some(store) = self.service.store.internal() else { return Ok(false) };
+    async fn poll(&self) -> Result<Restrictions, StoreError> {
+        let Some(store) = self.service.store.internal() else { return Ok(Restrictions::default()) };
         let mut last_poll = self.last_poll.lock().await;
-        if let Some((_, is_paused)) = last_poll.filter(|(at, _)| at.elapsed() < self.interval) {
-            return Ok(is_paused);
+        if let Some((_, restrictions)) = last_poll.as_ref().filter(|(at, _)| at.elapsed() < self.interval) {
+            return Ok(restrictions.clone());
         }
         let (service, asked) = (&self.service.name, Instant::now());
-        let is_paused = store.pauses().await?.iter().any(|pause| *pause.consumer == **service);
-        match (last_poll.replace((asked, is_paused)).is_some_and(|(_, was_paused)| was_paused), is_paused) {
+        let restrictions = store.restrictions(service).await?;
+        self.engine.iter().for_each(|engine| engine.restrict(&restrictions));
+        let before = last_poll.replace((asked, restrictions.clone()));
+        match (before.is_some_and(|(_, before)| before.is_paused), restrictions.is_paused) {
             (false, true) => tracing::warn!(%service, "the consumer is paused until `malote resume`"),
             (true, false) => tracing::info!(%service, "the consumer is resumed"),
             _ => {}
         }
-        Ok(is_paused)
+        Ok(restrictions)
     }
 }

@@ -51,7 +51,10 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
         transport: service.transport.clone(),
     });
     let identity = check_identity(tasks, part("identity", stall), subject, timing);
-    let mut tasks = StoreTasks { tasks, identity, store: &service.store, pause: PauseGate::new(service.clone()) };
+    let consumes = !service.routes.is_empty() && !service.settings.only_relay;
+    let engine = consumes.then(|| Engine::new(shared_service(), process_id));
+    let pause = PauseGate::new(shared_service(), engine.clone());
+    let mut tasks = StoreTasks { tasks, identity, store: &service.store, pause };
     if service.settings.relay {
         let (service, limit) = (shared_service(), stall.max(service.settings.lease * 2));
         let position = Position::new(service.store.clone(), |store| Some(store));
@@ -64,7 +67,7 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     if service.settings.only_relay {
         return;
     }
-    if !service.routes.is_empty() {
+    if let Some(engine) = engine {
         let application = service.application.as_ref().map(|application| application.availability().clone());
         if let Some(application) = application.clone() {
             let name = service.name.clone();
@@ -72,7 +75,6 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
                 application.clone().monitor(name.clone(), heartbeat)
             });
         }
-        let engine = Engine::new(shared_service(), process_id);
         let shared_engine = engine.clone();
         tasks.keep_delivering(part("consumer", attempt), Role::Consumer, application.clone(), move |heartbeat| {
             consume(shared_engine.clone(), heartbeat)

@@ -1,11 +1,15 @@
 //! `malote pause` and `malote resume`.
 
 use crate::{
-    connect::database::{DatabaseArgs, Service},
-    output::{self, CommandError, Exit, plain, say},
-    shared::confirm::{ActionArgs, action_failed, not_blank},
+    connect::database::DatabaseArgs,
+    output::{self, CommandError, Exit, plain},
+    shared::{
+        confirm::{ActionArgs, action_failed, not_blank},
+        consumers::{self, TypeAction, exact_type},
+    },
 };
-use malote_console::acts::control::{self, Switch};
+use malote_console::acts::control::Switch;
+use malote_core::internal::{Limits, TypeChange};
 use serde_json::json;
 
 #[derive(clap::Args)]
@@ -13,6 +17,12 @@ pub struct Args {
     /// Consumer name, which is its service's name [default: the only selected service]
     #[arg(value_parser = not_blank)]
     consumer: Option<String>,
+    /// Only this event or command type
+    #[arg(long = "type", value_name = "TYPE", value_parser = exact_type)]
+    kind: Option<String>,
+    /// Accept a type that the consumer has neither subscribed to by name nor received
+    #[arg(long, requires = "kind")]
+    force: bool,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -21,7 +31,14 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self, switch: Switch) -> Result<Exit, CommandError> {
-        let Some((service, consumer)) = self.find().await? else { return Ok(Exit::Refused) };
+        let consumer = self.consumer.as_deref();
+        if let Some(kind) = &self.kind {
+            let change = if switch == Switch::Pause { TypeChange::Set(Limits::PAUSED) } else { TypeChange::Resume };
+            return TypeAction { consumer, kind, change, force: self.force }.run(&self.action, &self.database).await;
+        }
+        let Some((service, consumer)) = consumers::find(&self.database, consumer).await? else {
+            return Ok(Exit::Refused);
+        };
         let (audit, dry) = (self.action.act()?, self.action.is_dry());
         let apply = async |dry| {
             let changed = switch.apply(service.store.inspect(), &audit, &consumer, dry).await;
@@ -33,6 +50,9 @@ impl Args {
                 return Ok(refused);
             }
             changes = apply(false).await?;
+        }
+        if switch == Switch::Resume && !dry {
+            consumers::note_remaining(&service, &consumer, None).await;
         }
         service.store.close().await;
         if self.action.is_json() {
@@ -48,34 +68,5 @@ impl Args {
             output::tell(&format!("consumer {} {result}\n", plain(&consumer)))?;
         }
         Ok(Exit::Fine)
-    }
-
-    /// Finds the consumer and its service. A mistyped name must not seem to pause anything.
-    async fn find(&self) -> Result<Option<(Service, String)>, CommandError> {
-        let mut services = self.database.services().await?;
-        // during a repair, other services' databases may be down
-        if services.iter().any(|(name, _)| Some(name) == self.consumer.as_ref()) {
-            services.retain(|(name, _)| Some(name) == self.consumer.as_ref());
-        }
-        let (mut found, mut known) = (Vec::new(), Vec::new());
-        for service in self.database.open_these(services).await? {
-            let consumers = control::consumers(&service.name, service.store.inspect()).await;
-            let mut consumers = consumers.map_err(|error| service.failure(&error))?;
-            known.extend(consumers.iter().cloned());
-            consumers.retain(|name| self.consumer.as_ref().is_none_or(|wanted| wanted == name));
-            found.extend(consumers.pop_first().map(|consumer| (service, consumer)));
-        }
-        let names = known.join(", ");
-        match &self.consumer {
-            None if known.len() > 1 => Err(CommandError(format!("specify a consumer: {names}"))),
-            Some(name) if found.len() > 1 => {
-                Err(CommandError::new(name, "several services have this consumer; add --service"))
-            }
-            Some(name) if found.is_empty() => {
-                say(&format!("malote: unknown consumer {name:?}; available: {names}"));
-                Ok(None)
-            }
-            _ => Ok(found.pop()),
-        }
     }
 }

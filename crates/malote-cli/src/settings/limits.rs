@@ -43,7 +43,7 @@ fn optional_rate<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<(u
 }
 
 /// Reads `COUNT/PERIOD`, where the period may be a unit alone.
-fn rate(text: &str) -> Result<(u32, Duration), String> {
+pub fn rate(text: &str) -> Result<(u32, Duration), String> {
     let read = || {
         let (count, period) = text.split_once('/').map(|(count, period)| (count.trim(), period.trim()))?;
         let one = if period.starts_with(|c: char| c.is_ascii_digit()) { "" } else { "1" };

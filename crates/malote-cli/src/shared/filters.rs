@@ -41,7 +41,7 @@ pub struct FailureFilters {
     /// Consumer (NAME) or relay ("relay NAME") that failed
     #[arg(long, value_name = "WHO", value_parser = by)]
     by: Option<GivenUpBy>,
-    /// Class of the last failure: conflict, transient, unknown, final, unhandled, suspended
+    /// Class of the last failure: conflict, transient, unknown, final, unhandled, suspended, limited
     #[arg(long, value_name = "CLASS", value_parser = class)]
     class: Option<Class>,
 }

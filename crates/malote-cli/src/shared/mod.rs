@@ -2,6 +2,7 @@
 
 pub mod causes;
 pub mod confirm;
+pub mod consumers;
 pub mod filters;
 pub mod listing;
 pub mod outcome;

@@ -30,6 +30,7 @@ mod settings;
 mod setup;
 mod show;
 mod terminal;
+mod type_limits;
 mod verify;
 mod versions;
 mod viewer;

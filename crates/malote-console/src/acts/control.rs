@@ -110,7 +110,11 @@ pub async fn resolve(store: &dyn Inspect, audit: &AuditInfo, ids: &[i64], dry: b
     Ok(Acted { done, refused })
 }
 
-fn internal(store: &dyn Inspect) -> Result<&dyn InternalStore, StoreError> {
+/// The store's incidents and pauses.
+///
+/// # Errors
+/// When it does not support them.
+pub fn internal(store: &dyn Inspect) -> Result<&dyn InternalStore, StoreError> {
     store.internal().ok_or_else(|| StoreError {
         doing: "reading incidents and pauses".into(),
         class: Class::Final,

@@ -21,6 +21,8 @@ pub trait Lanes {
         pick: Pick,
         request: &'a ClaimDue,
     ) -> InspectFuture<'a, Due>;
+    /// Claims the oldest lanes whose head waits for the limits of this type, whether they are due or not.
+    fn claim_limited<'a>(&'a self, consumer: &'a str, kind: &'a str, request: &'a ClaimDue) -> InspectFuture<'a, Due>;
     /// Ends a claim as if its process had crashed.
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()>;
     /// Returns tokens to the retry budget.

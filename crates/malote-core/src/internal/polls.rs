@@ -37,7 +37,7 @@ pub struct PendingWork {
     pub retries: bool,
     /// An operator's action on a saga is open.
     pub saga_actions: bool,
-    /// The consumer is paused.
+    /// The consumer has [`Restrictions`](super::Restrictions).
     pub pause: bool,
     /// The position of the outbox's highest row.
     pub outbox_top: Option<i64>,

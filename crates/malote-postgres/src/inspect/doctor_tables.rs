@@ -49,6 +49,7 @@ const TABLES: &[&str] = &[
     "registration",
     "consumer_name",
     "pause",
+    "type_limit",
     "token_key",
 ];
 

@@ -30,6 +30,12 @@ impl Lanes for Postgres {
         self.with_context("claiming suspended messages", self.inner.claim_selected(consumer, lanes, request))
     }
 
+    fn claim_limited<'a>(&'a self, consumer: &'a str, kind: &'a str, request: &'a ClaimDue) -> InspectFuture<'a, Due> {
+        let lanes = self.inner.sql.claim_limited_lanes.query().bind(consumer).bind(text(kind));
+        let lanes = lanes.bind(i64::from(request.most));
+        self.with_context("claiming limited messages", self.inner.claim_selected(consumer, lanes, request))
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })

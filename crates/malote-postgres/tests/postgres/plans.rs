@@ -56,6 +56,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("claim_due_lanes", Pool, &[CONSUMER, LIMIT, "true", LIMIT, "true"]),
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),
     ("claim_suspended_lanes", Pool, &[CONSUMER, TEXT, LIMIT, "0.5::float8"]),
+    ("claim_limited_lanes", Pool, &[CONSUMER, TEXT, LIMIT]),
+    ("list_restrictions", Pool, &[CONSUMER]),
     ("list_suspended", Pool, &[LIMIT]),
     ("mark_uncalled", Pool, &[CONSUMER, "1::int8", TEXTS, "'{0,0}'::int4[]", KEYS]),
     ("check_skip", Pool, &["999::int8"]),

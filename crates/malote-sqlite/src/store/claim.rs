@@ -9,7 +9,7 @@ use super::{
     relay::millis,
     timer::{remaining, still_ahead},
 };
-use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError, internal::delivery::Pick};
+use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError};
 use serde_json::{Value, json};
 use sqlx::{Row, SqliteConnection, SqliteExecutor, sqlite::SqliteRow};
 use std::{collections::HashMap, time::Duration};
@@ -65,24 +65,16 @@ pub(super) async fn claim_unhandled(
     Ok(Due { heads, ..Due::default() })
 }
 
-/// Claims lanes whose head is a suspended message of this type.
-pub(super) async fn claim_suspended(
+/// Claims the lanes that a query selects.
+pub(super) async fn claim_selected(
     store: &Sqlite,
+    doing: &'static str,
     consumer: &str,
-    kind: &str,
-    pick: Pick,
+    lanes: record::Query<'_>,
     ask: &ClaimDue,
 ) -> Result<Due, StoreError> {
-    let doing = "claiming suspended messages";
     let mut tx = store.lock_unsynced(WriterKind::Task).await?;
-    let rows = sqlx::query(include_str!("../../sql/claim_suspended_lanes.sql"))
-        .bind(record::text(consumer))
-        .bind(record::text(kind))
-        .bind(ask.most)
-        .bind(if let Pick::From(position) = pick { Some(position) } else { None })
-        .fetch_all(&mut *tx)
-        .await
-        .map_err(failed(doing))?;
+    let rows = lanes.fetch_all(&mut *tx).await.map_err(failed(doing))?;
     let candidates = rows.iter().map(candidate).collect::<Result<_, _>>().map_err(failed(doing))?;
     let (heads, _) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(doing, || ()).await?;

@@ -98,7 +98,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             let source = Source::Parked(claim.clone(), index);
             let mut message = Self::new(engine, content, source, parked.lane.clone(), key, record);
             message.check_encoding(&engine.service);
-            if suspicion == Suspicion::Isolated {
+            if suspicion == Suspicion::Isolated && message.state().is_pending() {
                 // a suspension would reset its count of crashes
                 *message.state() = State::Permitted { is_probe: true };
             }
@@ -111,7 +111,9 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         let route = content
             .envelope()
             .and_then(|event| engine.route(Some(&lane.topic), &event.kind).or_else(|| saga_route(engine, event)));
-        let (suspicion, state) = (Suspicion::None, Mutex::new(State::Received));
+        let is_paused = route.is_some_and(|route| route.gate.is_paused());
+        let state = if is_paused { State::Withheld(Withheld::Limited) } else { State::Received };
+        let (suspicion, state) = (Suspicion::None, Mutex::new(state));
         Self {
             content,
             route,

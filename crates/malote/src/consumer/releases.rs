@@ -20,6 +20,7 @@ use crate::relay::this_process;
 use malote_core::{
     ClaimDue, Class, Due, Parked, Release, ServiceStore, StoreError, chain,
     inspect::{ConsumerProcess, RetryLimits, UnhandledType},
+    internal::applies_limits,
     wire,
 };
 use std::{
@@ -105,8 +106,9 @@ impl<S: ServiceStore> Consumer<S> {
     /// Lists this process for operators, and removes those that have stopped reporting.
     async fn record_process(&self) -> Result<(), StoreError> {
         let (store, now, this) = (&self.service.store, self.now(), this_process());
-        let own = ConsumerProcess { host: this.host, pid: this.pid, seen: now }.setting();
-        store.keep_settings(&own.0, std::slice::from_ref(&own)).await?;
+        let process = ConsumerProcess { host: this.host, pid: this.pid, seen: now };
+        let own = [process.setting(), applies_limits(&process)];
+        store.keep_settings(&own[0].0, &own).await?;
         for (name, seen) in store.settings(ConsumerProcess::PREFIX).await? {
             if seen < (now - 3 * ANNOUNCE_INTERVAL).timestamp() {
                 store.keep_settings(&name, &[]).await?;

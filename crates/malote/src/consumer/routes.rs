@@ -48,6 +48,8 @@ pub(super) struct Route<S: Store> {
     pub(super) is_beside_sagas: bool,
     /// Whether the store may have suspended messages of this type.
     pub(super) has_suspended: AtomicBool,
+    /// Whether it may have messages that wait for the limits of this type.
+    pub(super) has_limited: AtomicBool,
 }
 
 impl<S: ServiceStore> Routes<S> {
@@ -81,7 +83,7 @@ impl<S: ServiceStore> Routes<S> {
         Some(route.get_or_init(|| {
             slots.insert(key, slot);
             if slots.len() == MAX_MATCHED {
-                tracing::warn!(service = %service.name, "patterns have matched {MAX_MATCHED} types; further ones get no circuit breaker");
+                tracing::warn!(service = %service.name, "patterns have matched {MAX_MATCHED} types; further ones get no circuit breaker, pause or limit");
             }
             // the store keeps suspended messages by type, whatever their topic
 let gate = self.iter().find(|other| other.kind == kind).map(|other| other.gate.clone());
@@ -131,6 +133,7 @@ impl<S: ServiceStore> Route<S> {
             shares_topic: neighbours().any(|other| latest(service, &other.name) != latest(service, kind)),
             is_beside_sagas: registration.reply_to.is_none() && neighbours().any(is_of_saga),
             has_suspended: AtomicBool::new(false),
+            has_limited: AtomicBool::new(false),
         }
     }
 }

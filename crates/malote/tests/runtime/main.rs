@@ -57,3 +57,4 @@ mod spy;
 mod sql_publish;
 mod supervision;
 mod tutorial_saga;
+mod type_limits;

@@ -9,3 +9,4 @@ mod endpoint;
 mod redrives;
 mod saga;
 mod scene;
+mod type_limits;

@@ -18,6 +18,14 @@ impl Rate {
         Self { interval: interval.max(Duration::from_nanos(1)), next: now }
     }
 
+    /// Changes the interval. The next message waits no longer than the new one.
+    pub fn set_interval(&mut self, interval: Duration, now: Instant) {
+        let changed = Self::new(interval, self.next.min(now + interval));
+        if changed.interval != self.interval {
+            *self = changed;
+        }
+    }
+
     /// When the next message may start.
     pub fn next(&self) -> Instant {
         self.next

@@ -84,6 +84,11 @@ pub enum Verdict {
         /// The attempts that it has used.
         attempts: u32,
     },
+    /// Park it until the limits of its type allow it.
+    Limit {
+        /// The attempts that it has used.
+        attempts: u32,
+    },
     /// Store it as a dead letter.
     DeadLetter {
         /// The attempts that it has used.
@@ -96,7 +101,14 @@ pub enum Verdict {
 impl Verdict {
     /// Whether later messages of the lane must wait.
     pub fn blocks_lane(self) -> bool {
-        matches!(self, Self::Queue | Self::Retry { .. } | Self::Suspend { .. } | Self::DeadLetter { hold: true, .. })
+        matches!(
+            self,
+            Self::Queue
+                | Self::Retry { .. }
+                | Self::Suspend { .. }
+                | Self::Limit { .. }
+                | Self::DeadLetter { hold: true, .. }
+        )
     }
 }
 
@@ -114,7 +126,7 @@ pub fn settle(facts: &Facts, policy: &Policy, jitter: f64) -> Verdict {
         (Inbox::New, Attempt::Impossible(fault)) => after_failure(facts, fault, policy, jitter),
         (Inbox::New, Attempt::Withheld(Withheld::Suspended)) => Verdict::Suspend { attempts },
         (Inbox::New, Attempt::Withheld(Withheld::Queued)) => Verdict::Retry { attempts, wait: Duration::ZERO },
-        (Inbox::New, Attempt::Withheld(Withheld::Throttled(wait))) => Verdict::Retry { attempts, wait },
+        (Inbox::New, Attempt::Withheld(Withheld::Limited)) => Verdict::Limit { attempts },
     }
 }
 
@@ -145,7 +157,7 @@ mod tests {
 
     fn attempts() -> Vec<Attempt> {
         let mut all = vec![Attempt::Pending, Attempt::Called];
-        all.extend([Withheld::Suspended, Withheld::Queued, Withheld::Throttled(DELAY)].map(Attempt::Withheld));
+        all.extend([Withheld::Suspended, Withheld::Queued, Withheld::Limited].map(Attempt::Withheld));
         for class in [Class::Conflict, Class::Transient, Class::Unknown, Class::Final, Class::Unhandled] {
             for (defer, is_lacking) in [(None, false), (Some(DELAY), false), (Some(DELAY), true)] {
                 let fault = Fault { class, defer, is_lacking };
@@ -203,7 +215,9 @@ mod tests {
     #[test]
     fn only_a_retryable_failure_outside_an_outage_uses_an_attempt() {
         for_all(|facts, _, verdict| {
-            if let Verdict::Retry { attempts, .. } | Verdict::Suspend { attempts } = verdict {
+            if let Verdict::Retry { attempts, .. } | Verdict::Suspend { attempts } | Verdict::Limit { attempts } =
+                verdict
+            {
                 let counts = fault(facts).is_some_and(|fault| fault.defer.is_none()) && !facts.is_outage;
                 assert_eq!(attempts, facts.number - u32::from(!counts), "{facts:?}");
             }

@@ -6,8 +6,6 @@
 //!      └─────────────┴───────────────────▶ Withheld ┘
 //! ```
 
-use std::time::Duration;
-
 /// Where a message comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
@@ -49,8 +47,8 @@ pub enum Withheld {
     Suspended,
     /// Its key's queue moves to the lane.
     Queued,
-    /// The limits of its type allow it after this time.
-    Throttled(Duration),
+    /// Its type is paused, or its limits do not allow it soon.
+    Limited,
 }
 
 /// What the inbox knows about a message.

@@ -27,7 +27,16 @@ impl Lanes for Sqlite {
         pick: Pick,
         request: &'a ClaimDue,
     ) -> InspectFuture<'a, Due> {
-        Box::pin(claim::claim_suspended(self, consumer, kind, pick, request))
+        let position = if let Pick::From(position) = pick { Some(position) } else { None };
+        let lanes = query(include_str!("../../../sql/claim_suspended_lanes.sql")).bind(record::text(consumer));
+        let lanes = lanes.bind(record::text(kind)).bind(request.most).bind(position);
+        Box::pin(claim::claim_selected(self, "claiming suspended messages", consumer, lanes, request))
+    }
+
+    fn claim_limited<'a>(&'a self, consumer: &'a str, kind: &'a str, request: &'a ClaimDue) -> InspectFuture<'a, Due> {
+        let lanes = query(include_str!("../../../sql/claim_limited_lanes.sql")).bind(record::text(consumer));
+        let lanes = lanes.bind(record::text(kind)).bind(request.most);
+        Box::pin(claim::claim_selected(self, "claiming limited messages", consumer, lanes, request))
     }
 
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {

@@ -9,7 +9,6 @@ mod offsets;
 mod open_flows;
 mod operator;
 mod outbox;
-mod pauses;
 mod requests;
 mod routing;
 mod stored;

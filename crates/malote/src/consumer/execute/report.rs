@@ -38,6 +38,7 @@ pub(super) struct Report {
 struct RouteReport {
     has_succeeded: bool,
     has_suspended: bool,
+    has_limited: bool,
     failures: Vec<(FailedAttempt, String)>,
 }
 
@@ -60,6 +61,7 @@ impl Report {
         // a stored reply or a skip says nothing about the other side
         report.has_succeeded |= is_handled && (!route.traits.has_call || message.was_called.load(Relaxed));
         report.has_suspended |= matches!(verdict, Verdict::Suspend { .. });
+        report.has_limited |= matches!(verdict, Verdict::Limit { .. });
         if let Some(error) = outcome.error.as_ref().filter(|error| !is_handled && error.fault.is_retryable()) {
             let first = message.history().and_then(|history| history.entries().first());
             let failing_for = first.map(|first| (now - first.at).to_std().unwrap_or_default());
@@ -81,9 +83,10 @@ impl<S: ServiceStore> Consumer<S> {
             engine.claims.end(&claim, next);
         }
         let has_failures = report.routes.values().any(|route| !route.failures.is_empty());
-        for (index, RouteReport { has_succeeded, has_suspended, failures }) in report.routes {
+        for (index, RouteReport { has_succeeded, has_suspended, has_limited, failures }) in report.routes {
             let route = &engine.routes[index];
             route.has_suspended.fetch_or(has_suspended, Relaxed);
+            route.has_limited.fetch_or(has_limited, Relaxed);
             // failures beside a success are those of bad messages
             if has_succeeded { route.gate.succeeded() } else { route.gate.failed(failures) }
         }

@@ -15,11 +15,13 @@ use malote_core::{
 };
 use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
-/// A suspended lane is due after one to two times this, in case no process with a circuit breaker is left to resume it.
+/// A suspended or limited lane is due after one to two times this, in case no process is left that claims it by type.
 const SUSPENSION: Duration = Duration::from_secs(1800);
+/// The same for a limited lane in a store that cannot claim by type.
+const LIMIT_RECHECK: Duration = Duration::from_secs(5);
 const QUEUED: &str = "moved to its lane without an attempt, because its key has a backlog";
 const UNRECORDED: &str = "a call has begun, but has no recorded result";
-const THROTTLED: &str = "waits for the concurrency or rate limit of its type";
+const LIMITED: &str = "its type is paused, or has a concurrency or rate limit";
 
 /// The outcome of a message in a transaction.
 pub(super) struct Outcome {
@@ -105,6 +107,11 @@ impl<S: ServiceStore> Consumer<S> {
                 let cause = message.route.filter(|_| error.is_none()).map_or(retry.error, |route| route.gate.cause());
                 Some(AttemptOutcome::Again(RetryState { class: Class::Suspended, error: cause, ..retry }))
             }
+            Verdict::Limit { attempts } => {
+                let wait = if self.service.store.internal().is_some() { SUSPENSION } else { LIMIT_RECHECK };
+                let retry = failure(attempts, wait.mul_f64(1.0 + fastrand::f64()));
+                Some(AttemptOutcome::Again(RetryState { class: Class::Limited, error: LIMITED.into(), ..retry }))
+            }
             Verdict::DeadLetter { attempts, hold } => {
                 // crashed runs count here, though not for the policy
                 let failure = failure(attempts.max(message.runs.saturating_sub(1)).max(1), Duration::ZERO);
@@ -126,7 +133,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut history = message.history().cloned().unwrap_or_default();
         let (class, why) = match error {
             Some(error) => (error.fault.class, &*error.why),
-            None => (Class::Transient, if wait.is_zero() { QUEUED } else { THROTTLED }),
+            None => (Class::Transient, QUEUED),
         };
         if error.is_some() && class != Class::Unhandled {
             history.push(FailureRecord::failed(self.now(), message.attempt().0, class, why));

@@ -1,19 +1,20 @@
 //! What one handler's messages must pass: its circuit breaker, and its concurrency and rate limits.
 
-use crate::{consumer::lock, service::Service, supervise::Heartbeat};
+use super::limiter::Limiter;
+use crate::{consumer::lock, service::Service};
 use malote_core::{
     Store,
-    internal::delivery::{Breaker, FailedAttempt, Rate, Resume, State, Withheld},
+    internal::{
+        Limits,
+        delivery::{Breaker, FailedAttempt, Resume, State, Withheld},
+    },
 };
 use std::{
     sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
-use tokio::sync::{MutexGuard, Semaphore, SemaphorePermit};
+use tokio::sync::{Semaphore, SemaphorePermit};
 
-/// The range of the delay of a message that is parked because of the limits.
-const SHORTEST_DELAY: Duration = Duration::from_secs(1);
-const LONGEST_DELAY: Duration = Duration::from_secs(120);
 /// How many probes may run at once. Hanging ones must leave slots for the retries of other handlers.
 const MAX_PROBES: usize = 3;
 
@@ -23,81 +24,44 @@ pub(in crate::consumer) struct Gate {
     /// With the latest error; `None` if it is switched off.
     breaker: Option<Mutex<(Breaker, String)>>,
     probes: Semaphore,
-    /// With its size.
-    concurrency: Option<(Semaphore, usize)>,
-    /// Locked from a step's wait for it until the step starts.
-    rate: Option<tokio::sync::Mutex<Rate>>,
-    pace: Mutex<Pace>,
-}
-
-/// How fast the limits let messages through.
-struct Pace {
-    interval: Duration,
-    /// A moving average of a step's time for one message.
-    per_message: Duration,
-    /// When the last message that was parked because of the limits is due.
-    last_due: Instant,
-}
-
-pub(super) struct GatePermit<'c> {
-    gate: &'c Gate,
-    _slot: Option<SemaphorePermit<'c>>,
-    rate: Option<MutexGuard<'c, Rate>>,
-    /// When the step started, and with how many messages.
-    started: Option<(Instant, usize)>,
+    pub limiter: Limiter,
 }
 
 impl Gate {
     pub fn new<S: Store>(service: &Service<S>, kind: &str, has_breaker: bool) -> Self {
-        let (limits, now) = (service.limits.get(kind).copied().unwrap_or_default(), Instant::now());
         let breaker = has_breaker.then(|| (Breaker::new(service.settings.timing.probe_interval), String::new()));
-        let interval = limits.interval.unwrap_or_default();
         Self {
             service: service.name.clone(),
             kind: kind.to_owned(),
             breaker: breaker.map(Mutex::new),
             probes: Semaphore::new(MAX_PROBES),
-            concurrency: limits.concurrency.map(|max| (Semaphore::new(max.min(Semaphore::MAX_PERMITS)), max)),
-            rate: limits.interval.map(|interval| Rate::new(interval, now).into()),
-            pace: Mutex::new(Pace { interval, per_message: Duration::ZERO, last_due: now }),
+            limiter: Limiter::new(service.limits.get(kind).copied().unwrap_or_default()),
         }
     }
 
     pub fn is_limited(&self) -> bool {
-        self.concurrency.is_some() || self.rate.is_some()
+        self.limiter.is_limited()
     }
 
-    /// Waits until the limits allow a step.
-    pub(super) async fn enter(&self, heartbeat: &Heartbeat) -> GatePermit<'_> {
-        let mut permit = GatePermit { gate: self, _slot: None, rate: None, started: None };
-        if let Some((slots, _)) = &self.concurrency {
-            permit._slot = slots.acquire().await.ok();
+    pub fn is_paused(&self) -> bool {
+        self.limiter.is_paused()
+    }
+
+    /// Applies an operator's limits, and logs a change.
+    pub fn restrict(&self, limits: Limits) {
+        let (service, r#type) = (&self.service, &self.kind);
+        match (self.limiter.set(limits), limits == Limits::default()) {
+            (true, false) => tracing::warn!(%service, r#type, "the type is {limits} by an operator"),
+            (true, true) => tracing::info!(%service, r#type, "the type is no longer paused or limited by an operator"),
+            (false, _) => {}
         }
-        if let Some(rate) = &self.rate {
-            let wait = async {
-                let rate = rate.lock().await;
-                if rate.next() > Instant::now() {
-                    tokio::time::sleep_until(rate.next().into()).await;
-                }
-                rate
-            };
-            permit.rate = Some(heartbeat.idle(wait).await);
-        }
-        permit
     }
 
-    /// The delay of a message that is parked because of the limits. Such messages come due at the pace that the limits allow.
-    pub(super) fn throttle(&self, now: Instant) -> Withheld {
-        let mut pace = lock(&self.pace);
-        let slots = self.concurrency.as_ref().map(|(_, max)| *max as f64);
-        let interval = pace.interval.max(slots.map(|slots| pace.per_message.div_f64(slots)).unwrap_or_default());
-        let delay = (pace.last_due.saturating_duration_since(now) + interval).max(SHORTEST_DELAY);
-        pace.last_due = now + delay.min(LONGEST_DELAY);
-        Withheld::Throttled(if delay > LONGEST_DELAY { LONGEST_DELAY.mul_f64(1.0 + fastrand::f64()) } else { delay })
-    }
-
-    /// Whether a message may be attempted now. If the circuit breaker refuses, its state says so.
+    /// Whether a message may be attempted now. If a pause or the circuit breaker refuses, its state says so.
     pub fn permit<R, E>(&self, state: &mut State<R, E>) -> bool {
+        if self.is_paused() {
+            state.withhold(Withheld::Limited);
+        }
         let is_permitted = match state {
             State::Permitted { is_probe: true } => return true,
             State::Received => self.breaker(|breaker| breaker.permit(Instant::now())).unwrap_or(true),
@@ -145,10 +109,17 @@ impl Gate {
         self.probes.try_acquire().ok()
     }
 
-    /// Permits up to `limit` suspended messages. Without a circuit breaker, another process has suspended them.
+    /// Permits up to `limit` suspended messages. Without a circuit breaker, another process has suspended them. During a
+    /// pause all are permitted, and then wait for the pause instead.
     pub fn resume(&self, limit: usize) -> Option<Resume> {
         let resume = |breaker: &mut Breaker| breaker.resume(Instant::now(), limit, fastrand::f64());
-        self.breaker(resume).unwrap_or_else(|| resume(&mut Breaker::new(Duration::MAX)))
+        let permitted = if self.is_paused() { None } else { self.breaker(resume) };
+        permitted.unwrap_or_else(|| resume(&mut Breaker::new(Duration::MAX)))
+    }
+
+    /// When [`resume`](Self::resume) permits a message.
+    pub fn next_resume(&self, now: Instant) -> Instant {
+        self.breaker(|breaker| breaker.next_resume(now)).filter(|_| !self.is_paused()).unwrap_or(now)
     }
 
     /// Reads or changes the circuit breaker, unless it is switched off.
@@ -171,26 +142,6 @@ impl Gate {
             }
             (true, false) => tracing::info!(%service, r#type, "a probe has succeeded; suspended messages resume"),
             _ => {}
-        }
-    }
-}
-
-impl GatePermit<'_> {
-    pub(super) fn available(&self, now: Instant) -> usize {
-        self.rate.as_ref().map_or(usize::MAX, |rate| rate.available(now))
-    }
-
-    pub(super) fn begin(&mut self, messages: usize, now: Instant) {
-        self.rate.take().into_iter().for_each(|mut rate| rate.spend(now, messages));
-        self.started = Some((now, messages));
-    }
-}
-
-impl Drop for GatePermit<'_> {
-    fn drop(&mut self) {
-        if let Some((since, messages)) = self.started {
-            let mut pace = lock(&self.gate.pace);
-            pace.per_message = (pace.per_message * 3 + since.elapsed().div_f64(messages.max(1) as f64)) / 4;
         }
     }
 }

@@ -10,12 +10,13 @@
 //! |---|---|
 //! | `transactions.rs` | when the next shared transaction starts, and with how many keys |
 //! | `permits.rs` | what a step needs before it starts |
-//! | `gate.rs`, `calls.rs` | a type's limits and circuit breaker; the slots for calls |
+//! | `gate.rs`, `limiter.rs`, `calls.rs` | a type's circuit breaker; its limits; the slots for calls |
 //! | `sweep.rs` | parks messages that should not wait in memory |
 
 mod batches;
 mod calls;
 mod gate;
+mod limiter;
 mod permits;
 mod sweep;
 mod transactions;

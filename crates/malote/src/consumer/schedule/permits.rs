@@ -1,6 +1,6 @@
 //! What a step needs before it starts. All permits are granted in the order of their requests.
 
-use super::{CallSlot, Class, Consumer, gate::GatePermit};
+use super::{CallSlot, Class, Consumer, limiter::LimitPermit};
 use malote_core::{ServiceStore, internal::delivery::Origin};
 use std::time::Instant;
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
@@ -21,7 +21,7 @@ pub(in crate::consumer) struct TaskPermits {
 /// What one step holds.
 #[derive(Default)]
 pub(super) struct Permit<'c> {
-    gate: Option<GatePermit<'c>>,
+    gate: Option<LimitPermit<'c>>,
     transaction: Option<SemaphorePermit<'c>>,
     call: Option<CallSlot<'c>>,
     /// For an isolated step, and for one that takes its call slot later.
@@ -75,7 +75,7 @@ impl<S: ServiceStore> Consumer<S> {
         };
         let route = route.map(|index| &self.engine.routes[index]);
         if let Some(route) = route.filter(|route| route.gate.is_limited()) {
-            permit.gate = Some(route.gate.enter(&self.heartbeat).await);
+            permit.gate = Some(route.gate.limiter.enter(&self.heartbeat).await);
         }
         match route.map(|route| route.traits).filter(|traits| traits.has_call) {
             None => permit.transaction = self.permits.transactions.acquire().await.ok(),

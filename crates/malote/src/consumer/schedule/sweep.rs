@@ -4,14 +4,14 @@
 //! a message that cannot run soon is parked without an attempt, or its claim is released.
 
 use super::{Class, Event, Scheduler};
-use crate::consumer::{message::RoutedMessage, source::Claim};
+use crate::consumer::{message::RoutedMessage, routes::Route, source::Claim};
 use futures::FutureExt;
 use malote_core::{
     ServiceStore,
-    internal::delivery::{Origin, State, Withheld},
+    internal::delivery::{Origin, Queued, State, Withheld},
 };
 use std::{
-    sync::Arc,
+    sync::{Arc, atomic::Ordering::Relaxed},
     time::{Duration, Instant},
 };
 
@@ -40,18 +40,43 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         if is_blocked { 0 } else { MAX_CLAIMS.saturating_sub(keys).min(calls).min(next_transaction) }
     }
 
+    /// The next route, from index `turn` on, whose limits allow parked messages to be claimed, and how many.
+    pub(in crate::consumer) fn next_limited(&self, turn: usize) -> Option<(&'c Route<S>, usize)> {
+        let routes = &self.consumer.engine.routes;
+        (routes.iter().skip(turn).chain(routes.iter().take(turn)))
+            .filter(|route| route.has_limited.load(Relaxed) && !route.gate.is_paused())
+            .find_map(|route| Some((route, self.room_for(route)?)))
+    }
+
+    /// `None` while the claimed lanes keep the handler busy: each claim is a commit.
+    fn room_for(&self, Route { gate, .. }: &Route<S>) -> Option<usize> {
+        if !gate.is_limited() {
+            return Some(MAX_CLAIMS);
+        }
+        let routes = self.consumer.engine.routes.iter().filter(|route| Arc::ptr_eq(&route.gate, gate));
+        let ready: usize = routes.map(|route| self.queues.count(Class::Route(route.index)).0).sum();
+        let wanted = gate.limiter.messages_within(CLAIM_SLICE).min(MAX_THROTTLED_CLAIMS);
+        (ready <= wanted / 2).then(|| wanted - ready)
+    }
+
     /// The messages with which a lane continues, unless it has had its turn.
     pub(super) fn continue_claim(&mut self, claim: Arc<Claim>, now: Instant) -> Vec<RoutedMessage<'c, S>> {
-        if now > claim.since + CLAIM_SLICE && self.claimable() == 0 {
+        let had_turn = now > claim.since + CLAIM_SLICE;
+        if had_turn && self.claimable() == 0 {
             self.release(vec![claim]);
             return Vec::new();
         }
-        RoutedMessage::claimed(&self.consumer.engine, &claim)
+        let messages = RoutedMessage::claimed(&self.consumer.engine, &claim);
+        let has_backlog = |route: &Route<S>| route.gate.is_limited() && route.has_limited.load(Relaxed);
+        if let Some(first) = messages.first().filter(|first| had_turn && first.route.is_some_and(has_backlog)) {
+            first.withhold(Withheld::Limited);
+        }
+        messages
     }
 
     pub(super) fn sweep(&mut self, now: Instant) {
         self.next_sweep = now + SWEEP_INTERVAL;
-        let (mut withheld, mut expiring) = (Vec::new(), Vec::new());
+        let (mut withheld, mut expiring, mut outdated) = (Vec::new(), Vec::new(), Vec::new());
         for class in self.queues.classes() {
             for (position, key) in self.queues.ready_keys(class).enumerate() {
                 let Some((first, since)) = self.queues.waiting(key).next() else { continue };
@@ -60,9 +85,13 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
                     withheld.push(key);
                 } else if let Some(claim) = first.claim().filter(|_| now > since + MAX_CLAIM_WAIT) {
                     expiring.push((key, claim.clone()));
+                } else if first.class() != class {
+                    // an operator has changed the limits of its type
+                    outdated.push(key);
                 }
             }
         }
+        outdated.into_iter().for_each(|key| self.queues.reclassify(key));
         for key in withheld {
             self.queue_behind_first(key);
             self.queues.reclassify(key);
@@ -84,6 +113,9 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     ) -> Option<Withheld> {
         let Class::Route(index) = class else { return None };
         let (engine, route) = (&self.consumer.engine, &self.consumer.engine.routes[index]);
+        if route.gate.is_paused() {
+            return Some(Withheld::Limited);
+        }
         if route.gate.is_open() && !matches!(*first.state(), State::Permitted { is_probe: true }) {
             return Some(Withheld::Suspended);
         }
@@ -93,10 +125,11 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             Origin::Transport => {
                 let is_in_the_way = route.shares_topic && self.is_paused(first)
                     || engine.routes.iter().nth(1).is_some() && self.is_full();
-                waited > self.consumer.timing().spill_after && is_in_the_way && has_whole_key(first)
+                let is_late = waited > self.consumer.timing().spill_after || route.has_limited.load(Relaxed);
+                is_late && is_in_the_way && has_whole_key(first)
             }
         };
-        (route.gate.is_limited() && delays_others).then(|| route.gate.throttle(Instant::now()))
+        (route.gate.is_limited() && delays_others).then_some(Withheld::Limited)
     }
 
     /// Moves the queue of each key to its lane if it has waited long and stops the consumer from receiving.

@@ -3,10 +3,11 @@
 //! | source | files |
 //! |---|---|
 //! | the transport | `receive.rs` is the loop. `route.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
-//! | due lanes | `parked.rs` is the loop. `suspended.rs` resumes what circuit breakers have parked, and `claims.rs` keeps the claims |
+//! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, and `claims.rs` keeps the claims |
 
 mod claims;
 mod crash_tracking;
+mod limited;
 mod offsets;
 mod parked;
 mod progress;

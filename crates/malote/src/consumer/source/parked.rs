@@ -9,9 +9,10 @@ use crate::consumer::{
     Consumer,
     execute::ExecutionError,
     message::RoutedMessage,
+    routes::Route,
     schedule::{Class, Scheduler},
 };
-use malote_core::{BoxFuture, ClaimDue, Due, Parked, ServiceStore};
+use malote_core::{BoxFuture, ClaimDue, Due, Parked, ServiceStore, Store};
 use std::{
     ops::ControlFlow,
     sync::atomic::Ordering::Relaxed,
@@ -26,14 +27,24 @@ const HEARTBEAT: Duration = Duration::from_millis(500);
 /// A claim outlasts an attempt by this.
 const CLAIM_MARGIN: Duration = Duration::from_secs(30);
 
+/// The kinds of claims, which take turns.
+enum Turn<'c, S: Store> {
+    Suspended,
+    /// With the number of lanes that the route's limits allow.
+    Limited(&'c Route<S>, usize),
+    Due,
+}
+
 /// What the task knows from its earlier claims.
 struct Claiming {
     /// When to claim due lanes next.
     next: Instant,
     /// Nothing was due soon at the last claim, and this process has parked nothing since.
     is_idle: bool,
-    /// Whether suspended messages come before due lanes. They take turns.
-    resumes_first: bool,
+    /// The index of the kind of claim whose turn is next.
+    turn: usize,
+    /// The same among the routes with limited messages.
+    limited_turn: usize,
     /// The average size of the messages of the last claim.
     message_bytes: usize,
     resumer: Resumer,
@@ -64,7 +75,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     async fn claim_until_stopped<'c>(&'c self, scheduler: &mut Scheduler<'c, S>) -> ControlFlow<()> {
         let (next, resumer) = (Instant::now(), Resumer::default());
-        let mut state = Claiming { next, is_idle: false, resumes_first: false, message_bytes: 1, resumer };
+        let mut state = Claiming { next, is_idle: false, turn: 0, limited_turn: 0, message_bytes: 1, resumer };
         while !self.stop.is_cancelled() {
             let now = Instant::now();
             if !scheduler.is_stuck(now) {
@@ -75,8 +86,14 @@ impl<S: ServiceStore> Consumer<S> {
             }
             let most = scheduler.claimable().min((scheduler.free_bytes() / state.message_bytes).max(1));
             let next_resume = self.next_resume(now);
-            let (is_due, may_resume) = (now >= state.next, next_resume.is_some_and(|next| now >= next));
-            if most > 0 && (is_due || may_resume) {
+            let mut turns = [
+                next_resume.filter(|next| now >= *next).map(|_| Turn::Suspended),
+                scheduler.next_limited(state.limited_turn).map(|(route, room)| Turn::Limited(route, room)),
+                (now >= state.next).then_some(Turn::Due),
+            ];
+            let turn =
+                (state.turn..turns.len()).chain(0..state.turn).find_map(|index| Some((index, turns[index].take()?)));
+            if let Some((index, turn)) = turn.filter(|_| most > 0) {
                 let request = ClaimDue {
                     most: most as u32,
                     suspect: !scheduler.has(|class| matches!(class, Class::Isolated(_))),
@@ -84,10 +101,15 @@ impl<S: ServiceStore> Consumer<S> {
                     holds: self.service.longest() * 2 + CLAIM_MARGIN,
                     budget: self.service.settings.budget,
                 };
-                state.resumes_first = may_resume && !(is_due && state.resumes_first);
-                let messages = match state.resumes_first {
-                    true => scheduler.poll_during(self.resume(&mut state.resumer, request)).await?,
-                    false => scheduler.poll_during(self.claim_due(&mut state, &request)).await?,
+                state.turn = index + 1;
+                let messages = match turn {
+                    Turn::Suspended => scheduler.poll_during(self.resume(&mut state.resumer, request)).await?,
+                    Turn::Limited(route, room) => {
+                        state.limited_turn = route.index + 1;
+                        let request = ClaimDue { most: most.min(room) as u32, ..request };
+                        scheduler.poll_during(self.claim_limited(route, request)).await?
+                    }
+                    Turn::Due => scheduler.poll_during(self.claim_due(&mut state, &request)).await?,
                 };
                 if let Some(bytes) = messages.iter().map(RoutedMessage::size).sum::<usize>().checked_div(messages.len())
                 {

@@ -67,7 +67,7 @@ impl<S: ServiceStore> Consumer<S> {
     /// When suspended messages can be claimed next; `None` if there are none.
     pub(super) fn next_resume(&self, now: Instant) -> Option<Instant> {
         let routes = self.engine.routes.iter().filter(|route| route.may_resume());
-        routes.map(|route| route.gate.breaker(|breaker| breaker.next_resume(now)).unwrap_or(now)).min()
+        routes.map(|route| route.gate.next_resume(now)).min()
     }
 
     /// Claims suspended messages of the next route whose circuit breaker permits some.
@@ -125,7 +125,7 @@ impl<S: ServiceStore> Consumer<S> {
 }
 
 fn permit<'e, S: Store>(route: &'e Route<S>, messages: &mut [RoutedMessage<'e, S>], is_probe: bool) {
-    for message in messages {
+    for message in messages.iter_mut().filter(|message| message.state().is_pending()) {
         message.probe = is_probe.then(|| route.gate.probe()).flatten();
         *message.state() = delivery::State::Permitted { is_probe };
     }
