@@ -115,7 +115,7 @@ impl TypeAction<'_> {
         for ConsumerProcess { host, pid, .. } in &processes {
             let (host, what) = (plain(host), self.change.verb());
             say(&format!(
-                "warning: process {pid} on {host} runs an earlier release, and ignores the {what}; upgrade or stop it"
+                "malote: warning: process {pid} on {host} runs an earlier release, and ignores the {what}; upgrade or stop it"
             ));
         }
         Ok(processes)

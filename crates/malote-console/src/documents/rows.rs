@@ -70,9 +70,10 @@ impl ParkedEntry {
         let each = rows.into_iter().map(|(row, behind)| {
             let first = failed_attempts.get(&(&*row.consumer, &*row.what)).and_then(|history| first_failure(history));
             let limits = row.kind.as_deref().and_then(|kind| limits.limits(&row.consumer, kind));
-            // no limit applies while it waits for a handler, or for its circuit breaker
-            let limits =
-                limits.filter(|_| row.attempts > 0 && !matches!(row.class.as_deref(), Some("unhandled" | "suspended")));
+            // no limit applies while it waits for a handler, its circuit breaker, or a pause or limit of its type
+            let limits = limits.filter(|_| {
+                row.attempts > 0 && !matches!(row.class.as_deref(), Some("unhandled" | "suspended" | "limited"))
+            });
             let end =
                 limits.and_then(|(_, within)| row.parked_at.checked_add_signed(TimeDelta::from_std(within).ok()?));
             Self {
