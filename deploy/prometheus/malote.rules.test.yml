@@ -526,3 +526,153 @@ tests:
       - { eval_time: 30m, alertname: MaloteBacklogStands, exp_alerts: [] }
       - { eval_time: 30m, alertname: MaloteBacklogOld, exp_alerts: [] }
       - { eval_time: 30m, alertname: MaloteScheduledLate, exp_alerts: [] }
+
+  - name: a finding of the kind missing_events that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="missing_events", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="missing_events", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteEventsMissing, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteEventsMissing
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'The last verification found that events of ledger did not reach a consumer.'
+              runbook: docs/operating/alarms.md#maloteeventsmissing
+
+  - name: a finding of the kind service_down that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="service_down", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="service_down", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteServiceDown, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteServiceDown
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'Only the relay of ledger is running: no process handles its messages.'
+              runbook: docs/operating/alarms.md#maloteservicedown
+
+  - name: a finding of the kind task_failing that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="task_failing", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="task_failing", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteTaskFailing, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteTaskFailing
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'A background task of ledger keeps failing, or its application is down.'
+              runbook: docs/operating/alarms.md#malotetaskfailing
+
+  - name: a finding of the kind overloaded that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="overloaded", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="overloaded", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteOverloaded, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteOverloaded
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'The application of ledger answers 429 or 503, so its deliveries are paused.'
+              runbook: docs/operating/alarms.md#maloteoverloaded
+
+  - name: a finding of the kind log_closed that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="log_closed", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="log_closed", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: MaloteLogClosed, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: MaloteLogClosed
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'The log of ledger is closed: events wait in the outbox.'
+              runbook: docs/operating/alarms.md#malotelogclosed
+
+  - name: a finding of the kind retention_blocked that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="retention_blocked", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="retention_blocked", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 30m, alertname: MaloteRetentionBlocked, exp_alerts: [] }
+      - eval_time: 32m
+        alertname: MaloteRetentionBlocked
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'The log of ledger keeps expired records, and may fill its disk.'
+              runbook: docs/operating/alarms.md#maloteretentionblocked
+
+  - name: a finding of the kind no_saga_code that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="no_saga_code", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="no_saga_code", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteNoSagaCode, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteNoSagaCode
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'Sagas of ledger wait for a release that has their version.'
+              runbook: docs/operating/alarms.md#malotenosagacode
+
+  - name: a finding of the kind doctor_fault that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="doctor_fault", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="doctor_fault", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: MaloteCheckFailed, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: MaloteCheckFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'A check of ledger has failed; `malote status` names it.'
+              runbook: docs/operating/alarms.md#malotecheckfailed
+
+  - name: a finding of the kind settings_warning that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="settings_warning", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="settings_warning", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 60m, alertname: MaloteSetup, exp_alerts: [] }
+      - eval_time: 62m
+        alertname: MaloteSetup
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'The settings, transport, identity or release of ledger need attention.'
+              runbook: docs/operating/alarms.md#malotesetup
+
+  - name: a finding of the kind type_paused that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="type_paused", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="type_paused", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 60m, alertname: MaloteTypeLimited, exp_alerts: [] }
+      - eval_time: 62m
+        alertname: MaloteTypeLimited
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'A type of ledger has been paused or throttled for an hour.'
+              runbook: docs/operating/alarms.md#malotetypelimited

@@ -296,6 +296,96 @@ groups:
           summary: 'The consumer of {{ $labels.service }} has been paused for an hour.'
           runbook: docs/operating/alarms.md#maloteconsumerpaused
 
+      - alert: MaloteEventsMissing
+        expr: max by (service) (malote_findings{kind="missing_events"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The last verification found that events of {{ $labels.service }} did not reach a consumer.'
+          runbook: docs/operating/alarms.md#maloteeventsmissing
+
+      - alert: MaloteServiceDown
+        expr: max by (service) (malote_findings{kind="service_down"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Only the relay of {{ $labels.service }} is running: no process handles its messages.'
+          runbook: docs/operating/alarms.md#maloteservicedown
+
+      - alert: MaloteTaskFailing
+        expr: max by (service) (malote_findings{kind="task_failing"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A background task of {{ $labels.service }} keeps failing, or its application is down.'
+          runbook: docs/operating/alarms.md#malotetaskfailing
+
+      - alert: MaloteOverloaded
+        expr: max by (service) (malote_findings{kind="overloaded"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The application of {{ $labels.service }} answers 429 or 503, so its deliveries are paused.'
+          runbook: docs/operating/alarms.md#maloteoverloaded
+
+      - alert: MaloteLogClosed
+        expr: max by (service) (malote_findings{kind="log_closed"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The log of {{ $labels.service }} is closed: events wait in the outbox.'
+          runbook: docs/operating/alarms.md#malotelogclosed
+
+      - alert: MaloteRetentionBlocked
+        expr: max by (service) (malote_findings{kind="retention_blocked"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The log of {{ $labels.service }} keeps expired records, and may fill its disk.'
+          runbook: docs/operating/alarms.md#maloteretentionblocked
+
+      - alert: MaloteNoSagaCode
+        expr: max by (service) (malote_findings{kind="no_saga_code"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Sagas of {{ $labels.service }} wait for a release that has their version.'
+          runbook: docs/operating/alarms.md#malotenosagacode
+
+      - alert: MaloteCheckFailed
+        expr: max by (service) (malote_findings{kind=~"doctor_fault|contract_violation|relay_warning"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A check of {{ $labels.service }} has failed; `malote status` names it.'
+          runbook: docs/operating/alarms.md#malotecheckfailed
+
+      - alert: MaloteSetup
+        expr: max by (service) (malote_findings{kind=~"settings_warning|different_transports|identity_pending|newer_tables"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The settings, transport, identity or release of {{ $labels.service }} need attention.'
+          runbook: docs/operating/alarms.md#malotesetup
+
+      - alert: MaloteTypeLimited
+        expr: max by (service) (malote_findings{kind=~"type_paused|type_throttled"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A type of {{ $labels.service }} has been paused or throttled for an hour.'
+          runbook: docs/operating/alarms.md#malotetypelimited
+
       - alert: MaloteStateUnknown
         expr: max by (service) (malote_findings{kind=~"unreadable|database_unreadable"}) > 0
         for: 10m

@@ -71,6 +71,12 @@ pub trait Transport: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
 
+    /// Returns the state of the PostgreSQL log; `None` for other transports.
+    #[doc(hidden)]
+    fn log_state(&self) -> BoxFuture<'_, Result<Option<crate::internal::diagnosis::LogState>, TransportError>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+
     /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>>;
 

@@ -200,6 +200,7 @@ mod no_connection;
 mod observer;
 mod outbox;
 mod pause;
+mod process_findings;
 mod relay;
 mod retention;
 mod routing;

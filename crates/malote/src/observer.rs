@@ -8,7 +8,7 @@ use malote_core::{
     inspect::{FlowStatus, Status, UnhandledType},
     internal::{
         SuspendedType,
-        diagnosis::{self, Broker, Kind, Part, ServiceSnapshot, Snapshot},
+        diagnosis::{self, Broker, Kind, LogState, Part, ServiceSnapshot, Snapshot},
         routing::Routing,
     },
     saga::Status as SagaStatus,
@@ -25,11 +25,13 @@ use tokio_util::sync::CancellationToken;
 
 /// The time limit of a request to the broker.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(10);
+/// The log's state changes slowly, and is read at every so many polls of the broker.
+const POLLS_PER_LOG_READ: u32 = 8;
 /// How long a shutdown waits for the last event counts to be stored.
 const FINAL_WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The last known state of the broker, and of the service's consumer group if it was read.
-type BrokerState = (Broker, Option<snapshot::Group>);
+/// The last known state of the broker, and of the service's consumer group and the log if they were read.
+type BrokerState = (Broker, Option<snapshot::Group>, Option<Result<LogState, String>>);
 
 /// Watches one service's store in one process.
 pub(crate) struct Observer<S: Store> {
@@ -45,19 +47,21 @@ impl<S: ServiceStore> Observer<S> {
     /// Runs until stopped, or until the store fails. Calls `heartbeat` after each successful poll, and while it pauses.
     pub(crate) async fn run(&self, health: &Health, heartbeat: impl Fn()) -> Result<(), StoreError> {
         // concurrently, so that an unavailable broker does not delay the store's metrics
-        let broker = watch::Sender::new((Broker::NotChecked, None));
+        let broker = watch::Sender::new((Broker::NotChecked, None, None));
         tokio::select! {
             ended = Box::pin(self.poll_and_write(health, heartbeat, &broker)) => {
                 // the other kinds keep their last values, so that their alarms do not clear
                 ended.inspect_err(|_| record_finding(&self.service.name, Kind::DatabaseUnreadable, 1))
             }
             never = self.poll_broker(&broker) => match never {},
+            never = Box::pin(crate::process_findings::run(&self.service, health)) => match never {},
         }
     }
 
     async fn poll_broker(&self, state: &watch::Sender<BrokerState>) -> Infallible {
         let Service { name, transport, settings, .. } = &*self.service;
         let topics = if settings.only_relay { Vec::new() } else { self.service.topology().topics() };
+        let (mut log, mut polls) = (None, 0);
         loop {
             // first, so that the consumer has time to join its group
             tokio::time::sleep(settings.timing.backlog_poll).await;
@@ -66,7 +70,13 @@ impl<S: ServiceStore> Observer<S> {
                 true => Some(snapshot::read_owners(&**transport, name, &topics, BROKER_TIMEOUT).await),
                 false => None,
             };
-            state.send_replace((broker, group));
+            if polls == 0 && broker == Broker::Reachable {
+                log = snapshot::read_log(&**transport, BROKER_TIMEOUT).await;
+                // the backlogs of other groups are not this service's findings
+                log.iter_mut().flatten().for_each(|log| log.stopped.clear());
+            }
+            polls = (polls + 1) % POLLS_PER_LOG_READ;
+            state.send_replace((broker, group, log.clone()));
         }
     }
 
@@ -100,9 +110,11 @@ impl<S: ServiceStore> Observer<S> {
     ) -> Result<(), StoreError> {
         let mut known = BTreeSet::from([self.service.name.to_string()]);
         let (mut sagas, mut types, mut suspended) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let mut parked_age = snapshot::ParkedAge::default();
         while !self.stop.is_cancelled() {
-            let service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
+            let mut service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
+            parked_age.exclude_limited(&self.service.store, &mut service).await;
             if service.knows(Part::Routing) {
                 routing.send_replace(service.routing.clone());
             }
@@ -221,16 +233,16 @@ impl<S: ServiceStore> Observer<S> {
 }
 
 /// Records every kind of finding, with zero if there is none.
-fn record_findings(mut service: ServiceSnapshot, (broker, group): BrokerState) {
+fn record_findings(mut service: ServiceSnapshot, (broker, group, log): BrokerState) {
     service.partitions = group.and_then(|group| group.map_err(|why| service.unknown.insert(Part::Owners, why)).ok());
     let name = service.name.clone();
-    let findings = diagnosis::diagnose(&Snapshot { services: vec![service], broker, ..Snapshot::default() });
+    let findings = diagnosis::diagnose(&Snapshot { services: vec![service], broker, log, ..Snapshot::default() });
     for kind in Kind::ALL {
         record_finding(&name, *kind, findings.iter().filter(|finding| finding.kind == *kind).count());
     }
 }
 
-fn record_finding(service: &str, kind: Kind, count: usize) {
+pub(crate) fn record_finding(service: &str, kind: Kind, count: usize) {
     let (service, kind, severity) = (service.to_owned(), kind.as_str(), kind.severity().as_str());
     metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity).set(count as f64);
 }

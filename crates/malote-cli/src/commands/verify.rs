@@ -15,7 +15,8 @@ use std::{path::Path, sync::Arc, time::Duration};
 /// Check that every published event has reached each of its consumers
 ///
 /// Compares the services' outboxes with their consumers' inboxes, lists missing events, and prints the commands that replay
-/// them. It changes nothing. --service selects the publisher; the consumers' databases are read in any case.
+/// them. --service selects the publisher; the consumers' databases are read in any case. If the role may write, missing events
+/// are stored as a finding of `malote status`, until a verification without --since and --until finds none.
 ///
 /// Exits with 1 if events are missing, with 2 if something could not be read, and with 4 if events are still pending.
 #[derive(clap::Args)]

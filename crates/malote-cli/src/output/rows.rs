@@ -52,6 +52,8 @@ impl TableRow for ParkedEntry {
         let row = &self.row;
         let next = match (row.held, row.due_at) {
             (true, _) => Cell::new("held").fg(Color::Red),
+            // its circuit breaker resumes it, whatever its due time
+            (false, Some(_)) if row.class.as_deref() == Some("suspended") => Cell::new("suspended"),
             (false, Some(due)) => Cell::new(format!("in {}", until(due))),
             (false, None) => Cell::new("queued"),
         };

@@ -4,6 +4,7 @@ pub mod causes;
 pub mod confirm;
 pub mod consumers;
 pub mod filters;
+pub mod findings;
 pub mod listing;
 pub mod outcome;
 pub mod prefixes;

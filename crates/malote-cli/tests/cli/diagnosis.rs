@@ -9,6 +9,8 @@ on_each_store!(
     an_incident_fails_the_check_until_it_is_resolved,
     a_stopped_relay_fails_the_check_and_cannot_be_resolved,
     a_paused_consumer_is_one_finding_until_it_is_resumed,
+    an_explicit_age_limits_retries_but_not_deferrals_or_pauses,
+    more_incidents_than_are_listed_are_marked,
 );
 
 const WHY: &str = "--actor ana --reason repaired --yes";
@@ -125,4 +127,51 @@ fn an_unreachable_broker_fails_the_check() {
     cli.write("malote.toml", "relay.transport = 'embedded:log.db'");
     let (out, err) = cli.ends(1, "status --check");
     assert!(err.contains("the broker is unreachable") && !out.contains("Nothing needs attention"), "{out}{err}");
+}
+
+async fn an_explicit_age_limits_retries_but_not_deferrals_or_pauses<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let severity = |line: &str| {
+        let status: Value = serde_json::from_slice(&cli.output(&format!("{line} --json")).stdout).expect("JSON");
+        items(&status[0]["findings"]).find(|of| of["kind"] == "parked").expect("a finding")["severity"].clone()
+    };
+    let running = ledger.start(attempts(5)).await;
+    ledger.books.fail(|_| true, || malote::Failure::defer(Duration::from_secs(600), "not yet"));
+    ledger.publish(&[moved("deferred", 1), moved("deferred", 2)]).await;
+    cli.until_rows("parked", 2).await;
+    assert_eq!(severity("status --check --max-age 0s"), "warning");
+
+    ledger.books.fail(|_| true, bank_is_away);
+    ledger.publish(&[moved("failing", 1)]).await;
+    cli.until_rows("parked", 3).await;
+    running.stop().await;
+    assert_eq!(severity("status --check"), "warning");
+    assert_eq!(severity("status --check --max-age 0s"), "critical");
+    for scope in ["--type moved.v1", ""] {
+        cli.ends(0, &format!("pause ledger {scope} {WHY}"));
+        assert_eq!(severity("status --check --max-age 0s"), "warning");
+        cli.ends(0, &format!("resume ledger {scope} {WHY}"));
+    }
+}
+
+async fn more_incidents_than_are_listed_are_marked<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let is_marked = || items(&cli.json("status")[0]["lower_bounds"]).any(|pointer| pointer == "/incidents");
+    for n in 0..100 {
+        record(&ledger.store, &format!("kind-{n}")).await;
+    }
+    assert!(!is_marked());
+    record(&ledger.store, Incident::RECORDS_LOST).await;
+    assert!(is_marked());
+    cli.prints(0, "status", &["more than 100 incidents are open", "malote resolve --all --dry-run\n"]);
+}
+
+#[test]
+fn a_fault_that_doctor_has_found_is_reported_until_its_check_passes() {
+    let Some(server) = malote_testkit::servers::Postgres::builder().fsync(true).start_or_skip() else { return };
+    let cli = Cli::new(&[]).env("MALOTE_STORE", server.url("postgres"));
+    cli.ends(0, "migrate");
+    for (setting, code) in [("off", 1), ("on", 0)] {
+        server.psql("postgres", &format!("ALTER DATABASE postgres SET synchronous_commit = {setting}")).unwrap();
+        cli.ends(code, "doctor");
+        assert_eq!(cli.text("status --check").contains("synchronous_commit is off"), code == 1);
+    }
 }

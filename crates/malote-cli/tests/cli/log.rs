@@ -14,7 +14,7 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.complains(2, "log", &["run `malote log migrate`"]);
     cli.prints(1, "doctor", &["malote log migrate"]);
     cli.prints(0, "log migrate --sql --schema events", &["CREATE TABLE \"events\".batch"]);
-    cli.prints(0, "log migrate", &["3 migrations applied"]);
+    cli.prints(0, "log migrate", &["migrations applied"]);
     cli.prints(0, "log retention 3d", &["at least 3days"]);
     cli.prints(0, "doctor", &["log retention", "no group blocks it"]);
 
@@ -28,6 +28,7 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     assert_eq!((&status["retention_seconds"], &status["topics"][0]["records"]), (&259_200.into(), &5.into()));
     cli.complains(4, "log close --wait 0", &["\"live\" (5), \"retired\" (5)"]);
     cli.prints(1, "log --check", &["things", "retired", "warning: the log is closed"]);
+    cli.prints(0, "status --check", &["WARNING the log is closed", "\n  malote log open\n"]);
 
     cli.complains(3, "log forget live --force", &["live members"]);
     cli.complains(3, "log forget live --topic things --force", &["live members"]);
@@ -66,4 +67,24 @@ async fn a_connection_string_names_a_store_and_a_transport() {
     }
     server.psql("postgres", "SELECT FROM malote.outbox, malote_log.topic").unwrap();
     assert_eq!(Box::pin(malote::connect_transport(&text)).await.unwrap().system(), "malote_postgres");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn status_reports_stopped_groups_and_blocked_retention() {
+    let Some(url) = servers::fresh_database("log") else { return };
+    let cli = Cli::on_file().env("MALOTE_TRANSPORT", &url);
+    let log = Log::connect(&url).await.unwrap();
+    log.migrate().await.unwrap();
+    ensure(&log, &["things"]).await;
+    publish(&log, numbers("things", 0..5)).await;
+    for group in ["a", "retired"] {
+        join(&log, group, &["things"]).await.close().await;
+    }
+    cli.ends(0, "status --check --max-age 1h");
+
+    let pool = sqlx::PgPool::connect(&url).await.unwrap();
+    sqlx::query("UPDATE malote_log.batch SET written_at = now() - interval '30 days'").execute(&pool).await.unwrap();
+    let says = ["consumer retired has a backlog of 5 messages", "the backlog of retired blocks the log's retention"];
+    cli.prints(0, "status --check", &says);
+    cli.complains(1, "status --check --max-age 1h", &["consumer a has a backlog of 5 messages"]);
 }

@@ -52,6 +52,9 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     assert_eq!(counts(&report), json!({"handled": 1, "missing": 3}));
     assert_eq!(column(&report["missing"], "key"), ["b", "b"]);
     assert_eq!(counts(&cli.json("verify --since 'in 1h'")), json!({}));
+    // a verification of another period does not clear the finding
+    cli.prints(0, "status --check", &["3 events did not reach ledger"]);
+    cli.complains(1, "status --check --max-age 1h", &["3 events did not reach ledger"]);
     let (text, _) = cli.ends(1, "verify --limit 1");
     assert!(text.contains("and 2 more") && text.contains("3 events are missing."), "{text}");
 
@@ -61,6 +64,7 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     let running = ledger.start(attempts(1)).await;
     ledger.until_handled(&all).await;
     assert_eq!(counts(&cli.json("verify")), json!({"handled": 4}));
+    cli.ends(0, "status --check --max-age 1h");
     running.stop().await;
 }
 

@@ -43,6 +43,8 @@ fn state(service: &ServiceSnapshot) -> Value {
         ("stuck_flows", json!(service.stuck_flows)),
         ("incidents", json!(service.knows(Part::Incidents).then_some(&service.incidents))),
         ("pauses", json!(service.knows(Part::Pauses).then_some(&service.pauses))),
+        ("lower_bounds", json!(service.lower_bounds())),
+        ("type_limits", json!(service.knows(Part::Pauses).then_some(&service.type_limits))),
         ("partitions", json!(service.partitions)),
     ] {
         document[name] = value;

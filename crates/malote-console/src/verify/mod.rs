@@ -4,6 +4,7 @@
 mod background;
 mod progress;
 mod run;
+mod stored;
 
 pub use background::{Latest, Verified};
 pub use malote_core::{
@@ -16,9 +17,6 @@ use chrono::{DateTime, SecondsFormat, Utc};
 use malote::{StoreError, Transport, chain, topology::Topology};
 use malote_core::verify::{RECORDING_INTERVAL, Repair};
 use std::{sync::Arc, time::Duration};
-
-/// The limit of `malote replay` without `--limit`.
-const REPLAY_ROWS: u64 = 1_000;
 
 /// What to verify, and how.
 pub struct Verifier {
@@ -85,6 +83,8 @@ impl Verifier {
             let service = (self.services.len() > 1).then_some(&*repair.service);
             repair.command = (self.command)(&replay_arguments(repair), service) + " --reason TEXT";
         }
+        let notes = Box::pin(self.store(&report)).await;
+        report.notes.extend(notes);
         report
     }
 
@@ -106,7 +106,6 @@ fn replay_arguments(repair: &Repair) -> String {
     words.push(format!("--topic {}", quoted(&repair.topic)));
     words.extend(repair.to_topic.as_ref().map(|topic| format!("--to-topic {}", quoted(topic))));
     words.push(format!("--since {} --until {}", time(repair.since), time(repair.until)));
-    words.extend((repair.most > REPLAY_ROWS).then(|| format!("--limit {}", repair.most.min(u32::MAX.into()))));
     words.extend(repair.although_forgotten.then(|| "--force-expired".to_owned()));
     words.join(" ")
 }

@@ -12,6 +12,7 @@ mod deliveries;
 pub mod delivery;
 pub mod diagnosis;
 mod encoding;
+mod evidence;
 mod failover;
 mod group;
 pub mod identity;
@@ -40,6 +41,7 @@ pub use calls::*;
 pub use checkpoint::*;
 pub use deliveries::*;
 pub use encoding::*;
+pub use evidence::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
@@ -59,6 +61,7 @@ pub use stored::*;
 pub trait InternalStore:
     AnchoredOutbox
     + Calls
+    + Evidence
     + Failovers
     + Deliveries
     + HasPolls
@@ -80,6 +83,7 @@ pub trait InternalStore:
 impl<S> InternalStore for S where
     S: AnchoredOutbox
         + Calls
+        + Evidence
         + Failovers
         + Deliveries
         + HasPolls

@@ -62,8 +62,12 @@ pub struct Overview {
     pub flows: Vec<FlowStatus>,
     /// Declarations and traffic.
     pub routing: Routing,
+    /// What commands and processes have found.
+    pub stored_findings: Vec<super::StoredFinding>,
     /// Open incidents.
     pub incidents: Vec<IncidentRow>,
+    /// Paused and throttled types.
+    pub type_limits: Vec<super::TypeLimit>,
     /// Paused consumers.
     pub pauses: Vec<Pause>,
     /// The results of identity checks.

@@ -1,7 +1,8 @@
 //! The backlog of an adopted table, and warnings about rows that no claim can see.
 
 use super::Adopted;
-use malote_core::{TableStatus, inspect::Status};
+use crate::Postgres;
+use malote_core::{TableStatus, chain, inspect::Status, internal::{Evidence, diagnosis::Kind}};
 use sqlx::Row;
 use std::{
     sync::{MutexGuard, PoisonError, atomic::Ordering},
@@ -69,7 +70,7 @@ impl Adopted {
         Ok(Observation { status, counts, lacks_ids: row.try_get("lacks_ids")? })
     }
 
-    /// Records the backlog for `malote status` and the console. Publishing does not depend on it.
+    /// Records the backlog and the warning for `malote status` and the console. Publishing does not depend on it.
     async fn report_backlog(&self, status: &TableStatus) {
         if !self.names_process {
             return;
@@ -80,6 +81,12 @@ impl Adopted {
         let report: Vec<_> = [pending].into_iter().chain(oldest).collect();
         if let Err(error) = self.inner.keep_settings(&prefix, &report).await {
             tracing::warn!("{}", self.inner.failed("reporting the backlog of an adopted table", error));
+        }
+        let Some(warning) = &status.warning else { return };
+        let store = Postgres { inner: self.inner.clone() };
+        // the relay also logs the warning, and its role need not have this table
+        if let Err(error) = store.save_finding(Kind::RelayWarning, &self.name, warning).await {
+            tracing::debug!("{}", chain(&error));
         }
     }
 

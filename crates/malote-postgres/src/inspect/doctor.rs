@@ -127,13 +127,20 @@ impl Inner {
         }])
     }
 
-    async fn check_space(&self) -> Result<Vec<Finding>, sqlx::Error> {
+    pub(crate) async fn is_disk_full(&self) -> Result<bool, sqlx::Error> {
         let mut tx = self.begin().await?;
         let written = tx.execute(self.sql.doctor_space.text()).await;
         tx.rollback().await?;
-        Ok(vec![match written {
-            Ok(_) => fine("space", "a test write of 1 MiB succeeded"),
-            Err(error) if sqlstate(&error).as_deref() == Some("53100") => {
+        match written {
+            Err(error) if sqlstate(&error).as_deref() == Some("53100") => Ok(true),
+            other => other.map(|_| false),
+        }
+    }
+
+    async fn check_space(&self) -> Result<Vec<Finding>, sqlx::Error> {
+        Ok(vec![match self.is_disk_full().await {
+            Ok(false) => fine("space", "a test write of 1 MiB succeeded"),
+            Ok(true) => {
                 fault("space", "the server's disk is full: nothing can be written or handled until there is room")
             }
             Err(error) if sqlstate(&error).as_deref() == Some("42501") => {

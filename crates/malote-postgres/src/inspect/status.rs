@@ -37,6 +37,8 @@ impl Inner {
             ("backlogs", sql.status_backlogs.clone()),
             ("flows", counted(&sql.status_flows)),
             ("incidents", sql.list_incidents.with(&[("$1", &max_incidents.to_string())])),
+            ("findings", sql.list_findings.clone()),
+            ("type_limits", sql.list_type_limits.clone()),
             ("pauses", sql.list_pauses.clone()),
             ("registrations", sql.list_registrations.clone()),
         ]);
@@ -102,7 +104,9 @@ fn overview(parts: &Combined) -> Result<Overview, Unreadable> {
         backlogs: parts.all("backlogs")?,
         flows: parts.all("flows")?,
         routing: routing(parts)?,
+        stored_findings: parts.all("findings")?,
         incidents: parts.all("incidents")?,
+        type_limits: parts.all("type_limits")?,
         pauses: parts.all("pauses")?,
         registrations: parts.all("registrations")?,
     })

@@ -2,6 +2,7 @@
 
 mod calls;
 mod deliveries;
+mod evidence;
 mod identities;
 mod incidents;
 mod lanes;

@@ -11,7 +11,7 @@ use sqlx::{Row, postgres::PgRow};
 use std::time::Duration;
 
 /// Retention runs every minute, so a record that has been due for this long is held by something.
-const OVERDUE_SECONDS: f64 = 600.0;
+pub(super) const OVERDUE_SECONDS: f64 = 600.0;
 
 /// The state of a log.
 #[doc(hidden)]

@@ -46,6 +46,7 @@ statements!(LogStatements in "log/": append,
     set_closed,
     set_retention,
     status_groups,
+    status_stopped,
     status_tables,
     status_topics);
 

@@ -20,6 +20,7 @@ mod producer;
 mod publisher;
 mod receipts;
 mod retention;
+mod state;
 mod topics;
 
 pub use admin::{GroupStatus, LogStatus, TopicStatus};
@@ -30,7 +31,7 @@ use database::Database;
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked, identity::ClaimRegistry},
+    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked, diagnosis::LogState, identity::ClaimRegistry},
 };
 use std::{
     sync::{Arc, Once},
@@ -138,6 +139,10 @@ impl Transport for Log {
         _published: &'a [String],
     ) -> BoxFuture<'a, Result<Vec<Finding>, TransportError>> {
         Box::pin(async move { Ok(self.status().await?.findings) })
+    }
+
+    fn log_state(&self) -> BoxFuture<'_, Result<Option<LogState>, TransportError>> {
+        Box::pin(async move { self.0.state().await.map(Some) })
     }
 
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {

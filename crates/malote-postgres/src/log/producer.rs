@@ -1,7 +1,7 @@
 //! A relay's session, with its checkpoints; see [`Producer`].
 
 use super::{LogInner, publisher};
-use malote_core::{BoxFuture, Publisher, TransportError, internal::Producer, relay::Cursor};
+use malote_core::{BoxFuture, Publisher, TransportError, internal::{Anchor, Producer}, relay::Cursor};
 use sqlx::{Row, postgres::PgRow};
 use std::sync::Arc;
 
@@ -11,6 +11,7 @@ struct Session {
     outbox: i64,
     number: i64,
     checkpoint: Option<Cursor>,
+    anchor: Anchor,
 }
 
 pub(super) async fn begin(log: Arc<LogInner>, outbox: i64) -> Result<Arc<dyn Producer>, TransportError> {
@@ -19,7 +20,11 @@ pub(super) async fn begin(log: Arc<LogInner>, outbox: i64) -> Result<Arc<dyn Pro
         let gaps = gaps.chunks_exact(2).map(|gap| (gap[0], gap[1])).collect();
         let checkpoint = row.try_get::<Option<i64>, _>("high")?.map(|high| Cursor { high, gaps });
         let (incarnation, number) = (row.try_get("incarnation")?, row.try_get("session")?);
-        Ok(Session { log: log.clone(), incarnation, outbox, number, checkpoint })
+        let anchor = match (row.try_get("anchor_seq")?, row.try_get("anchor_id")?) {
+            (Some(seq), Some(id)) => Anchor { server: None, seq, id: Some(id) },
+            _ => Anchor::default(),
+        };
+        Ok(Session { log: log.clone(), incarnation, outbox, number, checkpoint, anchor })
     };
     let query = log.database.sql.begin_session.query().bind(outbox);
     Ok(Arc::new(log.database.query_one("reading the relay's checkpoint in the log", query, read).await?))
@@ -30,15 +35,19 @@ impl Producer for Session {
         self.checkpoint.as_ref()
     }
 
+    fn anchor(&self) -> Anchor {
+        self.anchor
+    }
+
     fn publisher(&self) -> Box<dyn Publisher> {
         publisher::start(self.log.clone(), Some(self.incarnation.clone()))
     }
 
-    fn save<'a>(&'a self, cursor: &'a Cursor) -> BoxFuture<'a, Result<bool, TransportError>> {
+    fn save_anchored<'a>(&'a self, cursor: &'a Cursor, anchor: Anchor) -> BoxFuture<'a, Result<bool, TransportError>> {
         let database = &self.log.database;
         let gaps: Vec<i64> = cursor.gaps.iter().flat_map(|(first, last)| [first, last]).collect();
         let query = database.sql.save_checkpoint.query().bind(&self.incarnation).bind(self.outbox).bind(self.number);
-        let query = query.bind(cursor.high).bind(gaps);
+        let query = query.bind(cursor.high).bind(gaps).bind(anchor.seq).bind(anchor.id);
         Box::pin(database.query_one("saving the relay's checkpoint in the log", query, |row| row.try_get(0)))
     }
 }

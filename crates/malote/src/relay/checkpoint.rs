@@ -1,10 +1,11 @@
-//! Publishes again what the log has lost; see [`malote_core::internal::rewind`].
+//! Compares the outbox with its checkpoint: publishes again what the log has lost ([`rewind`]), and reports what the outbox
+//! has lost ([`is_behind_checkpoint`]).
 
 use super::{Relay, RelayError};
 use malote_core::{
     Store,
     inspect::Replay,
-    internal::{Incident, Producer, rewind},
+    internal::{Incident, Producer, is_behind_checkpoint, rewind},
     relay::{Cursor, Ranges, Window},
 };
 use std::{sync::Arc, time::Duration};
@@ -40,7 +41,33 @@ impl<S: Store> Relay<S> {
             Some(rewound) => self.report_loss(&stored, rewound, producer.checkpoint().is_some()).await?,
             None => stored,
         };
+        if self.report_lost_commits(&*producer, &cursor).await? {
+            // at once, so that the next leader does not report it again
+            producer.save(&cursor).await?;
+        }
         Ok((Some(producer), cursor))
+    }
+
+    /// Records an incident if the database has lost rows that were published. Returns whether it has.
+    async fn report_lost_commits(&self, producer: &dyn Producer, cursor: &Cursor) -> Result<bool, RelayError> {
+        let is_reported = self.position.reported().take() == Some(cursor.high);
+        let ahead = producer.checkpoint().filter(|checkpoint| checkpoint.high > cursor.high);
+        let (Some(checkpoint), Some(store)) = (ahead, self.position.internal()) else { return Ok(false) };
+        if !is_behind_checkpoint(&store.outbox_state(producer.anchor()).await?, checkpoint) {
+            return Ok(false);
+        }
+        if is_reported {
+            return Ok(true);
+        }
+        let detail = format!(
+            "the database has lost commits whose events were published, as after a restore or a failover: its cursor is at \
+             position {}, and its checkpoint in the log at {}",
+            cursor.high, checkpoint.high
+        );
+        let service = &self.service.name;
+        tracing::error!(%service, kind = Incident::OUTBOX_REWOUND, "{detail}");
+        self.position.record(Incident::OUTBOX_REWOUND, service, detail).await?;
+        Ok(true)
     }
 
     /// Records the incident, and returns the cursor without the rows that cannot be published again.

@@ -105,11 +105,12 @@ impl StoredCursor {
         (self.dirty, self.saved_before, self.last_save) = (false, true, asked);
         let (position, lease, lease_ttl) = (position.clone(), self.lease.clone(), self.lease_ttl);
         let (producer, stored) = (self.producer.clone(), self.stored.clone());
+        let anchor = *position.anchor();
         self.saving.begin(async move {
             let mut checkpoint_failure = None;
             let cursor = match producer {
                 None => cursor,
-                Some(producer) => match tokio::time::timeout(lease_ttl / 4, producer.save(&cursor)).await {
+                Some(producer) => match tokio::time::timeout(lease_ttl / 4, producer.save_anchored(&cursor, anchor)).await {
                     Ok(Ok(true)) => cursor,
                     Ok(Ok(false)) => return Save { ticket, cursor, asked, checkpoint_failure, outcome: Ok(None) },
                     // the stored cursor must not pass the checkpoint, so only the lease is renewed

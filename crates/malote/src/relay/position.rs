@@ -18,15 +18,17 @@ pub(crate) struct Position<S> {
     store: S,
     inspect: fn(&S) -> Option<&dyn Inspect>,
     anchor: Arc<Mutex<Anchor>>,
+    /// The stored cursor's position when this process last reported lost commits.
+    reported: Arc<Mutex<Option<i64>>>,
 }
 
 impl<S: Store> Position<S> {
     /// Without an internal store, only the sequence is checked, when a lease begins.
     pub(crate) fn new(store: S, inspect: fn(&S) -> Option<&dyn Inspect>) -> Self {
-        Self { store, inspect, anchor: Arc::default() }
+        Self { store, inspect, anchor: Arc::default(), reported: Arc::default() }
     }
 
-    fn internal(&self) -> Option<&dyn InternalStore> {
+    pub(super) fn internal(&self) -> Option<&dyn InternalStore> {
         (self.inspect)(&self.store)?.internal()
     }
 
@@ -91,6 +93,7 @@ impl<S: Store> Position<S> {
             );
             tracing::error!(%service, "{detail}");
             store.record_incident(&incident(Incident::OUTBOX_REWOUND, service, detail)).await?;
+            *self.reported() = Some(state.high);
         }
         *self.anchor() = Anchor::default();
         Ok(state)
@@ -124,7 +127,11 @@ impl<S: Store> Position<S> {
         }
     }
 
-    fn anchor(&self) -> MutexGuard<'_, Anchor> {
+    pub(super) fn reported(&self) -> MutexGuard<'_, Option<i64>> {
+        self.reported.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn anchor(&self) -> MutexGuard<'_, Anchor> {
         self.anchor.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -21,18 +21,33 @@ pub(crate) struct Availability {
     doubt: Arc<Notify>,
     /// When the application last handled an event.
     last_success: watch::Sender<Option<Instant>>,
+    /// Its last overload response since then, and until when that counts.
+    overload: watch::Sender<Option<(String, Instant)>>,
     request_timeout: Duration,
 }
 
 impl Availability {
     pub(super) fn new(endpoint: Arc<dyn Endpoint>, request_timeout: Duration) -> Self {
-        let (is_up, doubt, last_success) = Default::default();
-        Self { endpoint, is_up, doubt, last_success, request_timeout }
+        let (is_up, doubt, last_success, overload) = Default::default();
+        Self { endpoint, is_up, doubt, last_success, overload, request_timeout }
     }
 
     /// The application has handled an event.
     pub(super) fn alive(&self) {
         self.last_success.send_replace(Some(Instant::now()));
+        self.overload.send_replace(None);
+    }
+
+    /// The application is overloaded, and has asked for this delay.
+    pub(super) fn overloaded(&self, delay: Duration, why: &str) {
+        // long enough for the next request to be answered
+        let until = Instant::now().checked_add(delay.saturating_add(self.request_timeout).saturating_mul(2));
+        self.overload.send_replace(until.map(|until| (why.to_owned(), until)));
+    }
+
+    /// The application's response, if it is overloaded and has handled nothing since.
+    pub(crate) fn overload(&self) -> Option<String> {
+        self.overload.borrow().clone().filter(|(_, until)| Instant::now() < *until).map(|(why, _)| why)
     }
 
     /// Returns why the application is down. One that keeps handling events is only busy if the probe times out.

@@ -208,6 +208,7 @@ impl PostgresApplication {
             }
             Response::Overloaded(delay, why) => {
                 report.load = Some(Load::RetryAfter(delay));
+                self.availability.overloaded(delay, &why);
                 Failure::defer(delay, why)
             }
             Response::TimedOut(why) => {

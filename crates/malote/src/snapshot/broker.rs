@@ -6,7 +6,7 @@ use malote_core::{
     inspect::Backlog,
     internal::{
         PartitionOwner,
-        diagnosis::{Broker, Part, ServiceSnapshot, Unknown},
+        diagnosis::{Broker, LogState, Part, ServiceSnapshot, Unknown},
         identity::TransportIdentity,
         routing::deployed_topology,
     },
@@ -43,6 +43,11 @@ impl BrokerAccess {
         request(&**transport, transport.claims()?.identity(), timeout).await.ok()?
     }
 
+    pub(super) async fn log(&self, broker: &Broker, timeout: Duration) -> Option<Result<LogState, String>> {
+        let (Self::Transport(transport), Broker::Reachable) = (self, broker) else { return None };
+        read_log(&**transport, timeout).await
+    }
+
     /// Adds each service's backlog and partition owners, if the broker is reachable.
     pub(super) async fn read_groups(
         &self,
@@ -60,6 +65,20 @@ impl BrokerAccess {
 pub(crate) async fn read_reachability(transport: &dyn Transport, timeout: Duration) -> Broker {
     // without topics, this is only a round trip
     request(transport, transport.ensure(&[]), timeout).await.map_or_else(Broker::Unreachable, |()| Broker::Reachable)
+}
+
+pub(crate) async fn read_log(transport: &dyn Transport, timeout: Duration) -> Option<Result<LogState, String>> {
+    request(transport, transport.log_state(), timeout).await.transpose()
+}
+
+/// The log knows the backlog of a stopped service even if nothing names its topics.
+pub(super) fn add_stopped_group(service: &mut ServiceSnapshot, log: &LogState) {
+    if let Some(backlog) = log.stopped.iter().find(|of| of.consumer == service.name && !service.is_backlog_live) {
+        service.backlogs.retain(|reported| reported.consumer != backlog.consumer);
+        service.backlogs.push(backlog.clone());
+        service.is_backlog_live = true;
+        service.unknown.remove(&Part::Lag);
+    }
 }
 
 /// The partition owners of a consumer group, or why they are unknown.
@@ -102,6 +121,7 @@ fn set_backlog(service: &mut ServiceSnapshot, group: &str, lag: &[PartitionBackl
         messages: lag.iter().map(|partition| partition.unread.records).sum(),
         oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     }));
+    service.partition_ages = lag.iter().filter_map(|of| Some((of.unread.topic.clone(), of.age?.as_secs_f64()))).collect();
     service.is_backlog_live = true;
 }
 

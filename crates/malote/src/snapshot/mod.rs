@@ -1,12 +1,14 @@
 //! Gathers the [`Snapshot`] for [`diagnose`](malote_core::internal::diagnosis::diagnose). No part of the public API.
 
 mod broker;
+mod parked_age;
 mod processes;
 mod service;
 mod tables;
 
 pub use broker::BrokerAccess;
-pub(crate) use broker::{Group, read_owners, read_reachability};
+pub(crate) use broker::{Group, read_log, read_owners, read_reachability};
+pub(crate) use parked_age::ParkedAge;
 pub use processes::{lease_holders, read_processes};
 pub(crate) use service::observe;
 pub use service::read_service;
@@ -32,6 +34,9 @@ pub async fn gather(
 ) -> Snapshot {
     let ((mut services, unreachable), broker) = join(services, access.state(timeout)).await;
     access.read_groups(&broker, &mut services, topology, timeout).await;
-    let transport = access.identity(&broker, timeout).await;
-    Snapshot { services, unreachable, broker, transport, ..Snapshot::default() }
+    let (transport, log) = join(access.identity(&broker, timeout), access.log(&broker, timeout)).await;
+    if let Some(Ok(log)) = &log {
+        services.iter_mut().for_each(|service| broker::add_stopped_group(service, log));
+    }
+    Snapshot { services, unreachable, broker, transport, log, ..Snapshot::default() }
 }

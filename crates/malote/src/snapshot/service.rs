@@ -5,11 +5,12 @@ use super::{
     processes::{processes, silent_consumers},
     read_processes,
 };
+use crate::{Clock as _, SystemClock};
 use malote_core::{
     StoreError, chain,
-    inspect::{Inspect, Status},
+    inspect::{ConsumerProcess, Inspect, Status},
     internal::{
-        Overview,
+        Overview, processes_ignoring_limits,
         diagnosis::{Part, ServiceSnapshot, Unknown},
     },
 };
@@ -26,7 +27,30 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     let mut service = complete(name, store, store.status().await?).await?;
     let added = super::tables::add_backlogs(store, &mut service).await;
     known(&mut service.unknown, Part::AdoptedTables, added);
+    // beyond the cap, a store estimates by positions, which may be too high
+    service.status.outbox.pending = service.status.outbox.pending.min(Status::COUNTED + 1);
+    if service.sum(|consumer| consumer.parked_messages) > 0 {
+        add_waits(store, &mut service).await;
+    }
+    if !service.type_limits.is_empty() {
+        let settings = store.settings(ConsumerProcess::PREFIX).await;
+        let settings = known(&mut service.unknown, Part::Processes, settings).unwrap_or_default();
+        let earlier = processes_ignoring_limits(&settings, SystemClock.now());
+        service.ignoring_limits = earlier.iter().map(|of| format!("pid {} on {}", of.pid, of.host)).collect();
+    }
     Ok(service)
+}
+
+async fn add_waits(store: &dyn Inspect, service: &mut ServiceSnapshot) {
+    let unknown = &mut service.unknown;
+    let Some(store) = store.internal() else {
+        unknown.insert(Part::Waits, Unknown::Unavailable("not supported by its store"));
+        return;
+    };
+    service.waits = known(unknown, Part::Waits, store.parked_waits(Status::COUNTED as u32 + 1).await).unwrap_or_default();
+    if service.waits.iter().map(|wait| wait.keys).sum::<u64>() > Status::COUNTED {
+        unknown.insert(Part::Waits, Unknown::Unavailable("only the first 100,000 keys are examined"));
+    }
 }
 
 /// Like [`read_service`], without adopted tables, and in one query if possible. Otherwise calls `heartbeat` on the way.
@@ -36,7 +60,7 @@ pub(crate) async fn observe(
     heartbeat: impl Fn(),
 ) -> Result<ServiceSnapshot, StoreError> {
     if let Some(polls) = store.internal().and_then(|store| store.polls()) {
-        match polls.overview(MAX_ROWS).await {
+        match polls.overview(MAX_ROWS + 1).await {
             Ok(overview) => return Ok(with_details(store, from_overview(name, overview)).await),
             // separate queries show which part is unreadable
             Err(error) => tracing::debug!(service = name, "the combined status query failed: {}", chain(&error)),
@@ -54,6 +78,8 @@ fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
         suspended,
         settings,
         table_relays,
+        type_limits,
+        stored_findings,
         backlogs,
         flows,
         routing,
@@ -66,6 +92,8 @@ fn from_overview(name: &str, overview: Overview) -> ServiceSnapshot {
         name,
         status,
         processes,
+        type_limits,
+        stored_findings,
         backlogs,
         unhandled,
         suspended,
@@ -93,10 +121,12 @@ async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<Ser
     service.flows = known(unknown, Part::Flows, store.flows().await).unwrap_or_default();
     match store.internal() {
         Some(store) => {
-            service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS).await).unwrap_or_default();
+            service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS + 1).await).unwrap_or_default();
+            service.type_limits = known(unknown, Part::Pauses, store.type_limits().await).unwrap_or_default();
             service.pauses = known(unknown, Part::Pauses, store.pauses().await).unwrap_or_default();
             service.routing = known(unknown, Part::Routing, store.routing().await).unwrap_or_default();
             service.registrations = known(unknown, Part::Identities, store.registrations().await).unwrap_or_default();
+            service.stored_findings = known(unknown, Part::StoredFindings, store.stored_findings().await).unwrap_or_default();
             let suspended = store.suspended(Status::COUNTED as u32 + 1).await;
             service.suspended = known(unknown, Part::Suspended, suspended).unwrap_or_default();
         }
@@ -110,6 +140,8 @@ async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<Ser
 
 /// Adds what is read only if a flow is stuck or a consumer paused.
 async fn with_details(store: &dyn Inspect, mut service: ServiceSnapshot) -> ServiceSnapshot {
+    service.has_more_incidents = service.incidents.len() > MAX_ROWS as usize;
+    service.incidents.truncate(MAX_ROWS as usize);
     let unknown = &mut service.unknown;
     if service.flows.iter().any(|of| of.stuck > 0) {
         service.stuck_flows = known(unknown, Part::Flows, store.stuck_flows(MAX_ROWS).await).unwrap_or_default();

@@ -150,6 +150,33 @@ async fn nothing_is_resent_or_reported_without_a_loss<S: TestStore>(scene: Scene
     stop_all(running).await;
 }
 
+/// After a crash only the cursor is behind the checkpoint. After a restore the rows are gone, or others have their positions.
+async fn only_an_outbox_that_has_lost_published_rows_is_an_incident<S: TestStore>(scene: Scene<S>) {
+    let set_sequence = match std::any::type_name::<S>().contains("Sqlite") {
+        true => "update sqlite_sequence set seq = 2 where name = 'malote_outbox'",
+        false => "select setval('malote.outbox_seq_seq', 2)",
+    };
+    let publish_until = async |last: i64| {
+        let relay = scene.relay().await;
+        scene.publish(last - 1..last).await;
+        relay.stop().await;
+    };
+    scene.ask(0..4).await;
+    publish_until(5).await;
+    for (is_restored, rows) in [(false, 5), (true, 9), (true, 2), (false, 3)] {
+        scene.asker.execute("update malote.relay set high = 2, saved_high = 2 where name = 'asker'").await;
+        if is_restored {
+            scene.asker.execute("delete from malote.outbox where seq > 2").await;
+            scene.asker.execute(set_sequence).await;
+            scene.ask(2..rows).await;
+        }
+        publish_until(rows + 1).await;
+        let incidents = scene.asker.count("select count(*) from malote.incident where kind = 'outbox-rewound'").await;
+        assert_eq!(incidents, i64::from(is_restored), "with {rows} rows");
+        scene.asker.execute("delete from malote.incident").await;
+    }
+}
+
 macro_rules! on_each_store {
     ($($name:ident)+) => {
         mod sqlite {
@@ -174,6 +201,7 @@ on_each_store! {
     processes_that_were_down_lose_and_repeat_nothing
     an_empty_log_gets_the_outbox_and_what_is_gone_is_reported
     nothing_is_resent_or_reported_without_a_loss
+    only_an_outbox_that_has_lost_published_rows_is_an_incident
 }
 
 /// Rows of an adopted table, published by a relay that checks the log when it starts.

@@ -171,3 +171,42 @@ fn each_alarm_has_its_paragraph() {
     }
     assert!(paragraphs.is_empty(), "no such alarms: {:?}", paragraphs.keys());
 }
+
+/// With the test above, each kind thus has a rule, a test of that rule and a runbook.
+#[test]
+fn an_alarm_covers_every_kind_of_finding_that_needs_attention() {
+    use malote_core::internal::diagnosis::{Kind, Severity};
+    let rules = read("deploy/prometheus/malote.rules.yml");
+    // a series after `unless` suppresses an alarm
+    let triggers = rules.split("expr:").skip(1).filter_map(|rule| rule.split("labels:").next()?.split("unless").next());
+    let triggers: String = triggers.collect();
+    let matchers = triggers.split("malote_findings{kind=").skip(1).filter_map(|rest| rest.split('"').nth(1));
+    let mut named: BTreeSet<&str> = matchers.flat_map(|kinds| kinds.split('|')).collect();
+    for kind in Kind::ALL.iter().filter(|kind| kind.severity() > Severity::Info) {
+        let own_metric = match kind {
+            Kind::OutboxLag => "malote_outbox_oldest_age_seconds",
+            Kind::ScheduledLate => "malote_scheduled_late_seconds",
+            Kind::CircuitBreaker => "malote_suspended_keys",
+            Kind::DeadLetters => "malote_dead_letters",
+            Kind::StuckSagas => r#"malote_sagas{status="stuck"}"#,
+            Kind::StuckFlows => "malote_stuck_flows",
+            Kind::NoRelay => "malote_relay_leader",
+            Kind::Backlog => "malote_backlog_oldest_age_seconds",
+            Kind::Parked => "malote_parked_oldest_age_seconds",
+            Kind::NoHandler => "malote_unhandled_oldest_age_seconds",
+            Kind::PendingActions => "malote_saga_open_acts",
+            Kind::OldTransaction => "malote_oldest_transaction_age_seconds",
+            Kind::LargeWal => "malote_sqlite_wal_bytes",
+            _ => {
+                assert!(named.remove(kind.as_str()), "no alarm covers {kind:?}");
+                continue;
+            }
+        };
+        assert!(triggers.contains(own_metric), "no alarm covers {kind:?}");
+    }
+    assert!(named.is_empty(), "no such findings: {named:?}");
+    let manual = read("docs/operating/cli.md");
+    for kind in Kind::ALL {
+        assert!(manual.contains(&format!("`{}`", kind.as_str())), "the manual does not list {kind:?}");
+    }
+}

@@ -32,7 +32,8 @@ pub struct Check {
     pub since: Option<Moment>,
     /// Also check the scheduled, parked and dead messages in this database; may be repeated
     ///
-    /// Without a URL: the database in MALOTE_STORE, or those of the services in malote.toml.
+    /// Without a URL: the database in MALOTE_STORE, or those of the services in malote.toml. If the role may write, errors are
+    /// stored as a finding of `malote status` for a day, or until a check passes.
     #[arg(long, value_name = "URL", num_args = 0..=1, default_missing_value = "")]
     pub store: Vec<String>,
     /// PostgreSQL schema of malote's tables [default: malote]

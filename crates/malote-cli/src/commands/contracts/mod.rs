@@ -51,7 +51,7 @@ impl Check {
         checker.run();
         for store in &self.store {
             let database = DatabaseArgs::at(Some(store.clone()).filter(|url| !url.is_empty()), self.schema.clone());
-            stored::check(&mut checker, &database).await?;
+            stored::check(&mut checker, &database, waivers).await?;
         }
         let mut report = checker.report;
         report.waive(waivers);

@@ -1,18 +1,21 @@
 //! Checks the messages that wait in a database against the schemas that are going to read them.
 
 use super::{
-    finding::{Finding, Subject, named},
+    finding::{Finding, Severity, Subject, named},
+    report::Report,
     pairs::{Checker, consumes},
     routes::is_internal,
 };
 use crate::{
     connect::database::DatabaseArgs,
     output::{CommandError, count},
+    settings::model::Waiver,
+    shared::findings,
 };
 use malote::StoreError;
 use malote_core::{
     GivenUpBy, from_json,
-    internal::{InternalStore, StoredRecord},
+    internal::{InternalStore, StoredRecord, diagnosis::Kind},
     wire,
 };
 use serde_json::Value;
@@ -48,7 +51,7 @@ struct Scan<'c, 'm> {
     not_events: u64,
 }
 
-pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs) -> Result<(), CommandError> {
+pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs, waivers: &[Waiver]) -> Result<(), CommandError> {
     for (name, url) in database.services().await? {
         // before a deployment, the tables may be those of the earlier release
         let store = url.open_any().await.map_err(|why| CommandError::new(&name, why))?;
@@ -62,7 +65,9 @@ pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs) -> Result
         let Scan { groups, not_events, .. } = scan;
         let report = &mut checker.report;
         report.checked.databases += 1;
-        report.findings.extend(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
+        let found = Vec::from_iter(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
+        Box::pin(findings::store(&name, &url, Kind::ContractViolation, &summaries(&found, waivers), &|_| true)).await;
+        report.findings.extend(found);
         if not_events > 0 {
             report.notes.push(format!(
                 "not checked in {name}, because erased or not an event: {}",
@@ -71,6 +76,17 @@ pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs) -> Result
         }
     }
     Ok(())
+}
+
+/// For `malote status`: the first error that is not waived, and the number of all.
+fn summaries(found: &[Finding], waivers: &[Waiver]) -> BTreeMap<String, String> {
+    let mut report = Report { findings: found.to_vec(), ..Report::default() };
+    report.waive(waivers);
+    report.findings.retain(|finding| finding.severity == Severity::Error);
+    let errors = count(report.findings.len() as u64, "error");
+    BTreeMap::from_iter(report.findings.first().map(|Finding { subject, message, .. }| {
+        ("stored".to_owned(), format!("the last contract check had {errors}, the first for {}: {message}", subject.event))
+    }))
 }
 
 impl Scan<'_, '_> {

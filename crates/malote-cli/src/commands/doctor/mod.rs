@@ -1,6 +1,7 @@
 //! `malote doctor`: checks databases, their settings and malote's tables in them, and the broker.
 
 mod broker;
+mod stored;
 #[cfg(not(files_only))]
 mod table;
 
@@ -19,6 +20,7 @@ use malote_console::secrets::redacted;
 /// Check the database and the broker: connections, versions, rights, settings
 ///
 /// Exits with 1 if there is a fault, and with 2 if a database is unreachable. A check that could not be made is a warning.
+/// If the role may write, faults are stored as findings of `malote status` until their checks pass.
 #[derive(clap::Args)]
 pub struct Args {
     /// The broker to check: postgres://…, kafka://…, or embedded:PATH [default: relay.transport in malote.toml]
@@ -61,6 +63,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     findings.sort_by_key(|of| std::cmp::Reverse(of.row.grade));
     let worst = findings.first().map_or(Severity::Fine, |of| of.row.grade);
     list(&args.database, &findings, results.several, true, args.json)?;
+    Box::pin(stored::store(&args.database, &findings)).await?;
     Ok(match worst {
         _ if !results.failed.is_empty() => Exit::Error,
         Severity::Fault => Exit::Wrong,

@@ -5,7 +5,7 @@ use crate::{
     output::{plain, quoted},
 };
 use malote_console::{secrets::redacted, text::arguments};
-use malote_core::internal::diagnosis::{Command, Finding, Severity};
+use malote_core::internal::diagnosis::{Command, Finding, Kind, Severity};
 use std::env;
 
 /// Writes findings, with commands that reach the same databases as this call.
@@ -43,20 +43,22 @@ impl Printer<'_> {
     pub fn commands(&self, finding: &Finding) -> Vec<String> {
         let service = finding.service.as_deref().filter(|_| self.several);
         let command = |Command { words, is_for_service }: &Command| match arguments(words) {
+            line if line == "doctor" && finding.kind == Kind::DoctorFault => self.database.command(&self.with_transport(&line), service),
             line if *is_for_service => self.database.command(&line, service),
-            line if line == "verify" => self.unfiltered.command(&self.verify(), None),
+            line if words[0] == "log" => format!("malote {}", self.with_transport(&line)),
+            line if ["verify", "consumer"].contains(&&*words[0]) => self.unfiltered.command(&self.with_transport(&line), None),
             line => self.unfiltered.command(&line, None),
         };
         finding.commands.iter().map(command).collect()
     }
 
-    /// `verify` with this call's transport. A URL with a login or with settings may hold secrets, and is not repeated.
-    fn verify(&self) -> String {
+    /// Adds this call's transport. A URL with a login or with settings may hold secrets, and is not repeated.
+    fn with_transport(&self, line: &str) -> String {
         // MALOTE_TRANSPORT applies to the next command, too
         match self.transport.filter(|url| env::var("MALOTE_TRANSPORT").ok().as_deref() != Some(*url)) {
-            Some(url) if url.contains(['@', '=']) => "verify --transport URL".to_owned(),
-            Some(url) => format!("verify --transport {}", quoted(url)),
-            None => "verify".to_owned(),
+            Some(url) if url.contains(['@', '=']) => format!("{line} --transport URL"),
+            Some(url) => format!("{line} --transport {}", quoted(url)),
+            None => line.to_owned(),
         }
     }
 }

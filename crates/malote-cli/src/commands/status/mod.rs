@@ -10,11 +10,12 @@ use crate::{
     settings,
 };
 use malote::{
+    StoreError,
     snapshot::{BrokerAccess, gather, read_service},
     topology::Topology,
 };
 use malote_console::documents;
-use malote_core::internal::diagnosis::{Finding, Kind, Limits, ServiceSnapshot, Severity, Snapshot, diagnose};
+use malote_core::internal::diagnosis::{Finding, Kind, Limits, Part, ServiceSnapshot, Severity, Snapshot, Unknown, diagnose};
 use std::time::Duration;
 
 /// The time limit of a request to the broker.
@@ -28,9 +29,12 @@ pub struct Args {
     /// Critical findings are an open incident, a stopped relay, an unreachable broker, and whatever exceeds the limits below.
     #[arg(long)]
     check: bool,
-    /// Maximum age of an unpublished event, and maximum delay of a scheduled message
-    #[arg(long, value_name = "AGE", default_value = "60s", value_parser = when::age, requires = "check")]
-    max_age: Duration,
+    /// Maximum age of a waiting message, wherever it waits; recommended for monitoring
+    ///
+    /// Pauses, throttles and deferrals are exempt. Missing events and a full disk also fail the check. Without this option the
+    /// limit is 60s, and outside strict mode it applies only to unpublished, scheduled and suspended messages.
+    #[arg(long, value_name = "AGE", value_parser = when::age, requires = "check")]
+    max_age: Option<Duration>,
     /// Maximum number of dead letters per service
     #[arg(long, value_name = "N", default_value_t = 0, requires = "check")]
     max_dead: u64,
@@ -52,10 +56,14 @@ pub struct Args {
 }
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
-    let snapshot = args.snapshot().await?;
+    let mut snapshot = Box::pin(args.snapshot()).await?;
+    let (unfiltered, selected) = args.database.unfiltered().await?;
+    if let (Some(_), Some(Ok(log))) = (selected, &mut snapshot.log) {
+        // the backlogs of other consumers were not asked for
+        log.stopped.clear();
+    }
     let findings = diagnose(&snapshot);
     let several = snapshot.services.len() + snapshot.unreachable.len() > 1;
-    let (unfiltered, _) = args.database.unfiltered().await?;
     let transport = args.transport.as_deref();
     let printer = findings::Printer { database: &args.database, unfiltered: &unfiltered, transport, several };
     if args.json {
@@ -82,13 +90,26 @@ impl Args {
             Ok(None) => (BrokerAccess::None, Topology::default()),
             Err(error) => (BrokerAccess::Failed(error.to_string()), Topology::default()),
         };
-        let results = self.database.query(async |store: &Store| read_service("", store.inspect()).await).await?;
+        let results = self.database.query(async |store: &Store| self.read(store).await).await?;
         let named = |ServiceRow { service, row }| ServiceSnapshot { name: service, ..row };
         let services = results.answers.into_iter().map(named).collect();
         let unreachable = results.failed.into_iter().map(|failed| (failed.service, failed.row)).collect();
         let snapshot = gather(async { (services, unreachable) }, &broker, &topology, clock::timeout(BROKER_TIMEOUT));
-        let limits = Limits { age: self.max_age, dead: self.max_dead, stuck: self.max_stuck };
+        let (age, is_age_explicit) = (self.max_age.unwrap_or(Limits::default().age), self.max_age.is_some());
+        let limits = Limits { age, is_age_explicit, dead: self.max_dead, stuck: self.max_stuck };
         Ok(Snapshot { limits, strict_mode: settings::is_strict_mode(), ..snapshot.await })
+    }
+
+    async fn read(&self, store: &Store) -> Result<ServiceSnapshot, StoreError> {
+        let mut service = read_service("", store.inspect()).await?;
+        let checks_disk = self.check && (self.max_age.is_some() || settings::is_strict_mode());
+        if let Some(store) = store.inspect().internal().filter(|_| checks_disk) {
+            match store.is_disk_full().await {
+                Ok(is_full) => service.is_disk_full = is_full,
+                Err(_) => _ = service.unknown.insert(Part::Disk, Unknown::Unavailable("a test write is not possible")),
+            }
+        }
+        Ok(service)
     }
 
     /// Standard error says why a check fails, and what the figures of a JSON document lack.

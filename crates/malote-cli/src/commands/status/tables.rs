@@ -1,7 +1,7 @@
 //! The tables above the findings. `?` stands for a figure that is unknown.
 
 use crate::output::{self, Cell, Color, age, bad, counted, plain};
-use malote::saga::Status;
+use malote::{inspect::Backlog, saga::Status};
 use malote_console::text::{owners, sagas as sagas_in};
 use malote_core::internal::diagnosis::{BACKLOG_SECONDS, Broker, ServiceSnapshot, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +35,7 @@ fn row(service: &ServiceSnapshot, broker: &Broker) -> Vec<Cell> {
         output::text(&service.name),
         match service.knows_pending() {
             false => Cell::new("?"),
-            true => with(Cell::new(status.outbox.pending), " for", status.outbox.oldest_seconds),
+            true => with(counted(status.outbox.pending), " for", status.outbox.oldest_seconds),
         },
         match () {
             () if is_stopped => Cell::new("stopped").fg(Color::Red),
@@ -51,15 +51,17 @@ fn row(service: &ServiceSnapshot, broker: &Broker) -> Vec<Cell> {
     ]
 }
 
-/// Counts only backlogs that have lasted for more than a moment, or belong to a paused consumer.
+/// Shows the age once the backlog has lasted for more than a moment. `+` marks a figure from the consumer's last report.
 fn backlog(service: &ServiceSnapshot, broker: &Broker) -> Cell {
-    let lasting = service.backlogs.iter();
-    let lasting = lasting.filter(|of| of.oldest_seconds > BACKLOG_SECONDS || service.is_paused(&of.consumer));
-    let oldest = lasting.clone().map(|of| of.oldest_seconds).fold(0.0, f64::max);
-    let (text, color) = match lasting.map(|of| of.messages).sum::<u64>() {
+    let is_lasting = |of: &&Backlog| of.oldest_seconds > BACKLOG_SECONDS || service.is_paused(&of.consumer);
+    let oldest = service.backlogs.iter().filter(is_lasting).map(|of| of.oldest_seconds).reduce(f64::max);
+    // a brief backlog has probably gone since its report
+    let current = service.backlogs.iter().filter(|of| service.is_backlog_live || is_lasting(of));
+    let (messages, mark) = (current.map(|of| of.messages).sum::<u64>(), if service.is_backlog_live { "" } else { "+" });
+    let (text, color) = match oldest {
         _ if !service.knows_backlog(broker) => ("?".to_owned(), None),
-        0 => ("0".to_owned(), None),
-        messages => (format!("{messages} for {}", age(oldest)), Some(Color::Red)),
+        None => (format!("{messages}{mark}"), None),
+        Some(oldest) => (format!("{messages}{mark} for {}", age(oldest)), Some(Color::Red)),
     };
     match service.pauses.is_empty() {
         true => color.into_iter().fold(Cell::new(text), Cell::fg),
@@ -70,12 +72,13 @@ fn backlog(service: &ServiceSnapshot, broker: &Broker) -> Cell {
 /// Sagas by definition, version and status.
 fn sagas(service: &ServiceSnapshot) -> impl Iterator<Item = Vec<Cell>> {
     service.status.sagas.iter().map(|of| {
+        let count = Cell::new(sagas_in(of.count, of.status));
         vec![
             output::text(&service.name),
             output::text(&of.definition),
             Cell::new(of.version),
             Cell::new(of.status.as_str()),
-            if of.status == Status::Stuck { bad(of.count) } else { Cell::new(sagas_in(of.count, of.status)) },
+            if of.status == Status::Stuck { count.fg(Color::Red) } else { count },
             Cell::new(if of.status.is_final() { "-".into() } else { age(of.oldest_seconds) }),
         ]
     })

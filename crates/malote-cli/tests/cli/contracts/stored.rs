@@ -39,6 +39,7 @@ async fn stored_messages_are_checked_against_the_new_release<S: TestStore>(cli: 
     let expected =
         ["1 scheduled message in ", "2 parked messages in ", "1 dead letter in ", "`n` is out of range", "3 errors."];
     cli.prints(1, check, &expected);
+    cli.prints(0, "status", &["the last contract check had 3 errors"]);
     cli.ends(0, "contracts check flow.json");
 
     release(&cli, Some(json!({ "properties": { "key": { "enum": ["k"] } } })));

@@ -1,5 +1,8 @@
 //! The output of the diagnosis.
 
+use crate::internal::StoredFinding;
+use std::time::Duration;
+
 /// Something that needs attention, or that was not checked. Its texts are not escaped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
@@ -7,7 +10,7 @@ pub struct Finding {
     pub service: Option<String>,
     /// What it is about.
     pub kind: Kind,
-    /// That of its kind, or a warning if it is within the [limits](super::Limits). Strict mode may raise it.
+    /// That of its kind, or a warning if it is within the [limits](super::Limits). Strict mode or an explicit age may raise it.
     pub severity: Severity,
     /// What was found, with its figures.
     pub summary: String,
@@ -102,6 +105,12 @@ kinds! {
     OutboxStopped = "outbox_stopped", Critical;
     /// An open incident.
     Incident = "incident", Critical;
+    /// The last verification found that events are missing.
+    MissingEvents = "missing_events", Warning;
+    /// The PostgreSQL log takes no records.
+    LogClosed = "log_closed", Warning;
+    /// A check of `malote doctor` has failed.
+    DoctorFault = "doctor_fault", Warning;
     /// A type is published on a topic that its consumer does not read.
     MisroutedEvent = "misrouted_event", Critical;
     /// A sidecar does not deliver a type that its service declares.
@@ -132,6 +141,14 @@ kinds! {
     DifferentTransports = "different_transports", Warning;
     /// No process publishes the service's events.
     NoRelay = "no_relay", Warning;
+    /// A background task of a running process keeps failing.
+    TaskFailing = "task_failing", Warning;
+    /// A sidecar's application answers 429 or 503 with `Retry-After`.
+    Overloaded = "overloaded", Warning;
+    /// The relay of an existing table cannot see some rows.
+    RelayWarning = "relay_warning", Warning;
+    /// The last contract check rejected stored messages.
+    ContractViolation = "contract_violation", Warning;
     /// A subscription matches none of the events that it was probably meant for.
     UnmatchedSubscription = "unmatched_subscription", Warning;
     /// A published type or its topic is not declared.
@@ -140,6 +157,10 @@ kinds! {
     SettingsWarning = "settings_warning", Warning;
     /// A consumer is paused.
     Paused = "paused", Warning;
+    /// An operator has paused a type.
+    TypePaused = "type_paused", Warning;
+    /// An operator has throttled a type.
+    TypeThrottled = "type_throttled", Warning;
     /// No member of the consumer group owns a partition.
     UnownedPartitions = "unowned_partitions", Warning;
     /// A consumer is behind.
@@ -152,6 +173,8 @@ kinds! {
     NoSagaCode = "no_saga_code", Warning;
     /// Operators' actions on sagas are not executed yet.
     PendingActions = "pending_actions", Warning;
+    /// The PostgreSQL log keeps expired records.
+    RetentionBlocked = "retention_blocked", Warning;
     /// A transaction has been open for long.
     OldTransaction = "old_transaction", Warning;
     /// SQLite's write-ahead log is large.
@@ -160,6 +183,18 @@ kinds! {
     NewerTables = "newer_tables", Warning;
     /// Something cannot be checked in this setup.
     NotChecked = "not_checked", Info;
+}
+
+impl Kind {
+    /// How long a stored finding of this kind lasts; `None` if it lasts until its check passes.
+    pub fn lifetime(self) -> Option<Duration> {
+        match self {
+            Self::TaskFailing | Self::Overloaded | Self::RelayWarning => Some(StoredFinding::RENEWAL * 3),
+            // the checked release may never be deployed
+            Self::ContractViolation => Some(Duration::from_secs(86_400)),
+            _ => None,
+        }
+    }
 }
 
 impl Finding {

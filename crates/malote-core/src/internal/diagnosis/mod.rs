@@ -9,15 +9,21 @@
 //! Whatever could not be read is a finding too, so an empty result means that everything was checked. The findings of
 //! `malote doctor` are another type, [`inspect::Finding`](crate::inspect::Finding).
 
+mod bounds;
 mod finding;
 mod identity;
+mod log;
 mod routing;
 mod rules;
 mod snapshot;
+mod stored;
 #[cfg(test)]
 mod tests;
+mod waits;
 
+pub use bounds::*;
 pub use finding::*;
+pub use log::LogState;
 pub use snapshot::*;
 
 use std::cmp::Reverse;
@@ -32,6 +38,7 @@ pub fn diagnose(snapshot: &Snapshot) -> Vec<Finding> {
     let mut findings = Vec::from_iter(rules::broker(snapshot));
     findings.extend(snapshot.unreachable.iter().map(|(service, why)| rules::database(service, why)));
     findings.extend(identity::findings(snapshot));
+    findings.extend(log::findings(snapshot));
     for service in &snapshot.services {
         findings.extend(rules::service(service, snapshot));
     }

@@ -1,10 +1,10 @@
 //! One function for each kind of finding. A symptom with a known cause points to that cause, or is left out.
 
 use super::{
-    BACKLOG_SECONDS, Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown,
+    at_least, stored, waits, Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown,
 };
 use crate::internal::{
-    Incident, IncidentRow, Pause,
+    Incident, IncidentRow, Pause, TypeLimit,
     text::{age, count},
 };
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const LATE_SECONDS: f64 = 60.0;
 const OLD_TRANSACTION_SECONDS: f64 = 60.0;
 const LARGE_WAL_BYTES: u64 = 256 << 20;
+/// From this many dead letters or stuck sagas on, an action on all of them is suggested.
+const MANY: u64 = 10;
 /// How many overdue flows get a command.
 const NAMED_FLOWS: usize = 3;
 
@@ -35,29 +37,30 @@ pub(super) fn database(service: &str, why: &str) -> Finding {
     Finding { service: Some(service.to_owned()), ..finding.command(&["doctor"]) }
 }
 
-pub(super) fn service(service: &ServiceSnapshot, Snapshot { broker, limits, .. }: &Snapshot) -> Vec<Finding> {
+pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Finding> {
+    let limits = &snapshot.limits;
     let stopped = outbox_stopped(service);
     let is_stopped = stopped.is_some();
     let single = [
         stopped,
         down(service),
         no_relay(service).filter(|_| !is_stopped),
-        outbox_lag(service, broker, limits).filter(|_| !is_stopped),
+        outbox_lag(service, snapshot).filter(|_| !is_stopped),
         scheduled_late(service, limits),
         dead_letters(service, limits),
         stuck_sagas(service, limits),
         stuck_flows(service, limits),
         unowned_partitions(service),
-        parked(service),
         pending_actions(service),
     ];
     let findings = single.into_iter().flatten();
     let findings = findings
         .chain(service.incidents.iter().filter(|row| !row.incident.needs_reset()).map(incident))
         .chain(service.pauses.iter().map(|pause| paused(service, pause)))
-        .chain(circuit_breakers(service, limits))
-        .chain(backlogs(service, broker))
-        .chain(no_handler(service))
+        .chain(service.type_limits.iter().map(|limit| type_limit(service, limit)))
+        .chain(more_incidents(service))
+        .chain(waits::findings(service, snapshot))
+        .chain(stored::findings(service, snapshot))
         .chain(no_saga_code(service))
         .chain(upkeep(service))
         .chain(unknown(service));
@@ -90,6 +93,12 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = match kind.as_str() {
         Incident::FAILURE_COMMITTED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
+        Incident::OUTBOX_REWOUND => finding
+            .advice(
+                "Consumers may have handled events whose transactions this database has lost. Reconcile its data with \
+                 theirs, verify, then resolve the incident.",
+            )
+            .global_command(&["verify"]),
         // without a period: a loss precedes its incident by an unknown time
         _ => finding
             .advice("Events may be missing. Verify, replay what is missing, then resolve the incident.")
@@ -97,6 +106,14 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     };
     let finding = finding.command(&["resolve", &id.to_string(), "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Incident(*id)), ..finding }
+}
+
+fn more_incidents(service: &ServiceSnapshot) -> Option<Finding> {
+    let listed = service.incidents.len();
+    service.has_more_incidents.then(|| {
+        Finding::new(Kind::Incident, format!("more than {listed} incidents are open; the oldest {listed} are listed"))
+            .command(&["resolve", "--all", "--dry-run"])
+    })
 }
 
 fn has_standalone_relay(service: &ServiceSnapshot) -> bool {
@@ -144,16 +161,17 @@ fn delay(seconds: Option<f64>, limits: &Limits, finding: impl FnOnce(String) -> 
     Some(finding(age(seconds)).warning_if(seconds <= limit))
 }
 
-fn outbox_lag(service: &ServiceSnapshot, broker: &Broker, limits: &Limits) -> Option<Finding> {
+fn outbox_lag(service: &ServiceSnapshot, Snapshot { broker, log, limits, .. }: &Snapshot) -> Option<Finding> {
     let advice = match broker {
         Broker::Unreachable(_) => "Publishing resumes when the broker is back.",
+        _ if matches!(log, Some(Ok(log)) if log.is_closed) => "The log is closed.",
         _ if !service.processes.publish() => "No relay is running.",
         Broker::NotChecked => "A relay is running. Check the broker, and the relay's log.",
         Broker::Reachable => "A relay is running and the broker is reachable. Check the relay's log.",
     };
     let outbox = &service.status.outbox;
     delay(outbox.oldest_seconds, limits, |age| {
-        let summary = format!("{}, the oldest for {age}", count(outbox.pending, "unpublished event"));
+        let summary = format!("{}, the oldest for {age}", at_least(outbox.pending, "unpublished event"));
         let finding = Finding::new(Kind::OutboxLag, summary).advice(advice);
         // the command does not list the rows of an adopted table
         let is_adopted = outbox.pending > 0 && outbox.last == 0;
@@ -172,20 +190,26 @@ fn scheduled_late(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding>
 }
 
 fn undecided(n: u64, what: &str) -> String {
-    format!("{} need{} a decision", count(n, what), if n == 1 { "s" } else { "" })
+    format!("{} need{} a decision", at_least(n, what), if n == 1 { "s" } else { "" })
 }
 
 fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let (dead, held) = (service.dead_letters(), service.sum(|consumer| consumer.held_keys));
-    let held = if held > 0 { format!("; {} held until then", count(held, "key")) } else { String::new() };
+    let held = if held > 0 { format!("; {} held until then", at_least(held, "key")) } else { String::new() };
     let finding = Finding::new(Kind::DeadLetters, undecided(dead, "dead letter") + &held);
-    (dead > 0).then(|| finding.command(&["dead", "list"]).warning_if(dead <= limits.dead))
+    let finding = match dead {
+        0 => return None,
+        1..MANY => finding.command(&["dead", "list"]),
+        _ => finding.command(&["dead", "list", "--group"]).command(&["dead", "redrive", "--all", "--dry-run"]),
+    };
+    Some(finding.warning_if(dead <= limits.dead))
 }
 
 fn stuck_sagas(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let stuck = service.stuck_sagas();
-    let finding = Finding::new(Kind::StuckSagas, undecided(stuck, "stuck saga"));
-    (stuck > 0).then(|| finding.command(&["saga", "list", "--stuck"]).warning_if(stuck <= limits.stuck))
+    let finding = Finding::new(Kind::StuckSagas, undecided(stuck, "stuck saga")).command(&["saga", "list", "--stuck"]);
+    let finding = if stuck < MANY { finding } else { finding.command(&["saga", "retry", "--stuck", "--dry-run"]) };
+    (stuck > 0).then(|| finding.warning_if(stuck <= limits.stuck))
 }
 
 fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
@@ -194,7 +218,7 @@ fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let oldest = overdue().filter_map(|of| of.oldest_seconds).fold(0.0, f64::max);
     let kinds = overdue().map(|of| of.kind.as_str()).collect::<Vec<_>>().join(", ");
     let summary =
-        format!("{} that began with {kinds}; the oldest began {} ago", count(stuck, "overdue flow"), age(oldest));
+        format!("{} that began with {kinds}; the oldest began {} ago", at_least(stuck, "overdue flow"), age(oldest));
     let finding = Finding::new(Kind::StuckFlows, summary).warning_if(stuck + service.stuck_sagas() <= limits.stuck);
     // the cause is often in another service
     let named = service.stuck_flows.iter().take(NAMED_FLOWS);
@@ -214,6 +238,19 @@ fn paused(service: &ServiceSnapshot, Pause { consumer, at, actor, reason }: &Pau
     Finding { subject: Some(Subject::Consumer(consumer.clone())), ..finding }
 }
 
+fn type_limit(service: &ServiceSnapshot, TypeLimit { consumer, kind, limits, at, actor, reason }: &TypeLimit) -> Finding {
+    let summary = format!("{kind} of consumer {consumer} was {limits} by {actor} at {}: {reason}", time(*at));
+    let finding = match limits.paused {
+        true => Finding::new(Kind::TypePaused, summary).command(&["resume", consumer, "--type", kind, "--reason", "TEXT"]),
+        false => Finding::new(Kind::TypeThrottled, summary)
+            .command(&["consumer", "limit", consumer, "--type", kind, "--remove", "--reason", "TEXT"]),
+    };
+    match service.ignoring_limits.as_slice() {
+        [] => finding,
+        processes => finding.advice(format!("Processes of an earlier release ignore this: {}.", processes.join(", "))),
+    }
+}
+
 fn unowned_partitions(service: &ServiceSnapshot) -> Option<Finding> {
     let all = service.partitions.as_ref().filter(|_| !service.is_down() && !service.is_paused(&service.name))?;
     let unowned: Vec<_> = all.iter().filter(|partition| partition.member.is_none()).collect();
@@ -224,60 +261,9 @@ fn unowned_partitions(service: &ServiceSnapshot) -> Option<Finding> {
     (!unowned.is_empty()).then(|| Finding::new(Kind::UnownedPartitions, summary).advice(advice))
 }
 
-fn backlogs(service: &ServiceSnapshot, broker: &Broker) -> Vec<Finding> {
-    // the last report only ages while the broker is away
-    if matches!(broker, Broker::Unreachable(_)) {
-        return Vec::new();
-    }
-    let advice = match service.is_down() {
-        true => "The service is not running.",
-        false if super::identity::awaits_choice(service) => "The consumer is held back.",
-        false => {
-            "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, or a \
-             sidecar's application is down. The service's /ready and its log name the error. If there is none, \
-             look for slow handlers or add processes."
-        }
-    };
-    let behind = service.backlogs.iter().filter(|of| of.oldest_seconds > BACKLOG_SECONDS);
-    let findings = behind.filter(|of| !service.is_paused(&of.consumer)).map(|of| {
-        let (messages, oldest) = (count(of.messages, "message"), age(of.oldest_seconds));
-        let summary = format!("consumer {} has a backlog of {messages}, the oldest for {oldest}", of.consumer);
-        Finding::new(Kind::Backlog, summary).advice(advice)
-    });
-    findings.collect()
-}
-
-fn parked(service: &ServiceSnapshot) -> Option<Finding> {
-    let parked = service.sum(|consumer| consumer.parked_messages);
-    let oldest = service.status.consumers.iter().filter_map(|of| of.oldest_parked_seconds).fold(0.0, f64::max);
-    let summary = format!("{} parked for a later attempt, the oldest for {}", count(parked, "message"), age(oldest));
-    (parked > 0).then(|| Finding::new(Kind::Parked, summary).command(&["parked"]))
-}
-
-fn circuit_breakers(service: &ServiceSnapshot, limits: &Limits) -> impl Iterator<Item = Finding> {
-    service.suspended.iter().map(|of| {
-        let (keys, oldest) = (count(of.keys, "key"), age(of.oldest_seconds));
-        let summary =
-            format!("the circuit breaker of {} has suspended {keys}, the oldest for {oldest}: {}", of.kind, of.cause);
-        Finding::new(Kind::CircuitBreaker, summary)
-            .advice("Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.")
-            .command(&["parked", "--class", "suspended"])
-            .warning_if(of.oldest_seconds <= limits.age.as_secs_f64())
-    })
-}
-
-fn no_handler(service: &ServiceSnapshot) -> impl Iterator<Item = Finding> {
-    service.unhandled.iter().map(|of| {
-        let (keys, oldest) = (count(of.keys, "key"), age(of.oldest_seconds));
-        Finding::new(Kind::NoHandler, format!("no process handles {}: {keys} parked, the oldest for {oldest}", of.kind))
-            .advice("Start a release that has the handler.")
-            .command(&["parked", "--class", "unhandled"])
-    })
-}
-
 fn pending_actions(service: &ServiceSnapshot) -> Option<Finding> {
     let actions = service.status.open_acts;
-    let finding = Finding::new(Kind::PendingActions, format!("{} not executed yet", count(actions, "saga action")));
+    let finding = Finding::new(Kind::PendingActions, format!("{} not executed yet", at_least(actions, "saga action")));
     (actions > 0).then(|| finding.advice("Check that a process with the saga's code runs."))
 }
 
@@ -293,7 +279,7 @@ fn no_saga_code(service: &ServiceSnapshot) -> impl Iterator<Item = Finding> {
             Some(of) => format!("for {}", age(of.seen_seconds)),
             None => "so far".to_owned(),
         };
-        let sagas = count(sagas, "saga");
+        let sagas = at_least(sagas, "saga");
         let summary =
             format!("{sagas} of {name} version {version} cannot continue: no process has run this version {since}");
         Some(Finding::new(Kind::NoSagaCode, summary).advice("Start a release that has this version."))

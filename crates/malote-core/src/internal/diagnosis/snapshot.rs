@@ -1,9 +1,10 @@
 //! The input of the diagnosis.
 
+use super::{Kind, LogState};
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
     internal::{
-        IncidentRow, PartitionOwner, Pause, SuspendedType,
+        IncidentRow, ParkedWait, TypeLimit, StoredFinding, PartitionOwner, Pause, SuspendedType,
         identity::{Registration, TransportIdentity},
         routing::Routing,
     },
@@ -23,6 +24,8 @@ pub struct Snapshot {
     pub broker: Broker,
     /// The identity of the configured transport, if known.
     pub transport: Option<TransportIdentity>,
+    /// The state of the PostgreSQL log, or why it is unknown; `None` for other transports.
+    pub log: Option<Result<LogState, String>>,
     /// What is tolerated.
     pub limits: Limits,
     /// Whether suspected mistakes are critical, whatever the services declare.
@@ -34,6 +37,11 @@ impl Snapshot {
     pub fn is_strict(&self, service: &ServiceSnapshot) -> bool {
         self.strict_mode || service.routing.latest().map(|declaration| declaration.strict_mode).min() == Some(true)
     }
+
+    /// Whether [`Limits::age`] applies to a service's messages wherever they wait.
+    pub fn limits_all_waits(&self, service: &ServiceSnapshot) -> bool {
+        self.limits.is_age_explicit || self.is_strict(service)
+    }
 }
 
 /// Up to these limits, a finding is only a warning.
@@ -41,6 +49,8 @@ impl Snapshot {
 pub struct Limits {
     /// The age of an unpublished event, and the delay of a scheduled message.
     pub age: Duration,
+    /// Whether the caller has chosen `age`. It then also applies to backlogs and parked messages.
+    pub is_age_explicit: bool,
     /// Dead letters per service.
     pub dead: u64,
     /// Stuck sagas and flows per service, together.
@@ -49,7 +59,7 @@ pub struct Limits {
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { age: Duration::from_secs(60), dead: 0, stuck: 0 }
+        Self { age: Duration::from_secs(60), is_age_explicit: false, dead: 0, stuck: 0 }
     }
 }
 
@@ -79,10 +89,18 @@ pub struct ServiceSnapshot {
     pub backlogs: Vec<Backlog>,
     /// Whether the backlog comes from the broker, rather than from the service's last report.
     pub is_backlog_live: bool,
+    /// The topic of each partition with a live backlog, and the age of that in seconds.
+    pub partition_ages: Vec<(String, f64)>,
     /// Parked messages that no process has a handler for.
     pub unhandled: Vec<UnhandledType>,
     /// Messages that circuit breakers have suspended.
     pub suspended: Vec<SuspendedType>,
+    /// What its parked keys wait for; empty unless it was read.
+    pub waits: Vec<ParkedWait>,
+    /// What other commands and its processes have found.
+    pub stored_findings: Vec<StoredFinding>,
+    /// Whether a check has found its disk full.
+    pub is_disk_full: bool,
     /// Overdue and late flows, counted by type.
     pub flows: Vec<FlowStatus>,
     /// The flows that are overdue for longest.
@@ -91,8 +109,14 @@ pub struct ServiceSnapshot {
     pub routing: Routing,
     /// Its open incidents.
     pub incidents: Vec<IncidentRow>,
+    /// Whether more incidents are open than are listed.
+    pub has_more_incidents: bool,
     /// Its paused consumers.
     pub pauses: Vec<Pause>,
+    /// Its paused and throttled types.
+    pub type_limits: Vec<TypeLimit>,
+    /// The processes of earlier releases, which ignore those.
+    pub ignoring_limits: Vec<String>,
     /// Paused consumers that the running service does not have, such as a former name.
     pub ineffective_pauses: Vec<String>,
     /// The identity checks of the services that run on its database.
@@ -108,7 +132,7 @@ pub struct ServiceSnapshot {
 pub enum Part {
     /// [`ServiceSnapshot::incidents`].
     Incidents,
-    /// [`ServiceSnapshot::pauses`].
+    /// [`ServiceSnapshot::pauses`] and [`ServiceSnapshot::type_limits`].
     Pauses,
     /// [`ServiceSnapshot::suspended`].
     Suspended,
@@ -122,6 +146,12 @@ pub enum Part {
     Routing,
     /// [`ServiceSnapshot::registrations`].
     Identities,
+    /// [`ServiceSnapshot::waits`].
+    Waits,
+    /// [`ServiceSnapshot::stored_findings`].
+    StoredFindings,
+    /// [`ServiceSnapshot::is_disk_full`].
+    Disk,
     /// The backlog on the broker.
     Lag,
     /// [`ServiceSnapshot::partitions`].
@@ -142,6 +172,9 @@ impl Part {
             Self::Flows => "overdue flows",
             Self::Routing => "declarations",
             Self::Identities => "identities",
+            Self::Waits => "the age of parked messages",
+            Self::StoredFindings => "stored findings",
+            Self::Disk => "disk space",
             Self::Lag => "consumer lag",
             Self::Owners => "partition owners",
             Self::AdoptedTables => "the backlog of an existing table",
@@ -196,6 +229,11 @@ impl ServiceSnapshot {
     /// Whether this part was read.
     pub fn knows(&self, part: Part) -> bool {
         !self.unknown.contains_key(&part)
+    }
+
+    /// Whether a sidecar has reported that its application is overloaded.
+    pub fn is_overloaded(&self) -> bool {
+        self.stored_findings.iter().any(|stored| stored.kind == Kind::Overloaded.as_str())
     }
 
     /// Whether it is known that no process of the service runs.

@@ -2,8 +2,8 @@
 
 use super::{Kind::*, *};
 use crate::{
-    inspect::{Backlog, ConsumerStatus, FlowStatus, LeaderProcess, RelayStatus},
-    internal::{Incident, IncidentRow, PartitionOwner, Pause},
+    inspect::{Backlog, ConsumerStatus, FlowStatus, LeaderProcess, RelayStatus, Status, UnhandledType},
+    internal::{Incident, IncidentRow, ParkedWait, TypeLimit, StoredFinding, SuspendedType, PartitionOwner, Pause},
 };
 use chrono::DateTime;
 use std::time::Duration;
@@ -98,7 +98,7 @@ fn what_was_not_read_is_a_finding() {
 
 #[test]
 fn limits_turn_findings_into_warnings_but_never_an_incident() {
-    let tolerant: Change = |s| s.limits = Limits { age: Duration::from_secs(61), dead: 2, stuck: 2 };
+    let tolerant: Change = |s| s.limits = Limits { age: Duration::from_secs(61), dead: 2, stuck: 2, ..s.limits };
     for change in [UNPUBLISHED, LATE, DEAD, OVERDUE] {
         assert_eq!(findings(&[change])[0].severity, Severity::Critical);
         assert_eq!(findings(&[change, tolerant])[0].severity, Severity::Warning);
@@ -124,4 +124,124 @@ fn the_backlog_of_a_paused_consumer_is_known_only_from_the_broker() {
     assert!(!snapshot.services[0].knows_backlog(&Broker::NotChecked));
     snapshot.services[0].is_backlog_live = true;
     assert!(snapshot.services[0].knows_backlog(&Broker::Reachable));
+}
+
+const OLD: Duration = Duration::from_secs(61);
+const EXPLICIT: Change = |s| s.limits.is_age_explicit = true;
+const STRICT: Change = |s| s.strict_mode = true;
+const OLD_BACKLOG: Change = |s| {
+    s.services[0].backlogs.push(Backlog { consumer: "ledger".into(), messages: 5, oldest_seconds: 61.0 });
+};
+const RETRYING: Change = |s| {
+    s.services[0].status.consumers.push(ConsumerStatus { parked_messages: 1, ..ConsumerStatus::default() });
+    s.services[0].waits.push(ParkedWait { consumer: "ledger".into(), kind: Some("paid".into()), age: OLD, ..ParkedWait::default() });
+};
+const UNHANDLED: Change = |s| {
+    let (consumer, kind) = ("ledger".into(), "paid".into());
+    s.services[0].unhandled.push(UnhandledType { consumer, kind, keys: 1, oldest_seconds: 61.0 });
+};
+const SUSPENDED: Change = |s| {
+    let (consumer, kind, cause) = ("ledger".into(), "paid".into(), "refused".into());
+    s.services[0].suspended.push(SuspendedType { consumer, kind, keys: 1, oldest_seconds: 61.0, cause });
+};
+
+fn fails(changes: &[Change]) -> bool {
+    findings(changes).iter().any(|finding| finding.severity == Severity::Critical)
+}
+
+fn store(snapshot: &mut Snapshot, kind: Kind) {
+    let (kind, subject, summary) = (kind.as_str().into(), "ledger".into(), "found".into());
+    snapshot.services[0].stored_findings.push(StoredFinding { kind, subject, summary, age: OLD });
+}
+
+#[test]
+fn an_explicit_age_or_strict_mode_limits_every_wait_except_in_a_pause() {
+    let table = [(OLD_BACKLOG, false), (RETRYING, false), (UNHANDLED, false), (SUSPENDED, true), (LATE, true)];
+    for (n, (wait, fails_by_default)) in table.into_iter().enumerate() {
+        assert_eq!(fails(&[wait]), fails_by_default, "row {n}");
+        for mode in [EXPLICIT, STRICT] {
+            assert!(fails(&[wait, mode]), "row {n}");
+            assert!(!fails(&[wait, mode, |s| s.limits.age = OLD]), "row {n}");
+            assert!(!fails(&[wait, mode, PAUSED]), "row {n}");
+        }
+    }
+}
+
+#[test]
+fn a_deferral_is_exempt_unless_it_is_overdue_or_caused_by_overload() {
+    let deferred: Change = |s| s.services[0].waits[0].is_deferred = true;
+    assert!(!fails(&[EXPLICIT, RETRYING, deferred]));
+    assert!(fails(&[EXPLICIT, RETRYING, deferred, |s| s.services[0].waits[0].overdue = OLD]));
+    assert!(fails(&[EXPLICIT, RETRYING, deferred, |s| store(s, Overloaded)]));
+}
+
+#[test]
+fn the_log_and_stored_findings_are_warnings_by_default() {
+    fn log(snapshot: &mut Snapshot) -> &mut LogState {
+        snapshot.log.insert(Ok(LogState::default())).as_mut().unwrap()
+    }
+    let table: [(Change, Kind, Severity); 8] = [
+        (|s| log(s).is_closed = true, LogClosed, Severity::Warning),
+        (|s| log(s).blocking.push(("mail".into(), "paid".into())), RetentionBlocked, Severity::Warning),
+        (|s| log(s).expired_seconds = Some(700.0), RetentionBlocked, Severity::Warning),
+        (|s| log(s).stopped.push(Backlog { oldest_seconds: 61.0, ..Default::default() }), Kind::Backlog, Severity::Warning),
+        (|s| s.log = Some(Err("denied".into())), Unreadable, Severity::Unknown),
+        (|s| store(s, MissingEvents), MissingEvents, Severity::Critical),
+        (|s| store(s, DoctorFault), DoctorFault, Severity::Warning),
+        (|s| s.services[0].is_disk_full = true, DoctorFault, Severity::Critical),
+    ];
+    let found = |changes: &[Change]| Vec::from_iter(findings(changes).iter().map(|of| (of.kind, of.severity)));
+    for (change, kind, with_explicit_age) in table {
+        assert_eq!(found(&[change]), [(kind, Severity::Warning)]);
+        assert_eq!(found(&[change, EXPLICIT]), [(kind, with_explicit_age)]);
+    }
+}
+
+#[test]
+fn every_capped_count_is_marked() {
+    const N: u64 = Status::COUNTED + 1;
+    let table: [(Change, Change, &str); 8] = [
+        (UNPUBLISHED, |s| s.services[0].status.outbox.pending = N, "/outbox/pending"),
+        (DEAD, |s| s.services[0].status.consumers[0].dead = N, "/consumers/0/dead"),
+        (DEAD, |s| s.services[0].status.consumers[0].held_keys = N, "/consumers/0/held_keys"),
+        (DEAD, |s| s.services[0].status.relay_dead = N, "/relay_dead"),
+        (RETRYING, |s| s.services[0].status.consumers[0].parked_messages = N, "/consumers/0/parked_keys"),
+        (UNHANDLED, |s| s.services[0].unhandled[0].keys = N, "/unhandled/0/keys"),
+        (SUSPENDED, |s| s.services[0].suspended[0].keys = N, "/suspended/0/keys"),
+        (OVERDUE, |s| s.services[0].flows[0].stuck = N, "/flows"),
+    ];
+    for (few, many, pointer) in table {
+        let mut snapshot = healthy();
+        for (change, is_marked) in [(few, false), (many, true)] {
+            change(&mut snapshot);
+            assert_eq!(diagnose(&snapshot)[0].summary.contains("at least"), is_marked, "{pointer}");
+            assert_eq!(snapshot.services[0].lower_bounds().iter().any(|at| at == pointer), is_marked, "{pointer}");
+        }
+    }
+}
+
+#[test]
+fn a_pause_exempts_only_its_type_and_a_throttle_only_its_topic() {
+    let throttled: Change = |s| {
+        let (consumer, kind, actor, reason) = ("ledger".into(), "paid".into(), "ana".into(), "load".into());
+        let (limits, at) = (Default::default(), DateTime::UNIX_EPOCH);
+        s.services[0].type_limits.push(TypeLimit { consumer, kind, limits, at, actor, reason });
+        s.services[0].partition_ages.push(("paid".into(), 61.0));
+    };
+    let paused: Change = |s| s.services[0].type_limits[0].limits.paused = true;
+    let limited: Change = |s| s.services[0].waits[0].class = Some(crate::Class::Limited.as_str().into());
+    let table: [(&[Change], bool); 9] = [
+        (&[OLD_BACKLOG], false),
+        (&[OLD_BACKLOG, UNOWNED], true),
+        (&[OLD_BACKLOG, paused], true),
+        (&[OLD_BACKLOG, |s| s.services[0].partition_ages.push(("other".into(), 61.0))], true),
+        (&[RETRYING], true),
+        (&[RETRYING, limited], false),
+        (&[RETRYING, limited, DOWN], true),
+        (&[RETRYING, paused], false),
+        (&[RETRYING, paused, |s| s.services[0].waits[0].kind = Some("other".into())], true),
+    ];
+    for (n, (changes, expected)) in table.into_iter().enumerate() {
+        assert_eq!(fails(&[&[EXPLICIT, throttled], changes].concat()), expected, "row {n}");
+    }
 }

@@ -60,7 +60,7 @@ fn file(store: &Sqlite) -> Finding {
     }
 }
 
-fn space(store: &Sqlite) -> Finding {
+pub(in crate::store) fn space(store: &Sqlite) -> Finding {
     let folder = store.0.path.parent().filter(|path| !path.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let free = match rustix::fs::statvfs(folder) {
         Ok(stats) => stats.f_bavail.saturating_mul(stats.f_frsize),

@@ -1,7 +1,7 @@
 //! Operator queries and actions. Queries block no writer; actions take the write lock in short steps.
 
 mod acts;
-mod doctor;
+pub(super) mod doctor;
 mod letters;
 mod list;
 mod redrive;

@@ -85,7 +85,7 @@ impl<S: ServiceStore> Consumer<S> {
         let crashed = self.retry_store(|| Box::pin(take())).await?;
         if crashed.contains(&true) && !partitions.crash_logged {
             partitions.crash_logged = true;
-            tracing::info!(service = %service.name, "a previous process crashed; the messages that it had started are handled separately");
+            tracing::info!(service = %service.name, "took over partitions from a process that is still running or did not stop cleanly");
         }
         for ((partition, assignment), crashed) in taken.into_iter().zip(assignments).zip(crashed) {
             let suspects = if crashed { service.settings.batch } else { 0 };

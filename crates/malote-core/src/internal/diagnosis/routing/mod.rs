@@ -14,8 +14,6 @@ use crate::{
 };
 use std::collections::BTreeMap;
 
-/// The default limit of `malote replay`.
-const REPLAY_ROWS: u64 = 1_000;
 /// How many skipped or undeclared types are named.
 const NAMED_TYPES: usize = 10;
 const DELIVER_ALL: &str = "Remove `types` and `commands` from the sidecar's settings, and --type and --command from its \
@@ -67,11 +65,11 @@ fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>) -> Vec<Findin
         Finding::new(Kind::UndeliveredType, summary).advice(DELIVER_ALL).warning_if(true)
     });
     let warnings = consumer.latest.warnings.iter().map(|warning| Finding::new(Kind::SettingsWarning, warning));
-    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(system, consumer.name(), *mismatch, rows));
+    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer.name(), *mismatch, rows));
     missed.chain(undelivered).chain(warnings).collect()
 }
 
-fn missed_events(system: &System<'_>, consumer: &str, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
+fn missed_events(consumer: &str, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
     let EventType { name: subscribed, topic: read } = mismatch.subscription;
     let nearest = rows.iter().min_by_key(|row| distance(subscribed, &row.event.name))?;
     let EventType { name, topic } = &nearest.event;
@@ -110,10 +108,7 @@ fn missed_events(system: &System<'_>, consumer: &str, mismatch: Mismatch<'_>, ro
             return Some(Finding::new(Kind::NotChecked, summary).advice(advice));
         }
     };
-    // all types of the topic, which keeps their order; with room for events that are not counted yet
-    let published = system.traffic(Activity::Published).filter(|row| row.event.topic == *topic);
-    let events = published.chain(rows.iter().copied()).fold(0, |sum, row| row.events.saturating_add(sum));
-    let limit = (events.min(u64::from(u32::MAX / 4)) * 2).next_multiple_of(REPLAY_ROWS).to_string();
+    // all types of the topic, which keeps their order
     let mut replay = vec!["replay", "--consumer", consumer, "--topic", topic];
     let finding = match mismatch.cause {
         Cause::Topic { .. } => {
@@ -122,9 +117,6 @@ fn missed_events(system: &System<'_>, consumer: &str, mismatch: Mismatch<'_>, ro
         }
         _ => Finding::new(kind, summary).advice(advice + " Then replay what was skipped."),
     };
-    if events > REPLAY_ROWS / 2 {
-        replay.extend(["--limit", &limit]);
-    }
     replay.extend(["--reason", "TEXT"]);
     Some(finding.global_command(&replay))
 }

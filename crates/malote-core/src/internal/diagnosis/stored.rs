@@ -1,0 +1,33 @@
+//! Findings that other commands and running processes have stored.
+
+use super::{Finding, Kind, ServiceSnapshot, Snapshot};
+use crate::internal::{StoredFinding, text::age};
+
+pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Finding> {
+    let limits_all_waits = snapshot.limits_all_waits(service);
+    let full = service.is_disk_full.then(|| {
+        Finding::new(Kind::DoctorFault, "the database's disk is full")
+            .advice("Nothing can be published or handled until there is room.")
+            .critical_if(limits_all_waits)
+    });
+    full.into_iter().chain(service.stored_findings.iter().map(|stored| finding(stored, limits_all_waits))).collect()
+}
+
+fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
+    let kind = Kind::ALL.iter().copied().find(|kind| kind.as_str() == stored.kind).unwrap_or(Kind::NewerTables);
+    let finding = Finding::new(kind, format!("{} (found {} ago)", stored.summary, age(stored.age.as_secs_f64())));
+    match kind {
+        Kind::MissingEvents => finding
+            .advice("Verify, run the printed replay, and verify again to clear this finding.")
+            .global_command(&["verify"])
+            // a lost event waits for ever
+            .critical_if(limits_all_waits),
+        Kind::DoctorFault => finding.advice("Fix it, and repeat the check to clear this finding.").command(&["doctor"]),
+        Kind::ContractViolation => finding
+            .advice("Do not deploy the checked release until `malote contracts check --store` passes."),
+        Kind::TaskFailing => finding.advice("Fix the cause. The task recovers without a restart."),
+        Kind::Overloaded => finding
+            .advice("Deliveries resume when it accepts requests. Add capacity, or throttle with `malote consumer limit`."),
+        _ => finding,
+    }
+}

@@ -1,0 +1,109 @@
+//! What the diagnosis reads from a store beyond its status.
+
+use super::diagnosis::Kind;
+use crate::{
+    Class, StoreError,
+    inspect::InspectFuture,
+    rows::{Columns, FromRow, Unreadable},
+};
+use std::{collections::BTreeMap, time::Duration};
+
+/// Stored findings, and checks that are too costly for every poll.
+pub trait Evidence {
+    /// Returns the stored findings that have not expired.
+    fn stored_findings(&self) -> InspectFuture<'_, Vec<StoredFinding>>;
+    /// Stores a finding, or replaces the one of this kind and subject. It expires after [`Kind::lifetime`].
+    fn save_finding<'a>(&'a self, kind: Kind, subject: &'a str, summary: &'a str) -> InspectFuture<'a, ()>;
+    /// Deletes a finding, and all that have expired.
+    fn remove_finding<'a>(&'a self, kind: Kind, subject: &'a str) -> InspectFuture<'a, ()>;
+    /// Groups up to `limit` parked keys by what their first message waits for.
+    fn parked_waits(&self, limit: u32) -> InspectFuture<'_, Vec<ParkedWait>>;
+    /// Whether the disk is known to be full. PostgreSQL needs a test write for that.
+    fn is_disk_full(&self) -> InspectFuture<'_, bool>;
+}
+
+/// What another command or a running process has found.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoredFinding {
+    /// The name of a [`Kind`]. A later release may store others.
+    pub kind: String,
+    /// What it concerns, such as a consumer or a task.
+    pub subject: String,
+    /// What was found.
+    pub summary: String,
+    /// How long ago that was.
+    pub age: Duration,
+}
+
+impl StoredFinding {
+    /// How often a process stores a finding again while it applies.
+    pub const RENEWAL: Duration = Duration::from_secs(30);
+}
+
+impl FromRow for StoredFinding {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { kind: row.get("kind")?, subject: row.get("subject")?, summary: row.get("summary")?, age: row.get("age")? })
+    }
+}
+
+/// Stores the result of a check: saves the summaries in `found` by subject, and deletes the findings of other subjects that
+/// `has_passed`. Only reads if there is nothing to save or delete.
+///
+/// # Errors
+/// When the store fails, or the role may not write.
+pub async fn store_result(
+    store: &dyn super::InternalStore,
+    kind: Kind,
+    found: &BTreeMap<String, String>,
+    has_passed: &(dyn Fn(&str) -> bool + Sync),
+) -> Result<(), StoreError> {
+    for (subject, summary) in found {
+        store.save_finding(kind, subject, summary).await?;
+    }
+    for stored in store.stored_findings().await? {
+        if stored.kind == kind.as_str() && !found.contains_key(&stored.subject) && has_passed(&stored.subject) {
+            store.remove_finding(kind, &stored.subject).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Parked keys whose first messages wait for the same reason.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ParkedWait {
+    /// Their consumer.
+    pub consumer: String,
+    /// The type of those messages, if it is readable.
+    pub kind: Option<String>,
+    /// The class of their last failure.
+    pub class: Option<String>,
+    /// Whether they were deferred or throttled, and have never failed.
+    pub is_deferred: bool,
+    /// The number of keys.
+    pub keys: u64,
+    /// How long the oldest has been parked.
+    pub age: Duration,
+    /// How long the earliest next attempt is overdue.
+    pub overdue: Duration,
+}
+
+impl ParkedWait {
+    /// Whether their last failure has this class.
+    pub fn is(&self, class: Class) -> bool {
+        self.class.as_deref() == Some(class.as_str())
+    }
+}
+
+impl FromRow for ParkedWait {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            consumer: row.get("consumer")?,
+            kind: row.get("type")?,
+            class: row.get("class")?,
+            is_deferred: row.get("is_deferred")?,
+            keys: row.get("keys")?,
+            age: row.get("age")?,
+            overdue: row.get::<Option<Duration>>("overdue")?.unwrap_or_default(),
+        })
+    }
+}

@@ -1,0 +1,74 @@
+//! Stores what only this process knows, such as why a task fails, so that the diagnosis reports it.
+//!
+//! A healthy process runs no statement here. The findings of one that has ended expire.
+
+use crate::{Health, Service, State, relay::this_process};
+use malote_core::{
+    ServiceStore, StoreError, chain,
+    internal::{InternalStore, StoredFinding, diagnosis::Kind},
+};
+use std::{collections::BTreeMap, convert::Infallible};
+use tokio::time::{Instant, sleep};
+
+/// The parts whose failures the diagnosis cannot derive from the database.
+const TASKS: [&str; 8] = ["relay", "consumer", "retries", "application", "endpoint", "timers", "sagas", "janitor"];
+/// A problem is stored once so many polls in a row have seen it.
+const POLLS: u32 = 3;
+
+/// A finding's kind and subject. The replicas of a service share it.
+type Key = (Kind, String);
+
+#[derive(Default)]
+struct Problem {
+    polls: u32,
+    saved_at: Option<Instant>,
+}
+
+pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) -> Infallible {
+    let Some(store) = service.store.internal() else { return std::future::pending().await };
+    let mut known = BTreeMap::new();
+    loop {
+        sleep(service.settings.timing.observer_poll).await;
+        if let Err(error) = update(store, &mut known, current(service, health)).await {
+            // the problem itself is logged, and is often that the database is down
+            tracing::debug!(service = %service.name, "{}", chain(&error));
+        }
+    }
+}
+
+fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<Key, String> {
+    let (name, parts, mut found) = (&service.name, health.parts(), BTreeMap::new());
+    for task in TASKS {
+        let part = format!("{name} {task}");
+        if let Some(State::Failing(why)) = parts.get(&part) {
+            let summary = format!("`{part}` is failing on {}: {why}", this_process().host);
+            found.insert((Kind::TaskFailing, part), summary);
+        }
+    }
+    if let Some(why) = service.application.as_ref().and_then(|application| application.availability().overload()) {
+        found.insert((Kind::Overloaded, name.to_string()), format!("deliveries to {name} are slowed or paused: {why}"));
+    }
+    found
+}
+
+async fn update(
+    store: &dyn InternalStore,
+    known: &mut BTreeMap<Key, Problem>,
+    current: BTreeMap<Key, String>,
+) -> Result<(), StoreError> {
+    let ended = Vec::from_iter(known.extract_if(.., |key, _| !current.contains_key(key)));
+    for ((kind, subject), problem) in ended {
+        if problem.saved_at.is_some() {
+            store.remove_finding(kind, &subject).await?;
+        }
+    }
+    for ((kind, subject), summary) in current {
+        let problem = known.entry((kind, subject.clone())).or_default();
+        problem.polls = problem.polls.saturating_add(1);
+        if problem.polls >= POLLS && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
+            store.save_finding(kind, &subject, &summary).await?;
+            problem.saved_at = Some(Instant::now());
+        }
+    }
+    Ok(())
+}
