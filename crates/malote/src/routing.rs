@@ -13,7 +13,10 @@ use malote_core::{
     topology::ServiceTopology,
 };
 use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicI64, Ordering::Relaxed},
+    },
     time::Instant,
 };
 use tokio::sync::watch;
@@ -22,11 +25,12 @@ use tokio::sync::watch;
 pub(crate) struct TrafficMeter {
     service: Arc<str>,
     counter: Mutex<TrafficCounter>,
+    resent_until: AtomicI64,
 }
 
 impl TrafficMeter {
     pub(crate) fn new(service: &str) -> Arc<Self> {
-        Arc::new(Self { service: service.into(), counter: Mutex::default() })
+        Arc::new(Self { service: service.into(), counter: Mutex::default(), resent_until: AtomicI64::new(0) })
     }
 
     fn counter(&self) -> MutexGuard<'_, TrafficCounter> {
@@ -50,8 +54,15 @@ impl TrafficMeter {
         }
     }
 
-    pub(crate) fn count_published(&self, batch: &[Envelope]) {
-        self.count(batch.iter().map(|event| {
+    /// The rows up to this position were counted before. Counting them again would revive a repaired routing mistake.
+    pub(crate) fn set_resent_until(&self, position: i64) {
+        self.resent_until.store(position, Relaxed);
+    }
+
+    /// Counts rows of the outbox, each with its position.
+    pub(crate) fn count_published<'e>(&self, rows: impl Iterator<Item = (i64, &'e Envelope)>) {
+        let resent_until = self.resent_until.load(Relaxed);
+        self.count(rows.filter(|(position, _)| *position > resent_until).map(|(_, event)| {
             let is_replay = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
             (if is_replay { Activity::Replayed } else { Activity::Published }, &*event.topic, &*event.kind)
         }));

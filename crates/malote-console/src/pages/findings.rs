@@ -19,7 +19,8 @@ const SAMPLES: usize = 3;
 
 /// A card for each finding. Only says that all is clear if nothing was found and nothing failed to be read.
 pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
-    let (notes, mut findings): (Vec<_>, Vec<_>) = findings.iter().partition(|finding| finding.severity == Severity::Info);
+    let (notes, mut findings): (Vec<_>, Vec<_>) =
+        findings.iter().partition(|finding| finding.severity == Severity::Info);
     let verification = super::verify::brief(visit);
     findings.retain(|finding: &&Finding| finding.kind != Kind::MissingEvents || verification.card.is_none());
     html! {

@@ -42,7 +42,12 @@ impl StoredFinding {
 
 impl FromRow for StoredFinding {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self { kind: row.get("kind")?, subject: row.get("subject")?, summary: row.get("summary")?, age: row.get("age")? })
+        Ok(Self {
+            kind: row.get("kind")?,
+            subject: row.get("subject")?,
+            summary: row.get("summary")?,
+            age: row.get("age")?,
+        })
     }
 }
 

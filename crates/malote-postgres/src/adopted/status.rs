@@ -2,7 +2,11 @@
 
 use super::Adopted;
 use crate::Postgres;
-use malote_core::{TableStatus, chain, inspect::Status, internal::{Evidence, diagnosis::Kind}};
+use malote_core::{
+    TableStatus, chain,
+    inspect::Status,
+    internal::{Evidence, diagnosis::Kind},
+};
 use sqlx::Row;
 use std::{
     sync::{MutexGuard, PoisonError, atomic::Ordering},

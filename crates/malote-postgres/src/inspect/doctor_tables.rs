@@ -68,8 +68,9 @@ impl Inner {
         };
         let (present, usable) = (tables_that_are("there")?, tables_that_are("usable")?);
         let has_dead_letters = |tables: &[&str]| DEAD_LETTER_TABLES.iter().all(|table| tables.contains(table));
-        let has_no_more =
-            usable.iter().all(|table| ["setting", "incident", "finding"].contains(table) || DEAD_LETTER_TABLES.contains(table));
+        let has_no_more = usable
+            .iter()
+            .all(|table| ["setting", "incident", "finding"].contains(table) || DEAD_LETTER_TABLES.contains(table));
         if !(has_no_more && (is_known || has_dead_letters(&usable))) {
             return Ok(None);
         }

@@ -1,7 +1,11 @@
 //! A relay's session, with its checkpoints; see [`Producer`].
 
 use super::{LogInner, publisher};
-use malote_core::{BoxFuture, Publisher, TransportError, internal::{Anchor, Producer}, relay::Cursor};
+use malote_core::{
+    BoxFuture, Publisher, TransportError,
+    internal::{Anchor, Producer},
+    relay::Cursor,
+};
 use sqlx::{Row, postgres::PgRow};
 use std::sync::Arc;
 

@@ -39,8 +39,9 @@ impl<S: Store> Relay<S> {
         let producer = transport.producer(id).await?;
         let cursor = match rewind(&stored, producer.checkpoint().unwrap_or(&Cursor::default())) {
             Some(rewound) => self.report_loss(&stored, rewound, producer.checkpoint().is_some()).await?,
-            None => stored,
+            None => stored.clone(),
         };
+        self.service.traffic.set_resent_until(if cursor == stored { 0 } else { stored.high });
         if self.report_lost_commits(&*producer, &cursor).await? {
             // at once, so that the next leader does not report it again
             producer.save(&cursor).await?;

@@ -110,18 +110,20 @@ impl StoredCursor {
             let mut checkpoint_failure = None;
             let cursor = match producer {
                 None => cursor,
-                Some(producer) => match tokio::time::timeout(lease_ttl / 4, producer.save_anchored(&cursor, anchor)).await {
-                    Ok(Ok(true)) => cursor,
-                    Ok(Ok(false)) => return Save { ticket, cursor, asked, checkpoint_failure, outcome: Ok(None) },
-                    // the stored cursor must not pass the checkpoint, so only the lease is renewed
-                    failed => {
-                        let why = failed.map_or("the log does not answer".into(), |saved| {
-                            saved.err().map(|e| chain(&e)).unwrap_or_default()
-                        });
-                        checkpoint_failure = Some(why);
-                        stored
+                Some(producer) => {
+                    match tokio::time::timeout(lease_ttl / 4, producer.save_anchored(&cursor, anchor)).await {
+                        Ok(Ok(true)) => cursor,
+                        Ok(Ok(false)) => return Save { ticket, cursor, asked, checkpoint_failure, outcome: Ok(None) },
+                        // the stored cursor must not pass the checkpoint, so only the lease is renewed
+                        failed => {
+                            let why = failed.map_or("the log does not answer".into(), |saved| {
+                                saved.err().map(|e| chain(&e)).unwrap_or_default()
+                            });
+                            checkpoint_failure = Some(why);
+                            stored
+                        }
                     }
-                },
+                }
             };
             let outcome =
                 with_deadline("saving the cursor", STORE_TIMEOUT, position.save(&lease, &cursor, lease_ttl)).await;

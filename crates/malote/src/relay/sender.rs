@@ -160,7 +160,7 @@ async fn publish_batch(
         // the reports of that topic's rows will show the failure, and the other rows go on
         known_topics.extend(batch.iter().map(|row| row.topic.clone()));
     }
-    context.traffic.count_published(&batch);
+    context.traffic.count_published(positions.iter().map(|(seq, _)| *seq).zip(&batch));
     // the metrics need the batch before `send` consumes it, so they get its reports through a channel
     let (reports_tx, reports_rx) = oneshot::channel::<Reports>();
     let later = async { if let Ok(reports) = reports_rx.await { reports.await } else { Vec::new() } };

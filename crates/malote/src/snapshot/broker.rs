@@ -121,7 +121,8 @@ fn set_backlog(service: &mut ServiceSnapshot, group: &str, lag: &[PartitionBackl
         messages: lag.iter().map(|partition| partition.unread.records).sum(),
         oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     }));
-    service.partition_ages = lag.iter().filter_map(|of| Some((of.unread.topic.clone(), of.age?.as_secs_f64()))).collect();
+    service.partition_ages =
+        lag.iter().filter_map(|of| Some((of.unread.topic.clone(), of.age?.as_secs_f64()))).collect();
     service.is_backlog_live = true;
 }
 

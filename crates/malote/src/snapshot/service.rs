@@ -10,8 +10,9 @@ use malote_core::{
     StoreError, chain,
     inspect::{ConsumerProcess, Inspect, Status},
     internal::{
-        Overview, processes_ignoring_limits,
+        Overview,
         diagnosis::{Part, ServiceSnapshot, Unknown},
+        processes_ignoring_limits,
     },
 };
 use std::collections::BTreeMap;
@@ -47,7 +48,8 @@ async fn add_waits(store: &dyn Inspect, service: &mut ServiceSnapshot) {
         unknown.insert(Part::Waits, Unknown::Unavailable("not supported by its store"));
         return;
     };
-    service.waits = known(unknown, Part::Waits, store.parked_waits(Status::COUNTED as u32 + 1).await).unwrap_or_default();
+    service.waits =
+        known(unknown, Part::Waits, store.parked_waits(Status::COUNTED as u32 + 1).await).unwrap_or_default();
     if service.waits.iter().map(|wait| wait.keys).sum::<u64>() > Status::COUNTED {
         unknown.insert(Part::Waits, Unknown::Unavailable("only the first 100,000 keys are examined"));
     }
@@ -121,12 +123,14 @@ async fn complete(name: &str, store: &dyn Inspect, status: Status) -> Result<Ser
     service.flows = known(unknown, Part::Flows, store.flows().await).unwrap_or_default();
     match store.internal() {
         Some(store) => {
-            service.incidents = known(unknown, Part::Incidents, store.incidents(MAX_ROWS + 1).await).unwrap_or_default();
+            service.incidents =
+                known(unknown, Part::Incidents, store.incidents(MAX_ROWS + 1).await).unwrap_or_default();
             service.type_limits = known(unknown, Part::Pauses, store.type_limits().await).unwrap_or_default();
             service.pauses = known(unknown, Part::Pauses, store.pauses().await).unwrap_or_default();
             service.routing = known(unknown, Part::Routing, store.routing().await).unwrap_or_default();
             service.registrations = known(unknown, Part::Identities, store.registrations().await).unwrap_or_default();
-            service.stored_findings = known(unknown, Part::StoredFindings, store.stored_findings().await).unwrap_or_default();
+            service.stored_findings =
+                known(unknown, Part::StoredFindings, store.stored_findings().await).unwrap_or_default();
             let suspended = store.suspended(Status::COUNTED as u32 + 1).await;
             service.suspended = known(unknown, Part::Suspended, suspended).unwrap_or_default();
         }

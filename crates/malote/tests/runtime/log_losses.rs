@@ -113,6 +113,8 @@ async fn processes_that_were_down_lose_and_repeat_nothing<S: TestStore>(scene: S
     scene.expect(0..14).await;
     assert_eq!(scene.incidents("positions 6 to 12 again").await, 1);
     stop_all(running).await;
+    let counted = "select coalesce(max(events), 0) from malote.traffic where activity = 'published'";
+    assert!(scene.asker.count(counted).await <= 14, "resent events are no new traffic");
 }
 
 async fn an_empty_log_gets_the_outbox_and_what_is_gone_is_reported<S: TestStore>(scene: Scene<S>) {

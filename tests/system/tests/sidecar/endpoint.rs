@@ -132,3 +132,20 @@ async fn the_grace_period_ends_a_request_without_counting_it() {
     scene.fleet.restart(0);
     assert_eq!(scene.handle(200).await, 0);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn status_reports_an_application_that_is_overloaded_or_down() {
+    const FINDINGS: &str = "SELECT kind FROM malote.finding";
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping([0]).await;
+    scene.next().await.answer(429, &[("retry-after", "3600")]);
+    scene.until_rows("SELECT what FROM malote.parked", 1).await;
+    scene.stop_listening().await;
+    scene.until_rows(FINDINGS, 2).await;
+    let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
+    assert!(status.contains("answered 429") && status.contains("application` is failing"), "{status}");
+    scene.listen().await;
+    scene.ping_keys(1..2).await;
+    scene.handle(200).await;
+    scene.until_rows(FINDINGS, 0).await;
+}

@@ -2,8 +2,8 @@
 
 use super::{
     finding::{Finding, Severity, Subject, named},
-    report::Report,
     pairs::{Checker, consumes},
+    report::Report,
     routes::is_internal,
 };
 use crate::{
@@ -65,7 +65,8 @@ pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs, waivers: 
         let Scan { groups, not_events, .. } = scan;
         let report = &mut checker.report;
         report.checked.databases += 1;
-        let found = Vec::from_iter(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
+        let found =
+            Vec::from_iter(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
         Box::pin(findings::store(&name, &url, Kind::ContractViolation, &summaries(&found, waivers), &|_| true)).await;
         report.findings.extend(found);
         if not_events > 0 {
@@ -85,7 +86,10 @@ fn summaries(found: &[Finding], waivers: &[Waiver]) -> BTreeMap<String, String> 
     report.findings.retain(|finding| finding.severity == Severity::Error);
     let errors = count(report.findings.len() as u64, "error");
     BTreeMap::from_iter(report.findings.first().map(|Finding { subject, message, .. }| {
-        ("stored".to_owned(), format!("the last contract check had {errors}, the first for {}: {message}", subject.event))
+        (
+            "stored".to_owned(),
+            format!("the last contract check had {errors}, the first for {}: {message}", subject.event),
+        )
     }))
 }
 

@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 /// Checks that `malote status` makes itself.
 const LIVE: [&str; 2] = ["broker", "cursor"];
 /// After a fault in one of these, a write would fail or do harm.
-const PREVENT_WRITES: [&str; 8] = ["connection", "server", "pooler", "tables", "rights", "file", "integrity", "write lock"];
+const PREVENT_WRITES: [&str; 8] =
+    ["connection", "server", "pooler", "tables", "rights", "file", "integrity", "write lock"];
 /// Checks that run only with a transport.
 const OF_BROKER: [&str; 2] = ["topic", "group"];
 

@@ -43,10 +43,14 @@ impl Printer<'_> {
     pub fn commands(&self, finding: &Finding) -> Vec<String> {
         let service = finding.service.as_deref().filter(|_| self.several);
         let command = |Command { words, is_for_service }: &Command| match arguments(words) {
-            line if line == "doctor" && finding.kind == Kind::DoctorFault => self.database.command(&self.with_transport(&line), service),
+            line if line == "doctor" && finding.kind == Kind::DoctorFault => {
+                self.database.command(&self.with_transport(&line), service)
+            }
             line if *is_for_service => self.database.command(&line, service),
             line if words[0] == "log" => format!("malote {}", self.with_transport(&line)),
-            line if ["verify", "consumer"].contains(&&*words[0]) => self.unfiltered.command(&self.with_transport(&line), None),
+            line if ["verify", "consumer"].contains(&&*words[0]) => {
+                self.unfiltered.command(&self.with_transport(&line), None)
+            }
             line => self.unfiltered.command(&line, None),
         };
         finding.commands.iter().map(command).collect()

@@ -15,7 +15,9 @@ use malote::{
     topology::Topology,
 };
 use malote_console::documents;
-use malote_core::internal::diagnosis::{Finding, Kind, Limits, Part, ServiceSnapshot, Severity, Snapshot, Unknown, diagnose};
+use malote_core::internal::diagnosis::{
+    Finding, Kind, Limits, Part, ServiceSnapshot, Severity, Snapshot, Unknown, diagnose,
+};
 use std::time::Duration;
 
 /// The time limit of a request to the broker.

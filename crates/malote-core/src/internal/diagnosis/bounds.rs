@@ -37,7 +37,8 @@ impl ServiceSnapshot {
             mark("consumers", n, "dead", is_capped(of.dead));
         }
         for (n, of) in status.sagas.iter().enumerate() {
-            let reaches = |(ended, limit): (bool, i64)| ended == of.status.is_final() && of.count >= limit.unsigned_abs();
+            let reaches =
+                |(ended, limit): (bool, i64)| ended == of.status.is_final() && of.count >= limit.unsigned_abs();
             mark("sagas", n, "count", SagaCount::LIMITS.into_iter().any(reaches));
         }
         for (n, of) in self.unhandled.iter().enumerate() {

@@ -1,7 +1,8 @@
 //! One function for each kind of finding. A symptom with a known cause points to that cause, or is left out.
 
 use super::{
-    at_least, stored, waits, Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown,
+    Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least, stored,
+    waits,
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
@@ -238,10 +239,15 @@ fn paused(service: &ServiceSnapshot, Pause { consumer, at, actor, reason }: &Pau
     Finding { subject: Some(Subject::Consumer(consumer.clone())), ..finding }
 }
 
-fn type_limit(service: &ServiceSnapshot, TypeLimit { consumer, kind, limits, at, actor, reason }: &TypeLimit) -> Finding {
+fn type_limit(
+    service: &ServiceSnapshot,
+    TypeLimit { consumer, kind, limits, at, actor, reason }: &TypeLimit,
+) -> Finding {
     let summary = format!("{kind} of consumer {consumer} was {limits} by {actor} at {}: {reason}", time(*at));
     let finding = match limits.paused {
-        true => Finding::new(Kind::TypePaused, summary).command(&["resume", consumer, "--type", kind, "--reason", "TEXT"]),
+        true => {
+            Finding::new(Kind::TypePaused, summary).command(&["resume", consumer, "--type", kind, "--reason", "TEXT"])
+        }
         false => Finding::new(Kind::TypeThrottled, summary)
             .command(&["consumer", "limit", consumer, "--type", kind, "--remove", "--reason", "TEXT"]),
     };

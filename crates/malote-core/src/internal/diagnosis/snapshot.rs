@@ -4,7 +4,7 @@ use super::{Kind, LogState};
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
     internal::{
-        IncidentRow, ParkedWait, TypeLimit, StoredFinding, PartitionOwner, Pause, SuspendedType,
+        IncidentRow, ParkedWait, PartitionOwner, Pause, StoredFinding, SuspendedType, TypeLimit,
         identity::{Registration, TransportIdentity},
         routing::Routing,
     },

@@ -23,11 +23,13 @@ fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
             // a lost event waits for ever
             .critical_if(limits_all_waits),
         Kind::DoctorFault => finding.advice("Fix it, and repeat the check to clear this finding.").command(&["doctor"]),
-        Kind::ContractViolation => finding
-            .advice("Do not deploy the checked release until `malote contracts check --store` passes."),
+        Kind::ContractViolation => {
+            finding.advice("Do not deploy the checked release until `malote contracts check --store` passes.")
+        }
         Kind::TaskFailing => finding.advice("Fix the cause. The task recovers without a restart."),
-        Kind::Overloaded => finding
-            .advice("Deliveries resume when it accepts requests. Add capacity, or throttle with `malote consumer limit`."),
+        Kind::Overloaded => finding.advice(
+            "Deliveries resume when it accepts requests. Add capacity, or throttle with `malote consumer limit`.",
+        ),
         _ => finding,
     }
 }

@@ -3,7 +3,7 @@
 use super::{Kind::*, *};
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowStatus, LeaderProcess, RelayStatus, Status, UnhandledType},
-    internal::{Incident, IncidentRow, ParkedWait, TypeLimit, StoredFinding, SuspendedType, PartitionOwner, Pause},
+    internal::{Incident, IncidentRow, ParkedWait, PartitionOwner, Pause, StoredFinding, SuspendedType, TypeLimit},
 };
 use chrono::DateTime;
 use std::time::Duration;
@@ -134,7 +134,12 @@ const OLD_BACKLOG: Change = |s| {
 };
 const RETRYING: Change = |s| {
     s.services[0].status.consumers.push(ConsumerStatus { parked_messages: 1, ..ConsumerStatus::default() });
-    s.services[0].waits.push(ParkedWait { consumer: "ledger".into(), kind: Some("paid".into()), age: OLD, ..ParkedWait::default() });
+    s.services[0].waits.push(ParkedWait {
+        consumer: "ledger".into(),
+        kind: Some("paid".into()),
+        age: OLD,
+        ..ParkedWait::default()
+    });
 };
 const UNHANDLED: Change = |s| {
     let (consumer, kind) = ("ledger".into(), "paid".into());
@@ -184,7 +189,11 @@ fn the_log_and_stored_findings_are_warnings_by_default() {
         (|s| log(s).is_closed = true, LogClosed, Severity::Warning),
         (|s| log(s).blocking.push(("mail".into(), "paid".into())), RetentionBlocked, Severity::Warning),
         (|s| log(s).expired_seconds = Some(700.0), RetentionBlocked, Severity::Warning),
-        (|s| log(s).stopped.push(Backlog { oldest_seconds: 61.0, ..Default::default() }), Kind::Backlog, Severity::Warning),
+        (
+            |s| log(s).stopped.push(Backlog { oldest_seconds: 61.0, ..Default::default() }),
+            Kind::Backlog,
+            Severity::Warning,
+        ),
         (|s| s.log = Some(Err("denied".into())), Unreadable, Severity::Unknown),
         (|s| store(s, MissingEvents), MissingEvents, Severity::Critical),
         (|s| store(s, DoctorFault), DoctorFault, Severity::Warning),

@@ -121,8 +121,10 @@ impl Waits<'_> {
     fn circuit_breakers(&self, limits: &Limits) -> impl Iterator<Item = Finding> {
         self.service.suspended.iter().map(move |of| {
             let (keys, oldest) = (at_least(of.keys, "key"), age(of.oldest_seconds));
-            let summary =
-                format!("the circuit breaker of {} has suspended {keys}, the oldest for {oldest}: {}", of.kind, of.cause);
+            let summary = format!(
+                "the circuit breaker of {} has suspended {keys}, the oldest for {oldest}: {}",
+                of.kind, of.cause
+            );
             let is_exempt = self.max_age.is_some() && self.is_exempt(&of.consumer, Some(&of.kind));
             Finding::new(Kind::CircuitBreaker, summary)
                 .advice("Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.")
