@@ -11,8 +11,11 @@ use malote::{
     inspect::{DeadRow, ParkedRow},
     saga::SagaRow,
 };
-use malote_core::internal::text::APPLICATION_ERROR;
-use serde::Serialize;
+use malote_core::{
+    internal::text::APPLICATION_ERROR,
+    rows::{Columns, FromRow, Unreadable},
+};
+use serde::{Deserialize, Serialize};
 use std::{cmp::Reverse, collections::HashMap};
 use uuid::Uuid;
 
@@ -31,6 +34,64 @@ pub struct Failure<'l> {
     reason: &'l str,
     since: DateTime<Utc>,
     name: String,
+    /// How many failures it stands for.
+    count: u64,
+}
+
+/// The failures with one error text: a row of `summarize_failures.sql`.
+pub(crate) struct FailureCount {
+    pub kind: FailureKind,
+    pub by: Option<String>,
+    pub what: String,
+    pub has_type: bool,
+    pub class: Option<String>,
+    pub count: u64,
+    /// The count over all error texts that share the fields above, and whether this row is the first of them.
+    pub total: u64,
+    pub is_first: bool,
+    reason: Option<String>,
+    since: DateTime<Utc>,
+    keys: [String; 2],
+}
+
+impl FromRow for FailureCount {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            kind: match row.get::<String>("kind")?.as_str() {
+                "dead" => FailureKind::GivenUp,
+                "stuck" => FailureKind::Stuck,
+                _ => FailureKind::Retried,
+            },
+            by: row.get("by")?,
+            what: row.get("what")?,
+            has_type: row.get("has_type")?,
+            class: row.get("class")?,
+            count: row.get("count")?,
+            total: row.get("total")?,
+            is_first: row.get::<u64>("place")? == 1,
+            reason: row.get("reason")?,
+            since: row.get("since")?,
+            keys: [row.get("first_key")?, row.get("last_key")?],
+        })
+    }
+}
+
+impl FailureCount {
+    /// One failure for each sample key. The first carries the count.
+    pub fn failures<'l>(&'l self, service: &'l str) -> impl Iterator<Item = Failure<'l>> {
+        self.keys.iter().zip([self.count, 0]).map(move |(key, count)| Failure {
+            stands: self.kind,
+            service,
+            by: self.by.as_deref(),
+            what: &self.what,
+            has_type: self.has_type,
+            class: self.class.as_deref(),
+            reason: self.reason.as_deref().unwrap_or_default(),
+            since: self.since,
+            name: flow_of_lane(key).to_owned(),
+            count,
+        })
+    }
 }
 
 /// Failures of one cause.
@@ -46,7 +107,7 @@ pub struct Group {
     #[serde(rename = "type")]
     pub what: String,
     #[serde(skip)]
-    has_type: bool,
+    pub(crate) has_type: bool,
     /// The class of the last failure; none for sagas.
     pub class: Option<String>,
     /// The reason of one of them.
@@ -64,7 +125,7 @@ pub struct Group {
 }
 
 /// The kind of a failure; those that need a person sort first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FailureKind {
     /// Dead letters.
@@ -99,7 +160,7 @@ impl Group {
     }
 
     fn add(&mut self, failure: Failure<'_>) {
-        self.count += 1;
+        self.count += failure.count;
         self.since = self.since.min(failure.since);
         if self.samples.len() < SAMPLES && !self.samples.contains(&failure.name) {
             self.samples.push(failure.name);
@@ -148,7 +209,8 @@ impl Group {
             }
             FailureKind::Retried => (format!("retry {these}"), "retry them now, after fixing the cause"),
             FailureKind::Stuck => {
-                return vec![act("saga list --stuck", "", "list all stuck sagas")];
+                let these = format!("--definition {} --cause {}", quoted(&self.what), self.cause_name);
+                (format!("saga retry --stuck {these}"), "retry them after fixing the cause")
             }
         };
         vec![act(&arguments, " --dry-run", "preview the action"), act(&arguments, " --reason TEXT", meaning)]
@@ -192,6 +254,7 @@ pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = F
         reason: &row.reason,
         since: row.last_at,
         name: flow_of_lane(row.key.as_deref().unwrap_or(&row.what)).to_owned(),
+        count: 1,
     })
 }
 
@@ -207,6 +270,7 @@ pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item
         reason: row.error.as_deref().unwrap_or_default(),
         since: row.parked_at,
         name: flow_of_lane(&row.lane.key).to_owned(),
+        count: 1,
     })
 }
 
@@ -222,6 +286,7 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
         reason: row.reason.as_deref().unwrap_or_default(),
         since: row.changed_at,
         name: row.id.to_string(),
+        count: 1,
     })
 }
 
@@ -269,6 +334,7 @@ mod tests {
             reason,
             since: DateTime::UNIX_EPOCH + chrono::TimeDelta::seconds(n),
             name: format!("payment-{n}"),
+            count: 1,
         };
         let groups = groups([
             failure(FailureKind::Retried, "transient", "bank 7 is away", 1),

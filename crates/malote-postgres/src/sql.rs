@@ -330,6 +330,7 @@ statements!(Statements in "":
     list_findings,
     save_finding,
     remove_finding,
+    summarize_failures,
     store_action_outcome,
     store_operations,
     store_response,

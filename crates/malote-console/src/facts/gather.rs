@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 use uuid::Uuid;
 
 /// Rows of one kind that a service is asked for.
-const MAX_ROWS: u32 = 200;
+pub(crate) const MAX_ROWS: u32 = 200;
 /// Keys and conversations that the services are asked for.
 const MAX_NAMES: usize = 20;
 /// Acts among which one on an event is looked for.

@@ -5,6 +5,7 @@ mod names;
 mod processes;
 mod source;
 
+pub(crate) use gather::MAX_ROWS;
 #[doc(hidden)]
 pub use gather::look_up;
 pub use gather::{FlowLookup, find, gather, read_payloads, read_reasons};

@@ -110,7 +110,7 @@ pub(super) fn ring(counts: &[(Status, u64)]) -> Markup {
                     circle class=(status.as_str()) cx="20" cy="20" r="17" pathLength=(total)
                         stroke-dasharray=(format!("0 {before} {count} {total}")) {}
                 }
-                text.middle.total x="20" y="21" { (open) }
+                text.middle.total x="20" y="21" { (sagas(open, Status::Running)) }
                 text.middle x="20" y="26" { "unfinished" }
             }
             dl.legend {

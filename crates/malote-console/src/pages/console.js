@@ -20,15 +20,18 @@ const addCopyButtons = () => {
 const isInUse = () => {
   const main = document.getElementById("main");
   const isTyped = [...main.querySelectorAll("input, textarea")].some((field) => field.value !== field.defaultValue);
-  const isChosen = main.querySelector("option:checked:not([selected])");
+  const isChosen = main.querySelector("option:checked:not([selected]), input:checked");
   const isScrolled = [...main.querySelectorAll(".wide")].some((table) => table.scrollLeft > 0);
   // a form that acts is about what somebody has seen, and a click on what is replaced meanwhile would be lost
   const stays = main.querySelector("[open], form[method=post], a:hover, button:hover, :focus-visible, select:focus");
   return document.hidden || String(getSelection()) || stays || isTyped || isChosen || isScrolled;
 };
 
+const RUNNING = "#progress.running";
+
 const refresh = async () => {
-  if (isInUse()) return;
+  const progress = document.querySelector(RUNNING);
+  if (isInUse() && !progress) return;
   const answer = await fetch(location.href, { signal: AbortSignal.timeout(20000) }).catch(() => null);
   const html = answer?.ok ? await answer.text().catch(() => "") : "";
   const fresh = new DOMParser().parseFromString(html, "text/html");
@@ -36,7 +39,9 @@ const refresh = async () => {
   const isOurs = fresh.getElementById("stale");
   // old numbers must not pass for current ones
   document.getElementById("stale").textContent = isOurs ? "" : "This page could not be updated. Reload it.";
-  if (!isOurs || isInUse()) return;
+  // only the bar is replaced, so that no click on Stop is lost
+  if (progress && fresh.querySelector(RUNNING)) return progress.replaceWith(fresh.querySelector(RUNNING));
+  if (!isOurs || (isInUse() && !progress)) return;
   for (const part of ["main", "footer"]) document.querySelector(part).replaceWith(fresh.querySelector(part));
   addCopyButtons();
 };
@@ -54,7 +59,7 @@ addEventListener("submit", ({ target, submitter }) => {
 });
 
 // one request at a time, however slow the answer
-const keepFresh = () => setTimeout(() => refresh().finally(keepFresh), 5000);
+const keepFresh = () => setTimeout(() => refresh().finally(keepFresh), document.querySelector(RUNNING) ? 1000 : 5000);
 
 addCopyButtons();
 keepFresh();

@@ -5,7 +5,10 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::acts::control::{self, Switch};
+use crate::{
+    actions::{self, Id, Options, Selection},
+    acts::control::{self, Switch},
+};
 use axum::{
     Form,
     extract::Query,
@@ -63,12 +66,11 @@ impl Request {
 
     /// Leads to the dry run, for those who may act.
     pub fn button(&self, visit: &Visit) -> Markup {
-        html! { @if visit.may(Permission::Act) { a.button href=(self.link()) { (self.words().0) } } }
+        html! { @if visit.may(Permission::Act) { a.button href=(self.link()) { (self.words().0) " " (self.words().1) " " (sanitize(&self.target)) } } }
     }
 
     async fn run(&self, visit: &Visit, audit: &AuditInfo, dry: bool) -> Result<Outcome, String> {
-        let service = visit.console.services.iter().find(|service| service.name == self.service);
-        let store = service.ok_or_else(|| format!("Unknown service {:?}.", self.service))?.store().await?;
+        let store = super::live::service(&visit.console, &self.service)?.store().await?;
         let outcome = match self.act {
             Action::Pause => self.switch(Switch::Pause, store, audit, dry).await,
             Action::Resume => self.switch(Switch::Resume, store, audit, dry).await,
@@ -94,17 +96,23 @@ impl Request {
     }
 
     async fn resolve(&self, store: &dyn Inspect, audit: &AuditInfo, dry: bool) -> Result<Outcome, StoreError> {
-        let ids = Vec::from_iter(self.target.parse().ok());
-        let open = control::open_incidents(store, &ids).await?.pop();
-        let mut acted = control::resolve(store, audit, &ids, dry).await?;
-        Ok(match (acted.refused.pop(), open.filter(|_| acted.done > 0)) {
-            (Some(refused), _) => Outcome::Unchanged(format!("Refused: {}.", refused.why)),
-            (None, Some(row)) => Outcome::Changes(format!(
-                "{}. Resolving repairs nothing: first verify that no events are missing.",
-                row.incident.detail.trim_end_matches('.')
-            )),
-            (None, None) => Outcome::Unchanged("No open incident has this ID.".into()),
-        })
+        let unknown = Outcome::Unchanged("No open incident has this ID.".into());
+        let Ok(id) = self.target.parse() else { return Ok(unknown) };
+        let select = Selection { ids: vec![Id::Number(id)], ..Selection::default() };
+        let request = actions::Request::new(&self.service, actions::Action::Resolve, select);
+        let mut preview = Box::pin(actions::preview(store, &request)).await?;
+        if let Some(refused) = preview.report.refused.pop() {
+            return Ok(Outcome::Unchanged(format!("Refused: {}.", refused.why)));
+        }
+        let Some(incident) = preview.sample.pop() else { return Ok(unknown) };
+        if !dry {
+            Box::pin(actions::run(store, &request, audit, &Options::default(), &|_| {}))
+                .await
+                .error
+                .map_or(Ok(()), Err)?;
+        }
+        let detail = incident.reason.unwrap_or(incident.kind);
+        Ok(Outcome::Changes(format!("{}. {}", detail.trim_end_matches('.'), super::act::effect(request.action).0)))
     }
 
     fn page(&self, visit: &Visit, outcome: Result<Outcome, String>, error: Option<&str>) -> Response {
@@ -112,14 +120,16 @@ impl Request {
         let title = format!("{verb} {kind} {}", sanitize(&self.target));
         let details = match outcome {
             Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
-            Ok(Outcome::Unchanged(why)) => html! { p.empty { (sanitize(&why)) } p { (back("/", "Back to overview")) } },
+            Ok(Outcome::Unchanged(why)) => {
+                html! { p.empty { (layout::prose(&why)) } p { (back("/", "Back to overview")) } }
+            }
             Ok(Outcome::Changes(effect)) => html! {
-                p.headline { (sanitize(&effect)) }
+                p.headline { (layout::prose(&effect)) }
                 p.facts { "This is a dry run: nothing has changed yet." }
                 @if let Some(error) = error { p.notice role="alert" { (error) } }
                 form.entry method="post" action=(self.link()) {
                     (visit.form_token())
-                    (layout::reason(""))
+                    (layout::reason_field("", true))
                     p.choice { button.main { (title) } (back("/", "Cancel")) }
                 }
             },

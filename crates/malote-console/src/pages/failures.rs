@@ -1,43 +1,50 @@
 //! What fails or was given up, grouped by its cause.
 
 use super::{
-    layout::{self, ago, button, flow_link},
-    live::{self, Rows},
-    sanitize,
+    group::{self, Cursor, GroupId},
+    layout::{self, ago, flow_link},
+    limit::Limit,
+    run, sanitize,
+    summary::{self, Summary},
     visit::Visit,
 };
-use crate::{
-    failures::{self, FailureKind, Group},
-    text::count,
+use crate::failures::{FailureKind, Group};
+use axum::{
+    extract::{Query, rejection::QueryRejection},
+    http::StatusCode,
+    response::Response,
 };
-use axum::response::Response;
 use maud::{Markup, html};
+use serde::Deserialize;
 
-/// All groups of what these services told.
-pub(super) fn groups(live: &[Rows]) -> Vec<Group> {
-    failures::groups(live.iter().flat_map(|of| {
-        let (dead, parked) = (failures::dead(&of.name, &of.dead), failures::parked(&of.name, &of.parked));
-        dead.chain(failures::stuck(&of.name, &of.stuck)).chain(parked)
-    }))
+#[derive(Deserialize)]
+pub(super) struct Params {
+    /// Set in the address of one group.
+    group: Option<FailureKind>,
+    #[serde(default)]
+    most: Limit,
 }
 
 /// Says that the groups do not have everything, where that is so.
-pub(super) fn cut(live: &[Rows]) -> Markup {
-    let is_cut = |of: &Rows| of.dead.len().max(of.parked.len()).max(of.stuck.len()) >= live::MAX_ROWS as usize;
+pub(super) fn cut(summary: &Summary) -> Markup {
     html! {
-        @if live.iter().any(is_cut) {
-            p.notice { "Partial list: this page reads at most " (live::MAX_ROWS) " failures of each kind per service. Actions cover all." }
+        @if summary.is_partial() {
+            p.notice {
+                "Partial list: there are too many failures or distinct errors to group them all. An action counts and covers its whole group."
+            }
         }
     }
 }
 
 /// A group with what helps all of it.
-pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
+pub(super) fn card(group: &Group, summary: &Summary, visit: &Visit) -> Markup {
+    let id = GroupId::of(group);
     let (sign, class, says, thing) = match group.stands {
         FailureKind::GivenUp => ("✕", "bad", "dead", "dead letter"),
         FailureKind::Stuck => ("✕", "bad", "stuck", "saga"),
-        FailureKind::Retried => ("↻", "warn", "retrying", "message"),
+        FailureKind::Retried => ("↻", "warn", "retrying", "key"),
     };
+    let no_reason = if group.needs_person() { "No reason recorded." } else { "Waiting for an attempt." };
     let since = match group.stands {
         FailureKind::GivenUp => ago(group.since) + " ago",
         _ => format!("for {}", ago(group.since)),
@@ -46,27 +53,36 @@ pub(super) fn card(group: &Group, visit: &Visit) -> Markup {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, says))
             h3 { (sanitize(&group.service)) ": " (sanitize(&group.what)) }
-            p.why { @if group.reason.is_empty() { "No reason recorded." } @else { (sanitize(&group.reason)) } }
-            p.facts { strong { (count(group.count, thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
+            p.why { @if group.reason.is_empty() { (no_reason) } @else { (sanitize(&group.reason)) } }
+            p.facts { strong { (summary.size(group).of(thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
             ul.samples { @for sample in &group.samples { li { (flow_link(sample)) } } }
-            @let tasks = group.tasks();
-            @if tasks.iter().any(|task| visit.may(task.act.needs())) {
-                p.choice { @for task in &tasks { (button(task, visit)) } }
-            }
+            p.choice { (id.buttons(visit)) a href=(id.link()) { "Open list" } }
             details { summary { "Show commands" } (layout::commands(&group.acts(&visit.console.command))) }
         }
     }
 }
 
-pub(super) async fn page(visit: Visit) -> Response {
-    let (live, silent) = live::rows(&visit.console, live::MAX_ROWS).await;
-    let groups = groups(&live);
+pub(super) async fn page(
+    visit: Visit,
+    Query(Params { group, most }): Query<Params>,
+    Query(after): Query<Cursor>,
+    id: Result<Query<GroupId>, QueryRejection>,
+) -> Response {
+    match id {
+        Ok(Query(id)) => return group::page(&visit, &id, after).await,
+        Err(_) if group.is_some() => return visit.failed(StatusCode::BAD_REQUEST, super::INVALID_PARAMETER),
+        Err(_) => {}
+    }
+    let (summary, _, silent) = summary::read(&visit.console).await;
+    let groups = &summary.groups;
     let body = html! {
-        (layout::heading("Failures", "Grouped by cause. An action covers its whole group, and shows a dry run first."))
+        (layout::heading("Failures", "Grouped by cause. Act on a whole group, or open its list to select. Every action shows a dry run first."))
         (layout::silent(&silent))
+        (run::unfinished(&visit.console))
         @if groups.is_empty() { (layout::none("No failures", &silent)) }
-        (cut(&live))
-        div.cards { @for group in &groups { (card(group, &visit)) } }
+        (cut(&summary))
+        div.cards { @for group in groups.iter().take(most.rows()) { (card(group, &summary, &visit)) } }
+        @if groups.len() > most.rows() { (most.cut(&format!("the first of {} groups", groups.len()), "/failures", &[])) }
     };
     visit.page("/failures", "Failures", "", &body)
 }

@@ -5,10 +5,13 @@ use super::{
     failures,
     layout::{self, ago, flow_link},
     sanitize,
+    summary::{Figure, Summary},
+    target,
     visit::Visit,
 };
 use crate::{
-    failures::{FailureKind, Group},
+    actions::{self, Selection},
+    failures::FailureKind,
     text::{arguments, count},
 };
 use malote_core::internal::diagnosis::{Finding, Kind, ServiceSnapshot, Severity, Snapshot, Subject};
@@ -16,9 +19,11 @@ use maud::{Markup, html};
 
 /// How many overdue flows of a type are named.
 const SAMPLES: usize = 3;
+/// How many causes of one finding get a card.
+const MAX_GROUPS: usize = 6;
 
 /// A card for each finding. Only says that all is clear if nothing was found and nothing failed to be read.
-pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
+pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, summary: &Summary, visit: &Visit) -> Markup {
     let (notes, mut findings): (Vec<_>, Vec<_>) =
         findings.iter().partition(|finding| finding.severity == Severity::Info);
     let verification = super::verify::brief(visit);
@@ -30,11 +35,12 @@ pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group
                 "All clear" @if !notes.is_empty() || verification.is_partial { " in the checks that ran" } ": nothing is failing, stuck or overdue."
             }
         } @else {
-            section {
+            section #findings {
                 h2 { "Needs attention" }
+                (resolve_together(&findings, snapshot, visit))
                 div.cards {
                     @if let Some(card) = verification.card { (card) }
-                    @for finding in findings { (cards(finding, snapshot, groups, visit)) }
+                    @for finding in findings { (cards(finding, snapshot, summary, visit)) }
                 }
             }
         }
@@ -43,10 +49,25 @@ pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, groups: &[Group
     }
 }
 
+/// A button for each service that has several incidents to resolve.
+fn resolve_together(findings: &[&Finding], snapshot: &Snapshot, visit: &Visit) -> Markup {
+    let (action, all) = (actions::Action::Resolve, Selection { all: true, ..Selection::default() });
+    let incidents = |name: &String| {
+        let own = findings.iter().filter(|finding| finding.service.as_ref() == Some(name));
+        own.filter(|finding| matches!(finding.subject, Some(Subject::Incident(_)))).count()
+    };
+    html! {
+        @for service in snapshot.services.iter().filter(|of| visit.may(action.needs()) && incidents(&of.name) > 1) {
+            @let request = actions::Request::new(&service.name, action, all.clone());
+            p.note { a.button href=(target::link(&request)) { "Resolve all incidents in " (sanitize(&service.name)) } }
+        }
+    }
+}
+
 /// A finding in one line.
 pub(super) fn notice(finding: &Finding) -> Markup {
     let class = if finding.severity == Severity::Info { "facts note" } else { "notice" };
-    html! { p class=(class) { "Note: " (service_prefix(finding)) (sanitize(&finding.summary)) "." } }
+    html! { p class=(class) { "Note: " (service_prefix(finding)) (layout::prose(&finding.summary)) "." } }
 }
 
 fn service_prefix(finding: &Finding) -> Markup {
@@ -54,11 +75,15 @@ fn service_prefix(finding: &Finding) -> Markup {
 }
 
 /// Failures and overdue flows get a card for each cause or type, where their rows could be read.
-fn cards(finding: &Finding, snapshot: &Snapshot, groups: &[Group], visit: &Visit) -> Markup {
+fn cards(finding: &Finding, snapshot: &Snapshot, summary: &Summary, visit: &Visit) -> Markup {
     let is_own = |service: &str| finding.service.as_deref() == Some(service);
     let by_cause = |kind: FailureKind| {
-        let own = groups.iter().filter(|group| group.stands == kind && is_own(&group.service));
-        html! { @for group in own { (failures::card(group, visit)) } }
+        let own = summary.groups.iter().filter(|group| group.stands == kind && is_own(&group.service));
+        let more = own.clone().skip(MAX_GROUPS).count() as u64;
+        html! {
+            @for group in own.take(MAX_GROUPS) { (failures::card(group, summary, visit)) }
+            @if more > 0 { p.card { a href="/failures" { (service_prefix(finding)) (count(more, "more cause")) } } }
+        }
     };
     let detailed = match finding.kind {
         Kind::DeadLetters => by_cause(FailureKind::GivenUp),
@@ -85,14 +110,14 @@ fn card(finding: &Finding, visit: &Visit) -> Markup {
     html! {
         article.card.finding.(class) {
             (layout::signed(&format!("badge {class}"), sign, &finding.kind.as_str().replace('_', " ")))
-            h3 { (service_prefix(finding)) (title) }
-            @if !detail.is_empty() { p.why { (detail) } }
-            @if let Some(advice) = &finding.advice { p.facts { (sanitize(advice)) } }
+            h3 { (service_prefix(finding)) (layout::prose(title)) }
+            @if !detail.is_empty() { p.why { (layout::prose(detail)) } }
+            @if let Some(advice) = &finding.advice { p.facts { (layout::prose(advice)) } }
             @if !finding.commands.is_empty() {
                 ul.acts {
                     @for command in &finding.commands {
                         @let service = finding.service.as_deref().filter(|_| command.is_for_service);
-                        li { pre tabindex="0" { code { (sanitize(&(visit.console.command)(&arguments(&command.words), service))) } } }
+                        li { (layout::command(&(visit.console.command)(&arguments(&command.words), service))) }
                     }
                 }
             }
@@ -110,7 +135,7 @@ fn overdue(service: &ServiceSnapshot) -> Markup {
                 h3 { (sanitize(&service.name)) ": " (sanitize(&kind.kind)) }
                 p.why { "No outcome within the deadline." }
                 p.facts {
-                    strong { (count(kind.stuck, "flow")) }
+                    strong { (Figure::capped(kind.stuck).of("flow")) }
                     @if let Some(first) = flows.clone().next() { ", the oldest started " (ago(first.begun_at)) " ago" }
                 }
                 ul.samples { @for flow in flows.take(SAMPLES) { li { (flow_link(&flow.key)) } } }

@@ -3,14 +3,15 @@
 use super::{
     Console, flows,
     layout::{self, acts, badge, button, time},
-    sagas, sanitize, timeline,
+    sagas, sanitize,
+    summary::Figure,
+    timeline,
     visit::Visit,
 };
 use crate::{
     acts::{ActRequest, Verb},
-    facts::{Context, Facts, FlowLookup, look_up, read_reasons},
+    facts::{Context, Facts, FlowLookup, MAX_ROWS, look_up, read_reasons},
     story::{self, FlowState, Pending, PendingReason, Story},
-    text::count,
 };
 use axum::{extract::Query, http::StatusCode, response::Response};
 use malote::{Clock as _, SystemClock, inspect::Permission, saga::Status};
@@ -71,13 +72,29 @@ fn render(story: &Story, facts: &Facts, visit: &Visit) -> Markup {
             @if !story.pending.is_empty() {
                 section { h2 { "Pending" } div.stack { @for one in &story.pending { (pending(one)) } } }
             }
-            @if !story.acts.is_empty() { section { h2 { "Actions" } div.panel { (acts(&story.acts, visit)) } } }
+            @if !story.acts.is_empty() { section { h2 { "Actions" } div.panel { (acts(&story.acts, |task| target(task, story, facts), visit)) } } }
         }
         (to_come(story))
         section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(story)) }
-        @for note in &story.notes { p.notice { (sanitize(note)) } }
+        @for note in &story.notes { p.notice { (layout::prose(note)) } }
         @if visit.may(Permission::Administer) { (erase(story, visit)) }
     }
+}
+
+/// Names the saga or the event of an action. Number and service tell events of the same type apart.
+fn target(task: &ActRequest, story: &Story, facts: &Facts) -> String {
+    let mut sagas = facts.services.iter().flat_map(|service| &service.sagas);
+    if let Some(of) = sagas.find(|of| Some(of.saga.id) == task.saga) {
+        return of.saga.definition.clone();
+    }
+    let is_target = |one: &&Pending| match (task.letter, task.event) {
+        (Some(_), _) => one.dead_letter == task.letter,
+        (_, Some(_)) => one.event == task.event,
+        _ => one.why == PendingReason::Failing && one.key == task.key,
+    };
+    let pending = story.pending.iter().filter(|one| one.service == task.service).find(is_target);
+    let number = task.letter.map(|number| format!(" #{number}")).unwrap_or_default();
+    format!("{}{number} in {}", pending.map_or("message", |one| &one.what), task.service)
 }
 
 /// Only a flow that has succeeded gets a green tick.
@@ -129,12 +146,13 @@ fn erase(story: &Story, visit: &Visit) -> Markup {
     html! {
         section { details {
             summary { "Erase personal data" }
-            p.choice { @for service in services { span { (button(&task(service), visit)) " in " (sanitize(service)) } } }
+            p.choice { @for service in services { span { (button(&task(service), &story.id, visit)) " in " (sanitize(service)) } } }
         } }
     }
 }
 
 fn pending(one: &Pending) -> Markup {
+    let behind = Figure { count: one.behind.len() as u64, is_exact: one.behind.len() + 1 < MAX_ROWS as usize };
     let (class, sign) = match one.why {
         PendingReason::GivenUp | PendingReason::Held | PendingReason::Stuck => ("bad", "✕"),
         PendingReason::Failing => ("warn", "↻"),
@@ -143,7 +161,7 @@ fn pending(one: &Pending) -> Markup {
     html! {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, one.why.as_str()))
-            h3 { (sanitize(&one.service)) ": " (sanitize(&one.what)) }
+            h3 { (sanitize(&one.service)) ": " (sanitize(&one.what)) @if let Some(number) = one.dead_letter { " #" (number) } }
             @if let Some(reason) = &one.reason { p.why { (sanitize(reason)) } }
             dl {
                 div { dt { "Since" } dd { (time(one.since)) } }
@@ -152,7 +170,7 @@ fn pending(one: &Pending) -> Markup {
                 @if let Some(first) = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first)) {
                     div { dt { "First error" } dd { (sanitize(first)) } }
                 }
-                @if !one.behind.is_empty() { div { dt { "Queued behind it" } dd { (count(one.behind.len() as u64, "message")) } } }
+                @if !one.behind.is_empty() { div { dt { "Queued behind it" } dd { (behind.of("message")) } } }
             }
         }
     }

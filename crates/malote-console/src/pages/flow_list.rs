@@ -190,7 +190,7 @@ fn in_state(service: &Rows, state: &str) -> Vec<(String, String)> {
             service.stuck.iter().map(|row| (row.id.to_string(), row.id.to_string())).chain(dead).collect()
         }
         "retrying" => {
-            let retried = service.parked.iter().filter(|row| !row.held);
+            let retried = service.parked.iter().filter(|row| !row.held && row.class.as_deref() != Some("limited"));
             retried.map(|row| (row.what.clone(), flow_of_lane(&row.lane.key).to_owned())).collect()
         }
         "overdue" => service.late.iter().flatten().map(|row| (row.event.to_string(), row.key.clone())).collect(),

@@ -2,6 +2,7 @@
 
 use super::{sanitize, visit::Visit};
 use crate::{
+    actions::Action,
     acts::{ActRequest, State},
     story::{Act, FlowState},
     text::age,
@@ -71,7 +72,7 @@ pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, bo
 }
 
 pub(super) fn error(status: StatusCode, why: &str, account: &Markup) -> Response {
-    let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (sanitize(why)) } };
+    let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (prose(why)) } };
     (status, page("", "Error", "", account, &body)).into_response()
 }
 
@@ -130,17 +131,13 @@ pub(super) fn outcome(state: State) -> Markup {
     signed(class, sign, state.as_str())
 }
 
-/// What may be done: buttons for those who may, and the commands to copy.
-pub(super) fn acts(acts: &[Act], visit: &Visit) -> Markup {
+/// What may be done: buttons for those who may, and the commands to copy. `name` says what a button acts on.
+pub(super) fn acts(acts: &[Act], name: impl Fn(&ActRequest) -> String, visit: &Visit) -> Markup {
     let tasks = acts.iter().filter_map(|act| Some((act.task.as_ref()?, &act.meaning)));
     let tasks: Vec<_> = tasks.filter(|(task, _)| visit.may(task.act.needs())).collect();
     html! {
         @if tasks.is_empty() { (commands(acts)) } @else {
-            ul.buttons {
-                @for (task, meaning) in tasks {
-                    li { (button(task, visit)) span { @if let Some(step) = &task.step { strong { (sanitize(step)) } ": " } (meaning) } }
-                }
-            }
+            ul.buttons { @for (task, meaning) in tasks { li { (button(task, &name(task), visit)) span { (meaning) } } } }
             details { summary { "Show commands" } (commands(acts)) }
         }
     }
@@ -148,21 +145,48 @@ pub(super) fn acts(acts: &[Act], visit: &Visit) -> Markup {
 
 /// Commands to copy.
 pub(super) fn commands(acts: &[Act]) -> Markup {
+    html! { ul.acts { @for act in acts { li { p { (act.meaning) } (command(&act.command)) } } } }
+}
+
+/// A command line. Browsers would break a line after any hyphen, so words with one are kept together.
+pub(super) fn command(line: &str) -> Markup {
+    let line = sanitize(line);
     html! {
-        ul.acts { @for act in acts { li { p { (act.meaning) } pre tabindex="0" { code { (sanitize(&act.command)) } } } } }
+        pre tabindex="0" { code {
+            @for (n, word) in line.split(' ').enumerate() {
+                @if n > 0 { " " }
+                @if word.contains('-') { span { (word) } } @else { (word) }
+            }
+        } }
     }
 }
 
-/// Leads to the page of an act, for those who may do it.
-pub(super) fn button(task: &ActRequest, visit: &Visit) -> Markup {
-    html! { @if visit.may(task.act.needs()) { a.button href=(task.link()) { (task.act.as_str()) } } }
+/// A message that the command line also prints: text between backticks becomes code.
+pub(super) fn prose(text: &str) -> Markup {
+    let text = sanitize(text);
+    html! {
+        @if text.matches('`').count() % 2 == 1 { (text) } @else {
+            @for (n, part) in text.split('`').enumerate() { @if n % 2 == 1 { code { (part) } } @else { (part) } }
+        }
+    }
 }
 
-/// The field for an action's reason.
-pub(super) fn reason(value: &str) -> Markup {
+/// Leads to the page of an act, for those who may do it. It names the step, or else `what`.
+pub(super) fn button(task: &ActRequest, what: &str, visit: &Visit) -> Markup {
+    let what = sanitize(task.step.as_deref().unwrap_or(what));
+    html! { @if visit.may(task.act.needs()) { a.button href=(task.link()) { (task.act.as_str()) ": " (what) } } }
+}
+
+/// An action's verb, capitalised.
+pub(super) fn verb(action: Action) -> String {
+    action.verb().char_indices().map(|(n, c)| if n == 0 { c.to_ascii_uppercase() } else { c }).collect()
+}
+
+/// The field for an action's reason. On a long page, the focus would scroll the preview out of sight.
+pub(super) fn reason_field(value: &str, has_focus: bool) -> Markup {
     html! {
         label for="reason" { "Reason (recorded in the audit log with your name)" }
-        input #reason name="reason" value=(sanitize(value)) required maxlength="500" autocomplete="off" autofocus;
+        input #reason name="reason" value=(sanitize(value)) required maxlength="500" autocomplete="off" autofocus[has_focus];
     }
 }
 
@@ -178,7 +202,11 @@ pub(super) fn back(to: &str, says: &str) -> Markup {
 
 /// A path with a query string.
 pub(super) fn url(path: &str, fields: &impl serde::Serialize) -> String {
-    format!("{path}?{}", serde_urlencoded::to_string(fields).unwrap_or_default())
+    format!("{path}?{}", query(fields))
+}
+
+pub(super) fn query(fields: &impl serde::Serialize) -> String {
+    serde_urlencoded::to_string(fields).unwrap_or_default()
 }
 
 /// Where a flow is shown.
@@ -195,7 +223,7 @@ pub(super) fn flow_link(id: &str) -> Markup {
 pub(super) fn silent(silent: &[(String, String)]) -> Markup {
     html! {
         @for (service, why) in silent {
-            p.notice role="alert" { strong { (sanitize(service)) " cannot be read: " } (sanitize(why)) }
+            p.notice role="alert" { strong { (sanitize(service)) " cannot be read: " } (prose(why)) }
         }
     }
 }

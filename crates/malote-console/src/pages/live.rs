@@ -12,7 +12,10 @@ use malote::{
     saga::{SagaFilter, SagaRow, Status as SagaStatus},
     snapshot::{gather, read_service},
 };
-use malote_core::{BoxFuture, internal::diagnosis::Snapshot};
+use malote_core::{
+    BoxFuture,
+    internal::{diagnosis::Snapshot, operator::Operator},
+};
 use maud::{Markup, html};
 use std::time::Duration;
 use uuid::Uuid;
@@ -55,7 +58,7 @@ pub(super) async fn rows(console: &Console, limit: u32) -> (Vec<Rows>, Unreachab
 async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, StoreError> {
     let (all, stuck) = (Filter::default(), SagaFilter { statuses: vec![SagaStatus::Stuck], ..SagaFilter::default() });
     let answered = try_join4(
-        store.parked(&all, limit),
+        parked_heads(store, &all, limit),
         store.latest_dead(&all, limit),
         store.latest_sagas(&stuck, limit),
         last_published(store, SystemClock.now()),
@@ -63,6 +66,14 @@ async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, Store
     let (answered, late) = join(answered, store.stuck_flows(limit)).await;
     let (parked, dead, stuck, last_published) = answered?;
     Ok(Rows { name: name.to_owned(), parked, dead, stuck, late: late.map_err(|error| chain(&error)), last_published })
+}
+
+/// One message for each key, so that a busy key hides no others.
+async fn parked_heads(store: &dyn Inspect, filter: &Filter, limit: u32) -> Result<Vec<ParkedRow>, StoreError> {
+    match Operator::of(store) {
+        Some(operator) => operator.page_retryable(filter, None, limit).await,
+        None => store.parked(filter, limit).await,
+    }
 }
 
 /// A notice if the index lacks the latest events of a service; otherwise nothing.
@@ -91,6 +102,20 @@ async fn missing_events(index: &Index, live: &[Rows]) -> Result<Option<String>, 
     }
     let age = index_age(index.newest().await?, SystemClock.now());
     Ok(Some(format!("{age}, and lacks the latest events of {}", services.join(", "))))
+}
+
+pub(super) fn service<'c>(console: &'c Console, name: &str) -> Result<&'c Service, String> {
+    console.services.iter().find(|service| service.name == name).ok_or_else(|| format!("Unknown service {name:?}."))
+}
+
+/// Asks one service.
+pub(super) async fn one<T>(
+    console: &Console,
+    name: &str,
+    question: impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
+) -> Result<T, String> {
+    let service = service(console, name)?;
+    answer(service, console.timeout.unwrap_or(TIMEOUT), &question).await
 }
 
 /// Asks all services the same. The question gets a service's name, too.

@@ -3,12 +3,11 @@
 use super::{
     Console, failures,
     graph::{self, Edge},
-    layout,
-    live::{self, Rows},
-    sanitize,
+    layout, live, sanitize,
+    summary::{self, Figure, Summary},
     visit::Visit,
 };
-use crate::text::count;
+use crate::failures::FailureKind;
 use axum::response::Response;
 use chrono::TimeDelta;
 use futures::future::join;
@@ -36,7 +35,7 @@ struct System<'f> {
 }
 
 pub(super) async fn page(visit: Visit) -> Response {
-    let ((live, silent), rates) = join(live::rows(&visit.console, live::MAX_ROWS), rates(&visit.console)).await;
+    let ((summary, live, silent), rates) = join(summary::read(&visit.console), rates(&visit.console)).await;
     let stale = live::stale_index(&visit.console, &live).await;
     // the counts of a stale index would show busy arrows as idle
     let rates = rates.filter(|_| stale.0.is_empty());
@@ -45,14 +44,14 @@ pub(super) async fn page(visit: Visit) -> Response {
         (layout::heading("Map", "Event routes between services, with the last hour's counts and failures."))
         (layout::silent(&silent))
         (stale)
-        (failures::cut(&live))
+        (failures::cut(&summary))
         @if systems.is_empty() { p.empty { "No flow document found. See " code { "malote map --help" } "." } }
         @for system in &systems {
             section.panel.wide tabindex="0" role="region" aria-label=(sanitize(&system.services.join(", "))) {
-                (graph::draw(&system.services, &edges(system, rates.as_deref(), &live)))
+                (graph::draw(&system.services, &edges(system, rates.as_deref(), &summary)))
                 table {
                     thead { tr { th { "Event" } th { "From" } th { "To" } th.number { "Last hour" } th { "Failures" } } }
-                    tbody { @for arrow in &system.arrows { (row(arrow, rates.as_deref(), &live)) } }
+                    tbody { @for arrow in &system.arrows { (row(arrow, rates.as_deref(), &summary)) } }
                 }
             }
         }
@@ -121,36 +120,25 @@ fn named(topology: &Topology, is: impl Fn(&ServiceTopology) -> bool) -> Vec<&str
     topology.services.iter().filter(|service| is(service)).map(|service| service.name.as_str()).collect()
 }
 
-/// What fails of some types of events.
-struct Trouble {
-    dead: usize,
-    parked: usize,
-}
-
-impl Trouble {
-    fn of<'l>(events: &[&str], at: impl Iterator<Item = &'l Rows> + Clone) -> Self {
-        let is = |kind: &Option<String>| kind.as_deref().is_some_and(|kind| events.contains(&kind));
-        Self {
-            dead: at.clone().flat_map(|service| &service.dead).filter(|row| is(&row.kind)).count(),
-            parked: at.flat_map(|service| &service.parked).filter(|row| is(&row.kind)).count(),
-        }
-    }
+/// The dead letters and the retrying keys of some event types.
+fn trouble(summary: &Summary, service: Option<&str>, events: &[&str]) -> [Figure; 2] {
+    [FailureKind::GivenUp, FailureKind::Retried].map(|kind| summary.total(kind, service, Some(events)))
 }
 
 /// One for each two services of which the first sends something to the second.
-fn edges(system: &System<'_>, rates: Option<&Rates>, live: &[Rows]) -> Vec<Edge> {
+fn edges(system: &System<'_>, rates: Option<&Rates>, summary: &Summary) -> Vec<Edge> {
     let edge = |(from, to): (usize, usize)| {
         let (sender, receiver) = (system.services[from], system.services[to]);
         let arrows = system.arrows.iter().filter(|arrow| arrow.from.contains(&sender) && arrow.to.contains(&receiver));
         let events: Vec<&str> = arrows.map(|arrow| arrow.event).collect();
         let rate = rates.map(|rates| sum(rates, |source, kind| source == sender && events.contains(&kind)));
-        let (class, failed) = match Trouble::of(&events, live.iter().filter(|service| service.name == receiver)) {
-            Trouble { dead: dead @ 1.., .. } => ("bad", Some(format!("{dead} dead"))),
-            Trouble { parked: parked @ 1.., .. } => ("warn", Some(format!("{parked} parked"))),
+        let (class, failed) = match trouble(summary, Some(receiver), &events) {
+            [dead, _] if dead.count > 0 => ("bad", Some(format!("{dead} dead"))),
+            [_, parked] if parked.count > 0 => ("warn", Some(format!("{parked} retrying"))),
             _ => (if rate == Some(0) { "idle" } else { "busy" }, None),
         };
         let label = rate.map(|rate| format!("{rate}/h")).into_iter().chain(failed).collect::<Vec<_>>().join(", ");
-        (from != to && !events.is_empty()).then_some(Edge { from, to, class, label })
+        (from != to && !events.is_empty()).then(|| Edge::new(from, to, class, &events, label))
     };
     let places = || 0..system.services.len();
     places().flat_map(|from| places().map(move |to| (from, to))).filter_map(edge).collect()
@@ -160,8 +148,8 @@ fn sum(rates: &Rates, is_meant: impl Fn(&str, &str) -> bool) -> u64 {
     rates.iter().filter(|(source, kind, _)| is_meant(source, kind)).map(|(.., events)| events).sum()
 }
 
-fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Rows]) -> Markup {
-    let Trouble { dead, parked } = Trouble::of(&[arrow.event], live.iter());
+fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, summary: &Summary) -> Markup {
+    let [dead, parked] = trouble(summary, None, &[arrow.event]);
     let flows = format!("/flows?{}", serde_urlencoded::to_string([("type", arrow.event)]).unwrap_or_default());
     html! {
         tr {
@@ -170,8 +158,8 @@ fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, live: &[Rows]) -> Markup {
             td { @if arrow.to.is_empty() { "none" } @else { (sanitize(&arrow.to.join(", "))) } }
             td.number { @if let Some(rates) = rates { (sum(rates, |_, kind| kind == arrow.event)) } @else { "–" } }
             td {
-                @if dead > 0 { a href="/failures" { (layout::signed("badge bad", "✕", &count(dead as u64, "dead letter"))) } " " }
-                @if parked > 0 { a href="/failures" { (layout::signed("badge warn", "↻", &format!("{parked} parked"))) } }
+                @if dead.count > 0 { a href="/failures" { (layout::signed("badge bad", "✕", &dead.of("dead letter"))) } " " }
+                @if parked.count > 0 { a href="/failures" { (layout::signed("badge warn", "↻", &parked.of("retrying key"))) } }
             }
         }
     }

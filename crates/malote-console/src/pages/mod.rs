@@ -19,6 +19,7 @@ mod flow;
 pub(crate) mod flow_list;
 mod flows;
 mod graph;
+mod group;
 mod guard;
 mod layout;
 mod limit;
@@ -30,8 +31,11 @@ mod payload;
 mod progress;
 mod proxy;
 mod relays;
+mod run;
 mod sagas;
 mod serve;
+mod summary;
+mod target;
 mod timeline;
 mod trace;
 mod verify;
@@ -42,7 +46,9 @@ pub use payload::Masks;
 pub use serve::{HTTP, listen, serve};
 pub use trace::TraceUrl;
 
-use crate::{access::Access, facts::Service, index::Index, secrets::redacted, story::plain_command, text::plain};
+use crate::{
+    access::Access, actions::Runs, facts::Service, index::Index, secrets::redacted, story::plain_command, text::plain,
+};
 use axum::{
     Router,
     http::{StatusCode, Uri, header},
@@ -67,7 +73,7 @@ pub struct Console {
     command: Command,
     masks: Masks,
     trace_url: Option<TraceUrl>,
-    latest: act::RecentActs,
+    runs: Runs,
     verification: Option<crate::verify::Latest>,
     /// Replaces the time for which a page waits for a service or an act.
     timeout: Option<Duration>,
@@ -76,7 +82,7 @@ pub struct Console {
 impl Console {
     /// A console for these services, with their index of events and their topology.
     pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
-        let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
+        let (command, masks, runs) = (Box::new(plain_command), Masks::default(), Runs::default());
         let broker = BrokerAccess::None;
         Self {
             services,
@@ -88,7 +94,7 @@ impl Console {
             command,
             masks,
             trace_url: None,
-            latest,
+            runs,
             verification: None,
             timeout: None,
         }
@@ -140,6 +146,8 @@ impl Console {
     }
 }
 
+const INVALID_PARAMETER: &str = "A URL parameter is missing or invalid.";
+
 /// The liveness endpoint.
 const HEALTH: &str = "/health";
 
@@ -163,7 +171,8 @@ fn routes() -> Vec<Route> {
         // some acts need more, see `Verb::needs`
         ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),
         ("/control", Some(Permission::Act), get(control::plan).post(control::submit)),
-        ("/done", Some(Permission::View), get(act::done)),
+        // stopping a run needs the right of its action
+        ("/done", Some(Permission::View), get(run::page).post(run::stop)),
         ("/login", None, get(login::page).post(login::log_in)),
         ("/logout", None, post(login::log_out)),
         (HEALTH, None, asset("application/json", r#"{"status":"alive"}"#)),
@@ -203,9 +212,7 @@ async fn not_found(uri: Uri) -> Response {
 /// A page in place of the bare text with which axum rejects a parameter.
 async fn explained(response: Response) -> Response {
     match response.status() {
-        StatusCode::BAD_REQUEST if !is_html(&response) => {
-            failed(StatusCode::BAD_REQUEST, "A URL parameter is missing or invalid.")
-        }
+        StatusCode::BAD_REQUEST if !is_html(&response) => failed(StatusCode::BAD_REQUEST, INVALID_PARAMETER),
         _ => response,
     }
 }

@@ -3,27 +3,32 @@
 use super::{
     Console,
     chart::{self, Traffic},
-    failures, findings, layout, live, sanitize,
+    failures, findings, layout, live, run, sanitize,
+    summary::{self, Figure, Summary},
     visit::Visit,
 };
-use crate::{failures::Group, text::age};
+use crate::{
+    failures::FailureKind,
+    text::{age, count},
+};
 use axum::response::Response;
 use chrono::TimeDelta;
 use futures::future::join3;
 use malote::{Clock as _, SystemClock, saga::Status};
-use malote_core::internal::diagnosis::{Broker, ServiceSnapshot, Snapshot, diagnose};
+use malote_core::internal::diagnosis::{Broker, Finding, Kind, ServiceSnapshot, Severity, Snapshot, diagnose};
 use maud::{Markup, html};
 
 pub(super) async fn page(visit: Visit) -> Response {
     let console = &visit.console;
-    let (snapshot, (rows, unlisted), traffic) =
-        join3(live::snapshot(console), live::rows(console, live::MAX_ROWS), traffic(console)).await;
-    let (groups, stale) = (failures::groups(&rows), live::stale_index(console, &rows).await);
+    let (snapshot, (summary, rows, unlisted), traffic) =
+        join3(live::snapshot(console), summary::read(console), traffic(console)).await;
+    let (findings, stale) = (diagnose(&snapshot), live::stale_index(console, &rows).await);
     let body = html! {
         (layout::heading("Overview", "Open problems and service health."))
-        (figures(&snapshot, &groups, unlisted.is_empty()))
-        (failures::cut(&rows))
-        (findings::section(&diagnose(&snapshot), &snapshot, &groups, &visit))
+        (figures(&snapshot, &summary, critical(&findings, &visit), unlisted.is_empty()))
+        (failures::cut(&summary))
+        (run::unfinished(console))
+        (findings::section(&findings, &snapshot, &summary, &visit))
         (stale)
         div.columns {
             section.panel {
@@ -37,26 +42,45 @@ pub(super) async fn page(visit: Visit) -> Response {
     visit.page("/", "Overview", "", &body)
 }
 
+/// Counts the red cards other than dead letters and stuck sagas.
+fn critical(findings: &[Finding], visit: &Visit) -> u64 {
+    let has_missing = super::verify::brief(visit).card.is_some();
+    let is_critical = |finding: &&Finding| match finding.kind {
+        Kind::DeadLetters | Kind::StuckSagas => false,
+        Kind::MissingEvents if has_missing => false,
+        kind => kind == Kind::ServiceDown || finding.severity == Severity::Critical,
+    };
+    findings.iter().filter(is_critical).count() as u64 + u64::from(has_missing)
+}
+
 /// The few numbers that say whether all is well. One that lacks a service is marked as a lower bound.
 fn figures(
     Snapshot { services, unreachable, broker, .. }: &Snapshot,
-    groups: &[Group],
+    summary: &Summary,
+    critical: u64,
     has_all_groups: bool,
 ) -> Markup {
-    let retried = groups.iter().filter(|one| !one.needs_person()).map(|one| one.count).sum::<u64>();
-    let undecided = services.iter().map(|service| service.dead_letters() + service.stuck_sagas()).sum::<u64>();
+    let retried = summary.total(FailureKind::Retried, None, None);
+    let failed = services.iter().flat_map(|service| [service.dead_letters(), service.stuck_sagas()]);
+    let undecided = failed.chain([critical]).map(Figure::capped).sum::<Figure>();
+    let (to, causes) = match critical {
+        0 => ("/failures", "dead letters, stuck sagas".to_owned()),
+        _ if critical == undecided.count => ("#findings", "critical findings".to_owned()),
+        _ => ("#findings", format!("failures and {}", count(critical, "critical finding"))),
+    };
     let backlogs = || services.iter().flat_map(|service| &service.backlogs);
-    let unhandled = backlogs().map(|backlog| backlog.messages).sum::<u64>();
-    let unsent = services.iter().map(|service| service.status.outbox.pending).sum::<u64>();
+    let unhandled = backlogs().map(|backlog| Figure::capped(backlog.messages)).sum::<Figure>();
+    let unsent = services.iter().map(|service| Figure::capped(service.status.outbox.pending)).sum::<Figure>();
     let late = backlogs().map(|backlog| backlog.oldest_seconds).fold(0.0, f64::max);
     let unsent_for = services.iter().filter_map(|service| service.status.outbox.oldest_seconds).fold(0.0, f64::max);
-    let figure = |class: &str, to: &str, name: &str, count: u64, note: &str, is_known: bool| {
+    let figure = |class: &str, to: &str, name: &str, figure: Figure, note: &str, is_known: bool| {
         let is_known = is_known && unreachable.is_empty();
+        let figure = Figure { is_exact: figure.is_exact && is_known, ..figure };
         html! {
-            li class=(if count > 0 { class } else { "" }) {
+            li class=(if figure.count > 0 { class } else { "" }) {
                 a href=(to) {
                     (name)
-                    strong { @if is_known { (count) } @else if count > 0 { (count) "+" } @else { "?" } }
+                    strong { (figure.to_string()) }
                     small { @if is_known { (note) } @else { "unknown for some services" } }
                 }
             }
@@ -67,8 +91,8 @@ fn figures(
     let knows_unsent = !services.iter().any(ServiceSnapshot::is_relay_stopped);
     html! {
         ul.figures {
-            (figure("bad", "/failures", "Need an operator", undecided, "dead letters, stuck sagas", true))
-            (figure("warn", "/failures", "Retrying", retried, "failed messages", has_all_groups))
+            (figure("bad", to, "Need an operator", undecided, &causes, true))
+            (figure("warn", "/failures", "Retrying", retried, "parked keys", has_all_groups))
             (figure("busy", "/relays", "Consumer backlog", unhandled, &oldest(late), knows_backlogs))
             (figure("busy", "/relays", "Unpublished", unsent, &oldest(unsent_for), knows_unsent))
         }
@@ -148,5 +172,5 @@ pub(super) fn backlog_cells(backlog: Option<(u64, f64)>) -> Markup {
 
 /// A number, marked where it should be nought.
 pub(super) fn number(number: u64, should_be_none: bool) -> Markup {
-    html! { td.number.marked[should_be_none && number > 0].faint[number == 0] { (number) } }
+    html! { td.number.marked[should_be_none && number > 0].faint[number == 0] { (Figure::capped(number).to_string()) } }
 }

@@ -70,7 +70,7 @@ impl Masks {
     fn masked(&self, payload: &str) -> String {
         let Some(mut value) = with_fields(payload) else {
             return format!(
-                "Hidden: {} bytes that are not a JSON object or array. Use `malote show ID --payload`.",
+                "Hidden: {} bytes that are not a JSON object or array. To see them: malote show ID --payload",
                 payload.len()
             );
         };

@@ -52,6 +52,9 @@ pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Para
                 li { a href=(format!("/sagas?state={}", one.as_str())) aria-current=[(state == Some(one)).then_some("true")] { (one.as_str()) } }
             }
         }
+        @if sagas.iter().filter(|saga| saga.row.status == Status::Stuck).count() > 1 {
+            p.facts.note { "To act on many stuck sagas at once, open " a href="/failures" { "their failure group" } "." }
+        }
         @if sagas.is_empty() { (layout::none("No sagas in this state", &silent)) }
         ol.sagas { @for saga in &sagas { (entry(saga, &visit)) } }
         @if has_more {
@@ -112,7 +115,7 @@ fn entry(Saga { service, row, steps, tasks }: &Saga, visit: &Visit) -> Markup {
             p.facts { (sanitize(service)) ": " (sanitize(&row.definition)) ", unchanged for " (ago(row.changed_at)) }
             (steps)
             @if let Some(why) = &row.reason { p.why { (sanitize(why)) } }
-            p.choice { @for task in tasks { (layout::button(task, visit)) } }
+            p.choice { @for task in tasks { (layout::button(task, &row.definition, visit)) } }
         }
     }
 }

@@ -59,12 +59,12 @@ fn result(verified: &Verified) -> Markup {
     html! {
         (summary(verified))
         @for unknown in &report.unknown {
-            p.notice role="alert" { strong { (sanitize(&unknown.name)) ": " } (sanitize(&unknown.reason)) }
+            p.notice role="alert" { strong { (sanitize(&unknown.name)) ": " } (layout::prose(&unknown.reason)) }
         }
         @if !report.routes.is_empty() { section.panel { h2 { "Events by service and consumer" } (routes(report)) } }
         @if !report.missing.is_empty() { section.panel { h2 { "Missing events" } (missing(report)) } }
         @if !report.notes.is_empty() {
-            section.panel { h2 { "Notes" } @for note in &report.notes { p.detail { (sanitize(note)) } } }
+            section.panel { h2 { "Notes" } @for note in &report.notes { p.detail { (layout::prose(note)) } } }
         }
     }
 }
@@ -88,7 +88,7 @@ fn summary(Verified { at, took, report }: &Verified) -> Markup {
                     @for repair in &report.repairs {
                         li {
                             p { "Replay " (count(repair.events, "event")) " from " (sanitize(&repair.service)) " to " (sanitize(&repair.consumer)) }
-                            pre tabindex="0" { code { (sanitize(&repair.command)) } }
+                            (layout::command(&repair.command))
                         }
                     }
                 }

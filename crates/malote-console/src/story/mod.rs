@@ -33,7 +33,7 @@ pub use pending::{Pending, PendingReason, saga_reason};
 pub use self::{FlowState as Standing, MomentOutcome as Grade, PendingReason as Why};
 
 use crate::{
-    facts::{Context, Facts},
+    facts::{Context, Facts, MAX_ROWS},
     text::{age, one_of, quoted},
 };
 use chrono::{DateTime, Utc};
@@ -201,6 +201,13 @@ fn notes(facts: &Facts, context: &Context) -> Vec<String> {
     let unasked: Vec<_> = facts.flow.services.iter().map(|of| of.name.clone()).filter(|name| !asked(name)).collect();
     if !unasked.is_empty() && !facts.events.is_empty() {
         notes.push(format!("no data for {}: database not configured", one_of(&unasked)));
+    }
+    for service in facts.services.iter().filter(|of| of.dead.len() >= MAX_ROWS as usize) {
+        notes.push(format!(
+            "only {} dead letters of {} are shown; there may be more",
+            service.dead.len(),
+            service.name
+        ));
     }
     if facts.events.len() >= crate::index::MOST {
         notes.push(format!("only {} events are shown; there may be more", crate::index::MOST));

@@ -15,7 +15,7 @@ const VIEWER: &str = "the-token-of-a-viewer";
 const FULL: &str = "the-token-of-who-may-all";
 
 /// Which of nobody, a viewer and somebody with all rights get an answer.
-const TABLE: [(&str, &str, [bool; 3]); 23] = [
+const TABLE: [(&str, &str, [bool; 3]); 24] = [
     ("GET", "/", [false, true, true]),
     ("GET", "/flows", [false, true, true]),
     ("GET", "/flow?id=x", [false, true, true]),
@@ -32,6 +32,7 @@ const TABLE: [(&str, &str, [bool; 3]); 23] = [
     ("GET", "/control?act=pause&service=shop&target=shop", [false, false, true]),
     ("POST", "/control?act=pause&service=shop&target=shop", [false, false, true]),
     ("GET", "/done?n=1", [false, true, true]),
+    ("POST", "/done?n=1", [false, false, true]),
     ("GET", "/login", [true; 3]),
     ("POST", "/login", [true; 3]),
     ("POST", "/logout", [true; 3]),

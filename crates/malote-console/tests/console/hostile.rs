@@ -75,6 +75,8 @@ async fn all_pages_show_as_text(texts: Vec<String>) {
         let letter = texts.len() + n + 1;
         paths.extend([path("/flows", "q") + "x", format!("/act?act=redrive&service=shop&letter={letter}")]);
     }
+    let groups = browser.get("/failures").await;
+    paths.extend([groups.links("/failures?"), groups.links("/act?service=shop&act=saga_retry")].concat());
     // most of their time is the store's
     stream::iter(&paths).for_each_concurrent(8, |path| is_text(&browser, path)).await;
     let failures = browser.get("/failures").await.text;

@@ -6,6 +6,7 @@ mod acts;
 mod browser;
 mod diagnosis;
 mod flows;
+mod groups;
 mod hostile;
 mod index;
 mod markup;

@@ -39,19 +39,6 @@ async fn a_consumer_that_has_stopped_reporting_is_on_the_first_page() {
 }
 
 #[tokio::test]
-async fn what_is_cut_is_said_to_be() {
-    let shop = Shop::new().await;
-    let browser = shop.browser(Topology { services: sends("till", "paid", "shop").into() });
-    for (more, is_cut) in [(0..9, false), (9..201, true)] {
-        shop.give_up(more.map(|n| letter(&envelope(&format!("order {n}"))))).await;
-        for path in ["/", "/failures", "/map"] {
-            let page = browser.get(path).await.text;
-            assert_eq!(page.contains("Partial list"), is_cut, "{path}");
-        }
-    }
-}
-
-#[tokio::test]
 async fn of_sagas_that_have_ended_the_latest_are_shown() {
     let shop = Shop::new().await;
     let ended = |n| saga(n, Status::Completed);

@@ -61,4 +61,5 @@ statements! {
     save_type_limit,
     status_backlogs,
     status_flows,
+    summarize_failures,
 }

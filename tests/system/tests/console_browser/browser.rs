@@ -7,7 +7,7 @@ use malote_testkit::servers::Chromium;
 use tokio::net::TcpListener;
 
 /// Serves pages at an address of their own.
-async fn serve(pages: Router) -> String {
+pub async fn serve(pages: Router) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     tokio::spawn(async move { axum::serve(listener, pages).await });

@@ -3,6 +3,7 @@
 
 mod browser;
 mod nginx;
+mod sagas;
 
 #[path = "../../../../crates/malote-console/tests/console"]
 #[allow(dead_code, reason = "the console's own tests use the rest")]
