@@ -14,6 +14,7 @@ const ROWS: &str = "
         VALUES ('5a110000-0000-7000-8000-000000000001', 'purchase', 1, 'running', 'do', false, '{}', '[]', 0, 1, '[]');
     INSERT INTO malote.saga_act (saga, deed, actor, reason)
         VALUES ('5a110000-0000-7000-8000-000000000001', '\"compensate\"', 'ana', 'why');
+    INSERT INTO malote.finding VALUES ('doctor_fault', 'slots', 'a slot is lost', now(), NULL);
     REVOKE EXECUTE ON FUNCTION malote.clock() FROM PUBLIC";
 
 const LOOKS: [&str; 12] = [
@@ -73,6 +74,7 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     for look in LOOKS {
         viewer.ends(0, look);
     }
+    viewer.prints(0, "status", &["a slot is lost"]);
     viewer.complains(2, "retry --all --reason x --yes", &["permission denied"]);
 
     let rights: Vec<_> = statements.iter().flat_map(|statement| rights(statement)).collect();
@@ -96,4 +98,9 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
         viewer.ends(0, look);
     }
     viewer.complains(2, "status --check --max-age 1h --max-dead 1", &["incidents could not be read"]);
+
+    run(format!("REVOKE SELECT ON malote.dead FROM {role}")).await;
+    let pool = sqlx::PgPool::connect(viewer.store()).await.expect("connected");
+    let findings = sqlx::query("TABLE malote.visible_finding").fetch_all(&pool).await.expect("read");
+    assert!(findings.is_empty(), "a role that cannot read errors sees findings");
 }

@@ -51,6 +51,7 @@ pub(super) struct PollCache {
     pub(super) suspended: Cached<()>,
     pub(super) acts: Cached<()>,
     pub(super) status: Cached<Status>,
+    pub(super) findings: Cached<()>,
     pub(super) routing: Cached<Routing>,
     pub(super) types: Cached<()>,
     /// Where the relay of this process was when it renewed its lease.

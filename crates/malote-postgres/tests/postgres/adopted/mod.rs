@@ -178,6 +178,8 @@ async fn a_table_that_only_shows_deletes_is_told() {
     execute(&store, "BEGIN; INSERT INTO outbox VALUES (1, 'a', 'b', 'c', '{}'); DELETE FROM outbox; COMMIT; SELECT pg_stat_force_next_flush()").await;
     let warning = wait_until("the server has counted it", warning, Option::is_some).await.unwrap();
     assert!(warning.contains("remove-after-insert"), "{warning}");
+    let stored = malote_core::internal::Evidence::stored_findings(&store).await.unwrap();
+    assert_eq!((&*stored[0].kind, &stored[0].summary), ("relay_warning", &warning));
 }
 
 /// Claimed by two at once without a row in common, marked, and not claimed again.

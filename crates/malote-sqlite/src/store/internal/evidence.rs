@@ -10,7 +10,8 @@ use sqlx::query;
 
 impl Evidence for Sqlite {
     fn stored_findings(&self) -> InspectFuture<'_, Vec<StoredFinding>> {
-        Box::pin(self.find("listing stored findings", query(include_str!("../../../sql/list_findings.sql"))))
+        let list = self.find("listing stored findings", query(include_str!("../../../sql/list_findings.sql")));
+        Box::pin(self.cached_if_empty(&self.0.poll_cache.findings, String::new(), list))
     }
 
     fn save_finding<'a>(&'a self, kind: Kind, subject: &'a str, summary: &'a str) -> InspectFuture<'a, ()> {
